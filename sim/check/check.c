@@ -179,6 +179,17 @@ static const struct checker *const ROWS[] = {CHECKERS(CHECKER_ROW)};
         }                                                                                          \
     }
 
+static void list_hearers(struct sim_checks *checks, enum rp_observation_kind kind)
+{
+    size_t count = 0;
+    for (int row = 0; row < CHECKER_COUNT; row += 1) {
+        check_hear_fn *hear = ROWS[row]->on[kind] != NULL ? ROWS[row]->on[kind] : ROWS[row]->on_any;
+        if (hear != NULL) {
+            checks->hearers[kind][count++] = hear;
+        }
+    }
+}
+
 int sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc,
                    struct sim_checks **checks_out)
 {
@@ -193,6 +204,9 @@ int sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc,
     checks->pods_end = &checks->pods;
     for (int row = 0; row < CHECKER_COUNT; row += 1) {
         checks->state[row] = check_allocate(checks->alloc, ROWS[row]->cluster_bytes);
+    }
+    for (int kind = 0; kind < RP_OBSERVATION_KIND_COUNT; kind += 1) {
+        list_hearers(checks, (enum rp_observation_kind)kind);
     }
     *checks_out = checks;
     return 0;
@@ -265,7 +279,9 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 
 static void observe(struct check_pod *pod, const struct rp_observation *seen)
 {
-    TELL(observe, pod, seen)
+    for (check_hear_fn *const *hear = pod->checks->hearers[seen->kind]; *hear != NULL; hear += 1) {
+        (*hear)(pod, seen);
+    }
 }
 
 static void visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,

@@ -245,14 +245,18 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_compaction(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct access *access = pod->state[CHECK_ACCESS];
-    if (seen->kind == RP_SEE_DIAL) {
-        on_dial(pod, seen);
-    } else if (seen->kind == RP_SEE_COMPACTION) {
-        access->has_compacted = true;
-    }
+    (void)seen;
+    access->has_compacted = true;
 }
 
-const struct checker checker_access = {.pod_bytes = sizeof(struct access), .observe = observe};
+const struct checker checker_access = {
+    .pod_bytes = sizeof(struct access),
+    .on =
+        {
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_COMPACTION] = on_compaction,
+        },
+};

@@ -17,11 +17,11 @@ static void life_begins(struct check_pod *pod)
 }
 
 /* invariants.md, refuses-alone: what nobody can register is on one disk only. */
-static void on_flush(struct check_pod *pod)
+static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct alone *alone = pod->life_state[CHECK_ALONE];
     rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
-    if (limit_ns == 0 || alone->has_leader) {
+    if (seen->error != 0 || limit_ns == 0 || alone->has_leader) {
         return;
     }
     rp_time_ns alone_ns = check_clock(pod) - alone->left_ns;
@@ -35,16 +35,19 @@ static void on_flush(struct check_pod *pod)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct alone *alone = pod->life_state[CHECK_ALONE];
-    if (seen->kind == RP_SEE_LEADER) {
-        alone->left_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->left_ns;
-        alone->has_leader = seen->value != 0;
-    } else if (seen->kind == RP_SEE_FLUSH_QUEUED && seen->error == 0) {
-        on_flush(pod);
-    }
+    alone->left_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->left_ns;
+    alone->has_leader = seen->value != 0;
 }
 
 const struct checker checker_alone = {
-    .life_bytes = sizeof(struct alone), .life_begins = life_begins, .observe = observe};
+    .life_bytes = sizeof(struct alone),
+    .life_begins = life_begins,
+    .on =
+        {
+            [RP_SEE_LEADER] = on_leader,
+            [RP_SEE_FLUSH_QUEUED] = on_flush,
+        },
+};

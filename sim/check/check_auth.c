@@ -39,8 +39,9 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 
 /* invariants.md, fail-closed-start: STARTED is seen of a node that takes part, not of a standalone
  * one. */
-static void on_started(struct check_pod *pod)
+static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
+    (void)seen;
     check_reached(pod, SIM_PROP_FAIL_CLOSED_START);
     if (pod->config->shared_secret == NULL || pod->config->shared_secret[0] == '\0') {
         check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started",
@@ -48,16 +49,11 @@ static void on_started(struct check_pod *pod)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->life_state[CHECK_AUTH];
-    switch (seen->kind) {
-    case RP_SEE_REQUEST_ACCEPTED: on_accepted(pod, seen); break;
-    case RP_SEE_REQUEST_REFUSED: auth->refused_count += 1; break;
-    case RP_SEE_SERVE_BEGIN: on_serve_begin(pod, seen); break;
-    case RP_SEE_STARTED: on_started(pod); break;
-    default: break;
-    }
+    (void)seen;
+    auth->refused_count += 1;
 }
 
 /* Is there anybody whose heartbeats should come in? */
@@ -92,4 +88,13 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_auth = {
-    .life_bytes = sizeof(struct auth), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct auth),
+    .on =
+        {
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+            [RP_SEE_REQUEST_REFUSED] = on_refused,
+            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
+            [RP_SEE_STARTED] = on_started,
+        },
+    .rest = rest,
+};

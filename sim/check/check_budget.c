@@ -77,8 +77,9 @@ void check_budget_step(struct check_pod *pod)
 
 /* Each entry is offered once by the walk. A full queue takes an entry later: then it is offered again
  * after a pause, and with it the rest of its page at most. */
-static void check_walk(struct check_pod *pod)
+static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
+    (void)seen;
     const struct budget *budget = pod->life_state[CHECK_BUDGET];
     rp_time_ns took_ns = check_clock(pod) - budget->walk_began_ns;
     uint64_t pauses = took_ns / RP_WALK_PAUSE_NS;
@@ -93,20 +94,34 @@ static void check_walk(struct check_pod *pod)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct budget *budget = pod->life_state[CHECK_BUDGET];
-    switch (seen->kind) {
-    case RP_SEE_WALK_BEGIN:
-        budget->walk_entries = seen->value2;
-        budget->walk_offered = budget->walk_registered = 0;
-        budget->walk_began_ns = check_clock(pod);
-        break;
-    case RP_SEE_ANNOUNCED: budget->walk_offered += seen->value2 == RP_ANNOUNCE_WALK; break;
-    case RP_SEE_FILE_REGISTERED: budget->walk_registered += 1; break;
-    case RP_SEE_WALK_END: check_walk(pod); break;
-    default: break;
-    }
+    budget->walk_entries = seen->value2;
+    budget->walk_offered = budget->walk_registered = 0;
+    budget->walk_began_ns = check_clock(pod);
 }
 
-const struct checker checker_budget = {.life_bytes = sizeof(struct budget), .observe = observe};
+static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct budget *budget = pod->life_state[CHECK_BUDGET];
+    budget->walk_offered += seen->value2 == RP_ANNOUNCE_WALK;
+}
+
+static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct budget *budget = pod->life_state[CHECK_BUDGET];
+    (void)seen;
+    budget->walk_registered += 1;
+}
+
+const struct checker checker_budget = {
+    .life_bytes = sizeof(struct budget),
+    .on =
+        {
+            [RP_SEE_WALK_BEGIN] = on_walk_begin,
+            [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_FILE_REGISTERED] = on_registered,
+            [RP_SEE_WALK_END] = on_walk_end,
+        },
+};

@@ -125,11 +125,11 @@ void check_complete_lost(struct check_pod *pod, struct rp_view path)
     }
 }
 
-static void on_ready(struct check_pod *pod)
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *files[MISSING_MAX];
     struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    size_t count = sim_truth_missing_count(truth, pod->pod) == 0
+    size_t count = seen->value != 1 || sim_truth_missing_count(truth, pod->pod) == 0
                        ? 0
                        : sim_truth_missing(truth, pod->pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
@@ -137,15 +137,19 @@ static void on_ready(struct check_pod *pod)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    if (seen->kind == RP_SEE_READY && seen->value == 1) {
-        on_ready(pod);
-    } else if (seen->kind == RP_SEE_FILE_REGISTERED && sim_truth_is_from(truth, pod->pod) &&
-               seen->value == sim_truth_last_index(truth)) {
+    if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         add(pod->checks, NULL, sim_truth_file(truth, seen->path));
     }
 }
 
-const struct checker checker_complete = {.cluster_bytes = sizeof(struct lacks), .observe = observe};
+const struct checker checker_complete = {
+    .cluster_bytes = sizeof(struct lacks),
+    .on =
+        {
+            [RP_SEE_READY] = on_ready,
+            [RP_SEE_FILE_REGISTERED] = on_registered,
+        },
+};

@@ -79,23 +79,28 @@ static bool follows_another_stop(const struct check_pod *pod)
     return false;
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
-    switch (seen->kind) {
-    case RP_SEE_STOP_BEGIN:
-        stop->has_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
-        stop->could_know =
-            follows_another_stop(pod) || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
-        break;
-    case RP_SEE_HANDOVER_BEGIN: stop->until_ns = check_clock(pod) + seen->value; break;
-    case RP_SEE_HANDOVER_END:
-        stop->was_cut_short = check_clock(pod) >= stop->until_ns;
-        stop->could_know =
-            stop->could_know || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
-        break;
-    default: break;
-    }
+    (void)seen;
+    stop->has_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
+    stop->could_know =
+        follows_another_stop(pod) || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
+}
+
+static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_COPIES];
+    stop->until_ns = check_clock(pod) + seen->value;
+}
+
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_COPIES];
+    (void)seen;
+    stop->was_cut_short = check_clock(pod) >= stop->until_ns;
+    stop->could_know =
+        stop->could_know || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
 }
 
 /* A stop that had somebody to hand its files to leaves none that only this disk has. */
@@ -123,4 +128,12 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 }
 
 const struct checker checker_copies = {
-    .life_bytes = sizeof(struct stop), .observe = observe, .life_ends = life_ends};
+    .life_bytes = sizeof(struct stop),
+    .on =
+        {
+            [RP_SEE_STOP_BEGIN] = on_stop_begin,
+            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+            [RP_SEE_HANDOVER_END] = on_handover_end,
+        },
+    .life_ends = life_ends,
+};

@@ -23,15 +23,6 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_PUBLISHED: on_published(pod, seen); break;
-    case RP_SEE_PULL_END: on_pull_end(pod, seen); break;
-    default: break;
-    }
-}
-
 /* A record of damage goes when the node judges the path; one from between the lives that is still
  * there at rest was never looked at. */
 static void rest(struct check_pod *pod, struct check_rest *rest)
@@ -50,4 +41,11 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     }
 }
 
-const struct checker checker_crash = {.observe = observe, .rest = rest};
+const struct checker checker_crash = {
+    .on =
+        {
+            [RP_SEE_PUBLISHED] = on_published,
+            [RP_SEE_PULL_END] = on_pull_end,
+        },
+    .rest = rest,
+};

@@ -52,25 +52,37 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+/* A frozen process hears of it late. */
+static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    switch (seen->kind) {
-    case RP_SEE_STOP_BEGIN: /* a frozen process hears of it late */
-        pod->life.is_stopping = true;
-        mark_stop_asked(pod);
-        break;
-    case RP_SEE_HANDOVER_BEGIN:
-        pod->life.is_handing_over = true;
-        ((struct stop *)pod->life_state[CHECK_END])->handover_ns = seen->value;
-        break;
-    case RP_SEE_HANDOVER_END: pod->life.is_handing_over = false; break;
-    case RP_SEE_STOPPED: pod->life.is_stopped = true; break;
-    case RP_SEE_CRASHED:
-        check_violate(pod, SIM_PROP_MEMORY_SAFE, "crash", "the process died: %.*s",
-                      CHECK_TEXT(seen->code));
-        break;
-    default: break;
-    }
+    (void)seen;
+    pod->life.is_stopping = true;
+    mark_stop_asked(pod);
+}
+
+static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_END];
+    pod->life.is_handing_over = true;
+    stop->handover_ns = seen->value;
+}
+
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    pod->life.is_handing_over = false;
+}
+
+static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    pod->life.is_stopped = true;
+}
+
+static void on_crashed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    check_violate(pod, SIM_PROP_MEMORY_SAFE, "crash", "the process died: %.*s",
+                  CHECK_TEXT(seen->code));
 }
 
 static void finish(struct check_pod *pod)
@@ -84,6 +96,13 @@ const struct checker checker_end = {
     .life_bytes = sizeof(struct stop),
     .life_begins = life_begins,
     .life_ends = life_ends,
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_STOP_BEGIN] = on_stop_begin,
+            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+            [RP_SEE_HANDOVER_END] = on_handover_end,
+            [RP_SEE_STOPPED] = on_stopped,
+            [RP_SEE_CRASHED] = on_crashed,
+        },
     .finish = finish,
 };

@@ -203,30 +203,18 @@ static void remember(struct check_pod *pod, const struct rp_manifest *manifest)
     check_forget_all(&changes->unsettled);
 }
 
-static void on_applied(struct check_pod *pod, const struct rp_observation *seen, const char *what)
+static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     if (manifest == NULL) {
         return;
     }
     if (seen->error != 0) {
-        check_refusal(pod, manifest, seen, what);
+        check_refusal(pod, manifest, seen, seen->kind == RP_SEE_APPLIED ? "applied" : "restored");
     } else {
         check_counts(pod, manifest);
     }
     remember(pod, manifest);
-}
-
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_FILE_WAITS:
-    case RP_SEE_FILE_REGISTERED: on_registered(pod, seen); break;
-    case RP_SEE_FILE_DELETED: on_deleted(pod, seen); break;
-    case RP_SEE_APPLIED: on_applied(pod, seen, "applied"); break;
-    case RP_SEE_RESTORED: on_applied(pod, seen, "restored"); break;
-    default: break;
-    }
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
@@ -372,6 +360,13 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 const struct checker checker_entry = {
     .cluster_bytes = sizeof(struct survey_memory),
     .life_bytes = sizeof(struct changes),
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_FILE_WAITS] = on_registered,
+            [RP_SEE_FILE_REGISTERED] = on_registered,
+            [RP_SEE_FILE_DELETED] = on_deleted,
+            [RP_SEE_APPLIED] = on_applied,
+            [RP_SEE_RESTORED] = on_applied,
+        },
     .rest = rest,
 };

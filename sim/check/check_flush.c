@@ -143,16 +143,6 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_FILE_REGISTERED: on_seen_registered(pod, seen); break;
-    case RP_SEE_FLUSH_QUEUED: on_flush_queued(pod, seen); break;
-    case RP_SEE_REGISTER_DONE: on_register_done(pod, seen); break;
-    default: break;
-    }
-}
-
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path)
 {
     const struct flush *flush = own_flush(pod, path);
@@ -261,7 +251,12 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 const struct checker checker_flush = {
     .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct flush *),
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_FILE_REGISTERED] = on_seen_registered,
+            [RP_SEE_FLUSH_QUEUED] = on_flush_queued,
+            [RP_SEE_REGISTER_DONE] = on_register_done,
+        },
     .life_ends = life_ends,
     .rest_all = rest_all,
 };

@@ -73,15 +73,6 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_DIAL: on_dial(pod, seen); break;
-    case RP_SEE_FETCH_END: on_fetch_end(pod, seen); break;
-    default: break;
-    }
-}
-
 /* ---- What is visible -------------------------------------------------------------------------- */
 
 void check_hostile_forged(struct check_pod *pod, struct rp_view path)
@@ -93,4 +84,11 @@ void check_hostile_forged(struct check_pod *pod, struct rp_view path)
     }
 }
 
-const struct checker checker_hostile = {.life_bytes = sizeof(struct dialing), .observe = observe};
+const struct checker checker_hostile = {
+    .life_bytes = sizeof(struct dialing),
+    .on =
+        {
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+        },
+};

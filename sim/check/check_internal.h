@@ -74,11 +74,14 @@ struct check_rest {
     uint64_t missing_count; /* files that it lacks */
 };
 
+typedef void check_hear_fn(struct check_pod *pod, const struct rp_observation *seen);
+
 /* Members that are not given are 0 or NULL. */
 struct checker {
     size_t life_bytes, pod_bytes, cluster_bytes; /* of its state */
     void (*life_begins)(struct check_pod *pod);
-    void (*observe)(struct check_pod *pod, const struct rp_observation *seen);
+    check_hear_fn *on[RP_OBSERVATION_KIND_COUNT]; /* by kind of observation */
+    check_hear_fn *on_any;                        /* for the kinds that `on` does not name */
     void (*life_ends)(struct check_pod *pod, bool is_crash);
     void (*rest)(struct check_pod *pod, struct check_rest *rest);
     void (*rest_all)(struct sim_checks *checks, bool is_live);
@@ -180,6 +183,8 @@ struct sim_checks {
     const struct rp_alloc *alloc;  /* this one's */
     void *state[CHECKER_COUNT];
     struct check_pod *pods, **pods_end; /* in order of birth */
+    /* Who hears of each kind of observation, in the order of the table; NULL ends a list. */
+    check_hear_fn *hearers[RP_OBSERVATION_KIND_COUNT][CHECKER_COUNT + 1];
     bool is_disabled[SIM_PROPERTY_COUNT];
     bool has_hostile;  /* some member is hostile, or was */
     uint32_t releases; /* that ever ran, as bits */

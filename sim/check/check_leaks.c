@@ -150,11 +150,10 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->kind == RP_SEE_HEARTBEAT) {
-        sample_connections(pod);
-    }
+    (void)seen;
+    sample_connections(pod);
 }
 
 /* What waits for the next pull of a file is no leak as long as that file is missing. */
@@ -201,7 +200,10 @@ const struct checker checker_leaks = {
     .life_bytes = sizeof(struct connections),
     .life_begins = life_begins,
     .life_ends = life_ends,
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_HEARTBEAT] = on_heartbeat,
+        },
     .rest = rest,
     .finish = finish,
 };

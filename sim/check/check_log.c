@@ -242,17 +242,6 @@ static void on_file_changed(struct check_pod *pod, const struct rp_observation *
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_LEADER: on_leader(pod, seen); break;
-    case RP_SEE_APPLIED: on_applied(pod, seen); break;
-    case RP_SEE_FILE_REGISTERED:
-    case RP_SEE_FILE_DELETED: on_file_changed(pod, seen); break;
-    default: break;
-    }
-}
-
 /* ---- The whole log once more ------------------------------------------------------------------ */
 
 static bool has_room(struct sim_checks *checks, size_t length_bytes)
@@ -361,4 +350,13 @@ static void finish_all(struct sim_checks *checks)
 }
 
 const struct checker checker_log = {
-    .cluster_bytes = sizeof(struct log), .observe = observe, .finish_all = finish_all};
+    .cluster_bytes = sizeof(struct log),
+    .on =
+        {
+            [RP_SEE_LEADER] = on_leader,
+            [RP_SEE_APPLIED] = on_applied,
+            [RP_SEE_FILE_REGISTERED] = on_file_changed,
+            [RP_SEE_FILE_DELETED] = on_file_changed,
+        },
+    .finish_all = finish_all,
+};

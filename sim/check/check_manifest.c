@@ -318,6 +318,17 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
+static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    pod->life.is_walking = true;
+}
+
+static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    pod->life.is_walked = pod->life.is_walked || seen->value2 == 1;
+}
+
 static void life_begins(struct check_pod *pod)
 {
     struct applied *applied = pod->life_state[CHECK_MANIFEST];
@@ -334,26 +345,21 @@ void check_manifest_history(struct sim_checks *checks, uint64_t index)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_APPLIED: on_applied(pod, seen); break;
-    case RP_SEE_RESTORED: on_restored(pod, seen); break;
-    case RP_SEE_GIVEN_UP: on_given_up(pod, seen); break;
-    case RP_SEE_FILE_REGISTERED: on_registered(pod, seen); break;
-    case RP_SEE_LEADER: on_leader(pod, seen); break;
-    case RP_SEE_BARRIER_END: on_barrier_end(pod, seen); break;
-    case RP_SEE_WALK_BEGIN: pod->life.is_walking = true; break;
-    case RP_SEE_WALK_END: pod->life.is_walked = pod->life.is_walked || seen->value2 == 1; break;
-    case RP_SEE_READY: on_ready(pod, seen); break;
-    default: break;
-    }
-}
-
 const struct checker checker_manifest = {
     .cluster_bytes = sizeof(struct agreement),
     .life_bytes = sizeof(struct applied),
     .life_begins = life_begins,
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_APPLIED] = on_applied,
+            [RP_SEE_RESTORED] = on_restored,
+            [RP_SEE_GIVEN_UP] = on_given_up,
+            [RP_SEE_FILE_REGISTERED] = on_registered,
+            [RP_SEE_LEADER] = on_leader,
+            [RP_SEE_BARRIER_END] = on_barrier_end,
+            [RP_SEE_WALK_BEGIN] = on_walk_begin,
+            [RP_SEE_WALK_END] = on_walk_end,
+            [RP_SEE_READY] = on_ready,
+        },
     .rest_all = rest_all,
 };

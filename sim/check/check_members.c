@@ -29,16 +29,23 @@ static void life_begins(struct check_pod *pod)
     check_forget_all(&said->nonces);
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static bool is_goodbye(const struct rp_observation *seen)
 {
-    if (!rp_view_equal(seen->code, rp_view_text("leave")) ||
-        seen->sha256.length_bytes != RP_NONCE_HEX) {
-        return;
-    }
-    if (seen->kind == RP_SEE_SIGNED) {
+    return rp_view_equal(seen->code, rp_view_text("leave")) &&
+           seen->sha256.length_bytes == RP_NONCE_HEX;
+}
+
+static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (is_goodbye(seen)) {
         struct said *said = pod->state[CHECK_MEMBERS];
         (void)check_record(&said->nonces, pod->checks->alloc, seen->sha256, sizeof(struct rp_view));
-    } else if (seen->kind == RP_SEE_REQUEST_ACCEPTED) {
+    }
+}
+
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (is_goodbye(seen)) {
         struct members *members = pod->life_state[CHECK_MEMBERS];
         struct goodbye *goodbye =
             check_record(&members->goodbyes, &pod->memory.alloc, seen->peer_id, sizeof *goodbye);
@@ -115,6 +122,10 @@ const struct checker checker_members = {
     .life_bytes = sizeof(struct members),
     .pod_bytes = sizeof(struct said),
     .life_begins = life_begins,
-    .observe = observe,
+    .on =
+        {
+            [RP_SEE_SIGNED] = on_signed,
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+        },
     .rest = rest,
 };

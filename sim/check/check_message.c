@@ -440,16 +440,26 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
-    switch (seen->kind) {
-    case RP_SEE_REQUEST_ACCEPTED:
-    case RP_SEE_REQUEST_REFUSED: on_judged(pod, seen); break;
-    case RP_SEE_PEER: take_effect(pod, "effect/registry", "the registry is changed", 5); break;
-    case RP_SEE_PROPOSED: take_effect(pod, "effect/proposed", "a command is on its way", 6); break;
-    default: break;
-    }
+    (void)seen;
+    take_effect(pod, "effect/registry", "the registry is changed", 5);
+}
+
+static void on_proposed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    take_effect(pod, "effect/proposed", "a command is on its way", 6);
 }
 
 const struct checker checker_message = {
-    .life_bytes = sizeof(struct messages), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct messages),
+    .on =
+        {
+            [RP_SEE_REQUEST_ACCEPTED] = on_judged,
+            [RP_SEE_REQUEST_REFUSED] = on_judged,
+            [RP_SEE_PEER] = on_peer,
+            [RP_SEE_PROPOSED] = on_proposed,
+        },
+    .rest = rest,
+};

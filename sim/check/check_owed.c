@@ -85,6 +85,9 @@ static bool is_awaited_from(const struct check_life *life, uint64_t source)
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (!is_judged(pod)) {
+        return;
+    }
     if (check_entry(pod, seen->path) == NULL ||
         rp_manifest_is_waiting(check_manifest_of(pod), seen->path)) {
         settle(pod, seen->path); /* deleted since the walk read its page; or nobody reads it yet */
@@ -103,6 +106,9 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 /* After check_pull.c: a version that replaced the one whose pull ends is still announced. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (!is_judged(pod)) {
+        return;
+    }
     struct owed *owed = find(pod, seen->path);
     const struct check_path *record = check_path_find(pod, seen->path);
     bool is_replaced = seen->value == RP_PULL_OBSOLETE && record != NULL && record->owed_count != 0;
@@ -121,12 +127,17 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    settle(pod, seen->path);
+    if (is_judged(pod)) {
+        settle(pod, seen->path);
+    }
 }
 
 /* invariants.md, outcome-accounting: what counts as here has the right bytes. */
 static void on_found(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (!is_judged(pod)) {
+        return;
+    }
     if (!check_store_is_exempt(pod, seen->path) &&
         !check_store_holds(pod, seen->path, seen->sha256)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "found/not-here",
@@ -136,26 +147,18 @@ static void on_found(struct check_pod *pod, const struct rp_observation *seen)
     settle(pod, seen->path);
 }
 
-static void take(struct check_pod *pod, const struct rp_observation *seen,
-                 void (*heard)(struct check_pod *pod, const struct rp_observation *seen))
-{
-    if (is_judged(pod)) {
-        heard(pod, seen);
-    }
-}
-
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct account *account = pod->life_state[CHECK_OWED];
-    switch (seen->kind) {
-    case RP_SEE_STARTED: account->is_pulling = true; break;
-    case RP_SEE_READY: account->is_changed = true; break;
-    case RP_SEE_ANNOUNCED: take(pod, seen, on_announced); break;
-    case RP_SEE_PULL_END: take(pod, seen, on_pull_end); break;
-    case RP_SEE_FILE_DELETED: take(pod, seen, on_deleted); break;
-    case RP_SEE_OWED_FOUND: take(pod, seen, on_found); break;
-    default: break;
-    }
+    (void)seen;
+    account->is_pulling = true;
+}
+
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct account *account = pod->life_state[CHECK_OWED];
+    (void)seen;
+    account->is_changed = true;
 }
 
 /* ---- Against the node's ----------------------------------------------------------------------- */
@@ -187,4 +190,15 @@ void check_owed_step(struct check_pod *pod)
     compare(pod, "catchup_dropped", status.catchup_dropped, OWED_DROPPED);
 }
 
-const struct checker checker_owed = {.life_bytes = sizeof(struct account), .observe = observe};
+const struct checker checker_owed = {
+    .life_bytes = sizeof(struct account),
+    .on =
+        {
+            [RP_SEE_STARTED] = on_started,
+            [RP_SEE_READY] = on_ready,
+            [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_PULL_END] = on_pull_end,
+            [RP_SEE_FILE_DELETED] = on_deleted,
+            [RP_SEE_OWED_FOUND] = on_found,
+        },
+};

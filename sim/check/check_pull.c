@@ -421,21 +421,11 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct history *history = pod->life_state[CHECK_PULL];
-    switch (seen->kind) {
-    case RP_SEE_ANNOUNCED: on_announced(pod, seen); break;
-    case RP_SEE_PULL_BEGIN: on_pull_begin(pod, seen); break;
-    case RP_SEE_PULL_PAUSED: on_pull_paused(pod, seen); break;
-    case RP_SEE_ATTEMPT_BEGIN: on_attempt(pod, seen); break;
-    case RP_SEE_ABSENT: on_absent(pod, seen); break;
-    case RP_SEE_DIAL: on_dial(pod, seen); break;
-    case RP_SEE_FETCH_END: on_fetch_end(pod, seen); break;
-    case RP_SEE_PULL_END: on_pull_end(pod, seen); break;
-    case RP_SEE_PEER: history->peer_change_count += 1; break;
-    default: break;
-    }
+    (void)seen;
+    history->peer_change_count += 1;
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
@@ -478,4 +468,18 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_pull = {
-    .life_bytes = sizeof(struct history), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct history),
+    .on =
+        {
+            [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_PULL_BEGIN] = on_pull_begin,
+            [RP_SEE_PULL_PAUSED] = on_pull_paused,
+            [RP_SEE_ATTEMPT_BEGIN] = on_attempt,
+            [RP_SEE_ABSENT] = on_absent,
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+            [RP_SEE_PULL_END] = on_pull_end,
+            [RP_SEE_PEER] = on_peer,
+        },
+    .rest = rest,
+};

@@ -89,7 +89,7 @@ static void check_owed(struct check_pod *pod)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_any(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct idling *idling = pod->life_state[CHECK_QUEUE];
     idling->accepted_count += seen->kind == RP_SEE_REQUEST_ACCEPTED;
@@ -120,4 +120,4 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_queue = {
-    .life_bytes = sizeof(struct idling), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct idling), .on_any = on_any, .rest = rest};

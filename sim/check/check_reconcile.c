@@ -137,22 +137,40 @@ bool check_reconcile_is_running(const struct check_pod *pod)
     return run->is_running;
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->life_state[CHECK_RECONCILE];
-    switch (seen->kind) {
-    case RP_SEE_RECONCILE_BEGIN:
-        *run = (struct run){.is_running = true, .is_act = seen->value2 != 0};
-        break;
-    case RP_SEE_RECONCILE_LISTED: run->is_listed = seen->value2 != 0; break;
-    case RP_SEE_RECONCILE_DELETE: on_delete(pod, seen); break;
-    case RP_SEE_RECONCILE_SWEPT:
-        run->is_manifest_swept = run->is_manifest_swept || seen->value == RP_RECONCILE_ENTRY;
-        break;
-    case RP_SEE_RECONCILE_END: run->is_running = false; break;
-    default: break;
-    }
+    *run = (struct run){.is_running = true, .is_act = seen->value2 != 0};
+}
+
+static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct run *run = pod->life_state[CHECK_RECONCILE];
+    run->is_listed = seen->value2 != 0;
+}
+
+static void on_swept(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct run *run = pod->life_state[CHECK_RECONCILE];
+    run->is_manifest_swept = run->is_manifest_swept || seen->value == RP_RECONCILE_ENTRY;
+}
+
+static void on_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct run *run = pod->life_state[CHECK_RECONCILE];
+    (void)seen;
+    run->is_running = false;
 }
 
 const struct checker checker_reconcile = {
-    .pod_bytes = sizeof(struct rp_table), .life_bytes = sizeof(struct run), .observe = observe};
+    .pod_bytes = sizeof(struct rp_table),
+    .life_bytes = sizeof(struct run),
+    .on =
+        {
+            [RP_SEE_RECONCILE_BEGIN] = on_begin,
+            [RP_SEE_RECONCILE_LISTED] = on_listed,
+            [RP_SEE_RECONCILE_DELETE] = on_delete,
+            [RP_SEE_RECONCILE_SWEPT] = on_swept,
+            [RP_SEE_RECONCILE_END] = on_end,
+        },
+};

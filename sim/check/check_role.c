@@ -44,11 +44,11 @@ void check_role_call_ends(struct check_pod *pod)
     role->sender[0] = '\0';
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (seen->kind != RP_SEE_REQUEST_ACCEPTED || manifest == NULL ||
-        !rp_view_equal(seen->code, rp_view_text("forward"))) {
+    const struct rp_manifest *manifest =
+        rp_view_equal(seen->code, rp_view_text("forward")) ? check_manifest_of(pod) : NULL;
+    if (manifest == NULL) {
         return;
     }
     struct role *role = pod->life_state[CHECK_ROLE];
@@ -61,4 +61,10 @@ static void observe(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-const struct checker checker_role = {.life_bytes = sizeof(struct role), .observe = observe};
+const struct checker checker_role = {
+    .life_bytes = sizeof(struct role),
+    .on =
+        {
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+        },
+};

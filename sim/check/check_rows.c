@@ -162,16 +162,19 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    if (seen->kind != RP_SEE_FILE_REGISTERED && seen->kind != RP_SEE_FILE_DELETED) {
-        return;
-    }
     on_entry_changed(pod, seen);
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         (seen->kind == RP_SEE_FILE_REGISTERED ? on_registered : on_deleted)(pod, seen);
     }
 }
 
-const struct checker checker_rows = {.observe = observe};
+const struct checker checker_rows = {
+    .on =
+        {
+            [RP_SEE_FILE_REGISTERED] = on_file,
+            [RP_SEE_FILE_DELETED] = on_file,
+        },
+};

@@ -33,22 +33,18 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    switch (seen->kind) {
-    case RP_SEE_DIAL: on_dial(pod, seen); break;
-    case RP_SEE_SERVE_BYTES: on_serve_bytes(pod, seen); break;
-    case RP_SEE_PUBLISH_BEGIN:
-        if (pod->life.is_stopping) {
-            violate(pod, "stop/publish", "its publication is requested", seen->path);
-        }
-        break;
-    case RP_SEE_STOP_BEGIN:
-        if (pod->life.active_count != 0 || rp_table_count(&pod->life.serves) != 0) {
-            check_reached(pod, SIM_PROP_CANCEL_STOPS_WORK);
-        }
-        break;
-    default: break;
+    if (pod->life.is_stopping) {
+        violate(pod, "stop/publish", "its publication is requested", seen->path);
+    }
+}
+
+static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    if (pod->life.active_count != 0 || rp_table_count(&pod->life.serves) != 0) {
+        check_reached(pod, SIM_PROP_CANCEL_STOPS_WORK);
     }
 }
 
@@ -59,4 +55,12 @@ void check_stop_visible(struct check_pod *pod, struct rp_view path)
     }
 }
 
-const struct checker checker_stop = {.observe = observe};
+const struct checker checker_stop = {
+    .on =
+        {
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
+            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+            [RP_SEE_STOP_BEGIN] = on_stop_begin,
+        },
+};

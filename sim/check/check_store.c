@@ -52,6 +52,11 @@ static void life_begins(struct check_pod *pod)
     }
 }
 
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    pod->was_ready = pod->was_ready || seen->value != 0;
+}
+
 /* Who goes by content has hashed these bytes before, and was told by the disk that nothing has
  * changed since: no look at them. */
 static bool is_from_memory(const struct check_pod *pod, const struct rp_observation *seen)
@@ -231,18 +236,16 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_READY: pod->was_ready = pod->was_ready || seen->value != 0; break;
-    case RP_SEE_PRESENT:
-    case RP_SEE_ABSENT: on_judged(pod, seen); break;
-    case RP_SEE_PUBLISH_BEGIN: on_publish_begin(pod, seen); break;
-    case RP_SEE_PULL_END: on_pull_end(pod, seen); break;
-    case RP_SEE_SERVE_BEGIN: on_serve_begin(pod, seen); break;
-    case RP_SEE_SERVE_BYTES: on_serve_bytes(pod, seen); break;
-    default: break;
-    }
-}
-
-const struct checker checker_store = {.life_begins = life_begins, .observe = observe};
+const struct checker checker_store = {
+    .life_begins = life_begins,
+    .on =
+        {
+            [RP_SEE_READY] = on_ready,
+            [RP_SEE_PRESENT] = on_judged,
+            [RP_SEE_ABSENT] = on_judged,
+            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+            [RP_SEE_PULL_END] = on_pull_end,
+            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
+            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
+        },
+};

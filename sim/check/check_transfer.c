@@ -140,7 +140,7 @@ static void check_bytes(struct check_pod *pod, const struct check_pull *pull,
     }
 }
 
-static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+static void check_try(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull == NULL || !pull->has_tried) {
@@ -191,6 +191,12 @@ static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    check_try(pod, seen);
+    check_cost(pod, seen);
+}
+
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value != RP_PULL_FAILED) {
@@ -198,20 +204,15 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_ABSENT: on_absent(pod, seen); break;
-    case RP_SEE_ATTEMPT_BEGIN: on_attempt(pod, seen); break;
-    case RP_SEE_DIAL: on_dial(pod, seen); break;
-    case RP_SEE_ACK: on_ack(pod, seen); break;
-    case RP_SEE_FETCH_END:
-        on_fetch_end(pod, seen);
-        check_cost(pod, seen);
-        break;
-    case RP_SEE_PULL_END: on_pull_end(pod, seen); break;
-    default: break;
-    }
-}
-
-const struct checker checker_transfer = {.life_bytes = sizeof(struct rp_table), .observe = observe};
+const struct checker checker_transfer = {
+    .life_bytes = sizeof(struct rp_table),
+    .on =
+        {
+            [RP_SEE_ABSENT] = on_absent,
+            [RP_SEE_ATTEMPT_BEGIN] = on_attempt,
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_ACK] = on_ack,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+            [RP_SEE_PULL_END] = on_pull_end,
+        },
+};

@@ -185,8 +185,17 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
 
 /* ---- Joins, barriers, proposals, first frames -------------------------------------------------- */
 
-static void on_join_end(struct check_pod *pod)
+static void on_join_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct waits *waits = pod->life_state[CHECK_WAIT];
+    (void)seen;
+    waits->is_joining = true;
+    waits->join_ns = check_clock(pod);
+}
+
+static void on_join_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
     struct waits *waits = pod->life_state[CHECK_WAIT];
     if (waits->is_joining) {
         waits->is_joining = false;
@@ -240,8 +249,9 @@ static void on_propose_end(struct check_pod *pod, const struct rp_observation *s
 }
 
 /* Looked at once a health interval: the node has a list of its connections, not we. */
-static void look_at_first_frames(struct check_pod *pod)
+static void look_at_first_frames(struct check_pod *pod, const struct rp_observation *seen)
 {
+    (void)seen;
     struct waits *waits = pod->life_state[CHECK_WAIT];
     const struct rp_node *node = sim_pod_node(pod->pod);
     rp_time_ns now_ns = check_now(pod->checks);
@@ -254,28 +264,6 @@ static void look_at_first_frames(struct check_pod *pod)
     rp_time_ns frozen_ns = sim_pod_frozen_ns(pod->pod);
     check_not_longer(pod, "first-frame", "a connection without a first frame",
                      waited_ns > frozen_ns ? waited_ns - frozen_ns : 0, RP_FIRST_FRAME_TIMEOUT_NS);
-}
-
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct waits *waits = pod->life_state[CHECK_WAIT];
-    switch (seen->kind) {
-    case RP_SEE_DIAL: on_dial(pod, seen); break;
-    case RP_SEE_FETCH_END: on_fetch_end(pod, seen); break;
-    case RP_SEE_SERVE_BEGIN: on_serve_begin(pod, seen); break;
-    case RP_SEE_SERVE_END: on_serve_end(pod, seen); break;
-    case RP_SEE_JOIN_BEGIN:
-        waits->is_joining = true;
-        waits->join_ns = check_clock(pod);
-        break;
-    case RP_SEE_JOIN_END: on_join_end(pod); break;
-    case RP_SEE_BARRIER_BEGIN: on_barrier_begin(pod, seen); break;
-    case RP_SEE_BARRIER_END: on_barrier_end(pod, seen); break;
-    case RP_SEE_PROPOSED: on_proposed(pod, seen); break;
-    case RP_SEE_PROPOSE_END: on_propose_end(pod, seen); break;
-    case RP_SEE_HEARTBEAT: look_at_first_frames(pod); break;
-    default: break;
-    }
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
@@ -302,4 +290,20 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_wait = {
-    .life_bytes = sizeof(struct waits), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct waits),
+    .on =
+        {
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
+            [RP_SEE_SERVE_END] = on_serve_end,
+            [RP_SEE_JOIN_BEGIN] = on_join_begin,
+            [RP_SEE_JOIN_END] = on_join_end,
+            [RP_SEE_BARRIER_BEGIN] = on_barrier_begin,
+            [RP_SEE_BARRIER_END] = on_barrier_end,
+            [RP_SEE_PROPOSED] = on_proposed,
+            [RP_SEE_PROPOSE_END] = on_propose_end,
+            [RP_SEE_HEARTBEAT] = look_at_first_frames,
+        },
+    .rest = rest,
+};

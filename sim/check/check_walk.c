@@ -108,16 +108,11 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
     check_tuples_clear(&pod->memory.alloc, &walk->visited);
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->life_state[CHECK_WALK];
-    switch (seen->kind) {
-    case RP_SEE_WALK_BEGIN: on_begin(pod, seen); break;
-    case RP_SEE_WALK_END: on_end(pod, seen); break;
-    case RP_SEE_ANNOUNCED: on_announced(pod, seen); break;
-    case RP_SEE_FILE_DELETED: walk->deleted_count += 1; break;
-    default: break;
-    }
+    (void)seen;
+    walk->deleted_count += 1;
 }
 
 static void rest(struct check_pod *pod, struct check_rest *rest)
@@ -134,4 +129,13 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_walk = {
-    .life_bytes = sizeof(struct walk), .observe = observe, .rest = rest};
+    .life_bytes = sizeof(struct walk),
+    .on =
+        {
+            [RP_SEE_WALK_BEGIN] = on_begin,
+            [RP_SEE_WALK_END] = on_end,
+            [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_FILE_DELETED] = on_deleted,
+        },
+    .rest = rest,
+};

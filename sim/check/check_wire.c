@@ -473,21 +473,15 @@ static void check_staleness(struct check_pod *pod, const struct rp_observation *
     }
 }
 
-static void observe(struct check_pod *pod, const struct rp_observation *seen)
+static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->kind == RP_SEE_SIGNED) {
-        on_signed(pod, seen);
-    } else if (seen->kind == RP_SEE_JOIN_SAID) {
-        on_join_said(pod, seen);
-    } else if (seen->kind == RP_SEE_JOIN_BELIEVED) {
-        on_join_believed(pod, seen);
-    }
-    if (seen->kind == RP_SEE_REQUEST_REFUSED && seen->error == RP_ERR_TIME) {
+    if (seen->error == RP_ERR_TIME) {
         check_staleness(pod, seen);
     }
-    if (seen->kind != RP_SEE_REQUEST_ACCEPTED) {
-        return;
-    }
+}
+
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
     check_freshness(pod, seen);
     if (seen->sha256.length_bytes != 0) {
         check_binding(pod, seen);
@@ -502,8 +496,17 @@ static void life_begins(struct check_pod *pod)
     *secrets = sim_secrets_of(pod->config, sim_pod_release(pod->pod));
 }
 
-const struct checker checker_wire = {.life_bytes = sizeof(struct sim_secrets),
-                                     .life_begins = life_begins,
-                                     .cluster_bytes = sizeof(struct requests),
-                                     .pod_bytes = sizeof(struct goodbye),
-                                     .observe = observe};
+const struct checker checker_wire = {
+    .life_bytes = sizeof(struct sim_secrets),
+    .life_begins = life_begins,
+    .cluster_bytes = sizeof(struct requests),
+    .pod_bytes = sizeof(struct goodbye),
+    .on =
+        {
+            [RP_SEE_SIGNED] = on_signed,
+            [RP_SEE_JOIN_SAID] = on_join_said,
+            [RP_SEE_JOIN_BELIEVED] = on_join_believed,
+            [RP_SEE_REQUEST_REFUSED] = on_refused,
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+        },
+};
