@@ -72,7 +72,7 @@ static void hide_result(struct disk_op *op, int error)
     }
     op->inner.handle = 0;
     op->inner.taken_bytes = 0;
-    op->inner.chunk = (struct rp_chunk){NULL, NULL, 0};
+    op->inner.chunk = (struct rp_chunk){0};
     op->inner.items = NULL;
     op->inner.item_count = 0;
 }

@@ -206,7 +206,7 @@ static size_t pass_changed(struct hostile_conn *conn, struct rp_chunk chunk)
     if (conn->misdeed.kind == FAULT_HOSTILE_FORGERY) {
         hostile_forge(&conn->misdeed, conn->body_bytes, bytes, length);
     } else {
-        memcpy(bytes, chunk.bytes, length);
+        memcpy(bytes, rp_chunk_view(chunk).bytes, length);
         uint8_t change = (uint8_t)(1 + fault_random_below(&params->random, 255));
         bytes[fault_random_below(&params->random, length)] ^= change;
     }

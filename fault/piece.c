@@ -34,7 +34,7 @@ void fault_piece_corrupt(const struct rp_alloc *alloc, const struct fault_random
     if (rp_block_new(alloc, chunk->length_bytes, &block, &bytes) != 0) {
         return;
     }
-    memcpy(bytes, chunk->bytes, chunk->length_bytes);
+    memcpy(bytes, rp_chunk_view(*chunk).bytes, chunk->length_bytes);
     uint64_t bit = fault_random_below(random, (uint64_t)chunk->length_bytes * 8);
     bytes[bit / 8] ^= (uint8_t)(1u << (bit % 8));
     rp_block_release(chunk->block);

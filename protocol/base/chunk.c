@@ -16,7 +16,7 @@ static void heap_block_destroy(struct rp_block_kind const *kind, void *block)
     rp_release(heap->alloc, heap);
 }
 
-static const struct rp_block_kind HEAP_BLOCK = {"heap", heap_block_destroy};
+static const struct rp_block_kind HEAP_BLOCK = {"heap", heap_block_destroy, NULL};
 
 struct rp_block *rp_block_retain(struct rp_block *block)
 {
@@ -54,17 +54,4 @@ int rp_block_new(const struct rp_alloc *alloc, size_t length_bytes, struct rp_bl
     *block_out = &heap->block;
     *bytes_out = heap->bytes;
     return 0;
-}
-
-struct rp_chunk rp_chunk_of(struct rp_block *block)
-{
-    struct rp_chunk chunk = {block, block->bytes, block->length_bytes};
-    return chunk;
-}
-
-struct rp_chunk rp_chunk_slice(struct rp_chunk chunk, size_t offset, size_t length_bytes)
-{
-    RP_ASSERT(offset <= chunk.length_bytes && length_bytes <= chunk.length_bytes - offset);
-    struct rp_chunk slice = {chunk.block, chunk.bytes + offset, length_bytes};
-    return slice;
 }

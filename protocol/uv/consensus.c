@@ -119,7 +119,7 @@ static void lent_destroy(struct rp_block_kind const *kind, void *block)
     rp_release(lent->alloc, lent);
 }
 
-static const struct rp_block_kind LENT = {"consensus snapshot", lent_destroy};
+static const struct rp_block_kind LENT = {"consensus snapshot", lent_destroy, NULL};
 
 /* NULL: no memory. */
 static struct rp_block *lend(const struct real_consensus *consensus, const struct sent *sent,

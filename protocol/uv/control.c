@@ -257,7 +257,7 @@ static void take_head(struct control_conn *conn, struct rp_chunk chunk)
     struct real_control *control = conn->control;
     size_t former = conn->head.length_bytes, room = REAL_HTTP_HEAD_BYTES_MAX - former;
     size_t taken = chunk.length_bytes < room ? chunk.length_bytes : room;
-    if (rp_buffer_append(&conn->head, rp_view_make(chunk.bytes, taken)) != 0) {
+    if (rp_buffer_append(&conn->head, rp_view_make(rp_chunk_view(chunk).bytes, taken)) != 0) {
         cut(conn);
         return;
     }

@@ -155,7 +155,7 @@ static void write_more(struct control_upload *upload)
     union {
         const uint8_t *bytes;
         char *base; /* libuv only reads it */
-    } view = {upload->chunk.bytes};
+    } view = {rp_chunk_view(upload->chunk).bytes};
     uv_buf_t buffer = uv_buf_init(view.base, (unsigned)upload->chunk.length_bytes);
     upload->write.data = upload;
     upload->is_writing = true;

@@ -44,7 +44,7 @@ static size_t receive_room(struct real_net *net)
 static void deliver(struct net_conn *conn, size_t length_bytes)
 {
     struct real_net *net = conn->net;
-    struct rp_chunk chunk = {net->block, net->block_bytes + net->block_used, length_bytes};
+    struct rp_chunk chunk = {net->block, net->block_used, length_bytes};
     net->block_used += length_bytes;
     net->events.received(net->events.context, conn->handle, chunk);
     if (net->block->reference_count == 1) {
@@ -154,8 +154,8 @@ static ssize_t send_pieces(const struct net_conn *conn)
     struct msghdr message = {.msg_iov = parts};
     for (const struct net_piece *piece = conn->first_piece;
          piece != NULL && message.msg_iovlen < PIECES_MAX; piece = piece->next) {
-        parts[message.msg_iovlen] =
-            (struct iovec){(void *)(uintptr_t)piece->chunk.bytes, piece->chunk.length_bytes};
+        parts[message.msg_iovlen] = (struct iovec){
+            (void *)(uintptr_t)rp_chunk_view(piece->chunk).bytes, piece->chunk.length_bytes};
         message.msg_iovlen += 1;
     }
     /* The end of the stream goes with the last bytes. */
@@ -218,7 +218,8 @@ static size_t send_tls(struct net_conn *conn, struct rp_chunk chunk)
     while (taken < chunk.length_bytes && conn->queued_bytes < REAL_NET_SEND_BYTES_MAX) {
         size_t rest = chunk.length_bytes - taken;
         size_t part = rest < TLS_PIECE_BYTES ? rest : TLS_PIECE_BYTES;
-        if (real_tls_write(conn->tls, rp_view_make(chunk.bytes + taken, part)) != 0 ||
+        if (real_tls_write(conn->tls, rp_view_make(rp_chunk_view(chunk).bytes + taken, part)) !=
+                0 ||
             !flush_tls(conn)) {
             is_broken(conn);
             return chunk.length_bytes;

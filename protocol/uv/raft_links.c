@@ -49,7 +49,7 @@ static void text_destroy(struct rp_block_kind const *kind, void *block)
     rp_release(alloc, text);
 }
 
-static const struct rp_block_kind TEXT = {"consensus message", text_destroy};
+static const struct rp_block_kind TEXT = {"consensus message", text_destroy, NULL};
 
 /* NULL: no memory. */
 static struct text_block *text_new(const struct rp_alloc *alloc, size_t length_bytes)
@@ -151,7 +151,7 @@ static struct rp_chunk rest_of(const struct outgoing *outgoing, size_t sent_byte
         }
         sent_bytes -= length_bytes;
     }
-    return (struct rp_chunk){NULL, NULL, 0};
+    return (struct rp_chunk){0};
 }
 
 static void push(struct raft_link *link, struct outgoing *outgoing)

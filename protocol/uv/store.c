@@ -185,7 +185,7 @@ static bool hold(struct store_file *file, struct rp_chunk chunk)
         return false;
     }
     if (chunk.length_bytes > 0) {
-        memcpy(file->held + file->held_bytes, chunk.bytes, chunk.length_bytes);
+        memcpy(file->held + file->held_bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
     }
     file->held_bytes += chunk.length_bytes;
     return true;

@@ -309,9 +309,9 @@ void check_log_restored(struct check_pod *pod);
 void check_log_history(struct check_pod *pod, const struct rp_manifest *manifest);
 
 void check_message_opened(struct check_pod *pod, uint64_t conn, bool is_inbound);
-void check_message_begins(struct check_pod *pod, uint64_t conn, struct rp_view bytes);
+void check_message_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
 void check_message_ends(struct check_pod *pod);
-void check_message_sent(struct check_pod *pod, uint64_t conn, struct rp_view bytes);
+void check_message_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
 void check_message_closed(struct check_pod *pod, uint64_t conn, bool is_by_node);
 void check_message_effect(struct check_pod *pod, enum sim_effect effect);
 void check_message_called(struct check_pod *pod, enum sim_store_call call);

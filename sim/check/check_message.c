@@ -192,8 +192,12 @@ static bool is_heartbeat(const struct conn *conn)
 }
 
 /* Byte by byte (FNV-1a): the pieces that arrive are not those that were sent. */
-static void note_said(struct conn *conn, struct rp_view bytes)
+static void note_said(struct conn *conn, struct rp_chunk chunk)
 {
+    if (conn->head_count == sizeof conn->head && !is_heartbeat(conn)) {
+        return;
+    }
+    struct rp_view bytes = rp_chunk_view(chunk);
     note_head(conn, bytes);
     bool is_other = conn->head_count == sizeof conn->head && !is_heartbeat(conn);
     for (size_t at = 0; at < bytes.length_bytes && !is_other; at += 1) {
@@ -211,7 +215,7 @@ static bool needs_no_mac(const struct check_pod *pod, const struct conn *conn)
             check_wire_is_heartbeat(pod, conn->said));
 }
 
-void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_view bytes)
+void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
     struct messages *messages = pod->life_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
@@ -327,11 +331,11 @@ static struct rp_view without_proof(struct rp_view bytes)
     return bytes;
 }
 
-void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_view bytes)
+void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
     struct call *call = call_of(pod);
     if (call->is_open && call->conn == number && call->is_inbound && !call->is_trusted) {
-        add_work(call, 1, without_proof(bytes));
+        add_work(call, 1, without_proof(rp_chunk_view(bytes)));
     }
     struct conn *conn = conn_find(pod, number);
     if (conn == NULL) {

@@ -67,9 +67,9 @@ struct sim_check_port {
     /* ---- Its network and memory (port_watch.h) ---- */
     void (*conn_opened)(struct check_pod *pod, uint64_t conn, bool is_inbound);
     /* The node is given bytes; until call_ends it works on them. */
-    void (*call_begins)(struct check_pod *pod, uint64_t conn, struct rp_view bytes);
+    void (*call_begins)(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
     void (*call_ends)(struct check_pod *pod);
-    void (*conn_sent)(struct check_pod *pod, uint64_t conn, struct rp_view bytes);
+    void (*conn_sent)(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
     /* is_by_node: the node closed or aborted it; else it is dead. */
     void (*conn_closed)(struct check_pod *pod, uint64_t conn, bool is_by_node);
     void (*effect)(struct check_pod *pod, enum sim_effect effect);

@@ -19,7 +19,7 @@ static void destroy_message_block(const struct rp_block_kind *kind, void *block)
     rp_release(holder->alloc, holder);
 }
 
-static const struct rp_block_kind MESSAGE_BLOCK = {"raft-message", destroy_message_block};
+static const struct rp_block_kind MESSAGE_BLOCK = {"raft-message", destroy_message_block, NULL};
 
 static const struct message_block *holder_of(struct rp_chunk chunk)
 {

@@ -252,8 +252,7 @@ static int make_ports(struct sim_pod *pod)
     pod->ports.clock = *sim_clock_attach(pod->clock, &gate, pod->number);
     sim_store_set_names(pod->store, rp_release_traits(pod->release));
     pod->ports.store = *sim_store_attach(pod->store, &gate, &pod->ports.clock);
-    pod->hasher =
-        (struct sim_hasher){&world->alloc, rp_hasher_port(world->run->hasher), pod, sim_pod_hashed};
+    pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed};
     pod->ports.hash = sim_hasher_port(&pod->hasher);
     pod->ports.random = (struct rp_random_port){pod, fill_random};
     pod->ports.log = (struct rp_log_port){pod, write_log};

@@ -44,8 +44,7 @@ static size_t net_send(void *state, rp_conn conn, struct rp_chunk chunk)
 {
     struct sim_port_watch *watch = state;
     size_t taken = watch->net.send(watch->net.state, conn, chunk);
-    struct rp_view bytes = rp_chunk_view(chunk);
-    watch->check->conn_sent(watch->pod, conn, rp_view_make(bytes.bytes, taken));
+    watch->check->conn_sent(watch->pod, conn, rp_chunk_slice(chunk, 0, taken));
     return taken;
 }
 
@@ -186,7 +185,7 @@ static void on_asked(void *context, size_t size_bytes)
 static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 {
     struct sim_port_watch *watch = context;
-    watch->check->call_begins(watch->pod, conn, rp_chunk_view(chunk));
+    watch->check->call_begins(watch->pod, conn, chunk);
     watch->memory->context = watch;
     watch->memory->asked = on_asked;
     watch->node_events.received(watch->node_events.context, conn, chunk);

@@ -10,7 +10,6 @@
 #include "protocol/manifest/entry_pool.h"
 #include "protocol/node/node.h"
 #include "protocol/replication/fetch_client.h"
-#include "protocol/wire/hasher.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/port_watch.h"
@@ -145,7 +144,6 @@ struct sim_run {
     struct sim_event_queue *queue;
     struct sim_trace *trace;
     struct sim_bodies *bodies;
-    struct rp_hasher *hasher;
     struct sim_dns *dns;
     struct sim_net *net;
     struct sim_disks *disks;

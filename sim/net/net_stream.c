@@ -266,7 +266,7 @@ static void note_piece(const struct net_conn *conn, unsigned index, struct rp_ch
     uint64_t note[5] = {conn->serial << 1 | index, chunk.length_bytes, is_end ? 1u : 0u, 0, 0};
     if (chunk.length_bytes > 0 && !sim_body_identify(chunk, &note[3], &note[4])) {
         note[2] += 2;
-        note[3] = XXH3_64bits(chunk.bytes, chunk.length_bytes);
+        note[3] = XXH3_64bits(rp_chunk_view(chunk).bytes, chunk.length_bytes);
     }
     sim_trace_note_words(net->spec.trace, "net", note, 5);
 }
@@ -639,7 +639,7 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
     for (uint32_t number = 0; number < count; number += 1) {
         struct rp_chunk chunk = piece_at(stream, 0)->chunk;
         if (chunk.length_bytes > 0) {
-            memcpy(bytes + at, chunk.bytes, chunk.length_bytes);
+            memcpy(bytes + at, rp_chunk_view(chunk).bytes, chunk.length_bytes);
             at += chunk.length_bytes;
         }
         if (number + 1 < count) {

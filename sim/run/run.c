@@ -161,7 +161,6 @@ static void run_free(struct sim_run *run)
     sim_transfers_free(run->transfers);
     sim_faults_free(run->faults);
     sim_bodies_free(run->bodies);
-    rp_hasher_free(run->hasher);
     sim_trace_free(run->trace);
     sim_event_queue_free(run->queue);
     clear_result(&run->result);
@@ -186,10 +185,7 @@ static int make_parts(struct sim_run *run, uint64_t permutation_key)
         error = sim_trace_new(alloc, 0, &run->trace);
     }
     if (error == 0) {
-        error = sim_bodies_new(alloc, SIM_BODY_CACHE_BYTES, &run->bodies);
-    }
-    if (error == 0) {
-        error = rp_hasher_new(alloc, &run->hasher);
+        error = sim_bodies_new(alloc, &run->bodies);
     }
     if (error == 0) {
         error = sim_dns_new(alloc, run->seed, &run->dns);

@@ -79,7 +79,7 @@ static bool replace(struct passing_datagram *datagram, struct rp_chunk *chunk,
     const char *bytes = lua_tolstring(datagram->passing.attacker->script->lua, -1, &length_bytes);
     struct rp_chunk fresh;
     if (length_bytes == 0) {
-        put_chunk(chunk, (struct rp_chunk){original, NULL, 0}, original);
+        put_chunk(chunk, (struct rp_chunk){original, 0, 0}, original);
         return false;
     }
     if (sim_pod_raft_chunk(datagram->receiver, rp_view_make(bytes, length_bytes), &fresh) != 0) {

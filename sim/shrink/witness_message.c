@@ -84,9 +84,10 @@ static void note_sent(struct shrink_witness *witness, const struct sim_net_passa
 {
     static const char key[] = "\"nonce\":\"";
     size_t key_bytes = sizeof key - 1;
-    for (size_t at = 0; at + key_bytes + RP_NONCE_HEX <= chunk.length_bytes && at < 4096; at += 1) {
-        if (memcmp(chunk.bytes + at, key, key_bytes) == 0) {
-            struct rp_view nonce = rp_view_make(chunk.bytes + at + key_bytes, RP_NONCE_HEX);
+    struct rp_view sent = rp_chunk_view(chunk);
+    for (size_t at = 0; at + key_bytes + RP_NONCE_HEX <= sent.length_bytes && at < 4096; at += 1) {
+        if (memcmp(sent.bytes + at, key, key_bytes) == 0) {
+            struct rp_view nonce = rp_view_make(sent.bytes + at + key_bytes, RP_NONCE_HEX);
             double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
             witness->sent[witness->sent_count % WITNESS_SENT_MAX] =
                 (struct sent){witness_digest(nonce), now_s, passage->from};

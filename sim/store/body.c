@@ -1,26 +1,30 @@
 #include "sim/store/body.h"
 
 #include <xxhash.h>
+#if __has_include(<sanitizer/asan_interface.h>)
+#include <sanitizer/asan_interface.h>
+#else
+#define ASAN_POISON_MEMORY_REGION(bytes, length_bytes)   ((void)0)
+#define ASAN_UNPOISON_MEMORY_REGION(bytes, length_bytes) ((void)0)
+#endif
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "protocol/wire/auth.h"
+#include "protocol/base/table.h"
+#include "protocol/wire/hasher.h"
 
-#define KEY_LITERAL      (UINT64_C(1) << 63)
-#define KEY_SPARSE       (UINT64_C(1) << 62)
-#define BUCKET_COUNT     8192u /* the cache holds 16384 of the smallest pieces */
-#define ROOM_FIRST_BYTES ((size_t)4096)
+#define KEY_LITERAL   (UINT64_C(1) << 63)
+#define KEY_SPARSE    (UINT64_C(1) << 62)
+#define SCRATCH_BYTES ((size_t)16384) /* stays in the processor's first cache */
 
+/* A range of a generated body. */
 struct piece {
-    struct rp_block block; /* first; length_bytes is what has been made */
+    struct rp_block block; /* first */
     struct sim_bodies *bodies;
     sim_body_key key;
-    uint64_t number;             /* of the piece in the body */
-    size_t room_bytes;           /* made or not; a power of two */
-    struct piece *chained;       /* in its bucket */
-    struct piece *newer, *older; /* of the idle ones */
-    bool is_listed;              /* in its bucket; false for one that a longer one replaced */
-    uint8_t bytes[];
+    uint64_t offset_bytes;        /* within the body */
+    uint8_t *room;                /* owned; NULL until a byte is asked for */
+    size_t made_from, made_until; /* the part of the room that holds bytes */
 };
 
 struct literal {
@@ -30,19 +34,20 @@ struct literal {
     uint8_t bytes[];
 };
 
+struct digest {
+    uint64_t of[2]; /* key and length */
+    char hex[RP_SHA256_HEX];
+};
+
 struct sim_bodies {
     const struct rp_alloc *alloc;
-    struct piece *buckets[BUCKET_COUNT];
-    struct piece *newest, *oldest; /* idle: nobody refers to them */
-    size_t idle_bytes, idle_bytes_max;
     struct literal **literals; /* owned */
     size_t literal_count, literal_max;
-    uint64_t made_bytes;
-    struct rp_sha256 *hash; /* owned; made when first needed */
-    sim_body_key hashed_key;
-    uint64_t hashed_bytes;
-    char hashed_hex[RP_SHA256_HEX];
-    bool has_hashed;
+    size_t piece_count;
+    uint64_t made_bytes, hashed_bytes;
+    struct rp_hasher *hasher; /* owned */
+    struct rp_hash *hash;     /* owned: for sim_body_sha256 */
+    struct rp_table digests;  /* by `of` -> struct digest, owned */
 };
 
 /* ---- The function ------------------------------------------------------------------------------ */
@@ -85,7 +90,7 @@ static void fill_generated(uint64_t key, uint64_t offset_bytes, uint8_t *bytes, 
     fill_part(key, offset_bytes + at, bytes + at, length_bytes - at);
 }
 
-static const struct literal *literal_of(const struct sim_bodies *bodies, sim_body_key key)
+static struct literal *literal_of(const struct sim_bodies *bodies, sim_body_key key)
 {
     uint64_t index = key & ~KEY_LITERAL;
     RP_ASSERT(index < bodies->literal_count);
@@ -138,82 +143,51 @@ sim_body_key sim_body_key_make(uint64_t seed, struct rp_view name, uint64_t numb
     return is_sparse ? hash | KEY_SPARSE : hash;
 }
 
-/* ---- Pieces in memory -------------------------------------------------------------------------- */
+/* ---- Chunks ------------------------------------------------------------------------------------ */
 
-static struct piece **bucket_of(struct sim_bodies *bodies, sim_body_key key, uint64_t number)
-{
-    return &bodies->buckets[word_at(key, number) % BUCKET_COUNT];
-}
-
-static struct piece *piece_find(struct sim_bodies *bodies, sim_body_key key, uint64_t number)
-{
-    struct piece *piece = *bucket_of(bodies, key, number);
-    while (piece != NULL && (piece->key != key || piece->number != number)) {
-        piece = piece->chained;
-    }
-    return piece;
-}
-
-static void piece_unlist(struct piece *piece)
-{
-    struct piece **link = bucket_of(piece->bodies, piece->key, piece->number);
-    while (*link != piece) {
-        link = &(*link)->chained;
-    }
-    *link = piece->chained;
-    piece->is_listed = false;
-}
-
-static void idle_remove(struct sim_bodies *bodies, struct piece *piece)
-{
-    if (piece->newer == NULL) {
-        bodies->newest = piece->older;
-    } else {
-        piece->newer->older = piece->older;
-    }
-    if (piece->older == NULL) {
-        bodies->oldest = piece->newer;
-    } else {
-        piece->older->newer = piece->newer;
-    }
-    bodies->idle_bytes -= piece->room_bytes;
-}
-
-static void idle_add(struct sim_bodies *bodies, struct piece *piece)
-{
-    piece->newer = NULL;
-    piece->older = bodies->newest;
-    if (bodies->newest == NULL) {
-        bodies->oldest = piece;
-    } else {
-        bodies->newest->newer = piece;
-    }
-    bodies->newest = piece;
-    bodies->idle_bytes += piece->room_bytes;
-}
-
-static void idle_shrink(struct sim_bodies *bodies, size_t bytes_max)
-{
-    while (bodies->idle_bytes > bytes_max) {
-        struct piece *piece = bodies->oldest;
-        idle_remove(bodies, piece);
-        piece_unlist(piece);
-        rp_release(bodies->alloc, piece);
-    }
-}
-
-/* The last reference is gone: the piece stays for a while, as another node will want it. */
 static void piece_destroy(struct rp_block_kind const *kind, void *block)
 {
     (void)kind;
     struct piece *piece = block;
     struct sim_bodies *bodies = piece->bodies;
-    if (!piece->is_listed) {
-        rp_release(bodies->alloc, piece);
-        return;
+    if (piece->room != NULL) {
+        ASAN_UNPOISON_MEMORY_REGION(piece->room, piece->block.length_bytes);
+        rp_release(bodies->alloc, piece->room);
     }
-    idle_add(bodies, piece);
-    idle_shrink(bodies, bodies->idle_bytes_max);
+    bodies->piece_count -= 1;
+    rp_release(bodies->alloc, piece);
+}
+
+static void piece_fill(struct piece *piece, size_t from, size_t until)
+{
+    ASAN_UNPOISON_MEMORY_REGION(piece->room + from, until - from);
+    sim_body_fill(piece->bodies, piece->key, piece->offset_bytes + from, piece->room + from,
+                  until - from);
+    piece->bodies->made_bytes += until - from;
+}
+
+/* What is made stays one range. Whoever reads has no way to fail, so lack of memory ends the
+ * program, as it does in the checkers. */
+static const uint8_t *piece_make(void *block, size_t offset_bytes, size_t length_bytes)
+{
+    struct piece *piece = block;
+    size_t until = offset_bytes + length_bytes;
+    RP_ASSERT(until <= piece->block.length_bytes);
+    if (piece->room == NULL) {
+        piece->room = rp_allocate(piece->bodies->alloc, piece->block.length_bytes);
+        RP_ASSERT(piece->room != NULL);
+        ASAN_POISON_MEMORY_REGION(piece->room, piece->block.length_bytes);
+        piece->made_from = piece->made_until = offset_bytes;
+    }
+    if (offset_bytes < piece->made_from) {
+        piece_fill(piece, offset_bytes, piece->made_from);
+        piece->made_from = offset_bytes;
+    }
+    if (until > piece->made_until) {
+        piece_fill(piece, piece->made_until, until);
+        piece->made_until = until;
+    }
+    return piece->room + offset_bytes;
 }
 
 static void literal_destroy(struct rp_block_kind const *kind, void *block)
@@ -223,121 +197,39 @@ static void literal_destroy(struct rp_block_kind const *kind, void *block)
     rp_release(literal->alloc, literal);
 }
 
-static const struct rp_block_kind SIM_BODY_BLOCK = {"body", piece_destroy};
-static const struct rp_block_kind SIM_LITERAL_BLOCK = {"literal", literal_destroy};
+static const struct rp_block_kind SIM_BODY_BLOCK = {"body", piece_destroy, piece_make};
+static const struct rp_block_kind SIM_LITERAL_BLOCK = {"literal", literal_destroy, NULL};
 
-static void piece_make(struct piece *piece, size_t length_bytes)
+static struct rp_chunk literal_chunk(struct literal *literal, uint64_t offset_bytes,
+                                     size_t length_bytes)
 {
-    size_t made = piece->block.length_bytes;
-    if (length_bytes > made) {
-        sim_body_fill(piece->bodies, piece->key, piece->number * SIM_BODY_PIECE_BYTES + made,
-                      piece->bytes + made, length_bytes - made);
-        piece->bodies->made_bytes += length_bytes - made;
-        piece->block.length_bytes = length_bytes;
-    }
-}
-
-static struct piece *piece_new(struct sim_bodies *bodies, sim_body_key key, uint64_t number,
-                               size_t need_bytes)
-{
-    size_t room_bytes = ROOM_FIRST_BYTES;
-    while (room_bytes < need_bytes) {
-        room_bytes *= 2;
-    }
-    struct piece *piece = rp_allocate(bodies->alloc, sizeof *piece + room_bytes);
-    if (piece == NULL) {
-        return NULL;
-    }
-    memset(piece, 0, sizeof *piece);
-    piece->block.kind = &SIM_BODY_BLOCK;
-    piece->block.bytes = piece->bytes;
-    piece->bodies = bodies;
-    piece->key = key;
-    piece->number = number;
-    piece->room_bytes = room_bytes;
-    return piece;
-}
-
-static void piece_list(struct sim_bodies *bodies, struct piece *piece)
-{
-    struct piece **bucket = bucket_of(bodies, piece->key, piece->number);
-    piece->chained = *bucket;
-    *bucket = piece;
-    piece->is_listed = true;
-}
-
-/* A longer piece takes the place of a short one, with what was made already; who holds the short one
- * keeps it. */
-static void piece_replace(struct sim_bodies *bodies, struct piece *old, struct piece *piece)
-{
-    memcpy(piece->bytes, old->bytes, old->block.length_bytes);
-    piece->block.length_bytes = old->block.length_bytes;
-    bool is_idle = old->block.reference_count == 0;
-    piece_unlist(old);
-    if (is_idle) {
-        idle_remove(bodies, old);
-        rp_release(bodies->alloc, old);
-    }
-}
-
-/* A referenced piece with at least need_bytes made; NULL: out of memory. */
-static struct piece *piece_get(struct sim_bodies *bodies, sim_body_key key, uint64_t number,
-                               size_t need_bytes)
-{
-    struct piece *piece = piece_find(bodies, key, number);
-    if (piece == NULL || piece->room_bytes < need_bytes) {
-        struct piece *longer = piece_new(bodies, key, number, need_bytes);
-        if (longer == NULL) {
-            return NULL;
-        }
-        if (piece != NULL) {
-            piece_replace(bodies, piece, longer);
-        }
-        piece = longer;
-        piece_list(bodies, piece);
-        piece->block.reference_count = 1;
-    } else if (piece->block.reference_count == 0) {
-        idle_remove(bodies, piece);
-        piece->block.reference_count = 1;
-    } else {
-        piece->block.reference_count += 1;
-    }
-    piece_make(piece, need_bytes);
-    return piece;
-}
-
-static int literal_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
-                         size_t length_bytes, struct rp_chunk *chunk_out)
-{
-    struct literal *literal = bodies->literals[key & ~KEY_LITERAL];
-    uint64_t there = literal->block.length_bytes;
-    RP_ASSERT(offset_bytes <= there);
-    size_t rest = (size_t)(there - offset_bytes);
-    chunk_out->block = rp_block_retain(&literal->block);
-    chunk_out->bytes = literal->bytes + offset_bytes;
-    chunk_out->length_bytes = length_bytes < rest ? length_bytes : rest;
-    return 0;
+    RP_ASSERT(offset_bytes <= literal->block.length_bytes);
+    size_t rest = literal->block.length_bytes - (size_t)offset_bytes;
+    return (struct rp_chunk){rp_block_retain(&literal->block), (size_t)offset_bytes,
+                             length_bytes < rest ? length_bytes : rest};
 }
 
 int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                    size_t length_bytes, struct rp_chunk *chunk_out)
 {
     if ((key & KEY_LITERAL) != 0) {
-        RP_ASSERT(literal_of(bodies, key) != NULL);
-        return literal_chunk(bodies, key, offset_bytes, length_bytes, chunk_out);
+        *chunk_out = literal_chunk(literal_of(bodies, key), offset_bytes, length_bytes);
+        return 0;
     }
-    uint64_t number = offset_bytes / SIM_BODY_PIECE_BYTES;
-    size_t start = (size_t)(offset_bytes % SIM_BODY_PIECE_BYTES);
-    size_t rest = (size_t)SIM_BODY_PIECE_BYTES - start;
-    size_t taken = length_bytes < rest ? length_bytes : rest;
-    number = (key & KEY_SPARSE) != 0 ? 0 : number;
-    struct piece *piece = piece_get(bodies, key, number, start + taken);
+    struct piece *piece = rp_allocate(bodies->alloc, sizeof *piece);
     if (piece == NULL) {
         return RP_ERR_NOMEM;
     }
-    chunk_out->block = &piece->block;
-    chunk_out->bytes = piece->bytes + start;
-    chunk_out->length_bytes = taken;
+    size_t start = (size_t)(offset_bytes % SIM_BODY_PIECE_BYTES);
+    size_t rest = (size_t)SIM_BODY_PIECE_BYTES - start;
+    *piece = (struct piece){
+        .block = {&SIM_BODY_BLOCK, 1, NULL, length_bytes < rest ? length_bytes : rest},
+        .bodies = bodies,
+        .key = key,
+        .offset_bytes = (key & KEY_SPARSE) != 0 ? start : offset_bytes,
+    };
+    bodies->piece_count += 1;
+    *chunk_out = rp_chunk_of(&piece->block);
     return 0;
 }
 
@@ -346,16 +238,15 @@ bool sim_body_identify(struct rp_chunk chunk, sim_body_key *key_out, uint64_t *o
     if (chunk.block == NULL) {
         return false;
     }
-    uint64_t within = (uint64_t)(chunk.bytes - chunk.block->bytes);
     if (chunk.block->kind == &SIM_BODY_BLOCK) {
         const struct piece *piece = (const struct piece *)chunk.block;
         *key_out = piece->key;
-        *offset_out = piece->number * SIM_BODY_PIECE_BYTES + within;
+        *offset_out = piece->offset_bytes + chunk.offset_bytes;
         return true;
     }
     if (chunk.block->kind == &SIM_LITERAL_BLOCK) {
         *key_out = ((const struct literal *)chunk.block)->key;
-        *offset_out = within;
+        *offset_out = chunk.offset_bytes;
         return true;
     }
     return false;
@@ -371,15 +262,19 @@ bool sim_body_same_place(sim_body_key key, uint64_t left_bytes, uint64_t right_b
 
 /* ---- Life -------------------------------------------------------------------------------------- */
 
-int sim_bodies_new(const struct rp_alloc *alloc, size_t cache_bytes_max,
-                   struct sim_bodies **bodies_out)
+int sim_bodies_new(const struct rp_alloc *alloc, struct sim_bodies **bodies_out)
 {
     struct sim_bodies *bodies = rp_allocate_zeroed(alloc, sizeof *bodies);
     if (bodies == NULL) {
         return RP_ERR_NOMEM;
     }
     bodies->alloc = alloc;
-    bodies->idle_bytes_max = cache_bytes_max;
+    rp_table_init(&bodies->digests, alloc);
+    if (rp_hasher_new(alloc, &bodies->hasher) != 0 ||
+        sim_bodies_open_hash(bodies, &bodies->hash) != 0) {
+        sim_bodies_free(bodies);
+        return RP_ERR_NOMEM;
+    }
     *bodies_out = bodies;
     return 0;
 }
@@ -389,15 +284,19 @@ void sim_bodies_free(struct sim_bodies *bodies)
     if (bodies == NULL) {
         return;
     }
-    idle_shrink(bodies, 0);
-    for (size_t bucket = 0; bucket < BUCKET_COUNT; bucket += 1) {
-        RP_ASSERT(bodies->buckets[bucket] == NULL);
+    RP_ASSERT(bodies->piece_count == 0);
+    size_t cursor = 0;
+    struct digest *digest;
+    while ((digest = rp_table_next(&bodies->digests, &cursor)) != NULL) {
+        rp_release(bodies->alloc, digest);
     }
+    rp_table_clear(&bodies->digests);
     for (size_t index = 0; index < bodies->literal_count; index += 1) {
         rp_block_release(&bodies->literals[index]->block);
     }
     rp_release(bodies->alloc, bodies->literals);
-    rp_sha256_free(bodies->hash);
+    rp_hash_close(bodies->hash);
+    rp_hasher_free(bodies->hasher);
     rp_release(bodies->alloc, bodies);
 }
 
@@ -442,45 +341,58 @@ uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies)
     return bodies->made_bytes;
 }
 
-static int hash_body(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes)
+uint64_t sim_bodies_hashed_bytes(const struct sim_bodies *bodies)
 {
-    uint64_t offset_bytes = 0;
-    rp_sha256_begin(bodies->hash);
-    while (offset_bytes < length_bytes) {
-        uint64_t rest = length_bytes - offset_bytes;
-        size_t part = (size_t)(rest < SIM_BODY_PIECE_BYTES ? rest : SIM_BODY_PIECE_BYTES);
-        struct rp_chunk chunk;
-        int error = sim_body_chunk(bodies, key, offset_bytes, part, &chunk);
-        if (error != 0) {
-            return error;
-        }
-        RP_ASSERT(chunk.length_bytes > 0);
-        rp_sha256_update(bodies->hash, rp_chunk_view(chunk));
-        offset_bytes += chunk.length_bytes;
-        rp_block_release(chunk.block);
-    }
-    rp_sha256_hex(bodies->hash, bodies->hashed_hex);
-    return 0;
+    return bodies->hashed_bytes;
 }
 
-int sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
-                    char hex_out[64])
+/* ---- Digests ----------------------------------------------------------------------------------- */
+
+int sim_bodies_open_hash(struct sim_bodies *bodies, struct rp_hash **hash_out)
 {
-    bool is_known =
-        bodies->has_hashed && bodies->hashed_key == key && bodies->hashed_bytes == length_bytes;
-    if (!is_known) {
-        int error = bodies->hash == NULL ? rp_sha256_new(bodies->alloc, &bodies->hash) : 0;
-        bodies->has_hashed = false;
-        if (error == 0) {
-            error = hash_body(bodies, key, length_bytes);
-        }
-        if (error != 0) {
-            return error;
-        }
-        bodies->has_hashed = true;
-        bodies->hashed_key = key;
-        bodies->hashed_bytes = length_bytes;
+    const struct rp_hash_port port = rp_hasher_port(bodies->hasher);
+    return port.open(port.state, hash_out);
+}
+
+void sim_body_feed(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                   struct rp_hash *hash)
+{
+    uint8_t scratch[SCRATCH_BYTES];
+    struct rp_block block = {.reference_count = 1, .bytes = scratch};
+    for (uint64_t at = 0; at < length_bytes; at += sizeof scratch) {
+        uint64_t rest = length_bytes - at;
+        block.length_bytes = rest < sizeof scratch ? (size_t)rest : sizeof scratch;
+        sim_body_fill(bodies, key, at, scratch, block.length_bytes);
+        rp_hash_update(hash, rp_chunk_of(&block));
     }
-    memcpy(hex_out, bodies->hashed_hex, RP_SHA256_HEX);
-    return 0;
+    bodies->hashed_bytes += length_bytes;
+}
+
+/* Without memory the digest is computed again when it is next asked for. */
+static void remember(struct sim_bodies *bodies, const struct digest *digest)
+{
+    struct digest *kept = rp_allocate(bodies->alloc, sizeof *kept);
+    if (kept == NULL) {
+        return;
+    }
+    *kept = *digest;
+    if (rp_table_put(&bodies->digests, rp_view_make(kept->of, sizeof kept->of), kept, NULL) != 0) {
+        rp_release(bodies->alloc, kept);
+    }
+}
+
+void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                     char hex_out[64])
+{
+    struct digest fresh = {.of = {key, length_bytes}};
+    const struct digest *digest =
+        rp_table_get(&bodies->digests, rp_view_make(fresh.of, sizeof fresh.of));
+    if (digest == NULL) {
+        rp_hash_begin(bodies->hash);
+        sim_body_feed(bodies, key, length_bytes, bodies->hash);
+        rp_hash_finish(bodies->hash, fresh.hex);
+        remember(bodies, &fresh);
+        digest = &fresh;
+    }
+    memcpy(hex_out, digest->hex, RP_SHA256_HEX);
 }

@@ -1,6 +1,6 @@
-/* The bytes of files. A body is a pure function of (key, offset): any piece can be made alone, and a
- * piece that is in use is made once and moved by reference. Every receiver still hashes what it got;
- * only truth compares by identity.
+/* The bytes of files. A body is a pure function of (key, offset), so a chunk only names its body and
+ * range, and its bytes are made when somebody asks for them (rp_chunk_view). Sanitizer builds poison
+ * what was not made. In an ordinary copy nobody asks: hashes (hasher.h) and truth go by identity.
  *
  * Three sorts of bodies, told apart by the top bits of their keys: generated (endless), sparse (one
  * generated piece repeated, so that huge files cost no time to make), and literal (registered bytes,
@@ -8,18 +8,16 @@
 #ifndef REPLISIM_SIM_STORE_BODY_H
 #define REPLISIM_SIM_STORE_BODY_H
 
-#include "protocol/base/chunk.h"
+#include "protocol/ports.h"
 
 #define SIM_BODY_PIECE_BYTES UINT64_C(262144)
-#define SIM_BODY_CACHE_BYTES UINT64_C(67108864)
 
 typedef uint64_t sim_body_key;
 
-struct sim_bodies; /* of a world: the pieces now in memory and the registered literals */
+struct sim_bodies; /* of a run: the registered literals and the digests computed so far */
 
-/* `cache_bytes_max`: of pieces that nobody refers to. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_bodies_new(const struct rp_alloc *alloc, size_t cache_bytes_max,
-                               struct sim_bodies **bodies_out);
+/* Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int sim_bodies_new(const struct rp_alloc *alloc, struct sim_bodies **bodies_out);
 /* Every chunk given out must have been released. */
 void sim_bodies_free(struct sim_bodies *bodies);
 
@@ -32,7 +30,7 @@ RP_MUST_USE int sim_bodies_literal(struct sim_bodies *bodies, struct rp_view byt
 /* Writes length_bytes of the body from `offset_bytes` on. Bytes beyond a literal's end are 0. */
 void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                    uint8_t *bytes, size_t length_bytes);
-/* A referenced chunk from the cache, at most length_bytes and within one piece; the caller releases
+/* A referenced chunk, at most length_bytes and within one piece; the caller releases
  * chunk_out->block. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                                size_t length_bytes, struct rp_chunk *chunk_out);
@@ -40,22 +38,27 @@ RP_MUST_USE int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint
 bool sim_body_identify(struct rp_chunk chunk, sim_body_key *key_out, uint64_t *offset_out);
 /* The same bytes of that body: equal offsets, or equal within the repeated piece of a sparse one. */
 bool sim_body_same_place(sim_body_key key, uint64_t left_bytes, uint64_t right_bytes);
-/* The hash of the first `length_bytes` of the body as 64 lower-case hex digits, really computed, and
- * remembered for the last (key, length) asked. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
-                                char hex_out[64]);
+/* A hash that computes from every byte; close it before the bodies go. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int sim_bodies_open_hash(struct sim_bodies *bodies, struct rp_hash **hash_out);
+/* Gives the first `length_bytes` of the body to such a hash, without keeping them. */
+void sim_body_feed(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                   struct rp_hash *hash);
+/* The hash of the first `length_bytes` of the body as 64 lower-case hex digits: computed from the
+ * bytes when first asked for, then remembered. */
+void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                     char hex_out[64]);
 const struct rp_alloc *sim_bodies_alloc(const struct sim_bodies *bodies);
-/* Bytes made so far: what the cache is there to keep low. */
+/* The work so far: bytes made for chunks, and bytes that sim_body_feed gave to hashes. */
 uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies);
+uint64_t sim_bodies_hashed_bytes(const struct sim_bodies *bodies);
 
 /* ---- What an object holds --------------------------------------------------------------------- */
 
 struct sim_extent {
     uint64_t length_bytes;
     sim_body_key key;       /* when block is NULL and is_zero is false */
-    uint64_t offset_bytes;  /* within the body */
+    uint64_t offset_bytes;  /* within the body, or within the block */
     struct rp_block *block; /* owned reference: bytes of no body */
-    const uint8_t *bytes;   /* within the block */
     bool is_zero;
 };
 
@@ -90,8 +93,8 @@ bool sim_content_is(const struct sim_content *content, sim_body_key key, uint64_
 bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,
                             uint64_t from_bytes);
 
-/* The hash of all of it as 64 lower-case hex digits, from the bytes and not from identity. Errors:
- * RP_ERR_NOMEM. */
+/* The hash of all of it as 64 lower-case hex digits. The beginning of one body has that body's
+ * (sim_body_sha256); anything else is hashed from its bytes. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_content_sha256(const struct sim_content *content, char hex_out[64]);
 
 /* Damage. Ranges lie within the content. Errors: RP_ERR_NOMEM, content unchanged. */

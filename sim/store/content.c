@@ -2,7 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "protocol/wire/auth.h"
+#include "sim/store/hasher.h"
 
 static const struct rp_alloc *alloc_of(const struct sim_content *content)
 {
@@ -91,7 +91,8 @@ static bool follows(const struct sim_extent *last, const struct sim_extent *next
         return last->is_zero && next->is_zero;
     }
     if (last->block != NULL || next->block != NULL) {
-        return last->block == next->block && last->bytes + last->length_bytes == next->bytes;
+        return last->block == next->block &&
+               last->offset_bytes + last->length_bytes == next->offset_bytes;
     }
     return last->key == next->key &&
            sim_body_same_place(last->key, last->offset_bytes + last->length_bytes,
@@ -107,7 +108,7 @@ int sim_content_append(struct sim_content *content, struct rp_chunk chunk)
     next.length_bytes = chunk.length_bytes;
     if (!sim_body_identify(chunk, &next.key, &next.offset_bytes)) {
         next.block = chunk.block;
-        next.bytes = chunk.bytes;
+        next.offset_bytes = chunk.offset_bytes;
     }
     struct sim_extent *extents = extents_of(content);
     if (content->extent_count > 0 && follows(&extents[content->extent_count - 1], &next)) {
@@ -154,6 +155,13 @@ static uint32_t find(const struct sim_content *content, uint64_t offset_bytes, u
     return index;
 }
 
+/* A part of an extent that has a block; takes no reference. */
+static struct rp_chunk part_of(const struct sim_extent *extent, uint64_t within,
+                               size_t length_bytes)
+{
+    return (struct rp_chunk){extent->block, (size_t)(extent->offset_bytes + within), length_bytes};
+}
+
 static int extent_chunk(const struct sim_content *content, const struct sim_extent *extent,
                         uint64_t within, size_t length_bytes, struct rp_chunk *chunk_out)
 {
@@ -168,9 +176,8 @@ static int extent_chunk(const struct sim_content *content, const struct sim_exte
         return error;
     }
     if (extent->block != NULL) {
-        chunk_out->block = rp_block_retain(extent->block);
-        chunk_out->bytes = extent->bytes + within;
-        chunk_out->length_bytes = length_bytes;
+        *chunk_out = part_of(extent, within, length_bytes);
+        rp_block_retain(extent->block);
         return 0;
     }
     return sim_body_chunk(content->bodies, extent->key, extent->offset_bytes + within, length_bytes,
@@ -192,6 +199,34 @@ int sim_content_read(const struct sim_content *content, uint64_t offset_bytes, s
     return extent_chunk(content, extent, within, part, chunk_out);
 }
 
+static void extent_fill(const struct sim_content *content, const struct sim_extent *extent,
+                        uint64_t within, uint8_t *bytes, size_t length_bytes)
+{
+    if (extent->is_zero) {
+        memset(bytes, 0, length_bytes);
+    } else if (extent->block != NULL) {
+        memcpy(bytes, rp_chunk_view(part_of(extent, within, length_bytes)).bytes, length_bytes);
+    } else {
+        sim_body_fill(content->bodies, extent->key, extent->offset_bytes + within, bytes,
+                      length_bytes);
+    }
+}
+
+/* Writes a range that lies within the content. */
+static void content_fill(const struct sim_content *content, uint64_t offset_bytes, uint8_t *bytes,
+                         size_t length_bytes)
+{
+    uint64_t within;
+    const struct sim_extent *extent = &extents_seen(content)[find(content, offset_bytes, &within)];
+    for (size_t at = 0; at < length_bytes; extent += 1) {
+        uint64_t rest = extent->length_bytes - within;
+        size_t part = rest < length_bytes - at ? (size_t)rest : length_bytes - at;
+        extent_fill(content, extent, within, bytes + at, part);
+        at += part;
+        within = 0;
+    }
+}
+
 static int join(const struct sim_content *content, uint64_t offset_bytes, size_t length_bytes,
                 struct rp_chunk *chunk_out)
 {
@@ -201,17 +236,7 @@ static int join(const struct sim_content *content, uint64_t offset_bytes, size_t
     if (error != 0) {
         return error;
     }
-    for (size_t at = 0; at < length_bytes;) {
-        struct rp_chunk part;
-        error = sim_content_read(content, offset_bytes + at, length_bytes - at, &part);
-        if (error != 0) {
-            rp_block_release(block);
-            return error;
-        }
-        memcpy(bytes + at, part.bytes, part.length_bytes);
-        at += part.length_bytes;
-        rp_block_release(part.block);
-    }
+    content_fill(content, offset_bytes, bytes, length_bytes);
     *chunk_out = rp_chunk_of(block);
     return 0;
 }
@@ -240,13 +265,7 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
         uint64_t rest = extent->length_bytes - within;
         size_t part = rest < sizeof expected ? (size_t)rest : sizeof expected;
         sim_body_fill(content->bodies, key, offset_bytes + within, expected, part);
-        if (extent->is_zero) {
-            memset(found, 0, part);
-        } else if (extent->block != NULL) {
-            memcpy(found, extent->bytes + within, part);
-        } else {
-            sim_body_fill(content->bodies, extent->key, extent->offset_bytes + within, found, part);
-        }
+        extent_fill(content, extent, within, found, part);
         if (memcmp(expected, found, part) != 0) {
             return false;
         }
@@ -283,11 +302,7 @@ bool sim_content_is(const struct sim_content *content, sim_body_key key, uint64_
 static void advance(struct sim_extent *extent, uint64_t length_bytes)
 {
     extent->length_bytes -= length_bytes;
-    if (extent->block != NULL) {
-        extent->bytes += length_bytes;
-    } else {
-        extent->offset_bytes += length_bytes;
-    }
+    extent->offset_bytes += length_bytes;
 }
 
 /* Cuts so that an extent begins at the offset; gives its index. Room was reserved. */
@@ -326,24 +341,17 @@ static void overlay(struct sim_content *content, uint64_t offset_bytes,
 int sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t mask)
 {
     RP_ASSERT(offset_bytes < content->length_bytes);
-    struct rp_chunk chunk;
-    int error = reserve(content, 2);
-    if (error == 0) {
-        error = sim_content_read(content, offset_bytes, 1, &chunk);
-    }
-    if (error != 0) {
-        return error;
-    }
-    uint8_t byte = (uint8_t)(chunk.bytes[0] ^ mask);
-    rp_block_release(chunk.block);
     struct sim_extent extent = {0};
     uint8_t *bytes;
-    error = rp_block_new(alloc_of(content), 1, &extent.block, &bytes);
+    int error = reserve(content, 2);
+    if (error == 0) {
+        error = rp_block_new(alloc_of(content), 1, &extent.block, &bytes);
+    }
     if (error != 0) {
         return error;
     }
-    bytes[0] = byte;
-    extent.bytes = bytes;
+    content_fill(content, offset_bytes, bytes, 1);
+    bytes[0] ^= mask;
     extent.length_bytes = 1;
     overlay(content, offset_bytes, &extent);
     return 0;
@@ -398,7 +406,7 @@ int sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t
 
 /* ---- Hash ------------------------------------------------------------------------------------- */
 
-static int hash_chunks(const struct sim_content *content, struct rp_sha256 *hash)
+static int hash_chunks(const struct sim_content *content, struct rp_hash *hash)
 {
     for (uint64_t offset_bytes = 0; offset_bytes < content->length_bytes;) {
         struct rp_chunk chunk;
@@ -407,7 +415,7 @@ static int hash_chunks(const struct sim_content *content, struct rp_sha256 *hash
             return error;
         }
         RP_ASSERT(chunk.length_bytes > 0);
-        rp_sha256_update(hash, rp_chunk_view(chunk));
+        rp_hash_update(hash, chunk);
         offset_bytes += chunk.length_bytes;
         rp_block_release(chunk.block);
     }
@@ -416,16 +424,17 @@ static int hash_chunks(const struct sim_content *content, struct rp_sha256 *hash
 
 int sim_content_sha256(const struct sim_content *content, char hex_out[64])
 {
-    struct rp_sha256 *hash = NULL;
-    int error = rp_sha256_new(alloc_of(content), &hash);
+    struct sim_hasher hasher = {.bodies = content->bodies};
+    struct rp_hash *hash = NULL;
+    int error = sim_hasher_port(&hasher).open(&hasher, &hash);
     if (error != 0) {
         return error;
     }
-    rp_sha256_begin(hash);
+    rp_hash_begin(hash);
     error = hash_chunks(content, hash);
     if (error == 0) {
-        rp_sha256_hex(hash, hex_out);
+        rp_hash_finish(hash, hex_out);
     }
-    rp_sha256_free(hash);
+    rp_hash_close(hash);
     return error;
 }

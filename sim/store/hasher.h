@@ -1,18 +1,19 @@
-/* The hash port of simulated nodes. What was hashed is told to the node's machine, which takes its time for it.
+/* The hash port of simulated nodes: always the SHA-256 of what was fed, mostly without computing it.
  *
- * The digests are another port's, made of the bytes. Those of a file come as slices of blocks that body.h and
- * content.h made, in any order and maybe damaged. */
+ * A hash keeps account of its chunks. While they are one body from its beginning and in order, it
+ * needs no bytes: the digest is that of (body, length), which body.h computes once. At the first
+ * chunk that is anything else (a gap, a repetition, damage, another body) it hashes the real bytes
+ * from the start. What was fed is told to the node's machine, which takes its time for it. */
 #ifndef REPLISIM_SIM_STORE_HASHER_H
 #define REPLISIM_SIM_STORE_HASHER_H
 
-#include "protocol/ports.h"
+#include "sim/store/body.h"
 
 /* Memory of the caller, which outlives all hashes. */
 struct sim_hasher {
-    const struct rp_alloc *alloc;
-    struct rp_hash_port digests;
+    struct sim_bodies *bodies; /* borrowed */
     void *context;
-    void (*hashed)(void *context, size_t length_bytes); /* within the node's call */
+    void (*hashed)(void *context, size_t length_bytes); /* within the node's call; may be NULL */
 };
 
 struct rp_hash_port sim_hasher_port(struct sim_hasher *hasher);

@@ -63,7 +63,7 @@ static void make_bodies(struct sim_fill *fill)
         body->key =
             sim_body_key_make(world->spec.seed, rp_view_text("flush"), (number << 32) + row, false);
         body->size_bytes = sim_rng_range(&rng, size_bytes);
-        RP_ASSERT(sim_body_sha256(world->bodies, body->key, body->size_bytes, body->sha256) == 0);
+        sim_body_sha256(world->bodies, body->key, body->size_bytes, body->sha256);
         hashed_bytes += body->size_bytes;
     }
 }

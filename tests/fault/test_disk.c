@@ -195,6 +195,7 @@ static bool step(void)
 {
     static const struct rp_store_list_item item = {.size_bytes = 4};
     static const uint8_t bytes[WRITE_BYTES];
+    static struct rp_block read = {NULL, 1, bytes, sizeof bytes};
     if (store.done_count == store.call_count) {
         return false;
     }
@@ -218,7 +219,7 @@ static bool step(void)
         request->taken_bytes = call->offered_bytes;
         store.free_bytes -= call->offered_bytes;
         break;
-    case FAKE_READ: request->chunk = (struct rp_chunk){NULL, bytes, call->offered_bytes}; break;
+    case FAKE_READ: request->chunk = (struct rp_chunk){&read, 0, call->offered_bytes}; break;
     case FAKE_LIST:
         request->items = &item;
         request->item_count = 1;

@@ -109,7 +109,8 @@ static size_t world_send(void *state, rp_conn conn, struct rp_chunk chunk)
     ck_assert(!world.is_closed && !world.is_reset);
     size_t taken = bench_take(chunk.length_bytes, world.send_max);
     world.is_full = taken < chunk.length_bytes;
-    ck_assert_int_eq(rp_buffer_append(&world.wire, rp_view_make(chunk.bytes, taken)), 0);
+    ck_assert_int_eq(rp_buffer_append(&world.wire, rp_view_make(rp_chunk_view(chunk).bytes, taken)),
+                     0);
     return taken;
 }
 
@@ -172,10 +173,11 @@ static void node_received(void *context, rp_conn conn, struct rp_chunk chunk)
     struct rp_arena arena;
     struct rp_message message;
     rp_arena_init(&arena, &server.alloc.alloc);
-    ck_assert_int_eq(rp_message_decode(rp_release_traits(release), chunk.bytes[4],
-                                       rp_view_make(chunk.bytes + 5, chunk.length_bytes - 5),
-                                       &arena, &message),
-                     0);
+    ck_assert_int_eq(
+        rp_message_decode(rp_release_traits(release), rp_chunk_view(chunk).bytes[4],
+                          rp_view_make(rp_chunk_view(chunk).bytes + 5, chunk.length_bytes - 5),
+                          &arena, &message),
+        0);
     struct rp_serve_facts facts = {.auth = client.auth,
                                    .self_id = rp_view_text("writer-1"),
                                    .cluster = rp_view_text("prod"),

@@ -230,7 +230,8 @@ static void answer_send(struct session *session)
     size_t share = fuzz_byte(session->input);
     size_t taken = share < 200 ? whole : whole * (255 - share) / 256;
     struct rp_block *block = session->offered.block;
-    RP_ASSERT(rp_buffer_append(&session->sent, rp_view_make(session->offered.bytes, taken)) == 0);
+    RP_ASSERT(rp_buffer_append(&session->sent,
+                               rp_view_make(rp_chunk_view(session->offered).bytes, taken)) == 0);
     session->is_offered = false;
     session->wants_room = taken < whole;
     step(session, (struct rp_fetch_event){.kind = RP_FETCH_EV_SENT, .taken_bytes = taken});
@@ -246,7 +247,8 @@ static void answer_append(struct session *session)
     event.error = share >= 250 ? RP_ERR_NO_SPACE : 0;
     event.taken_bytes = share < 200 ? whole : 1 + (whole - 1) * (255 - share) / 256;
     if (event.error == 0) {
-        struct rp_view taken = rp_view_make(session->append.bytes, event.taken_bytes);
+        struct rp_view taken =
+            rp_view_make(rp_chunk_view(session->append).bytes, event.taken_bytes);
         RP_ASSERT(rp_buffer_append(&session->sunk, taken) == 0);
     }
     session->is_append = false;

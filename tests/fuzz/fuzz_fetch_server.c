@@ -299,7 +299,7 @@ static void answer_read(struct session *session)
 
 static void take_sent(struct session *session, size_t taken)
 {
-    struct rp_view view = rp_view_make(session->offered.bytes, taken);
+    struct rp_view view = rp_view_make(rp_chunk_view(session->offered).bytes, taken);
     RP_ASSERT(rp_buffer_append(&session->sent, view) == 0);
     session->body_bytes += session->is_body ? taken : 0;
     session->ack_bytes += session->is_body ? 0 : taken;

@@ -104,7 +104,8 @@ static inline void client_bench_send(struct client_bench *bench, struct rp_chunk
 {
     size_t taken = bench_take(chunk.length_bytes, bench->send_max);
     bool is_partial = taken < chunk.length_bytes;
-    ck_assert_int_eq(rp_buffer_append(&bench->sent, rp_view_make(chunk.bytes, taken)), 0);
+    ck_assert_int_eq(
+        rp_buffer_append(&bench->sent, rp_view_make(rp_chunk_view(chunk).bytes, taken)), 0);
     client_bench_step(bench,
                       (struct rp_fetch_event){.kind = RP_FETCH_EV_SENT, .taken_bytes = taken});
     if (is_partial) {
@@ -121,7 +122,8 @@ static inline void client_bench_append(struct client_bench *bench, struct rp_chu
         return;
     }
     if (bench->sink_error == 0) {
-        ck_assert_int_eq(rp_buffer_append(&bench->sunk, rp_view_make(chunk.bytes, taken)), 0);
+        ck_assert_int_eq(
+            rp_buffer_append(&bench->sunk, rp_view_make(rp_chunk_view(chunk).bytes, taken)), 0);
     }
     client_bench_step(bench, (struct rp_fetch_event){.kind = RP_FETCH_EV_SUNK,
                                                      .taken_bytes = taken,
@@ -341,7 +343,8 @@ static inline void server_bench_send(struct server_bench *bench, struct rp_chunk
     }
     size_t taken = bench_take(chunk.length_bytes, bench->send_max);
     bool is_partial = taken < chunk.length_bytes;
-    ck_assert_int_eq(rp_buffer_append(&bench->received, rp_view_make(chunk.bytes, taken)), 0);
+    ck_assert_int_eq(
+        rp_buffer_append(&bench->received, rp_view_make(rp_chunk_view(chunk).bytes, taken)), 0);
     server_bench_step(bench,
                       (struct rp_serve_event){.kind = RP_SERVE_EV_SENT, .taken_bytes = taken});
     if (is_partial) {

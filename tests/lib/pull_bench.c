@@ -227,7 +227,7 @@ static void make_world(struct pull_bench *bench)
 {
     const struct rp_alloc *alloc = &bench->memory.alloc;
     ck_assert_int_eq(sim_event_queue_new(alloc, &bench->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, SIM_BODY_CACHE_BYTES, &bench->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(alloc, &bench->bodies), 0);
     ck_assert_int_eq(
         sim_clock_new(alloc, bench->queue, INT64_C(1775923200000000000), &bench->clock), 0);
     bench->ports.clock = *sim_clock_attach(bench->clock, NULL, 0);
@@ -377,8 +377,7 @@ void pull_bench_delete(struct pull_bench *bench, const char *path)
 void pull_bench_add(struct pull_bench *bench, const char *path, int64_t size_bytes)
 {
     char hex[RP_SHA256_HEX + 1] = {0};
-    ck_assert_int_eq(sim_body_sha256(bench->bodies, bench->right_key, (uint64_t)size_bytes, hex),
-                     0);
+    sim_body_sha256(bench->bodies, bench->right_key, (uint64_t)size_bytes, hex);
     pull_bench_register(bench, path, hex, size_bytes, "writer-1");
 }
 
@@ -397,7 +396,7 @@ static bool is_right(const struct sim_content *content)
     struct rp_chunk chunk = {0};
     ck_assert_int_eq(sim_content_read_joined(content, 0, (size_t)content->length_bytes, &chunk), 0);
     for (size_t at = 0; at < chunk.length_bytes; at += 1) {
-        is_equal = is_equal && chunk.bytes[at] == (at * 31 + 7) % 251;
+        is_equal = is_equal && rp_chunk_view(chunk).bytes[at] == (at * 31 + 7) % 251;
     }
     rp_block_release(chunk.block);
     return is_equal;

@@ -61,7 +61,7 @@ static void check_call(size_t row, const char *peer, uint64_t offset_bytes)
                   (unsigned long long)bench.calls[row].offset_bytes);
     if (offset_bytes > 0) {
         char hex[RP_SHA256_HEX + 1] = {0};
-        ck_assert_int_eq(sim_body_sha256(bench.bodies, bench.right_key, offset_bytes, hex), 0);
+        sim_body_sha256(bench.bodies, bench.right_key, offset_bytes, hex);
         ck_assert_str_eq(bench.calls[row].prefix_sha256, hex);
     }
 }

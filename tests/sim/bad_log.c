@@ -1,6 +1,7 @@
 /* Stories that break what is said of the replicated log, of walks over it, and of waits that connections
  * show. */
 #include "protocol/wire/message.h"
+#include "tests/lib/chunk_of.h"
 #include "tests/sim/bad_story.h"
 
 /* ---- Votes and logs ------------------------------------------------------------------------------ */
@@ -139,7 +140,7 @@ static void ask(struct sim_world *world, uint8_t type, rp_time_ns duration_ns)
     const uint8_t head[5] = {0, 0, 0, 1, type};
     struct sim_pod *pod = &world->pods[READER];
     SIM_CHECK_PORT.conn_opened(pod->checked, 5, false);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 5, rp_view_make(head, sizeof head));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 5, CHUNK_OF(rp_view_make(head, sizeof head)));
     fake_pass(world, duration_ns);
     SIM_CHECK_PORT.conn_closed(pod->checked, 5, true);
 }

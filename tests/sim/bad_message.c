@@ -2,6 +2,7 @@
 #include "protocol/base/error.h"
 #include "protocol/replication/fetch_server.h"
 #include "protocol/wire/message.h"
+#include "tests/lib/chunk_of.h"
 #include "tests/sim/bad_story.h"
 
 /* ---- Before a message is known to be a member's ------------------------------------------------- */
@@ -105,7 +106,7 @@ static void closed_before_the_answer(struct sim_world *world)
     story_message(world, READER, 1, RP_MSG_LEAVE_NOTIFY);
     story_refused(world, READER, "leave", 0);
     SIM_CHECK_PORT.conn_closed(pod->checked, 1, true);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 1, rp_view_text("no"));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text("no")));
     SIM_CHECK_PORT.call_ends(pod->checked);
 }
 
@@ -162,7 +163,7 @@ static void two_sessions_at_once(struct sim_world *world)
     for (uint64_t conn = 1; conn <= 2; conn += 1) {
         SIM_CHECK_PORT.conn_opened(world->pods[READER].checked, conn, false);
         SIM_CHECK_PORT.conn_sent(world->pods[READER].checked, conn,
-                                 rp_view_make(head, sizeof head));
+                                 CHUNK_OF(rp_view_make(head, sizeof head)));
     }
     story_rest(world);
 }
@@ -172,7 +173,8 @@ static void fetch_connection_that_stays(struct sim_world *world)
     const uint8_t head[5] = {0, 0, 0, 3, RP_MSG_FETCH_FILE};
     story_all_ready(world);
     SIM_CHECK_PORT.conn_opened(world->pods[READER].checked, 1, false);
-    SIM_CHECK_PORT.conn_sent(world->pods[READER].checked, 1, rp_view_make(head, sizeof head));
+    SIM_CHECK_PORT.conn_sent(world->pods[READER].checked, 1,
+                             CHUNK_OF(rp_view_make(head, sizeof head)));
     fake_pass(world, 31 * RP_NS_PER_S);
     story_rest(world);
 }
@@ -191,7 +193,8 @@ static void memory_of_an_answer(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_dial(world, READER, file, 7);
-    SIM_CHECK_PORT.call_begins(world->pods[READER].checked, 7, rp_view_text("\x7f\xff\xff\xff"));
+    SIM_CHECK_PORT.call_begins(world->pods[READER].checked, 7,
+                               CHUNK_OF(rp_view_text("\x7f\xff\xff\xff")));
     SIM_CHECK_PORT.allocated(world->pods[READER].checked, 3u << 20);
     SIM_CHECK_PORT.call_ends(world->pods[READER].checked);
 }

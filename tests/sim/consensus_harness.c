@@ -391,7 +391,7 @@ void cluster_open(struct cluster *cluster, uint64_t seed, uint32_t voter_max)
     cluster->latency_ns = (struct sim_range){200 * RP_NS_PER_US, 2 * RP_NS_PER_MS};
     fill_config(&cluster->config, voter_max);
     ck_assert_int_eq(sim_event_queue_new(&cluster->test.alloc, &cluster->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(&cluster->test.alloc, 1 << 20, &cluster->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(&cluster->test.alloc, &cluster->bodies), 0);
     struct sim_disks_spec disks = {.alloc = &cluster->test.alloc,
                                    .queue = cluster->queue,
                                    .bodies = cluster->bodies,

@@ -432,7 +432,7 @@ struct sim_world *fake_cluster_new(void)
     const struct rp_alloc *alloc = &world->memory.alloc;
     sim_alloc_scope_init(&world->truth.rows, alloc);
     ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, 1 << 20, &world->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
     struct sim_disks_spec disks = {.alloc = alloc,
                                    .queue = world->queue,
                                    .bodies = world->bodies,
@@ -482,7 +482,7 @@ static const struct fake_file *version_make(struct sim_world *world, const char 
     truth->version_count += 1;
     sim_body_key key =
         sim_body_key_make(1, rp_view_text(path), (uint64_t)truth->version_count, false);
-    ck_assert_int_eq(sim_body_sha256(world->bodies, key, FAKE_LENGTH_BYTES, file->sha256), 0);
+    sim_body_sha256(world->bodies, key, FAKE_LENGTH_BYTES, file->sha256);
     file->version = (struct sim_version){
         .path = rp_view_text(path),
         .sha256 = rp_view_make(file->sha256, RP_SHA256_HEX),

@@ -1,6 +1,7 @@
 #include "tests/sim/fake_story.h"
 
 #include "protocol/base/chunk.h"
+#include "tests/lib/chunk_of.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -187,7 +188,7 @@ void story_message(struct sim_world *world, int number, uint64_t conn, uint8_t t
     const uint8_t head[6] = {0, 0, 0, 3, type, '{'};
     struct sim_pod *pod = &world->pods[number];
     SIM_CHECK_PORT.conn_opened(pod->checked, conn, true);
-    SIM_CHECK_PORT.call_begins(pod->checked, conn, rp_view_make(head, sizeof head));
+    SIM_CHECK_PORT.call_begins(pod->checked, conn, CHUNK_OF(rp_view_make(head, sizeof head)));
 }
 
 void story_refused(struct sim_world *world, int pod, const char *kind, uint64_t why)
@@ -204,7 +205,7 @@ void story_refusal(struct sim_world *world, int number, const char *kind, uint64
     story_message(world, number, 1, 0x20);
     story_refused(world, number, kind, why);
     if (answer[0] != '\0') {
-        SIM_CHECK_PORT.conn_sent(pod->checked, 1, rp_view_text(answer));
+        SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text(answer)));
     }
     SIM_CHECK_PORT.conn_closed(pod->checked, 1, true);
     SIM_CHECK_PORT.call_ends(pod->checked);
@@ -223,7 +224,8 @@ void story_receive(struct sim_world *world, int pod, uint64_t conn, size_t lengt
 {
     uint8_t *bytes = calloc(length_bytes, 1);
     ck_assert_ptr_nonnull(bytes);
-    SIM_CHECK_PORT.call_begins(world->pods[pod].checked, conn, rp_view_make(bytes, length_bytes));
+    SIM_CHECK_PORT.call_begins(world->pods[pod].checked, conn,
+                               CHUNK_OF(rp_view_make(bytes, length_bytes)));
     SIM_CHECK_PORT.call_ends(world->pods[pod].checked);
     free(bytes);
 }

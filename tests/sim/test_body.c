@@ -3,15 +3,22 @@
 #include "sim/store/body.h"
 #include "tests/lib/test_alloc.h"
 
+#ifndef __has_feature
+#define __has_feature(name) 0
+#endif
+#if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer)
+#include <sanitizer/asan_interface.h>
+#endif
+
 struct world {
     struct test_alloc test;
     struct sim_bodies *bodies;
 };
 
-static void world_make(struct world *world, size_t cache_bytes)
+static void world_make(struct world *world)
 {
     test_alloc_init(&world->test);
-    ck_assert_int_eq(sim_bodies_new(&world->test.alloc, cache_bytes, &world->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(&world->test.alloc, &world->bodies), 0);
 }
 
 static void world_clear(struct world *world)
@@ -32,12 +39,12 @@ static sim_body_key key_of(struct world *world, int sort)
     return key;
 }
 
-/* Any cut of a body gives the same bytes, from the cache and without it. */
+/* Any cut of a body gives the same bytes. */
 START_TEST(pieces_agree_with_the_whole)
 {
     struct world world;
     uint8_t whole[1000];
-    world_make(&world, 1 << 20);
+    world_make(&world);
     sim_body_key key = key_of(&world, _i);
     sim_body_fill(world.bodies, key, 0, whole, sizeof whole);
     for (size_t at = 0; at < sizeof whole; at += 37) {
@@ -45,7 +52,7 @@ START_TEST(pieces_agree_with_the_whole)
         size_t part = sizeof whole - at < 61 ? sizeof whole - at : 61;
         ck_assert_int_eq(sim_body_chunk(world.bodies, key, at, part, &chunk), 0);
         ck_assert_uint_eq(chunk.length_bytes, part);
-        ck_assert_int_eq(memcmp(chunk.bytes, whole + at, part), 0);
+        ck_assert_int_eq(memcmp(rp_chunk_view(chunk).bytes, whole + at, part), 0);
         sim_body_key found = 0;
         uint64_t offset = 0;
         ck_assert(sim_body_identify(chunk, &found, &offset));
@@ -56,23 +63,30 @@ START_TEST(pieces_agree_with_the_whole)
 }
 END_TEST
 
-/* A piece that is wanted again is not made again, and idle pieces are bounded. */
-START_TEST(a_byte_is_made_once_and_idle_pieces_are_bounded)
+/* A chunk has no room until it is read, and then only the range that was asked for is made. */
+START_TEST(bytes_are_made_when_asked_for)
 {
     struct world world;
     struct rp_chunk chunk;
-    world_make(&world, 2 * SIM_BODY_PIECE_BYTES);
-    for (int round = 0; round < 3; round += 1) {
-        ck_assert_int_eq(sim_body_chunk(world.bodies, 5, 0, 200000, &chunk), 0);
-        rp_block_release(chunk.block);
-    }
-    ck_assert_uint_eq(sim_bodies_made_bytes(world.bodies), 200000);
-    size_t live = world.test.live_count;
-    for (sim_body_key key = 10; key < 30; key += 1) {
-        ck_assert_int_eq(sim_body_chunk(world.bodies, key, 0, 200000, &chunk), 0);
-        rp_block_release(chunk.block);
-    }
-    ck_assert_uint_le(world.test.live_count, live + 2);
+    uint8_t whole[3000];
+    world_make(&world);
+    sim_body_fill(world.bodies, 5, 1000, whole, sizeof whole);
+    ck_assert_int_eq(sim_body_chunk(world.bodies, 5, 1000, 200000, &chunk), 0);
+    size_t live_count = world.test.live_count;
+    struct rp_chunk middle = rp_chunk_slice(chunk, 1001, 999);
+    ck_assert_uint_eq(sim_bodies_made_bytes(world.bodies), 0);
+    struct rp_view seen = rp_chunk_view(middle);
+    ck_assert_uint_eq(world.test.live_count, live_count + 1);
+    ck_assert_uint_eq(sim_bodies_made_bytes(world.bodies), 999);
+    ck_assert_mem_eq(seen.bytes, whole + 1001, 999);
+#if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer)
+    ck_assert(__asan_address_is_poisoned(seen.bytes + 999));
+    ck_assert(__asan_address_is_poisoned(seen.bytes - 8));
+#endif
+    ck_assert_mem_eq(rp_chunk_view(rp_chunk_slice(chunk, 0, 3000)).bytes, whole, 3000);
+    ck_assert_ptr_eq(rp_chunk_view(middle).bytes, seen.bytes);
+    ck_assert_uint_eq(sim_bodies_made_bytes(world.bodies), 3000);
+    rp_block_release(chunk.block);
     world_clear(&world);
 }
 END_TEST
@@ -82,7 +96,7 @@ START_TEST(content_is_the_body_by_identity_or_by_bytes)
 {
     struct world world;
     struct sim_content content;
-    world_make(&world, 1 << 20);
+    world_make(&world);
     sim_content_init(&content, world.bodies);
     uint64_t length = SIM_BODY_PIECE_BYTES + 5000;
     for (uint64_t at = 0; at < length;) {
@@ -93,7 +107,7 @@ START_TEST(content_is_the_body_by_identity_or_by_bytes)
             uint8_t *bytes;
             ck_assert_int_eq(rp_block_new(&world.test.alloc, chunk.length_bytes, &block, &bytes),
                              0);
-            memcpy(bytes, chunk.bytes, chunk.length_bytes);
+            memcpy(bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
             rp_block_release(chunk.block);
             chunk = rp_chunk_of(block);
         }
@@ -115,7 +129,7 @@ static void read_all(const struct sim_content *content, uint8_t *bytes)
     for (uint64_t at = 0; at < content->length_bytes;) {
         struct rp_chunk chunk;
         ck_assert_int_eq(sim_content_read(content, at, 1 << 20, &chunk), 0);
-        memcpy(bytes + at, chunk.bytes, chunk.length_bytes);
+        memcpy(bytes + at, rp_chunk_view(chunk).bytes, chunk.length_bytes);
         at += chunk.length_bytes;
         rp_block_release(chunk.block);
     }
@@ -127,7 +141,7 @@ START_TEST(damage_agrees_with_damaged_bytes)
     struct world world;
     struct sim_content content;
     uint8_t expected[1000], found[1000], part[300];
-    world_make(&world, 1 << 20);
+    world_make(&world);
     sim_content_init(&content, world.bodies);
     sim_content_set_body(&content, 5, sizeof expected);
     sim_body_fill(world.bodies, 5, 0, expected, sizeof expected);
@@ -146,10 +160,10 @@ START_TEST(damage_agrees_with_damaged_bytes)
     sim_body_key key = 0;
     ck_assert_int_eq(
         sim_bodies_literal(world.bodies, rp_view_make(expected, sizeof expected), &key), 0);
-    ck_assert_int_eq(sim_body_sha256(world.bodies, key, sizeof expected, of_bytes), 0);
+    sim_body_sha256(world.bodies, key, sizeof expected, of_bytes);
     ck_assert_int_eq(sim_content_sha256(&content, of_content), 0);
     ck_assert_int_eq(memcmp(of_bytes, of_content, sizeof of_bytes), 0);
-    ck_assert_int_eq(sim_body_sha256(world.bodies, 5, sizeof expected, of_body), 0);
+    sim_body_sha256(world.bodies, 5, sizeof expected, of_body);
     ck_assert_int_ne(memcmp(of_body, of_content, sizeof of_body), 0);
     sim_content_truncate(&content, 100);
     ck_assert(sim_content_is(&content, 5, 100));
@@ -164,12 +178,12 @@ START_TEST(hash_is_of_the_bytes)
     struct world world;
     char hex[65] = {0};
     sim_body_key key;
-    world_make(&world, 1 << 20);
+    world_make(&world);
     ck_assert_int_eq(sim_bodies_literal(world.bodies, rp_view_text("abc"), &key), 0);
     for (int round = 0; round < 2; round += 1) {
-        ck_assert_int_eq(sim_body_sha256(world.bodies, key, 3, hex), 0);
+        sim_body_sha256(world.bodies, key, 3, hex);
         ck_assert_str_eq(hex, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
-        ck_assert_int_eq(sim_body_sha256(world.bodies, key, 0, hex), 0);
+        sim_body_sha256(world.bodies, key, 0, hex);
         ck_assert_str_eq(hex, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
     }
     world_clear(&world);
@@ -181,7 +195,7 @@ int main(void)
     Suite *suite = suite_create("body");
     TCase *tcase = tcase_create("body");
     tcase_add_loop_test(tcase, pieces_agree_with_the_whole, 0, 3);
-    tcase_add_test(tcase, a_byte_is_made_once_and_idle_pieces_are_bounded);
+    tcase_add_test(tcase, bytes_are_made_when_asked_for);
     tcase_add_loop_test(tcase, content_is_the_body_by_identity_or_by_bytes, 0, 2);
     tcase_add_test(tcase, damage_agrees_with_damaged_bytes);
     tcase_add_test(tcase, hash_is_of_the_bytes);

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "protocol/wire/hasher.h"
 #include "sim/script/script.h"
 #include "sim/store/hasher.h"
 #include "tests/lib/hash_contract.h"
@@ -21,20 +20,20 @@ static void count(void *context, size_t length_bytes)
 START_TEST(port_keeps_its_contract_and_tells_each_byte)
 {
     struct test_alloc memory;
-    struct rp_hasher *digests;
+    struct sim_bodies *bodies;
     size_t hashed_bytes = 0;
     uint8_t bytes[200] = "any";
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
     test_alloc_init(&memory);
-    ck_assert_int_eq(rp_hasher_new(&memory.alloc, &digests), 0);
-    struct sim_hasher hasher = {&memory.alloc, rp_hasher_port(digests), &hashed_bytes, count};
+    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    struct sim_hasher hasher = {bodies, &hashed_bytes, count};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
     check_starts_anew(&port);
     check_keeps_files_apart(&port);
     hashed_bytes = 0;
     check_any_pieces(&port, rp_chunk_of(&block));
     ck_assert_uint_eq(hashed_bytes, (1 + 130 + 201) * sizeof bytes);
-    rp_hasher_free(digests);
+    sim_bodies_free(bodies);
     ck_assert_uint_eq(memory.live_count, 0);
 }
 END_TEST

@@ -59,7 +59,8 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
     ck_assert_uint_eq(conn, peer->conn);
     size_t part = chunk.length_bytes < sizeof expected ? chunk.length_bytes : sizeof expected;
     sim_body_fill(peer->world->bodies, peer->key, peer->received_bytes, expected, part);
-    peer->is_in_order = peer->is_in_order && memcmp(expected, chunk.bytes, part) == 0;
+    peer->is_in_order =
+        peer->is_in_order && memcmp(expected, rp_chunk_view(chunk).bytes, part) == 0;
     peer->received_bytes += chunk.length_bytes;
     peer->piece_count += 1;
 }
@@ -117,7 +118,7 @@ static void world_make_slow(struct world *world, uint64_t bandwidth_bytes_per_s)
     test_alloc_init(&world->test);
     const struct rp_alloc *alloc = &world->test.alloc;
     ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, 1 << 20, &world->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
     struct sim_net_spec spec = {.alloc = alloc,
                                 .queue = world->queue,
                                 .seed = 1,
@@ -439,7 +440,7 @@ static void on_mail(void *context, const struct sim_net_arrival *arrival, struct
     mail->resent_count += arrival->is_resent;
     mail->session = arrival->session;
     ck_assert_uint_lt(mail->count, sizeof mail->seen);
-    mail->seen[mail->count++] = chunk.bytes[0];
+    mail->seen[mail->count++] = rp_chunk_view(chunk).bytes[0];
 }
 
 /* A hundred bytes on the links. */

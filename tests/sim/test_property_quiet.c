@@ -1,5 +1,6 @@
 /* Honest stories, in which all checkers must be silent. */
 #include "protocol/base/error.h"
+#include "tests/lib/chunk_of.h"
 #include "tests/sim/good_story.h"
 
 static void close_down(struct sim_world *world)
@@ -512,7 +513,7 @@ static void effects_of_a_member(struct sim_world *world)
     fake_see_request(world, WRITER, "forward", 'f', FAKE_WALL_S);
     SIM_CHECK_PORT.effect(pod->checked, SIM_EFFECT_PROPOSAL);
     SIM_CHECK_PORT.call_ends(pod->checked);
-    SIM_CHECK_PORT.call_begins(pod->checked, 1, rp_view_text("more"));
+    SIM_CHECK_PORT.call_begins(pod->checked, 1, CHUNK_OF(rp_view_text("more")));
     SIM_CHECK_PORT.effect(pod->checked, SIM_EFFECT_PROPOSAL);
     SIM_CHECK_PORT.call_ends(pod->checked);
     SIM_CHECK_PORT.effect(pod->checked, SIM_EFFECT_MEMBERSHIP); /* of nobody's message */
@@ -578,7 +579,7 @@ static void refused_alike(struct sim_world *world)
     fake_see_request(world, READER, "fetch", 'f', FAKE_WALL_S);
     world->pods[READER].node.inspection.nonce_count = 1;
     story_refused(world, READER, "fetch", 9);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 1, rp_view_text("not in the manifest"));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text("not in the manifest")));
     SIM_CHECK_PORT.call_ends(pod->checked);
 }
 
@@ -602,7 +603,7 @@ static void memory_for_what_came(struct sim_world *world)
     SIM_CHECK_PORT.allocated(pod->checked, 2u << 20);
     SIM_CHECK_PORT.call_ends(pod->checked);
     story_receive(world, READER, 1, 1 << 20);
-    SIM_CHECK_PORT.call_begins(pod->checked, 1, rp_view_text("more"));
+    SIM_CHECK_PORT.call_begins(pod->checked, 1, CHUNK_OF(rp_view_text("more")));
     SIM_CHECK_PORT.allocated(pod->checked, 5u << 20);
     SIM_CHECK_PORT.call_ends(pod->checked);
 }
@@ -615,7 +616,7 @@ static void busy_seconds(struct sim_world *world)
     for (int second = 0; second < 3; second += 1) {
         SIM_CHECK_PORT.step(pod->checked);
         for (int piece = 0; piece < 1000 * second; piece += 1) {
-            SIM_CHECK_PORT.call_begins(pod->checked, 7, rp_view_text("x"));
+            SIM_CHECK_PORT.call_begins(pod->checked, 7, CHUNK_OF(rp_view_text("x")));
             SIM_CHECK_PORT.call_ends(pod->checked);
         }
         for (int step = 0; step < 99999 + 8000 * second; step += 1) {
@@ -643,8 +644,8 @@ static void logs_and_waits_to_the_limit(struct sim_world *world)
     (void)story_flushed(world, "db/cpu/a");
     fake_see_value(world, READER, RP_SEE_LEADER, 2, 4);
     SIM_CHECK_PORT.conn_opened(pod->checked, 5, false);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 5, rp_view_make(head, 3));
-    SIM_CHECK_PORT.conn_sent(pod->checked, 5, rp_view_make(head + 3, 2));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 5, CHUNK_OF(rp_view_make(head, 3)));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 5, CHUNK_OF(rp_view_make(head + 3, 2)));
     SIM_CHECK_PORT.conn_opened(pod->checked, 6, true);
     fake_pass(world, 6 * RP_NS_PER_S);
     SIM_CHECK_PORT.conn_closed(pod->checked, 5, true);
@@ -660,13 +661,13 @@ static void sessions_at_rest(struct sim_world *world)
     struct sim_pod *pod = &world->pods[READER];
     story_all_ready(world);
     SIM_CHECK_PORT.conn_opened(pod->checked, 2, false);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 2, rp_view_make(head, sizeof head));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 2, CHUNK_OF(rp_view_make(head, sizeof head)));
     fake_pass(world, 60 * RP_NS_PER_S);
     story_message(world, READER, 1, RP_MSG_FORWARD_APPLY);
     fake_see_request(world, READER, "forward", 'F', FAKE_WALL_S);
     SIM_CHECK_PORT.call_ends(pod->checked);
     fake_pass(world, 20 * RP_NS_PER_S);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 1, rp_view_text("an answer"));
+    SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text("an answer")));
     fake_pass(world, 30 * RP_NS_PER_S);
     story_rest(world);
 }

@@ -53,7 +53,7 @@ static void world_make_synced(struct world *world, uint64_t capacity_bytes, rp_t
     test_alloc_init(&world->test);
     const struct rp_alloc *alloc = &world->test.alloc;
     ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, 1 << 20, &world->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
     struct sim_disks_spec disks = {
         .alloc = alloc,
         .queue = world->queue,

@@ -36,7 +36,7 @@ static inline void store_call_done(struct rp_store_request *request, int error)
     call->error = error;
     call->done_count += 1;
     if (request->chunk.length_bytes > 0 && request->chunk.length_bytes < sizeof call->text) {
-        memcpy(call->text, request->chunk.bytes, request->chunk.length_bytes);
+        memcpy(call->text, rp_chunk_view(request->chunk).bytes, request->chunk.length_bytes);
         call->text_bytes = request->chunk.length_bytes;
     }
     for (size_t i = 0; i < request->item_count && call->text_bytes < sizeof call->text; i++) {
@@ -85,7 +85,7 @@ static inline void store_world_make(struct store_world *world, bool is_real,
         return;
     }
     ck_assert_int_eq(sim_event_queue_new(sim_libc_alloc(), &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(sim_libc_alloc(), 1 << 20, &world->bodies), 0);
+    ck_assert_int_eq(sim_bodies_new(sim_libc_alloc(), &world->bodies), 0);
     struct sim_disks_spec disks = {
         .alloc = sim_libc_alloc(), .queue = world->queue, .bodies = world->bodies, .seed = 3};
     ck_assert_int_eq(sim_disks_new(&disks, &world->disks), 0);

@@ -71,7 +71,7 @@ static void flush(void *context, struct rp_flush_request *request)
         while (flushed_bytes < request->size_bytes) {
             struct rp_chunk chunk;
             ck_assert(request->read(request->context, flushed_bytes, 100000, &chunk));
-            ck_assert_mem_eq(chunk.bytes, body + flushed_bytes, chunk.length_bytes);
+            ck_assert_mem_eq(rp_chunk_view(chunk).bytes, body + flushed_bytes, chunk.length_bytes);
             flushed_bytes += chunk.length_bytes;
             rp_block_release(chunk.block);
         }
@@ -113,7 +113,7 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
     (void)context;
     (void)conn;
     ck_assert_uint_lt(heard_bytes + chunk.length_bytes, sizeof heard);
-    memcpy(heard + heard_bytes, chunk.bytes, chunk.length_bytes);
+    memcpy(heard + heard_bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
     heard_bytes += chunk.length_bytes;
     heard[heard_bytes] = '\0';
 }

@@ -97,7 +97,7 @@ static void on_question(void *context, rp_conn conn, struct rp_chunk chunk)
     if (conn != end->conn) {
         return;
     }
-    memcpy(end->question + end->question_bytes, chunk.bytes, taken);
+    memcpy(end->question + end->question_bytes, rp_chunk_view(chunk).bytes, taken);
     end->question_bytes += taken;
     if (end->question_bytes == QUESTION_BYTES) {
         end->question_bytes = 0;

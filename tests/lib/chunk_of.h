@@ -1,0 +1,16 @@
+/* Chunks of bytes that no store or connection gave. */
+#ifndef REPLISIM_TESTS_LIB_CHUNK_OF_H
+#define REPLISIM_TESTS_LIB_CHUNK_OF_H
+
+#include "protocol/base/chunk.h"
+
+static inline struct rp_chunk chunk_in(struct rp_block *block, struct rp_view bytes)
+{
+    *block = (struct rp_block){NULL, 1, bytes.bytes, bytes.length_bytes};
+    return rp_chunk_of(block);
+}
+
+/* A chunk of a view, for a call that does not keep it. */
+#define CHUNK_OF(view) chunk_in(&(struct rp_block){0}, (view))
+
+#endif
