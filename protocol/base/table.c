@@ -3,10 +3,9 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 
-/* 2^31 pairs: an index plus one fits the 32-bit slots. */
+/* 2^31 pairs: a slot's 32 bits hold an index plus one. */
 #define PAIR_COUNT_MAX     ((size_t)1 << 31)
 #define PAIR_CAPACITY_MIN  ((size_t)8)
-#define NO_PAIR            SIZE_MAX
 #define SLOT_EMPTY         0u
 #define SLOTS_PER_PAIR     2u
 #define HASH_START         UINT64_C(0x9ae16a3b2f90404f)
@@ -19,20 +18,36 @@ static uint64_t hash_mix(uint64_t hash, uint64_t word)
     return hash ^ (hash >> 32);
 }
 
-/* Fixed and unseeded; its value differs between byte orders, which nothing can see. */
+/* Little-endian; compilers make one load of it. */
+static inline uint64_t word_at(const uint8_t *at)
+{
+    return (uint64_t)at[0] | (uint64_t)at[1] << 8 | (uint64_t)at[2] << 16 | (uint64_t)at[3] << 24 |
+           (uint64_t)at[4] << 32 | (uint64_t)at[5] << 40 | (uint64_t)at[6] << 48 |
+           (uint64_t)at[7] << 56;
+}
+
+/* The last `count` bytes of the key, 1 to 7, filled up with zeros. */
+static uint64_t last_word(struct rp_view key, size_t count)
+{
+    if (key.length_bytes >= sizeof(uint64_t)) {
+        return word_at(key.bytes + key.length_bytes - sizeof(uint64_t)) >> (64 - 8 * count);
+    }
+    uint64_t word = 0;
+    for (size_t index = 0; index < count; index += 1) {
+        word |= (uint64_t)key.bytes[index] << (8 * index);
+    }
+    return word;
+}
+
 uint64_t rp_table_hash(struct rp_view key)
 {
     uint64_t hash = HASH_START ^ key.length_bytes;
-    size_t at = 0;
-    for (; key.length_bytes - at >= sizeof(uint64_t); at += sizeof(uint64_t)) {
-        uint64_t word;
-        memcpy(&word, key.bytes + at, sizeof word);
-        hash = hash_mix(hash, word);
+    size_t rest_bytes = key.length_bytes % sizeof(uint64_t);
+    for (size_t at = 0; at < key.length_bytes - rest_bytes; at += sizeof(uint64_t)) {
+        hash = hash_mix(hash, word_at(key.bytes + at));
     }
-    if (at < key.length_bytes) {
-        uint64_t word = 0;
-        memcpy(&word, key.bytes + at, key.length_bytes - at);
-        hash = hash_mix(hash, word);
+    if (rest_bytes > 0) {
+        hash = hash_mix(hash, last_word(key, rest_bytes));
     }
     hash *= HASH_FINISH_FACTOR;
     return hash ^ (hash >> 29);
@@ -51,35 +66,54 @@ void rp_table_clear(struct rp_table *table)
     rp_table_init(table, table->alloc);
 }
 
-/* The slot that leads to the key, or the empty slot that ends the search. A removed pair keeps its
- * slot until the next rebuild, so no search is cut short. There is always an empty slot. */
-static size_t find_slot(const struct rp_table *table, struct rp_view key, uint64_t hash)
+/* The low bits of a hash say where the search begins. In a slot these bits are the pair's index plus
+ * one, and the others are the hash's, so that a search passes other keys without reading their pairs. */
+static uint32_t slot_mask(const struct rp_table *table)
 {
-    size_t mask = table->slot_count - 1;
-    size_t slot = (size_t)hash & mask;
-    while (table->slots[slot] != SLOT_EMPTY) {
-        const struct rp_table_pair *pair = &table->pairs[table->slots[slot] - 1];
-        if (pair->value != NULL && pair->hash == hash && rp_view_equal(pair->key, key)) {
-            return slot;
-        }
-        slot = (slot + 1) & mask;
-    }
-    return slot;
+    return (uint32_t)(table->slot_count - 1);
 }
 
-static size_t find_pair(const struct rp_table *table, struct rp_view key, uint64_t hash)
+/* NULL: absent. A removed pair keeps its slot until the next rebuild, so no search is cut short.
+ * There is always an empty slot. */
+static inline struct rp_table_pair *find_pair(const struct rp_table *table, struct rp_view key,
+                                              uint32_t hash)
 {
-    if (table->live_count == 0) {
-        return NO_PAIR;
+    uint32_t mask = slot_mask(table);
+    for (uint32_t at = hash & mask; table->slots[at] != SLOT_EMPTY; at = (at + 1) & mask) {
+        uint32_t slot = table->slots[at];
+        if (((slot ^ hash) & ~mask) != 0) {
+            continue;
+        }
+        struct rp_table_pair *pair = &table->pairs[(slot & mask) - 1];
+        if (pair->value != NULL && pair->key_bytes == key.length_bytes &&
+            (pair->key == key.bytes ||
+             rp_view_equal(rp_view_make(pair->key, pair->key_bytes), key))) {
+            return pair;
+        }
     }
-    uint32_t occupant = table->slots[find_slot(table, key, hash)];
-    return occupant == SLOT_EMPTY ? NO_PAIR : (size_t)occupant - 1;
+    return NULL;
+}
+
+static struct rp_table_pair *look_up(const struct rp_table *table, struct rp_view key)
+{
+    return table->live_count == 0 ? NULL : find_pair(table, key, (uint32_t)rp_table_hash(key));
 }
 
 void *rp_table_get(const struct rp_table *table, struct rp_view key)
 {
-    size_t index = find_pair(table, key, rp_table_hash(key));
-    return index == NO_PAIR ? NULL : table->pairs[index].value;
+    const struct rp_table_pair *pair = look_up(table, key);
+    return pair == NULL ? NULL : pair->value;
+}
+
+static void give_slot(struct rp_table *table, size_t index)
+{
+    uint32_t mask = slot_mask(table);
+    uint32_t hash = table->pairs[index].hash;
+    uint32_t at = hash & mask;
+    while (table->slots[at] != SLOT_EMPTY) {
+        at = (at + 1) & mask;
+    }
+    table->slots[at] = (hash & ~mask) | (uint32_t)(index + 1);
 }
 
 /* Moves the live pairs together, in order, into `pairs`, which may be where they are. */
@@ -98,14 +132,9 @@ static void pack_pairs(struct rp_table *table, struct rp_table_pair *pairs)
 
 static void fill_slots(struct rp_table *table)
 {
-    size_t mask = table->slot_count - 1;
     memset(table->slots, 0, table->slot_count * sizeof *table->slots);
     for (size_t index = 0; index < table->pair_count; index += 1) {
-        size_t slot = (size_t)table->pairs[index].hash & mask;
-        while (table->slots[slot] != SLOT_EMPTY) {
-            slot = (slot + 1) & mask;
-        }
-        table->slots[slot] = (uint32_t)(index + 1);
+        give_slot(table, index);
     }
 }
 
@@ -146,22 +175,26 @@ static int make_room(struct rp_table *table)
 int rp_table_put(struct rp_table *table, struct rp_view key, void *value, void **replaced_out)
 {
     RP_ASSERT(value != NULL);
-    uint64_t hash = rp_table_hash(key);
-    size_t index = find_pair(table, key, hash);
-    void *replaced = index == NO_PAIR ? NULL : table->pairs[index].value;
-    if (index == NO_PAIR) {
+    if (key.length_bytes > UINT32_MAX) {
+        return RP_ERR_FULL;
+    }
+    uint32_t hash = (uint32_t)rp_table_hash(key);
+    struct rp_table_pair *pair = table->live_count == 0 ? NULL : find_pair(table, key, hash);
+    void *replaced = pair == NULL ? NULL : pair->value;
+    if (pair == NULL) {
         int error = make_room(table);
         if (error != 0) {
             return error;
         }
-        index = table->pair_count;
-        table->slots[find_slot(table, key, hash)] = (uint32_t)(index + 1);
+        pair = &table->pairs[table->pair_count];
+        pair->hash = hash;
+        pair->key_bytes = (uint32_t)key.length_bytes;
+        give_slot(table, table->pair_count);
         table->pair_count += 1;
         table->live_count += 1;
     }
-    table->pairs[index].key = key;
-    table->pairs[index].value = value;
-    table->pairs[index].hash = hash;
+    pair->key = key.bytes;
+    pair->value = value;
     if (replaced_out != NULL) {
         *replaced_out = replaced;
     }
@@ -170,13 +203,13 @@ int rp_table_put(struct rp_table *table, struct rp_view key, void *value, void *
 
 void *rp_table_remove(struct rp_table *table, struct rp_view key)
 {
-    size_t index = find_pair(table, key, rp_table_hash(key));
-    if (index == NO_PAIR) {
+    struct rp_table_pair *pair = look_up(table, key);
+    if (pair == NULL) {
         return NULL;
     }
-    void *value = table->pairs[index].value;
-    table->pairs[index].value = NULL;
-    table->pairs[index].key = rp_view_make(NULL, 0);
+    void *value = pair->value;
+    pair->value = NULL;
+    pair->key = NULL;
     table->live_count -= 1;
     return value;
 }

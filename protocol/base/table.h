@@ -12,16 +12,17 @@
 #include "protocol/base/types.h"
 
 struct rp_table_pair {
-    struct rp_view key;
+    const uint8_t *key;
     void *value; /* NULL: removed */
-    uint64_t hash;
+    uint32_t key_bytes;
+    uint32_t hash;
 };
 
 struct rp_table {
     const struct rp_alloc *alloc; /* borrowed */
     struct rp_table_pair *pairs;  /* owned; removed ones stay as holes until the next growth */
-    uint32_t *slots;              /* owned; 1 + index into pairs, 0 empty */
-    size_t pair_count;            /* holes included */
+    uint32_t *slots;   /* owned; 1 + index into pairs, below bits of the hash; 0: empty */
+    size_t pair_count; /* holes included */
     size_t pair_capacity;
     size_t slot_count; /* a power of two, or 0 */
     size_t live_count;
@@ -35,7 +36,7 @@ static inline size_t rp_table_count(const struct rp_table *table)
     return table->live_count;
 }
 
-/* The fixed hash of the keys, for other uses within a run; differs between byte orders. */
+/* The fixed hash of the keys, the same on every machine. Fingerprints depend on it. */
 uint64_t rp_table_hash(struct rp_view key);
 
 /* NULL: absent. */
@@ -43,7 +44,7 @@ void *rp_table_get(const struct rp_table *table, struct rp_view key);
 
 /* Adds the pair, or replaces key and value of an equal key, which keeps its place in the order.
  * `*replaced_out` (may be NULL) is the former value, or NULL. Errors: RP_ERR_NOMEM, RP_ERR_FULL
- * (2^31 pairs); nothing changed then. */
+ * (2^31 pairs, or a key of 4 GiB); nothing changed then. */
 RP_MUST_USE int rp_table_put(struct rp_table *table, struct rp_view key, void *value,
                              void **replaced_out);
 
