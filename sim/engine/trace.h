@@ -1,5 +1,5 @@
-/* The record of a run: a rolling fingerprint of every event and observation in order, and a bounded
- * binary ring of the latest of them that becomes text only when asked (architecture.md, Determinism).
+/* The record of a run: a rolling fingerprint of every event and observation in order, which becomes
+ * text only when somebody listens (architecture.md, Determinism).
  *
  * Only values go in, never addresses: numbers and bytes, little-endian, length-prefixed. */
 #ifndef REPLISIM_SIM_ENGINE_TRACE_H
@@ -19,7 +19,7 @@ struct sim_fingerprint {
 enum sim_trace_sort {
     SIM_TRACE_EVENT,
     SIM_TRACE_OBSERVATION,
-    /* The rest have no number of their own, are not in the ring, and only listeners hear of them: */
+    /* The rest have no number of their own, and only listeners hear of them: */
     SIM_TRACE_NOTE, /* bytes in the fingerprint */
     SIM_TRACE_MARK  /* for readers: a fault set, a phase begun. Not in the fingerprint */
 };
@@ -39,8 +39,7 @@ struct sim_trace_record {
     bool is_words;       /* of a note: numbers of 8 bytes, little-endian */
 };
 
-RP_MUST_USE int sim_trace_new(const struct rp_alloc *alloc, size_t ring_bytes,
-                              struct sim_trace **trace_out);
+RP_MUST_USE int sim_trace_new(const struct rp_alloc *alloc, struct sim_trace **trace_out);
 void sim_trace_free(struct sim_trace *trace);
 
 void sim_trace_event(struct sim_trace *trace, rp_time_ns now_ns, enum sim_event_kind kind,
@@ -89,9 +88,5 @@ void sim_trace_line_clear(struct sim_trace_line *line);
 enum sim_trace_format { SIM_TRACE_CHROME, SIM_TRACE_LINES };
 void sim_trace_sink(struct sim_trace *trace, FILE *file, enum sim_trace_format format);
 RP_MUST_USE int sim_trace_sink_end(struct sim_trace *trace); /* RP_ERR_IO: the file is short */
-
-/* Oldest record kept first. */
-void sim_trace_replay(const struct sim_trace *trace, void *context,
-                      void (*record)(void *context, const struct sim_trace_record *record));
 
 #endif

@@ -182,7 +182,7 @@ static int make_parts(struct sim_run *run, uint64_t permutation_key)
     if (error == 0) {
         sim_event_queue_watch(run->queue, &watch);
         sim_event_queue_permute(run->queue, permutation_key);
-        error = sim_trace_new(alloc, 0, &run->trace);
+        error = sim_trace_new(alloc, &run->trace);
     }
     if (error == 0) {
         error = sim_bodies_new(alloc, &run->bodies);

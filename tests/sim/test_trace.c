@@ -43,17 +43,17 @@ static void write_records(struct sim_trace *trace, uint64_t count)
     }
 }
 
-/* A small ring keeps the latest records, whole and in order, whatever its size. */
-START_TEST(ring_keeps_the_latest_records_whole)
+/* A listener hears each record, whole and in order. */
+START_TEST(listener_hears_records_in_order)
 {
     struct test_alloc test;
     struct sim_trace *trace;
-    test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, 300 + (size_t)_i * 7, &trace), 0);
-    write_records(trace, 1000);
     struct seen seen = {0};
-    sim_trace_replay(trace, &seen, on_record);
-    ck_assert_uint_ge(seen.count, 3);
+    test_alloc_init(&test);
+    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
+    sim_trace_listen(trace, &(struct sim_trace_listener){&seen, on_record});
+    write_records(trace, 1000);
+    ck_assert_uint_eq(seen.count, 1000);
     ck_assert_uint_eq(seen.next, 1000);
     ck_assert_uint_eq(sim_trace_count(trace), 1000);
     sim_trace_free(trace);
@@ -61,12 +61,12 @@ START_TEST(ring_keeps_the_latest_records_whole)
 }
 END_TEST
 
-static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note, size_t ring_bytes)
+static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note)
 {
     struct test_alloc test;
     struct sim_trace *trace;
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, ring_bytes, &trace), 0);
+    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
     write_records(trace, count);
     sim_trace_note(trace, "note", note, strlen(note));
     struct sim_fingerprint fingerprint = sim_trace_fingerprint(trace);
@@ -74,18 +74,33 @@ static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note, s
     return fingerprint;
 }
 
-/* Equal records give equal fingerprints, whatever the ring keeps; one more or another changes it. */
+/* Equal records give equal fingerprints; one more or another changes it. */
 START_TEST(fingerprint_depends_on_records_only)
 {
-    struct sim_fingerprint base = fingerprint_of(1000, "x", 0);
-    struct sim_fingerprint same = fingerprint_of(1000, "x", 500);
-    struct sim_fingerprint more = fingerprint_of(1001, "x", 0);
-    struct sim_fingerprint other = fingerprint_of(1000, "y", 0);
+    struct sim_fingerprint base = fingerprint_of(1000, "x");
+    struct sim_fingerprint same = fingerprint_of(1000, "x");
+    struct sim_fingerprint more = fingerprint_of(1001, "x");
+    struct sim_fingerprint other = fingerprint_of(1000, "y");
     char text[33];
     ck_assert(base.low == same.low && base.high == same.high);
     ck_assert(base.low != more.low && base.low != other.low);
     sim_fingerprint_text(base, text);
     ck_assert_uint_eq(strlen(text), 32);
+}
+END_TEST
+
+/* A note that is longer than what is gathered at a time: its first and its last byte both count. */
+START_TEST(long_note_counts_in_full)
+{
+    char text[20000] = {0};
+    memset(text, 'a', sizeof text - 1);
+    struct sim_fingerprint base = fingerprint_of(7, text);
+    text[0] = 'b';
+    struct sim_fingerprint first = fingerprint_of(7, text);
+    text[sizeof text - 2] = 'b';
+    struct sim_fingerprint last = fingerprint_of(7, text);
+    ck_assert(base.low != first.low && first.low != last.low);
+    ck_assert(last.low != fingerprint_of(8, text).low);
 }
 END_TEST
 
@@ -98,7 +113,7 @@ START_TEST(lines_are_valid_json)
     FILE *file = tmpfile();
     char text[4000];
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, 0, &trace), 0);
+    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
     sim_trace_sink(trace, file, SIM_TRACE_LINES);
     write_records(trace, 10);
     memset(text, '\x80', sizeof text);
@@ -144,7 +159,7 @@ START_TEST(listening_leaves_no_mark_in_the_fingerprint)
     struct sim_trace *trace;
     unsigned heard[2] = {0, 0};
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, 0, &trace), 0);
+    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
     const struct sim_trace_listener first = {&heard[0], count_record};
     const struct sim_trace_listener second = {&heard[1], count_record};
     sim_trace_listen(trace, &first);
@@ -158,7 +173,7 @@ START_TEST(listening_leaves_no_mark_in_the_fingerprint)
     ck_assert_uint_eq(heard[0], 401);
     ck_assert_uint_eq(heard[1], 402);
     struct sim_fingerprint heard_of = sim_trace_fingerprint(trace);
-    struct sim_fingerprint unheard = fingerprint_of(400, "x", 0);
+    struct sim_fingerprint unheard = fingerprint_of(400, "x");
     ck_assert(heard_of.low == unheard.low && heard_of.high == unheard.high);
     sim_trace_free(trace);
 }
@@ -168,7 +183,8 @@ int main(void)
 {
     Suite *suite = suite_create("trace");
     TCase *tcase = tcase_create("trace");
-    tcase_add_loop_test(tcase, ring_keeps_the_latest_records_whole, 0, 20);
+    tcase_add_test(tcase, listener_hears_records_in_order);
+    tcase_add_test(tcase, long_note_counts_in_full);
     tcase_add_test(tcase, fingerprint_depends_on_records_only);
     tcase_add_test(tcase, lines_are_valid_json);
     tcase_add_test(tcase, listening_leaves_no_mark_in_the_fingerprint);

@@ -125,7 +125,7 @@ static void bench_begin(struct bench *bench)
     memset(bench, 0, sizeof *bench);
     test_alloc_init(&bench->alloc);
     bench->file = tmpfile();
-    ck_assert_int_eq(sim_trace_new(&bench->alloc.alloc, 0, &bench->trace), 0);
+    ck_assert_int_eq(sim_trace_new(&bench->alloc.alloc, &bench->trace), 0);
     sim_trace_sink(bench->trace, bench->file, SIM_TRACE_CHROME);
 }
 
