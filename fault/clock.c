@@ -26,7 +26,8 @@ static int64_t drift_of(uint64_t span_ns, int64_t ppm)
 rp_time_ns fault_clock_face_own(const struct fault_clock_face *face, rp_time_ns true_ns)
 {
     uint64_t span_ns = true_ns - face->anchor_true_ns;
-    return face->anchor_own_ns + span_ns + (uint64_t)drift_of(span_ns, face->drift_ppm);
+    int64_t drift_ns = face->drift_ppm == 0 ? 0 : drift_of(span_ns, face->drift_ppm);
+    return face->anchor_own_ns + span_ns + (uint64_t)drift_ns;
 }
 
 /* `left` is within the bound, `right` within twice of it. */

@@ -116,11 +116,11 @@ static struct armed *slot_take(struct sim_clock *clock)
         clock->slot_max = slot_max;
     }
     uint32_t index = clock->armed_count;
-    while (clock->slots[index % clock->slot_max].timer != NULL) {
-        index += 1;
+    while (clock->slots[index].timer != NULL) {
+        index = index + 1 == clock->slot_max ? 0 : index + 1;
     }
     clock->armed_count += 1;
-    return &clock->slots[index % clock->slot_max];
+    return &clock->slots[index];
 }
 
 static void port_disarm(void *state, struct rp_timer *timer)

@@ -160,8 +160,8 @@ static void entries_grow(struct sim_event_queue *queue, struct entries *entries)
     entries->max = max;
 }
 
-static void entries_append(struct sim_event_queue *queue, struct entries *entries,
-                           struct entry entry)
+static inline void entries_append(struct sim_event_queue *queue, struct entries *entries,
+                                  struct entry entry)
 {
     if (entries->count == entries->max) {
         entries_grow(queue, entries);
@@ -170,7 +170,7 @@ static void entries_append(struct sim_event_queue *queue, struct entries *entrie
     entries->count += 1;
 }
 
-static void slot_append(struct sim_event_queue *queue, struct entry entry)
+static inline void slot_append(struct sim_event_queue *queue, struct entry entry)
 {
     uint64_t differs = entry.at_ns ^ queue->base_ns;
     unsigned level = (63u - (unsigned)__builtin_clzll(differs | 1)) / DIGIT_BITS;
@@ -256,7 +256,7 @@ static void slot_spread(struct sim_event_queue *queue, unsigned level, unsigned 
 }
 
 /* The first live entry of the run, filled from the slots when it is used up; NULL: nothing left. */
-static const struct entry *run_head(struct sim_event_queue *queue)
+static const struct entry *run_find_head(struct sim_event_queue *queue)
 {
     for (;;) {
         while (queue->run_first < queue->run.count) {
@@ -280,6 +280,15 @@ static const struct entry *run_head(struct sim_event_queue *queue)
             slot_spread(queue, level, slot);
         }
     }
+}
+
+/* The same. Each event asks several times, and mostly the answer stands ready. */
+static inline const struct entry *run_head(struct sim_event_queue *queue)
+{
+    const struct entry *items = queue->run.items;
+    bool is_ready =
+        queue->run_first < queue->run.count && is_live(queue, items[queue->run_first].event);
+    return is_ready ? &items[queue->run_first] : run_find_head(queue);
 }
 
 /* The window was moved ahead by a look at what is next, and then earlier events came: it goes back to
@@ -351,7 +360,9 @@ static void run_insert(struct sim_event_queue *queue, struct entry entry, bool i
         low = is_after ? middle + 1 : low;
         high = is_after ? high : middle;
     }
-    memmove(&run->items[low + 1], &run->items[low], (run->count - low) * sizeof entry);
+    if (low < run->count) {
+        memmove(&run->items[low + 1], &run->items[low], (run->count - low) * sizeof entry);
+    }
     run->items[low] = entry;
     run->count += 1;
     if (run->count - queue->run_first > RUN_SPLIT && low + 1 < run->count) {

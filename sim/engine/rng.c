@@ -53,12 +53,13 @@ uint64_t sim_rng_next(struct sim_rng *rng)
 uint64_t sim_rng_below(struct sim_rng *rng, uint64_t bound)
 {
     RP_ASSERT(bound > 0);
-    uint64_t rest = (UINT64_MAX % bound + 1) % bound;
-    uint64_t value = sim_rng_next(rng);
-    while (value > UINT64_MAX - rest) {
-        value = sim_rng_next(rng);
+    for (;;) {
+        uint64_t value = sim_rng_next(rng);
+        uint64_t rest = value % bound;
+        if (value - rest <= UINT64_MAX - (bound - 1)) {
+            return rest;
+        }
     }
-    return value % bound;
 }
 
 uint64_t sim_rng_range(struct sim_rng *rng, struct sim_range range)
