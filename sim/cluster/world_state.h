@@ -138,6 +138,7 @@ struct sim_lease {
 
 /* What the clusters of a run share: time, network, disks, names, addresses and the result. */
 struct sim_run {
+    struct sim_heap *heap; /* owned; the run lies in it too */
     struct rp_alloc alloc;
     struct sim_alloc_watch memory; /* of nodes */
     uint64_t seed;

@@ -3,6 +3,7 @@ target_sources(replisim_sim PRIVATE
     clock.c
     csv.c
     event_queue.c
+    heap.c
     json_value.c
     printable.c
     rng.c

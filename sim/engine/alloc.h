@@ -1,4 +1,4 @@
-/* The memory of a simulation: libc's, behind the port. Not modelled: limits, fragmentation. */
+/* Memory behind the port: libc's, and layers over any other (a run has a heap, heap.h). Not modelled: limits, fragmentation. */
 #ifndef REPLISIM_SIM_ENGINE_ALLOC_H
 #define REPLISIM_SIM_ENGINE_ALLOC_H
 

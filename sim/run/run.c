@@ -6,6 +6,7 @@
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/engine/alloc.h"
+#include "sim/engine/heap.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/run/run_internal.h"
@@ -168,8 +169,9 @@ static void run_free(struct sim_run *run)
         sim_decision_clear(&run->replayed[row]);
     }
     free(run->replayed);
-    struct rp_alloc alloc = run->alloc;
-    rp_release(&alloc, run);
+    struct sim_heap *heap = run->heap;
+    rp_release(sim_heap_alloc(heap), run);
+    sim_heap_free(heap);
 }
 
 /* ---- Birth ---------------------------------------------------------------------------------------- */
@@ -247,13 +249,16 @@ static rp_time_ns setup_length(const struct sim_cluster_spec *cluster)
 
 static int run_new(const struct sim_world_spec *spec, struct sim_run **run_out)
 {
-    const struct rp_alloc *alloc = sim_libc_alloc();
-    struct sim_run *run = rp_allocate_zeroed(alloc, sizeof *run);
+    struct sim_heap *heap = sim_heap_new();
+    struct sim_run *run =
+        heap == NULL ? NULL : rp_allocate_zeroed(sim_heap_alloc(heap), sizeof *run);
     if (run == NULL) {
+        sim_heap_free(heap);
         return RP_ERR_NOMEM;
     }
-    run->alloc = *alloc;
-    sim_alloc_watch_init(&run->memory, alloc);
+    run->heap = heap;
+    run->alloc = *sim_heap_alloc(heap);
+    sim_alloc_watch_init(&run->memory, &run->alloc);
     run->seed = spec->seed;
     run->zero_ns = setup_length(&spec->cluster);
     run->limit_ns = spec->limit_ns;

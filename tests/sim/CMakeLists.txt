@@ -58,6 +58,7 @@ replisim_add_test(sim.sweep_loss SOURCES test_sweep_loss.c sweep_runs.c LINK rep
 replisim_add_test(sim.sweep_merge SOURCES test_sweep_merge.c sweep_files.c sweep_runs.c LINK replisim_sweep PkgConfig::SQLITE3 LABELS unit)
 replisim_add_test(sim.sweep_plan SOURCES test_sweep_plan.c LINK replisim_sweep LABELS unit)
 replisim_add_test(sim.sweep_explore SOURCES test_sweep_explore.c LINK replisim_sweep PkgConfig::JANSSON LABELS unit)
+replisim_add_test(sim.heap SOURCES test_heap.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.trace SOURCES test_trace.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.trace_chrome SOURCES test_trace_chrome.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.transfers SOURCES test_transfers.c LINK replisim_script LABELS sim)

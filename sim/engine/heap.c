@@ -1,0 +1,195 @@
+/* Before each block stands a word with its size class. Small blocks are cut from regions, in steps of
+ * the alignment; the others come from libc. */
+#define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): madvise */
+
+#include "sim/engine/heap.h"
+
+#include <stdlib.h>
+#include <sys/mman.h>
+
+#include "protocol/base/panic.h"
+#include "sim/engine/alloc.h"
+
+#if defined(__SANITIZE_ADDRESS__)
+#define IS_SANITIZED 1
+#elif defined(__has_feature)
+#define IS_SANITIZED __has_feature(address_sanitizer)
+#else
+#define IS_SANITIZED 0
+#endif
+
+#define STEP_BYTES         ((size_t)16)
+#define CLASS_COUNT        ((size_t)257) /* a small block and its word take `size_class * STEP_BYTES` */
+#define CLASS_LARGE        ((size_t)0)
+#define SMALL_BYTES_MAX    ((CLASS_COUNT - 1) * STEP_BYTES - sizeof(size_t))
+#define REGION_FIRST_BYTES ((size_t)256 << 10)
+#define HUGE_PAGE_BYTES    ((size_t)2 << 20)
+#define REGION_BYTES_MAX   (8 * HUGE_PAGE_BYTES)
+
+_Static_assert(STEP_BYTES % _Alignof(max_align_t) == 0, "blocks are aligned as those of malloc");
+
+/* A released block, or the beginning of a region. */
+struct link {
+    struct link *next;
+};
+
+struct sim_heap {
+    struct rp_alloc alloc;
+    uint8_t *rest; /* of the latest region: where the next block begins, after its word */
+    size_t rest_bytes;
+    size_t region_bytes;  /* of the next region */
+    struct link *regions; /* owned */
+    struct link *released[CLASS_COUNT];
+};
+
+static size_t *class_of(void *block)
+{
+    return (size_t *)block - 1;
+}
+
+static size_t class_for(size_t size_bytes)
+{
+    return (size_bytes + sizeof(size_t) + STEP_BYTES - 1) / STEP_BYTES;
+}
+
+/* A large run touches its memory all over. With small pages it would wait for their addresses. */
+static void ask_for_huge_pages(uint8_t *memory, size_t size_bytes)
+{
+#ifdef MADV_HUGEPAGE
+    size_t before_bytes = (size_t)(-(uintptr_t)memory % HUGE_PAGE_BYTES);
+    if (size_bytes >= before_bytes + HUGE_PAGE_BYTES) {
+        (void)madvise(memory + before_bytes,
+                      (size_bytes - before_bytes) / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES,
+                      MADV_HUGEPAGE);
+    }
+#endif
+}
+
+/* ---- Large blocks ------------------------------------------------------------------------------ */
+
+/* `block` may be NULL. */
+static void *large_resize(uint8_t *block, size_t size_bytes)
+{
+    if (size_bytes > SIZE_MAX - STEP_BYTES) {
+        return NULL;
+    }
+    uint8_t *memory = realloc(block == NULL ? NULL : block - STEP_BYTES, STEP_BYTES + size_bytes);
+    if (memory == NULL) {
+        return NULL;
+    }
+    ask_for_huge_pages(memory, size_bytes);
+    *class_of(memory + STEP_BYTES) = CLASS_LARGE;
+    return memory + STEP_BYTES;
+}
+
+/* ---- Small blocks ------------------------------------------------------------------------------ */
+
+static bool add_region(struct sim_heap *heap)
+{
+    size_t size_bytes = heap->region_bytes;
+    struct link *region =
+        aligned_alloc(size_bytes < HUGE_PAGE_BYTES ? STEP_BYTES : HUGE_PAGE_BYTES, size_bytes);
+    if (region == NULL) {
+        return false;
+    }
+    ask_for_huge_pages((uint8_t *)region, size_bytes);
+    region->next = heap->regions;
+    heap->regions = region;
+    heap->rest = (uint8_t *)region + STEP_BYTES;
+    heap->rest_bytes = size_bytes - STEP_BYTES;
+    heap->region_bytes = size_bytes < REGION_BYTES_MAX ? 2 * size_bytes : size_bytes;
+    return true;
+}
+
+static void *small_cut(struct sim_heap *heap, size_t size_class)
+{
+    size_t size_bytes = size_class * STEP_BYTES;
+    if (heap->rest_bytes < size_bytes && !add_region(heap)) {
+        return NULL;
+    }
+    void *block = heap->rest;
+    heap->rest += size_bytes;
+    heap->rest_bytes -= size_bytes;
+    *class_of(block) = size_class;
+    return block;
+}
+
+/* ---- The port ---------------------------------------------------------------------------------- */
+
+static void *allocate(void *state, size_t size_bytes)
+{
+    struct sim_heap *heap = state;
+    if (size_bytes > SMALL_BYTES_MAX) {
+        return large_resize(NULL, size_bytes);
+    }
+    size_t size_class = class_for(size_bytes);
+    struct link *block = heap->released[size_class];
+    if (block == NULL) {
+        return small_cut(heap, size_class);
+    }
+    heap->released[size_class] = block->next;
+    return block;
+}
+
+static void release(void *state, void *block)
+{
+    struct sim_heap *heap = state;
+    if (block == NULL) {
+        return;
+    }
+    size_t size_class = *class_of(block);
+    RP_ASSERT(size_class < CLASS_COUNT);
+    if (size_class == CLASS_LARGE) {
+        free((uint8_t *)block - STEP_BYTES);
+        return;
+    }
+    struct link *link = block;
+    link->next = heap->released[size_class];
+    heap->released[size_class] = link;
+}
+
+static void *resize(void *state, void *block, size_t size_bytes)
+{
+    if (block == NULL) {
+        return allocate(state, size_bytes);
+    }
+    if (*class_of(block) == CLASS_LARGE) {
+        return large_resize(block, size_bytes);
+    }
+    size_t room_bytes = *class_of(block) * STEP_BYTES - sizeof(size_t);
+    if (size_bytes <= room_bytes) {
+        return block;
+    }
+    void *larger = allocate(state, size_bytes);
+    if (larger != NULL) {
+        memcpy(larger, block, room_bytes);
+        release(state, block);
+    }
+    return larger;
+}
+
+struct sim_heap *sim_heap_new(void)
+{
+    struct sim_heap *heap = calloc(1, sizeof *heap);
+    if (heap != NULL) {
+        heap->alloc =
+            IS_SANITIZED ? *sim_libc_alloc() : (struct rp_alloc){heap, allocate, resize, release};
+        heap->region_bytes = REGION_FIRST_BYTES;
+    }
+    return heap;
+}
+
+void sim_heap_free(struct sim_heap *heap)
+{
+    while (heap != NULL && heap->regions != NULL) {
+        struct link *region = heap->regions;
+        heap->regions = region->next;
+        free(region);
+    }
+    free(heap);
+}
+
+const struct rp_alloc *sim_heap_alloc(struct sim_heap *heap)
+{
+    return &heap->alloc;
+}

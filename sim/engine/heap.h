@@ -1,0 +1,21 @@
+/* The memory of one run. A run makes and releases millions of small blocks on one thread, and libc's
+ * allocator takes a fifth of its time for that. Here a small block is the first of a list of its size.
+ * Memory of small blocks goes back to the system only with the whole heap.
+ *
+ * Under AddressSanitizer every block is one of libc, so that overruns, uses after release and leaks
+ * are found. */
+#ifndef REPLISIM_SIM_ENGINE_HEAP_H
+#define REPLISIM_SIM_ENGINE_HEAP_H
+
+#include "protocol/base/types.h"
+
+struct sim_heap;
+
+/* NULL: no memory. */
+struct sim_heap *sim_heap_new(void);
+/* All blocks have been released. NULL is fine. */
+void sim_heap_free(struct sim_heap *heap);
+/* Borrowed from the heap. Blocks are aligned as those of malloc. */
+const struct rp_alloc *sim_heap_alloc(struct sim_heap *heap);
+
+#endif
