@@ -10,6 +10,6 @@ if ! clang-format --version 2>/dev/null | grep -q 'version 14[.]'; then
     echo "skipped: clang-format 14 is not installed"
     exit 77
 fi
-find protocol fault sim reports tests -name '*.[ch]' | sort >"${TMPDIR:-/tmp}/format.$$"
+find protocol fault sim reports tests -name '*.[ch]' -o -name '*.cc' | sort >"${TMPDIR:-/tmp}/format.$$"
 trap 'rm -f "${TMPDIR:-/tmp}/format.$$"' EXIT INT TERM
 xargs clang-format --dry-run -Werror --ferror-limit=5 <"${TMPDIR:-/tmp}/format.$$"

@@ -1,10 +1,11 @@
 #!/bin/sh
-# Lints C files and shell scripts, except those from before lint began (unlinted.txt).
+# Lints C, C++, shell and Python, except those from before lint began (unlinted.txt).
 #
-# usage: lint.sh list|c|shell ROOT [BUILD]
+# usage: lint.sh list|c|shell|python ROOT [BUILD]
 #   list   unlinted.txt names files that exist, and the files of its beginning only
 #   c      clang-tidy with ROOT/.clang-tidy; BUILD holds compile_commands.json
 #   shell  shellcheck
+#   python pyflakes, and mypy for types
 # Exit codes: 0 nothing found, 1 findings, 77 (skipped) the linter is not installed.
 set -eu
 
@@ -55,7 +56,7 @@ list)
 c)
     need clang-tidy
     headers=$(files '\.h$' | sed 's/[.]/\\./g' | paste -s -d '|' -)
-    files '\.c$' >"$work/sources"
+    files '\.cc?$' >"$work/sources"
     # Only what this build compiles: the compiler's options are needed.
     while read -r source; do
         ! grep -qF "$source\"" "$build/compile_commands.json" || echo "$source"
@@ -82,8 +83,17 @@ shell)
     xargs shellcheck -x <"$work/scripts" || exit 1
     echo "$(wc -l <"$work/scripts") scripts"
     ;;
+python)
+    need pyflakes3
+    need mypy
+    files '\.py$' >"$work/scripts"
+    [ -s "$work/scripts" ] || exit 0
+    xargs pyflakes3 <"$work/scripts" || exit 1
+    # Libraries need not be installed, and some have no types.
+    xargs mypy --strict --ignore-missing-imports --cache-dir=/dev/null <"$work/scripts" || exit 1
+    ;;
 *)
-    sed -n '2,8s/^# \{0,1\}//p' "$0" >&2
+    sed -n '2,9s/^# \{0,1\}//p' "$0" >&2
     exit 2
     ;;
 esac

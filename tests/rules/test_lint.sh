@@ -74,6 +74,11 @@ done
 printf '#!/bin/sh\ncd $1\n' >sim/planted.sh
 expect 1 'planted.sh' shell "a defect in a script"
 
+printf 'import os\n' >sim/planted.py
+expect 1 'planted.py.*imported but unused' python "a defect in Python"
+printf 'def one() -> int:\n    return "1"\n' >sim/planted.py
+expect 1 'planted.py.*Incompatible return value' python "a wrong type in Python"
+
 expect 1 'no file sim/cluster/address.c' list "a file that moved"
 sed 's/^[^#][^ ]* /- /' tests/rules/unlinted.txt >list && mv list tests/rules/unlinted.txt
 expect 0 '' list "files that are gone"
