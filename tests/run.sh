@@ -66,6 +66,13 @@ status=0
 ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure --no-tests=error \
     -LE "$left_out" ${only:+-L "$only"} --output-junit "$report" "$@" || status=$?
 
+# What the benches printed; ctest shows it of failures only.
+log=$root/build/$preset/Testing/Temporary/LastTest.log
+if [ "$only" = bench ] && [ -f "$log" ]; then
+    awk '$2 == "Test:" { name = $3 } /^<end of output>$/ { is_output = 0 }
+        is_output && !/^-+$/ { print "  " $0 } /^Output:$/ { is_output = 1; print name }' "$log"
+fi
+
 count()
 {
     sed -n "s/.*<testsuite.*//;s/^[[:space:]]*$1=\"\([0-9]*\)\".*/\1/p" "$report" | head -n 1

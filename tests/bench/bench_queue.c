@@ -1,7 +1,9 @@
 /* PHOLD on the event queue and on the baseline heap: every event updates its object, draws the next
  * delay, adds to a running hash and adds one event. With time-outs, each message also arms one that
  * the next message of its object cancels. Prints events a second and the ratio of medians; in a
- * release build a plain ratio below 1.8 is a failure. */
+ * release build a plain ratio below 1.8 is a failure.
+ *
+ * `bench_queue PENDING plain|time-outs` prints one rate of the event queue, for other_queues.sh. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -153,8 +155,14 @@ static bool measure(uint64_t object_count, bool has_timeouts)
     return ratio >= RATIO_MIN;
 }
 
-int main(void)
+int main(int argument_count, char **arguments)
 {
+    if (argument_count == 3) {
+        uint64_t hash = 0;
+        bool has_timeouts = strcmp(arguments[2], "time-outs") == 0;
+        printf("%.0f\n", run_one(true, strtoull(arguments[1], NULL, 10), has_timeouts, &hash));
+        return 0;
+    }
     bool is_fast = true;
     is_fast = measure(1000, false) && is_fast;
     is_fast = measure(100000, false) && is_fast;

@@ -1,0 +1,41 @@
+/* Does the cost grow in step with the files? The rotation of five nodes with 1,000, 10,000 and 100,000
+ * files of 100 bytes, in turns: processor time of the whole run, divided by its copies. */
+#include <stdlib.h>
+
+#include "tests/bench/apart.h"
+
+#define ROUND_COUNT 3
+#define SIZE_COUNT  3
+#define FILE_BYTES  100
+#define RATIO_MAX   1.3
+
+static double seconds_a_copy(unsigned file_count)
+{
+    char files[32], bytes[32];
+    const char *sets[] = {files, bytes};
+    (void)snprintf(files, sizeof files, "files=%u", file_count);
+    (void)snprintf(bytes, sizeof bytes, "bytes=%u", FILE_BYTES);
+    struct bench_cost cost = bench_run_apart("rotation.lua", sets, 2);
+    return cost.seconds * FILE_BYTES / (double)cost.bytes_replicated;
+}
+
+int main(void)
+{
+    const unsigned first = BENCH_IS_JUDGED ? 1000 : 2;
+    const unsigned file_counts[SIZE_COUNT] = {first, 10 * first, 100 * first};
+    double seconds[SIZE_COUNT][ROUND_COUNT], least_s = 1e9, most_s = 0;
+    for (size_t round = 0; round < ROUND_COUNT; round += 1) {
+        for (size_t size = 0; size < SIZE_COUNT; size += 1) {
+            seconds[size][round] = seconds_a_copy(file_counts[size]);
+        }
+    }
+    printf("a copy of %u bytes:", FILE_BYTES);
+    for (size_t size = 0; size < SIZE_COUNT; size += 1) {
+        double copy_s = bench_median(seconds[size], ROUND_COUNT);
+        printf("%s %.1f us among %u files", size == 0 ? "" : ",", copy_s * 1e6, file_counts[size]);
+        least_s = copy_s < least_s ? copy_s : least_s;
+        most_s = copy_s > most_s ? copy_s : most_s;
+    }
+    printf(": ratio of dearest to cheapest %.2f (at most %.1f)\n", most_s / least_s, RATIO_MAX);
+    return most_s / least_s <= RATIO_MAX || !BENCH_IS_JUDGED ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,42 @@
+/* Large clusters, whose work grows with the pairs of nodes: processor time of the whole run in units of
+ * SHA-256 of 1 GiB, and memory. */
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "tests/bench/apart.h"
+
+#define MIB ((uint64_t)1 << 20)
+
+struct row {
+    const char *title, *scenario;
+    const char *size, *trial_size; /* a --set; the second where nothing is judged */
+    double ratio_max;
+    uint64_t memory_bytes_max;
+};
+
+static const struct row ROWS[] = {
+    {"200 idle readers", "readers.lua", "readers=200", "readers=5", 10, 1024 * MIB},
+    {"1,000 nodes with 10,000 files, one replaced", "thousand.lua", "nodes=1000", "nodes=3", 100,
+     4096 * MIB},
+};
+
+static bool measure(const struct row *row)
+{
+    struct bench_cost cost =
+        bench_run_apart(row->scenario, BENCH_IS_JUDGED ? &row->size : &row->trial_size, 1);
+    double ratio = cost.seconds / cost.sha256_s;
+    printf("%s: %.1f s, %" PRIu64 " events, %" PRIu64 " MiB (at most %" PRIu64
+           "): ratio to SHA-256 of 1 GiB %.1f (at most %.0f)\n",
+           row->title, cost.seconds, cost.events, cost.memory_bytes / MIB,
+           row->memory_bytes_max / MIB, ratio, row->ratio_max);
+    return ratio <= row->ratio_max && cost.memory_bytes <= row->memory_bytes_max;
+}
+
+int main(void)
+{
+    bool is_good = true;
+    for (size_t index = 0; index < sizeof ROWS / sizeof ROWS[0]; index += 1) {
+        is_good = measure(&ROWS[index]) && is_good;
+    }
+    return is_good || !BENCH_IS_JUDGED ? EXIT_SUCCESS : EXIT_FAILURE;
+}
