@@ -4,24 +4,32 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 
-/* 24 bytes a file: the object that was hashed, and as what. The size is the entry's. */
-struct slot {
-    const struct rp_file_entry *entry; /* owned reference; NULL: empty */
+/* The object that was hashed, and as what. The size is the entry's. */
+struct record {
+    const struct rp_file_entry *entry; /* owned reference */
     uint64_t identity;
     int64_t mtime_unix_ns;
 };
 
-/* Open addressing with linear probing; removal closes the gap, so there are no tombstones. Nothing
- * ever walks the slots in order but the destructor. */
+/* With the hash at hand, neither a search nor growth looks at the paths of others. */
+struct slot {
+    uint32_t hash; /* of the path */
+    uint32_t row;  /* 1 + index into records; 0: empty */
+};
+
+/* Records lie side by side as they came, which is about the order in which they are asked for. Slots
+ * find them: open addressing with linear probing; removal closes the gap, so there are no tombstones. */
 struct rp_presence {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
+    struct record *records; /* owned; room for record_max(slot_count) */
+    size_t record_count;
     struct slot *slots; /* owned */
     size_t slot_count;  /* a power of two, or 0 */
-    size_t used_count;
 };
 
-#define SLOT_COUNT_FIRST 16u
+#define SLOT_COUNT_FIRST ((size_t)16)
+#define SLOT_COUNT_MAX   ((size_t)1 << 31)
 
 int rp_presence_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
                     struct rp_presence **presence_out)
@@ -41,125 +49,148 @@ void rp_presence_free(struct rp_presence *presence)
     if (presence == NULL) {
         return;
     }
-    for (size_t i = 0; i < presence->slot_count; i += 1) {
-        if (presence->slots[i].entry != NULL) {
-            rp_file_entry_release(presence->slots[i].entry);
-        }
+    for (size_t i = 0; i < presence->record_count; i += 1) {
+        rp_file_entry_release(presence->records[i].entry);
     }
+    rp_release(presence->alloc, presence->records);
     rp_release(presence->alloc, presence->slots);
     rp_release(presence->alloc, presence);
 }
 
 size_t rp_presence_count(const struct rp_presence *presence)
 {
-    return presence->used_count;
+    return presence->record_count;
 }
 
 /* ---- Slots ------------------------------------------------------------------------------------ */
 
-/* The tables' hash takes eight bytes at a time: look-ups by a hash of single bytes had 2 to 3 % of
- * the time of pulls of 1 KiB. */
-static size_t home_of(const struct rp_presence *presence, struct rp_view path)
+static uint32_t hash_of(struct rp_view path)
 {
-    return (size_t)rp_table_hash(path) & (presence->slot_count - 1);
+    return (uint32_t)rp_table_hash(path);
 }
 
-/* The slot of the path, or the empty one where it would go. */
-static struct slot *find(const struct rp_presence *presence, struct rp_view path)
+static struct record *record_at(const struct rp_presence *presence, const struct slot *slot)
 {
-    size_t at = home_of(presence, path);
-    while (presence->slots[at].entry != NULL &&
-           !rp_view_equal(presence->slots[at].entry->path, path)) {
-        at = (at + 1) & (presence->slot_count - 1);
-    }
-    return &presence->slots[at];
+    return slot->row == 0 ? NULL : &presence->records[slot->row - 1];
 }
 
-static struct slot *lookup(const struct rp_presence *presence, struct rp_view path)
+/* The slot of the path, or the empty one where it would go. There are slots. */
+static struct slot *find(const struct rp_presence *presence, struct rp_view path, uint32_t hash)
 {
-    if (presence->slot_count == 0) {
-        return NULL;
+    size_t mask = presence->slot_count - 1;
+    for (size_t at = hash & mask;; at = (at + 1) & mask) {
+        struct slot *slot = &presence->slots[at];
+        if (slot->row == 0 ||
+            (slot->hash == hash && rp_view_equal(record_at(presence, slot)->entry->path, path))) {
+            return slot;
+        }
     }
-    struct slot *slot = find(presence, path);
-    return slot->entry == NULL ? NULL : slot;
+}
+
+static const struct record *lookup(const struct rp_presence *presence, struct rp_view path)
+{
+    return presence->record_count == 0 ? NULL
+                                       : record_at(presence, find(presence, path, hash_of(path)));
+}
+
+static size_t record_max(size_t slot_count)
+{
+    return slot_count / 4 * 3;
+}
+
+static void move_slots(const struct rp_presence *presence, struct slot *slots, size_t slot_count)
+{
+    for (size_t i = 0; i < presence->slot_count; i += 1) {
+        if (presence->slots[i].row == 0) {
+            continue;
+        }
+        size_t at = presence->slots[i].hash & (slot_count - 1);
+        while (slots[at].row != 0) {
+            at = (at + 1) & (slot_count - 1);
+        }
+        slots[at] = presence->slots[i];
+    }
 }
 
 static bool grow(struct rp_presence *presence)
 {
+    if (presence->slot_count == SLOT_COUNT_MAX) {
+        return false;
+    }
     size_t count = presence->slot_count == 0 ? SLOT_COUNT_FIRST : presence->slot_count * 2;
-    struct slot *old = presence->slots;
-    size_t old_count = presence->slot_count;
+    struct record *records =
+        rp_resize(presence->alloc, presence->records, record_max(count) * sizeof *records);
+    if (records == NULL) {
+        return false;
+    }
+    presence->records = records;
     struct slot *slots = rp_allocate_zeroed(presence->alloc, count * sizeof *slots);
     if (slots == NULL) {
         return false;
     }
+    move_slots(presence, slots, count);
+    rp_release(presence->alloc, presence->slots);
     presence->slots = slots;
     presence->slot_count = count;
-    for (size_t i = 0; i < old_count; i += 1) {
-        if (old[i].entry != NULL) {
-            *find(presence, old[i].entry->path) = old[i];
-        }
-    }
-    rp_release(presence->alloc, old);
     return true;
 }
 
-/* Room for one more at a load of at most 7/8. */
-static bool make_room(struct rp_presence *presence)
+/* The record of the path; a new one has no entry yet. NULL: out of memory. */
+static struct record *open_record(struct rp_presence *presence, struct rp_view path)
 {
-    bool has_room = presence->used_count + 1 <= presence->slot_count - presence->slot_count / 8 &&
-                    presence->slot_count > 0;
-    return has_room || grow(presence);
+    bool has_room = presence->record_count < record_max(presence->slot_count) || grow(presence);
+    if (presence->slot_count == 0) {
+        return NULL;
+    }
+    uint32_t hash = hash_of(path);
+    struct slot *slot = find(presence, path, hash);
+    if (slot->row == 0 && has_room) {
+        presence->records[presence->record_count].entry = NULL;
+        presence->record_count += 1;
+        *slot = (struct slot){hash, (uint32_t)presence->record_count};
+    }
+    return record_at(presence, slot);
 }
 
 static void remember(struct rp_presence *presence, const struct rp_file_entry *entry,
                      const struct rp_store_stat *stat)
 {
-    struct slot *slot = lookup(presence, entry->path);
-    if (slot == NULL) {
-        if (!make_room(presence)) {
-            return; /* costs a hash the next time */
-        }
-        slot = find(presence, entry->path);
-        presence->used_count += 1;
+    struct record *record = open_record(presence, entry->path);
+    if (record == NULL) {
+        return; /* costs a hash the next time */
     }
-    const struct rp_file_entry *former = slot->entry;
-    slot->entry = rp_file_entry_retain(entry);
-    slot->identity = stat->identity;
-    slot->mtime_unix_ns = stat->mtime_unix_ns;
-    if (former != NULL) {
-        rp_file_entry_release(former);
-    }
+    const struct rp_file_entry *former = record->entry;
+    *record = (struct record){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns};
+    rp_file_entry_release(former);
 }
 
 /* Moves later members of the run back over the hole, so that probing never meets a false end. */
 static void close_gap(struct rp_presence *presence, size_t hole)
 {
     size_t mask = presence->slot_count - 1;
-    size_t at = hole;
-    for (;;) {
-        at = (at + 1) & mask;
-        if (presence->slots[at].entry == NULL) {
-            break;
-        }
-        size_t home = home_of(presence, presence->slots[at].entry->path);
-        if (((at - home) & mask) >= ((at - hole) & mask)) {
+    for (size_t at = (hole + 1) & mask; presence->slots[at].row != 0; at = (at + 1) & mask) {
+        if (((at - presence->slots[at].hash) & mask) >= ((at - hole) & mask)) {
             presence->slots[hole] = presence->slots[at];
             hole = at;
         }
     }
-    memset(&presence->slots[hole], 0, sizeof presence->slots[hole]);
+    presence->slots[hole] = (struct slot){0};
 }
 
+/* The last record takes the place of the one that goes. */
 void rp_presence_forget(struct rp_presence *presence, struct rp_view path)
 {
-    struct slot *slot = lookup(presence, path);
-    if (slot == NULL) {
+    struct slot *slot = presence->record_count == 0 ? NULL : find(presence, path, hash_of(path));
+    if (slot == NULL || slot->row == 0) {
         return;
     }
-    const struct rp_file_entry *former = slot->entry;
+    struct record *record = record_at(presence, slot);
+    const struct rp_file_entry *former = record->entry;
+    const struct record *last = &presence->records[presence->record_count - 1];
+    find(presence, last->entry->path, hash_of(last->entry->path))->row = slot->row;
+    *record = *last;
+    presence->record_count -= 1;
     close_gap(presence, (size_t)(slot - presence->slots));
-    presence->used_count -= 1;
     rp_file_entry_release(former);
 }
 
@@ -177,9 +208,9 @@ static bool is_right_size(const struct rp_file_entry *entry, const struct rp_sto
 }
 
 /* Is the record of the very object that the store showed? */
-static bool is_of_object(const struct slot *slot, const struct rp_store_stat *stat)
+static bool is_of_object(const struct record *record, const struct rp_store_stat *stat)
 {
-    return slot->identity == stat->identity && slot->mtime_unix_ns == stat->mtime_unix_ns;
+    return record->identity == stat->identity && record->mtime_unix_ns == stat->mtime_unix_ns;
 }
 
 static enum rp_presence_verdict judge_content(struct rp_presence *presence,
@@ -190,8 +221,9 @@ static enum rp_presence_verdict judge_content(struct rp_presence *presence,
         rp_presence_forget(presence, entry->path);
         return RP_PRESENCE_ABSENT;
     }
-    const struct slot *slot = lookup(presence, entry->path);
-    bool is_known = slot != NULL && is_same_version(slot->entry, entry) && is_of_object(slot, stat);
+    const struct record *record = lookup(presence, entry->path);
+    bool is_known =
+        record != NULL && is_same_version(record->entry, entry) && is_of_object(record, stat);
     return is_known ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED;
 }
 
@@ -219,8 +251,8 @@ bool rp_presence_counts_staged(const struct rp_presence *presence)
 void rp_presence_hash_begins(struct rp_presence *presence, struct rp_view path,
                              const struct rp_store_stat *stat)
 {
-    const struct slot *slot = lookup(presence, path);
-    if (slot != NULL && !is_of_object(slot, stat)) {
+    const struct record *record = lookup(presence, path);
+    if (record != NULL && !is_of_object(record, stat)) {
         rp_presence_forget(presence, path);
     }
 }
@@ -230,10 +262,10 @@ enum rp_presence_verdict rp_presence_hashed(struct rp_presence *presence,
                                             const struct rp_store_stat *stat,
                                             struct rp_view sha256_hex)
 {
-    const struct slot *slot = lookup(presence, entry->path);
-    bool is_overtaken = slot != NULL && !is_of_object(slot, stat);
-    bool is_other_known = slot != NULL && !rp_view_equal(slot->entry->sha256, entry->sha256) &&
-                          rp_view_equal(slot->entry->sha256, sha256_hex);
+    const struct record *record = lookup(presence, entry->path);
+    bool is_overtaken = record != NULL && !is_of_object(record, stat);
+    bool is_other_known = record != NULL && !rp_view_equal(record->entry->sha256, entry->sha256) &&
+                          rp_view_equal(record->entry->sha256, sha256_hex);
     if (is_overtaken || is_other_known) {
         return RP_PRESENCE_ABSENT;
     }
@@ -261,12 +293,12 @@ void rp_presence_verified(struct rp_presence *presence, const struct rp_file_ent
 
 bool rp_presence_holds(const struct rp_presence *presence, const struct rp_file_entry *entry)
 {
-    const struct slot *slot = lookup(presence, entry->path);
-    return slot != NULL && is_same_version(slot->entry, entry);
+    const struct record *record = lookup(presence, entry->path);
+    return record != NULL && is_same_version(record->entry, entry);
 }
 
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry)
 {
-    const struct slot *slot = lookup(presence, entry->path);
-    return slot != NULL && !is_same_version(slot->entry, entry);
+    const struct record *record = lookup(presence, entry->path);
+    return record != NULL && !is_same_version(record->entry, entry);
 }

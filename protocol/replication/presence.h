@@ -7,7 +7,7 @@
  * rp_presence_hash_begins, hashes it, and calls rp_presence_hashed. After a publish (the fetch client hashed every byte) and after
  * an own flush it stats and calls rp_presence_verified. From file removal: rp_presence_forget.
  *
- * Compact: one slot of 24 bytes a file; the texts are the manifest entry's, shared. */
+ * Compact: a record of 24 bytes a file, and 8 to find it; the texts are the manifest entry's, shared. */
 #ifndef REPLISIM_PROTOCOL_REPLICATION_PRESENCE_H
 #define REPLISIM_PROTOCOL_REPLICATION_PRESENCE_H
 

@@ -172,6 +172,39 @@ START_TEST(many_paths_survive_removals)
 }
 END_TEST
 
+/* Paths come and go at random, each with an object of its own: a plain array agrees throughout. */
+START_TEST(records_stay_with_their_paths)
+{
+    enum { COUNT = 200 };
+    static char paths[COUNT][16];
+    static struct rp_file_entry entries[COUNT];
+    uint64_t identities[COUNT] = {0};
+    uint32_t random = 1;
+    setup(RP_RELEASE_CURRENT);
+    for (int i = 0; i < COUNT; i++) {
+        snprintf(paths[i], sizeof paths[i], "db/%d", i);
+        entries[i] = make_entry(paths[i], "h", 10);
+    }
+    for (uint64_t step = 1; step <= 4000; step++) {
+        random = random * 1664525U + 1013904223U;
+        size_t i = (random >> 16) % COUNT;
+        struct rp_store_stat stat = make_stat(10, identities[i], 1);
+        ck_assert_int_eq(rp_presence_judge(presence, &entries[i], &stat),
+                         identities[i] != 0 ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED);
+        identities[i] = stat.identity = random >> 30 == 0 ? 0 : step;
+        if (identities[i] == 0) {
+            rp_presence_forget(presence, entries[i].path);
+        } else {
+            rp_presence_verified(presence, &entries[i], &stat);
+        }
+    }
+    teardown();
+    for (int i = 0; i < COUNT; i++) {
+        ck_assert_uint_eq(entries[i].reference_count, BENCH_ENTRY_REFERENCES);
+    }
+}
+END_TEST
+
 /* Without memory a verdict is not remembered, which costs a hash, never a wrong answer. */
 START_TEST(out_of_memory_forgets_instead_of_lying)
 {
@@ -198,6 +231,7 @@ int main(void)
     tcase_add_test(tc, former_object_is_void_when_hashing_begins);
     tcase_add_test(tc, known_bytes_of_another_version_are_no_damage);
     tcase_add_test(tc, many_paths_survive_removals);
+    tcase_add_test(tc, records_stay_with_their_paths);
     tcase_add_test(tc, out_of_memory_forgets_instead_of_lying);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
