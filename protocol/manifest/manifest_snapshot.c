@@ -8,6 +8,7 @@
  * Arc's: JSON, with maps of nodes and files, and the two roles. */
 #include "protocol/base/digest.h"
 #include "protocol/base/error.h"
+#include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/command_json.h"
 #include "protocol/manifest/manifest_merge.h"
@@ -23,38 +24,41 @@ static const uint8_t MAGIC[3] = {'R', 'P', 'M'};
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
-/* The first error sticks, so a record is a plain list of fields. */
+/* A state is gone through twice: to count its bytes, and to write them into a block of that size. */
 struct writer {
-    struct rp_buffer buffer;
-    int error;
+    uint8_t *bytes; /* NULL: they are counted only */
+    size_t length_bytes;
 };
 
-static void put_number(struct writer *writer, uint64_t number)
+static inline void put_byte(struct writer *writer, uint8_t byte)
 {
-    uint8_t bytes[10];
-    size_t count = 0;
-    do {
-        bytes[count] = (uint8_t)((number & 0x7f) | (number > 0x7f ? 0x80 : 0));
-        count += 1;
-        number >>= 7;
-    } while (number > 0);
-    if (writer->error == 0) {
-        writer->error = rp_buffer_append(&writer->buffer, rp_view_make(bytes, count));
+    size_t at = writer->length_bytes++;
+    if (writer->bytes != NULL) {
+        writer->bytes[at] = byte;
     }
 }
 
-static void put_signed(struct writer *writer, int64_t number)
+static inline void put_number(struct writer *writer, uint64_t number)
+{
+    for (; number > 0x7f; number >>= 7) {
+        put_byte(writer, (uint8_t)(number | 0x80));
+    }
+    put_byte(writer, (uint8_t)number);
+}
+
+static inline void put_signed(struct writer *writer, int64_t number)
 {
     uint64_t bits = (uint64_t)number;
     put_number(writer, (bits << 1) ^ (number < 0 ? UINT64_MAX : 0));
 }
 
-static void put_text(struct writer *writer, struct rp_view text)
+static inline void put_text(struct writer *writer, struct rp_view text)
 {
     put_number(writer, text.length_bytes);
-    if (writer->error == 0) {
-        writer->error = rp_buffer_append(&writer->buffer, text);
+    if (writer->bytes != NULL && text.length_bytes > 0) {
+        memcpy(writer->bytes + writer->length_bytes, text.bytes, text.length_bytes);
     }
+    writer->length_bytes += text.length_bytes;
 }
 
 static void put_time(struct writer *writer, struct rp_wall_time time)
@@ -149,7 +153,7 @@ static void put_memory(struct writer *writer, const struct rp_tree_node *memory)
     put_number(writer, rp_tree_count(memory));
     rp_tree_walk_first(&walk, memory);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-    for (; entry != NULL && writer->error == 0; entry = rp_tree_walk_next(&walk)) {
+    for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
         put_text(writer, entry->path);
         put_number(writer, entry->lsn);
     }
@@ -162,7 +166,7 @@ static void put_merges(struct writer *writer, const struct rp_tree_node *entries
     put_number(writer, count);
     rp_tree_walk_first(&walk, entries);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-    for (; entry != NULL && writer->error == 0; entry = rp_tree_walk_next(&walk)) {
+    for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
         if (is_of_merge(entry)) {
             put_text(writer, entry->path);
             put_text(writer, entry->sha256);
@@ -177,7 +181,9 @@ static void put_state(struct writer *writer, const struct rp_state *state,
                       const struct rp_traits *traits, uint64_t applied_index)
 {
     bool has_memory = traits->deletion_memory != RP_DELETIONS_FORGOTTEN;
-    writer->error = rp_buffer_append(&writer->buffer, rp_view_make(MAGIC, sizeof MAGIC));
+    for (size_t i = 0; i < sizeof MAGIC; i++) {
+        put_byte(writer, MAGIC[i]);
+    }
     put_number(writer, has_memory ? VERSION : VERSION_FORMER);
     put_number(writer, applied_index);
     size_t node_count = state->nodes == NULL ? 0 : state->nodes->count;
@@ -189,7 +195,7 @@ static void put_state(struct writer *writer, const struct rp_state *state,
     struct rp_tree_walk walk;
     rp_tree_walk_first(&walk, state->files);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-    for (; entry != NULL && writer->error == 0; entry = rp_tree_walk_next(&walk)) {
+    for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
         put_entry(writer, entry);
     }
     put_roles(writer, state->nodes);
@@ -206,21 +212,17 @@ int rp_snapshot_write(const struct rp_state *state, const struct rp_traits *trai
                       uint64_t applied_index, const struct rp_alloc *alloc,
                       struct rp_block **block_out)
 {
-    struct writer writer;
-    uint8_t *bytes;
-    rp_buffer_init(&writer.buffer, alloc, SIZE_MAX / 2);
+    struct writer counter = {0};
+    struct writer writer = {0};
+    put_state(&counter, state, traits, applied_index);
+    int error = rp_block_new(alloc, counter.length_bytes + TRAILER_BYTES, block_out, &writer.bytes);
+    if (error != 0) {
+        return error;
+    }
     put_state(&writer, state, traits, applied_index);
-    int error = writer.error;
-    size_t length_bytes = writer.buffer.length_bytes;
-    if (error == 0) {
-        error = rp_block_new(alloc, length_bytes + TRAILER_BYTES, block_out, &bytes);
-    }
-    if (error == 0) {
-        memcpy(bytes, writer.buffer.bytes, length_bytes);
-        checksum(rp_buffer_view(&writer.buffer), bytes + length_bytes);
-    }
-    rp_buffer_clear(&writer.buffer);
-    return error;
+    RP_ASSERT(writer.length_bytes == counter.length_bytes);
+    checksum(rp_view_make(writer.bytes, writer.length_bytes), writer.bytes + writer.length_bytes);
+    return 0;
 }
 
 /* ---- Reading our form ------------------------------------------------------------------------ */
