@@ -15,37 +15,6 @@ struct entry_box {
     uint8_t texts[];
 };
 
-/* References are counted in otherwise immutable memory. */
-static struct rp_file_entry *mutable_entry(const struct rp_file_entry *entry)
-{
-    union {
-        const struct rp_file_entry *shared;
-        struct rp_file_entry *own;
-    } pointer = {entry};
-    return pointer.own;
-}
-
-const struct rp_file_entry *rp_file_entry_retain(const struct rp_file_entry *entry)
-{
-    if (entry != NULL) {
-        mutable_entry(entry)->reference_count += 1;
-    }
-    return entry;
-}
-
-void rp_file_entry_release(const struct rp_file_entry *entry)
-{
-    if (entry == NULL) {
-        return;
-    }
-    struct rp_file_entry *own = mutable_entry(entry);
-    RP_ASSERT(own->reference_count > 0);
-    own->reference_count -= 1;
-    if (own->reference_count == 0) {
-        rp_release(own->alloc, own);
-    }
-}
-
 static bool same_instant(struct rp_wall_time left, struct rp_wall_time right)
 {
     return left.unix_s == right.unix_s && left.nsec == right.nsec;
@@ -124,7 +93,7 @@ int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record 
     size_t text_bytes = file->path.length_bytes + file->sha256.length_bytes +
                         file->database.length_bytes + file->measurement.length_bytes +
                         file->origin_node_id.length_bytes + file->tier.length_bytes;
-    struct entry_box *box = rp_allocate_zeroed(alloc, sizeof *box + text_bytes);
+    struct entry_box *box = rp_allocate(alloc, sizeof *box + text_bytes);
     if (box == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -189,6 +158,14 @@ struct rp_file_record rp_file_entry_record(const struct rp_file_entry *entry)
 
 /* ---- Node records ---------------------------------------------------------------------------- */
 
+/* A record, its digest and its texts in one allocation. */
+struct record_box {
+    struct rp_node_record record;
+    struct rp_digest digest;
+    uint8_t texts[];
+};
+
+/* References are counted in otherwise immutable memory. */
 static struct rp_node_record *mutable_record(const struct rp_node_record *record)
 {
     union {
@@ -236,30 +213,7 @@ static struct rp_view node_text(const struct rp_node_record *record, size_t i)
     return text;
 }
 
-int rp_node_record_new(const struct rp_alloc *alloc, const struct rp_node_record *source,
-                       const struct rp_node_record **record_out)
-{
-    size_t text_bytes = 0;
-    for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
-        text_bytes += node_text(source, i).length_bytes;
-    }
-    struct rp_node_record *record = rp_allocate(alloc, sizeof *record + text_bytes);
-    if (record == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    *record = *source;
-    record->reference_count = 1;
-    record->alloc = alloc;
-    uint8_t *at = (uint8_t *)(record + 1);
-    for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
-        struct rp_view text = place_text(&at, node_text(source, i));
-        memcpy((uint8_t *)record + NODE_TEXT_OFFSETS[i], &text, sizeof text);
-    }
-    *record_out = record;
-    return 0;
-}
-
-struct rp_digest rp_node_record_digest(const struct rp_node_record *record)
+static struct rp_digest compute_record_digest(const struct rp_node_record *record)
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);
@@ -273,6 +227,37 @@ struct rp_digest rp_node_record_digest(const struct rp_node_record *record)
     rp_mixer_number(&mixer, record->index);
     rp_mixer_number(&mixer, record->born_index);
     return mixed(&mixer);
+}
+
+int rp_node_record_new(const struct rp_alloc *alloc, const struct rp_node_record *source,
+                       const struct rp_node_record **record_out)
+{
+    size_t text_bytes = 0;
+    for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
+        text_bytes += node_text(source, i).length_bytes;
+    }
+    struct record_box *box = rp_allocate(alloc, sizeof *box + text_bytes);
+    if (box == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    struct rp_node_record *record = &box->record;
+    *record = *source;
+    record->reference_count = 1;
+    record->alloc = alloc;
+    uint8_t *at = box->texts;
+    for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
+        struct rp_view text = place_text(&at, node_text(source, i));
+        memcpy((uint8_t *)record + NODE_TEXT_OFFSETS[i], &text, sizeof text);
+    }
+    box->digest = compute_record_digest(record);
+    *record_out = record;
+    return 0;
+}
+
+struct rp_digest rp_node_record_digest(const struct rp_node_record *record)
+{
+    _Static_assert(offsetof(struct record_box, record) == 0, "a box begins with its record");
+    return ((const struct record_box *)(const void *)record)->digest;
 }
 
 bool rp_node_record_equal(const struct rp_node_record *left, const struct rp_node_record *right)

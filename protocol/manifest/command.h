@@ -6,6 +6,7 @@
 #define REPLISIM_PROTOCOL_MANIFEST_COMMAND_H
 
 #include "protocol/base/buffer.h"
+#include "protocol/base/panic.h"
 #include "protocol/base/types.h"
 #include "protocol/wire/message.h"
 
@@ -37,8 +38,37 @@ struct rp_file_entry {
     const struct rp_alloc *alloc;
 };
 
-const struct rp_file_entry *rp_file_entry_retain(const struct rp_file_entry *entry);
-void rp_file_entry_release(const struct rp_file_entry *entry);
+/* References are counted in otherwise immutable memory. */
+static inline struct rp_file_entry *rp_file_entry_counted(const struct rp_file_entry *entry)
+{
+    union {
+        const struct rp_file_entry *shared;
+        struct rp_file_entry *own;
+    } pointer = {entry};
+    return pointer.own;
+}
+
+static inline const struct rp_file_entry *rp_file_entry_retain(const struct rp_file_entry *entry)
+{
+    if (entry != NULL) {
+        rp_file_entry_counted(entry)->reference_count += 1;
+    }
+    return entry;
+}
+
+static inline void rp_file_entry_release(const struct rp_file_entry *entry)
+{
+    if (entry == NULL) {
+        return;
+    }
+    struct rp_file_entry *own = rp_file_entry_counted(entry);
+    RP_ASSERT(own->reference_count > 0);
+    own->reference_count -= 1;
+    if (own->reference_count == 0) {
+        rp_release(own->alloc, own);
+    }
+}
+
 /* What a flush or a compaction knows of a file; views borrowed. */
 struct rp_file_record {
     struct rp_view path, sha256;

@@ -1,6 +1,5 @@
 #include "protocol/manifest/entry_pool.h"
 
-#include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/manifest/manifest_state.h"
@@ -8,15 +7,17 @@
 /* How many results are remembered: a member further behind decodes for itself, and joins the others
  * again at the first command at which its state equals theirs. */
 #define MEMO_MAX     4096
-#define BUCKET_COUNT 8192
+#define BUCKET_COUNT 4096 /* by log index */
 /* States that came from snapshots; every member that restores the same one finds it here. */
 #define RESTORED_MAX 16
+/* Enough for the files that are being registered, queued and pulled at one time. */
+#define HINT_COUNT 8192
 
 /* What a command did to a state. */
 struct memo {
     struct memo *next_in_bucket;
     struct memo *next_younger;
-    uint64_t hash, index, term;
+    uint64_t index, term;
     enum rp_admission admission; /* releases that refuse and remember alike share */
     enum rp_deletion_memory deletion_memory;
     enum rp_merge_rule merges;
@@ -38,13 +39,14 @@ struct rp_entry_pool {
     struct rp_state *restored[RESTORED_MAX]; /* owned */
     size_t restored_next;
     struct memo *buckets[BUCKET_COUNT];
+    rp_tree_hint hints[HINT_COUNT];
 };
 
 /* What is being applied. */
 struct question {
     const struct rp_traits *traits;
     struct rp_state *state;
-    uint64_t hash, index, term;
+    uint64_t index, term;
     struct rp_view bytes;
 };
 
@@ -66,7 +68,7 @@ int rp_entry_pool_new(const struct rp_alloc *alloc, struct rp_entry_pool **pool_
 static void forget_oldest(struct rp_entry_pool *pool)
 {
     struct memo *memo = pool->oldest;
-    struct memo **link = &pool->buckets[memo->hash % BUCKET_COUNT];
+    struct memo **link = &pool->buckets[memo->index % BUCKET_COUNT];
     while (*link != memo) {
         link = &(*link)->next_in_bucket;
     }
@@ -119,6 +121,11 @@ struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool)
     return pool->empty;
 }
 
+rp_tree_hint *rp_entry_pool_hint(struct rp_entry_pool *pool, struct rp_view path)
+{
+    return &pool->hints[rp_table_hash(path) % HINT_COUNT];
+}
+
 static bool is_same_state(const struct rp_state *left, const struct rp_state *right)
 {
     if (left == right) {
@@ -132,8 +139,7 @@ static bool is_same_state(const struct rp_state *left, const struct rp_state *ri
 
 static bool is_same_command(const struct memo *memo, const struct question *question)
 {
-    return memo->hash == question->hash && memo->index == question->index &&
-           memo->term == question->term &&
+    return memo->index == question->index && memo->term == question->term &&
            rp_view_equal(rp_view_make(memo->bytes, memo->length_bytes), question->bytes);
 }
 
@@ -153,7 +159,7 @@ static const struct memo *find_memo(const struct rp_entry_pool *pool,
                                     const struct rp_command **command_out)
 {
     *command_out = NULL;
-    const struct memo *memo = pool->buckets[question->hash % BUCKET_COUNT];
+    const struct memo *memo = pool->buckets[question->index % BUCKET_COUNT];
     for (; memo != NULL; memo = memo->next_in_bucket) {
         if (is_answer(memo, question)) {
             return memo;
@@ -174,7 +180,6 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     if (memo == NULL) {
         return;
     }
-    memo->hash = question->hash;
     memo->index = question->index;
     memo->term = question->term;
     memo->admission = question->traits->admission;
@@ -191,7 +196,7 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     if (length_bytes > 0) {
         memcpy(memo->bytes, question->bytes.bytes, length_bytes);
     }
-    struct memo **bucket = &pool->buckets[memo->hash % BUCKET_COUNT];
+    struct memo **bucket = &pool->buckets[memo->index % BUCKET_COUNT];
     memo->next_in_bucket = *bucket;
     *bucket = memo;
     if (pool->youngest == NULL) {
@@ -228,17 +233,10 @@ int rp_entry_pool_apply(struct rp_entry_pool *pool, const struct rp_traits *trai
                         struct rp_state *state, uint64_t index, uint64_t term, struct rp_view bytes,
                         struct rp_applied *applied_out)
 {
-    struct question question = {traits, state, 0, index, term, bytes};
+    struct question question = {traits, state, index, term, bytes};
     if (pool->manifest_count < 2) {
         return compute(pool, &question, NULL, applied_out);
     }
-    struct rp_mixer mixer;
-    rp_mixer_begin(&mixer);
-    rp_mixer_number(&mixer, index);
-    rp_mixer_number(&mixer, term);
-    rp_mixer_view(&mixer, bytes);
-    rp_mixer_finish(&mixer);
-    question.hash = mixer.low;
     const struct rp_command *known;
     const struct memo *memo = find_memo(pool, &question, &known);
     if (memo == NULL) {

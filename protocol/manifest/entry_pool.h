@@ -3,8 +3,8 @@
  *
  * A command is decoded once, whoever applies it first; nodes that apply the same command at the same
  * index to the same manifest state get the very same next state (manifest.h), so all nodes of a
- * big cluster hold one tree. Keyed by index, term and bytes (compared in full, a
- * hash only finds them). Results that nobody refers to any more are dropped, oldest first, beyond a
+ * big cluster hold one tree. Keyed by index, term and bytes (compared in full).
+ * Results that nobody refers to any more are dropped, oldest first, beyond a
  * fixed number; a manifest that is alone, as in a real process, has none remembered. Single-threaded. No behaviour depends on whether something was found here. */
 #ifndef REPLISIM_PROTOCOL_MANIFEST_ENTRY_POOL_H
 #define REPLISIM_PROTOCOL_MANIFEST_ENTRY_POOL_H

@@ -148,9 +148,8 @@ struct rp_digest rp_manifest_digest(const struct rp_manifest *manifest)
 const struct rp_file_entry *rp_manifest_file(const struct rp_manifest *manifest,
                                              struct rp_view path)
 {
-    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {rp_view_make(NULL, 0), path, 0};
-    return rp_tree_find(&tree, manifest->state->files, key);
+    return rp_tree_find_path(manifest->state->files, path,
+                             rp_entry_pool_hint(manifest->pool, path));
 }
 
 const struct rp_node_record *rp_manifest_node(const struct rp_manifest *manifest,
@@ -420,10 +419,9 @@ size_t rp_manifest_node_page(const struct rp_manifest *manifest, struct rp_view 
 {
     const struct rp_node_table *nodes = manifest->state->nodes;
     size_t count = 0;
-    for (size_t i = 0; nodes != NULL && i < nodes->count && count < max; i++) {
-        if (rp_view_compare(nodes->records[i]->id, cursor) > 0) {
-            records_out[count++] = rp_node_record_retain(nodes->records[i]);
-        }
+    size_t first = rp_node_table_after(nodes, cursor);
+    for (size_t i = first; nodes != NULL && i < nodes->count && count < max; i++) {
+        records_out[count++] = rp_node_record_retain(nodes->records[i]);
     }
     return count;
 }

@@ -68,6 +68,13 @@ const struct rp_node_record *rp_node_table_find(const struct rp_node_table *tabl
     return is_present ? table->records[position] : NULL;
 }
 
+size_t rp_node_table_after(const struct rp_node_table *table, struct rp_view id)
+{
+    bool is_present;
+    size_t position = position_of(table, id, &is_present);
+    return is_present ? position + 1 : position;
+}
+
 /* ---- By raft id ------------------------------------------------------------------------------ */
 
 static int raft_order(const struct rp_node_record *left, const struct rp_node_record *right)

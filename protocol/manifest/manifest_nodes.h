@@ -23,6 +23,8 @@ void rp_node_table_release(const struct rp_alloc *alloc, struct rp_node_table *t
 /* NULL: absent. */
 const struct rp_node_record *rp_node_table_find(const struct rp_node_table *table,
                                                 struct rp_view id);
+/* The position of the first record with a later id; the count if there is none. */
+size_t rp_node_table_after(const struct rp_node_table *table, struct rp_view id);
 /* Of several with that raft id the last to be recorded. NULL: none, or a raft id of 0. */
 const struct rp_node_record *rp_node_table_find_raft_id(const struct rp_node_table *table,
                                                         uint64_t raft_id);

@@ -89,25 +89,28 @@ static bool same_roles(const struct rp_node_table *left, const struct rp_node_ta
                          rp_node_table_active_compactor(right));
 }
 
-bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
+static bool same_nodes(const struct rp_node_table *left, const struct rp_node_table *right)
 {
-    size_t count = left->nodes == NULL ? 0 : left->nodes->count;
-    if (count != (right->nodes == NULL ? 0 : right->nodes->count)) {
+    size_t count = left == NULL ? 0 : left->count;
+    if (count != (right == NULL ? 0 : right->count)) {
         return false;
     }
-    for (size_t i = 0; i < count; i++) {
-        if (!rp_node_record_equal(left->nodes->records[i], right->nodes->records[i])) {
+    for (size_t i = 0; left != right && i < count; i++) {
+        if (!rp_node_record_equal(left->records[i], right->records[i])) {
             return false;
         }
     }
-    if (count > 0 && !same_roles(left->nodes, right->nodes)) {
-        return false;
-    }
-    return rp_tree_equal(left->files, right->files) &&
+    return same_roles(left, right);
+}
+
+/* The files come last: of states with one digest they are the least likely to differ. */
+bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
+{
+    return left->forgotten_index == right->forgotten_index &&
+           rp_tree_equal(left->merging, right->merging) &&
            rp_tree_equal(left->deleted, right->deleted) &&
-           rp_tree_equal(left->former, right->former) &&
-           left->forgotten_index == right->forgotten_index &&
-           rp_tree_equal(left->merging, right->merging);
+           rp_tree_equal(left->former, right->former) && same_nodes(left->nodes, right->nodes) &&
+           rp_tree_equal(left->files, right->files);
 }
 
 const struct rp_node_record *rp_state_node(const struct rp_state *state, struct rp_view id)
@@ -159,10 +162,35 @@ static void set_roots(const struct pair *pair, const struct rp_tree_node *by_pat
     *pair->in_order = in_order;
 }
 
-/* The second tree without `before` (NULL: nothing) and with `entry` (likewise). */
-static int reindex(const struct pair *pair, const struct rp_file_entry *before,
-                   const struct rp_file_entry *entry, const struct rp_tree_node **index_out)
+/* Are both orders the same, and are they still with `entry` (NULL: nothing new) in the place of
+ * `before` (likewise)? Mostly they are, since a path begins with its database. */
+static bool is_one_order(const struct pair *pair, const struct rp_file_entry *before,
+                         const struct rp_file_entry *entry)
 {
+    if (pair->order != RP_TREE_BY_DATABASE || *pair->in_order != *pair->by_path) {
+        return false;
+    }
+    if (entry == NULL || before != NULL) {
+        return entry == NULL || rp_view_equal(entry->database, before->database);
+    }
+    struct rp_tree tree = {pair->alloc, RP_TREE_BY_PATH};
+    struct rp_tree_neighbours next_to = rp_tree_neighbours(&tree, *pair->by_path, key_of(entry));
+    return (next_to.before == NULL ||
+            rp_view_compare(next_to.before->database, entry->database) <= 0) &&
+           (next_to.after == NULL ||
+            rp_view_compare(entry->database, next_to.after->database) <= 0);
+}
+
+/* The second tree without `before` (NULL: nothing) and with `entry` (likewise). `by_path` is the
+ * first one, changed already. */
+static int reindex(const struct pair *pair, const struct rp_tree_node *by_path,
+                   const struct rp_file_entry *before, const struct rp_file_entry *entry,
+                   const struct rp_tree_node **index_out)
+{
+    if (is_one_order(pair, before, entry)) {
+        *index_out = rp_tree_retain(by_path);
+        return 0;
+    }
     struct rp_tree tree = {pair->alloc, pair->order};
     const struct rp_tree_node *index = rp_tree_retain(*pair->in_order);
     const struct rp_file_entry *ignored;
@@ -199,7 +227,7 @@ static int pair_put(const struct pair *pair, const struct rp_file_entry *entry,
     if (error != 0) {
         return error;
     }
-    error = reindex(pair, before, entry, &in_order);
+    error = reindex(pair, by_path, before, entry, &in_order);
     if (error != 0) {
         rp_tree_release(&tree, by_path);
         return error;
@@ -221,7 +249,7 @@ static int pair_remove(const struct pair *pair, struct rp_view path,
     if (error != 0) {
         return error;
     }
-    error = reindex(pair, before, NULL, &in_order);
+    error = reindex(pair, by_path, before, NULL, &in_order);
     if (error != 0) {
         rp_tree_release(&tree, by_path);
         return error;
@@ -316,6 +344,9 @@ int rp_state_remember_version(struct rp_state *state, const struct rp_traits *tr
 
 bool rp_state_had(const struct rp_state *state, const struct rp_file_record *file)
 {
+    if (state->former == NULL) {
+        return false;
+    }
     uint8_t identity[RP_STATE_IDENTITY_BYTES];
     identify(file, identity);
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
@@ -396,13 +427,12 @@ static bool is_hash(struct rp_view text)
     if (text.length_bytes != RP_SHA256_HEX) {
         return false;
     }
-    for (size_t i = 0; i < text.length_bytes; i++) {
+    uint8_t other_count = 0; /* without a branch, which digits and letters would take by chance */
+    for (size_t i = 0; i < RP_SHA256_HEX; i++) {
         uint8_t c = text.bytes[i];
-        if (!((c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'))) {
-            return false;
-        }
+        other_count += (uint8_t)(((uint8_t)(c - '0') > 9) & ((uint8_t)(c - 'a') > 5));
     }
-    return true;
+    return other_count == 0;
 }
 
 static bool is_zero_time(struct rp_wall_time time)

@@ -14,8 +14,9 @@
 struct rp_state {
     uint32_t reference_count;
     const struct rp_alloc *alloc;
-    const struct rp_tree_node *files;       /* owned, by path */
-    const struct rp_tree_node *by_database; /* owned, the same entries */
+    const struct rp_tree_node *files; /* owned, by path */
+    /* Owned, the same entries: the very same tree, as long as both orders have agreed. */
+    const struct rp_tree_node *by_database;
     /* Trait deletion_memory: an entry for each path that was deleted, its lsn the log index of the
      * deletion, until it is registered again; the oldest of too many go. If another file took its
      * place, hash and size are those it had, and its origin is the path of that one; else all is
@@ -143,6 +144,8 @@ RP_MUST_USE int rp_entry_pool_apply(struct rp_entry_pool *pool, const struct rp_
 /* An equal state that others hold already, or `state` itself; takes over the reference given and
  * returns one. */
 struct rp_state *rp_entry_pool_adopt(struct rp_entry_pool *pool, struct rp_state *state);
+/* The hint for this path, and for others by chance. Manifests that share their trees share these. */
+rp_tree_hint *rp_entry_pool_hint(struct rp_entry_pool *pool, struct rp_view path);
 struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool); /* borrowed */
 const struct rp_alloc *rp_entry_pool_alloc(const struct rp_entry_pool *pool);
 

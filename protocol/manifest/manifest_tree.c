@@ -10,12 +10,17 @@ struct slot {
     const struct rp_file_entry *first; /* owned in a leaf, borrowed from the child above */
 };
 
+/* Of all entries of a subtree. */
+struct sum {
+    size_t entry_count;
+    struct rp_digest digest;
+};
+
 struct rp_tree_node {
     uint32_t reference_count;
     uint16_t slot_count;
     uint16_t level; /* 0: leaf */
-    size_t entry_count;
-    struct rp_digest digest;
+    struct sum sum;
     struct slot slots[];
 };
 
@@ -39,58 +44,90 @@ const struct rp_tree_node *rp_tree_retain(const struct rp_tree_node *root)
     return root;
 }
 
-void rp_tree_release(const struct rp_tree *tree, const struct rp_tree_node *root)
+static void free_node(const struct rp_tree *tree, struct rp_tree_node *node);
+
+static inline void release_node(const struct rp_tree *tree, const struct rp_tree_node *shared)
 {
-    if (root == NULL) {
-        return;
-    }
-    struct rp_tree_node *node = mutable_node(root);
+    struct rp_tree_node *node = mutable_node(shared);
     RP_ASSERT(node->reference_count > 0);
     node->reference_count -= 1;
-    if (node->reference_count > 0) {
-        return;
+    if (node->reference_count == 0) {
+        free_node(tree, node);
     }
-    for (size_t i = 0; i < node->slot_count; i++) {
-        if (node->level == 0) {
-            rp_file_entry_release(node->slots[i].first);
-        } else {
-            rp_tree_release(tree, node->slots[i].child);
+}
+
+static void free_node(const struct rp_tree *tree, struct rp_tree_node *node)
+{
+    const struct slot *end = node->slots + node->slot_count;
+    if (node->level == 0) {
+        for (const struct slot *slot = node->slots; slot < end; slot++) {
+            rp_file_entry_release(slot->first);
+        }
+    } else {
+        for (const struct slot *slot = node->slots; slot < end; slot++) {
+            release_node(tree, slot->child);
         }
     }
     rp_release(tree->alloc, node);
 }
 
-static void add_slot(struct rp_tree_node *node, struct slot slot)
+void rp_tree_release(const struct rp_tree *tree, const struct rp_tree_node *root)
 {
-    struct rp_digest digest;
-    if (node->level == 0) {
-        rp_file_entry_retain(slot.first);
-        digest = rp_file_entry_digest(slot.first);
-        node->entry_count += 1;
-    } else {
-        rp_tree_retain(slot.child);
-        digest = slot.child->digest;
-        node->entry_count += slot.child->entry_count;
+    if (root != NULL) {
+        release_node(tree, root);
     }
-    node->digest.low += digest.low;
-    node->digest.high += digest.high;
-    node->slots[node->slot_count] = slot;
-    node->slot_count = (uint16_t)(node->slot_count + 1);
+}
+
+static struct sum sum_of(const struct slot *slots, size_t count)
+{
+    struct sum sum = {0};
+    for (size_t i = 0; i < count; i++) {
+        struct sum part = slots[i].child != NULL
+                              ? slots[i].child->sum
+                              : (struct sum){1, rp_file_entry_digest(slots[i].first)};
+        sum.entry_count += part.entry_count;
+        sum.digest.low += part.digest.low;
+        sum.digest.high += part.digest.high;
+    }
+    return sum;
+}
+
+/* Its slots and its sum are the caller's to fill. NULL: out of memory. */
+static struct rp_tree_node *allocate_node(const struct rp_tree *tree, uint16_t level, size_t count)
+{
+    struct rp_tree_node *node =
+        rp_allocate(tree->alloc, sizeof *node + count * sizeof node->slots[0]);
+    if (node != NULL) {
+        node->reference_count = 1;
+        node->slot_count = (uint16_t)count;
+        node->level = level;
+    }
+    return node;
+}
+
+static void retain_slots(const struct rp_tree_node *node)
+{
+    const struct slot *end = node->slots + node->slot_count;
+    if (node->level == 0) {
+        for (const struct slot *slot = node->slots; slot < end; slot++) {
+            rp_file_entry_counted(slot->first)->reference_count += 1;
+        }
+    } else {
+        for (const struct slot *slot = node->slots; slot < end; slot++) {
+            mutable_node(slot->child)->reference_count += 1;
+        }
+    }
 }
 
 /* Takes references of its own. NULL: out of memory. */
 static const struct rp_tree_node *make_node(const struct rp_tree *tree, uint16_t level,
                                             const struct slot *slots, size_t count)
 {
-    struct rp_tree_node *node =
-        rp_allocate_zeroed(tree->alloc, sizeof *node + count * sizeof node->slots[0]);
-    if (node == NULL) {
-        return NULL;
-    }
-    node->reference_count = 1;
-    node->level = level;
-    for (size_t i = 0; i < count; i++) {
-        add_slot(node, slots[i]);
+    struct rp_tree_node *node = allocate_node(tree, level, count);
+    if (node != NULL) {
+        memcpy(node->slots, slots, count * sizeof slots[0]);
+        node->sum = sum_of(slots, count);
+        retain_slots(node);
     }
     return node;
 }
@@ -103,78 +140,145 @@ static struct slot slot_of(const struct rp_tree_node *node)
 
 size_t rp_tree_count(const struct rp_tree_node *root)
 {
-    return root == NULL ? 0 : root->entry_count;
+    return root == NULL ? 0 : root->sum.entry_count;
 }
 
 struct rp_digest rp_tree_digest(const struct rp_tree_node *root)
 {
     struct rp_digest none = {0, 0};
-    return root == NULL ? none : root->digest;
+    return root == NULL ? none : root->sum.digest;
 }
 
 /* ---- Order ----------------------------------------------------------------------------------- */
 
-static int compare(const struct rp_tree *tree, const struct rp_file_entry *entry,
-                   struct rp_tree_key key)
+static inline int compare(const struct rp_tree *tree, const struct rp_file_entry *entry,
+                          const struct rp_tree_key *key)
 {
     if (tree->order == RP_TREE_BY_DATABASE) {
-        int order = rp_view_compare(entry->database, key.database);
+        int order = rp_view_compare(entry->database, key->database);
         if (order != 0) {
             return order;
         }
     }
-    if (tree->order == RP_TREE_BY_AGE && entry->lsn != key.lsn) {
-        return entry->lsn < key.lsn ? -1 : 1;
+    if (tree->order == RP_TREE_BY_AGE && entry->lsn != key->lsn) {
+        return entry->lsn < key->lsn ? -1 : 1;
     }
-    return rp_view_compare(entry->path, key.path);
+    return rp_view_compare(entry->path, key->path);
 }
 
-/* How many slots begin at or before `key`. */
-static size_t slots_up_to(const struct rp_tree *tree, const struct rp_tree_node *node,
-                          struct rp_tree_key key)
+/* Where a key falls among the slots of a node. */
+struct place {
+    size_t count;  /* so many slots begin at or before it */
+    bool is_equal; /* the last of them begins with it */
+};
+
+/* The last slot is tried first, since the names of files grow with time. */
+static struct place place_in(const struct rp_tree *tree, const struct rp_tree_node *node,
+                             const struct rp_tree_key *key)
 {
     size_t low = 0;
     size_t high = node->slot_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (compare(tree, node->slots[middle].first, key) <= 0) {
+    for (size_t middle = high - 1; low < high; middle = low + (high - low) / 2) {
+        int order = compare(tree, node->slots[middle].first, key);
+        if (order == 0) {
+            return (struct place){middle + 1, true};
+        }
+        if (order < 0) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    return low;
+    return (struct place){low, false};
 }
 
-static size_t child_for(const struct rp_tree *tree, const struct rp_tree_node *node,
-                        struct rp_tree_key key)
+/* The child that has the key, or would have it; in a leaf, the entry that is equal. */
+static size_t slot_at(struct place place)
 {
-    size_t count = slots_up_to(tree, node, key);
-    return count == 0 ? 0 : count - 1;
+    return place.count == 0 ? 0 : place.count - 1;
 }
 
-/* In a leaf: where `key` is, or where it belongs. */
-static size_t leaf_position(const struct rp_tree *tree, const struct rp_tree_node *leaf,
-                            struct rp_tree_key key, bool *is_present_out)
+static struct rp_tree_key key_of(const struct rp_file_entry *entry)
 {
-    size_t count = slots_up_to(tree, leaf, key);
-    *is_present_out = count > 0 && compare(tree, leaf->slots[count - 1].first, key) == 0;
-    return *is_present_out ? count - 1 : count;
+    struct rp_tree_key key = {entry->database, entry->path, entry->lsn};
+    return key;
+}
+
+/* ---- Search ---------------------------------------------------------------------------------- */
+
+/* A hint is the number of a slot for each level, as digits; that of the leaf is the lowest. */
+#define HINT_BITS      5u
+#define HINT_LEVEL_MAX 5u
+_Static_assert(RP_TREE_FANOUT == 1u << HINT_BITS, "a digit names any slot");
+_Static_assert((HINT_LEVEL_MAX + 1) * HINT_BITS <= 8 * sizeof(rp_tree_hint), "the digits fit");
+
+static const struct rp_file_entry *search(const struct rp_tree *tree,
+                                          const struct rp_tree_node *node,
+                                          const struct rp_tree_key *key, rp_tree_hint *hint_out)
+{
+    for (rp_tree_hint hint = 0; node != NULL;) {
+        struct place place = place_in(tree, node, key);
+        const struct slot *slot = &node->slots[slot_at(place)];
+        hint = hint << HINT_BITS | (rp_tree_hint)slot_at(place);
+        if (node->level == 0 && place.is_equal) {
+            *hint_out = hint;
+            return slot->first;
+        }
+        node = slot->child;
+    }
+    return NULL;
 }
 
 const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
                                          const struct rp_tree_node *root, struct rp_tree_key key)
 {
-    const struct rp_tree_node *node = root;
-    if (node == NULL) {
-        return NULL;
+    rp_tree_hint ignored;
+    return search(tree, root, &key, &ignored);
+}
+
+/* Whatever entry is there; NULL: the tree has no such place. */
+static const struct rp_file_entry *follow(const struct rp_tree_node *node, rp_tree_hint hint)
+{
+    const struct rp_file_entry *entry = NULL;
+    while (node != NULL && node->level <= HINT_LEVEL_MAX) {
+        size_t slot = (hint >> (HINT_BITS * node->level)) % RP_TREE_FANOUT;
+        if (slot >= node->slot_count) {
+            return NULL;
+        }
+        entry = node->slots[slot].first;
+        node = node->slots[slot].child;
     }
-    while (node->level > 0) {
-        node = node->slots[child_for(tree, node, key)].child;
+    return entry;
+}
+
+const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, struct rp_view path,
+                                              rp_tree_hint *hint)
+{
+    const struct rp_file_entry *entry = follow(root, *hint);
+    if (entry != NULL && rp_view_equal(entry->path, path)) {
+        return entry;
     }
-    bool is_present;
-    size_t position = leaf_position(tree, node, key, &is_present);
-    return is_present ? node->slots[position].first : NULL;
+    struct rp_tree tree = {.order = RP_TREE_BY_PATH};
+    struct rp_tree_key key = {.path = path};
+    return search(&tree, root, &key, hint);
+}
+
+struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree *tree,
+                                             const struct rp_tree_node *root,
+                                             struct rp_tree_key key)
+{
+    struct rp_tree_neighbours neighbours = {NULL, NULL};
+    for (const struct rp_tree_node *node = root; node != NULL;) {
+        struct place place = place_in(tree, node, &key);
+        if (place.count > 0) {
+            neighbours.before = node->slots[place.count - 1].first;
+        }
+        if (place.count < node->slot_count) {
+            neighbours.after = node->slots[place.count].first;
+        }
+        node = node->slots[slot_at(place)].child;
+    }
+    return neighbours;
 }
 
 /* ---- Change ---------------------------------------------------------------------------------- */
@@ -193,74 +297,112 @@ static void drop_successors(const struct rp_tree *tree, struct successors *succe
     successors->count = 0;
 }
 
-static int make_successors(const struct rp_tree *tree, uint16_t level, const struct slot *slots,
-                           size_t count, struct successors *out)
+/* A change of the slots of a node: from `position` on, some give way to others. */
+struct splice {
+    size_t position, removed_count;
+    struct slot added[2];
+    size_t added_count;
+    bool is_at_end; /* of the whole tree */
+};
+
+static void splice_slots(const struct rp_tree_node *node, const struct splice *splice,
+                         struct slot *slots_out)
 {
-    size_t node_count = count == 0 ? 0 : count <= RP_TREE_FANOUT ? 1 : 2;
-    size_t first_count = node_count == 2 ? count / 2 : count;
-    size_t starts[3] = {0, first_count, count};
-    out->count = 0;
-    for (size_t i = 0; i < node_count; i++) {
-        const struct rp_tree_node *node =
-            make_node(tree, level, slots + starts[i], starts[i + 1] - starts[i]);
-        if (node == NULL) {
+    size_t rest = splice->position + splice->removed_count;
+    memcpy(slots_out, node->slots, splice->position * sizeof slots_out[0]);
+    for (size_t i = 0; i < splice->added_count; i++) {
+        slots_out[splice->position + i] = splice->added[i];
+    }
+    memcpy(slots_out + splice->position + splice->added_count, node->slots + rest,
+           (node->slot_count - rest) * sizeof slots_out[0]);
+}
+
+/* In halves; but a tree that grows at its end leaves full nodes behind, so no entry moves. */
+static int split(const struct rp_tree *tree, const struct rp_tree_node *node,
+                 const struct splice *splice, struct successors *out)
+{
+    struct slot slots[RP_TREE_FANOUT + 1];
+    size_t starts[3] = {0, splice->is_at_end ? RP_TREE_FANOUT : RP_TREE_FANOUT / 2,
+                        RP_TREE_FANOUT + 1};
+    splice_slots(node, splice, slots);
+    for (size_t i = 0; i < 2; i++) {
+        out->nodes[i] = make_node(tree, node->level, slots + starts[i], starts[i + 1] - starts[i]);
+        if (out->nodes[i] == NULL) {
             drop_successors(tree, out);
             return RP_ERR_NOMEM;
         }
-        out->nodes[out->count] = node;
         out->count += 1;
     }
     return 0;
 }
 
-/* The slots of `node` with the one at `position` (`removed` of them) replaced by `added`. */
-static size_t splice(const struct rp_tree_node *node, size_t position, size_t removed,
-                     const struct slot *added, size_t added_count, struct slot *slots_out)
+static struct sum spliced_sum(const struct rp_tree_node *node, const struct splice *splice)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < position; i++) {
-        slots_out[count++] = node->slots[i];
-    }
-    for (size_t i = 0; i < added_count; i++) {
-        slots_out[count++] = added[i];
-    }
-    for (size_t i = position + removed; i < node->slot_count; i++) {
-        slots_out[count++] = node->slots[i];
-    }
-    return count;
+    struct sum removed = sum_of(node->slots + splice->position, splice->removed_count);
+    struct sum sum = sum_of(splice->added, splice->added_count);
+    sum.entry_count += node->sum.entry_count - removed.entry_count;
+    sum.digest.low += node->sum.digest.low - removed.digest.low;
+    sum.digest.high += node->sum.digest.high - removed.digest.high;
+    return sum;
 }
 
-static struct rp_tree_key key_of(const struct rp_file_entry *entry)
+static int make_successors(const struct rp_tree *tree, const struct rp_tree_node *node,
+                           const struct splice *splice, struct successors *out)
 {
-    struct rp_tree_key key = {entry->database, entry->path, entry->lsn};
-    return key;
+    size_t count = node->slot_count + splice->added_count - splice->removed_count;
+    RP_ASSERT(count <= RP_TREE_FANOUT + 1);
+    *out = (struct successors){0};
+    if (count == 0) {
+        return 0;
+    }
+    if (count > RP_TREE_FANOUT) {
+        return split(tree, node, splice, out);
+    }
+    struct rp_tree_node *copy = allocate_node(tree, node->level, count);
+    if (copy == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    splice_slots(node, splice, copy->slots);
+    copy->sum = spliced_sum(node, splice);
+    retain_slots(copy);
+    *out = (struct successors){.nodes = {copy}, .count = 1};
+    return 0;
 }
 
-static int put_below(const struct rp_tree *tree, const struct rp_tree_node *node,
-                     const struct rp_file_entry *entry, struct successors *out,
-                     const struct rp_file_entry **replaced_out)
+/* An entry on its way down. */
+struct put {
+    const struct rp_file_entry *entry, *replaced;
+    struct rp_tree_key key;
+    bool is_at_end; /* it came after all slots so far */
+};
+
+static int put_below(const struct rp_tree *tree, const struct rp_tree_node *node, struct put *put,
+                     struct successors *out)
 {
-    struct slot slots[RP_TREE_FANOUT + 1];
+    struct place place = place_in(tree, node, &put->key);
+    put->is_at_end = put->is_at_end && place.count == node->slot_count;
     if (node->level == 0) {
-        bool is_present;
-        size_t position = leaf_position(tree, node, key_of(entry), &is_present);
-        struct slot added = {NULL, entry};
-        *replaced_out = is_present ? node->slots[position].first : NULL;
-        size_t count = splice(node, position, is_present ? 1 : 0, &added, 1, slots);
-        return make_successors(tree, 0, slots, count, out);
+        put->replaced = place.is_equal ? node->slots[slot_at(place)].first : NULL;
+        struct splice splice = {.position = place.is_equal ? slot_at(place) : place.count,
+                                .removed_count = place.is_equal ? 1 : 0,
+                                .added = {{NULL, put->entry}},
+                                .added_count = 1,
+                                .is_at_end = put->is_at_end};
+        return make_successors(tree, node, &splice, out);
     }
-    size_t position = child_for(tree, node, key_of(entry));
     struct successors below;
-    int error = put_below(tree, node->slots[position].child, entry, &below, replaced_out);
+    int error = put_below(tree, node->slots[slot_at(place)].child, put, &below);
     if (error != 0) {
         return error;
     }
-    struct slot added[2] = {0};
+    struct splice splice = {.position = slot_at(place),
+                            .removed_count = 1,
+                            .added_count = below.count,
+                            .is_at_end = put->is_at_end};
     for (size_t i = 0; i < below.count; i++) {
-        added[i] = slot_of(below.nodes[i]);
+        splice.added[i] = slot_of(below.nodes[i]);
     }
-    size_t count = splice(node, position, 1, added, below.count, slots);
-    error = make_successors(tree, node->level, slots, count, out);
+    error = make_successors(tree, node, &splice, out);
     drop_successors(tree, &below);
     return error;
 }
@@ -289,20 +431,15 @@ int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node *root,
                 const struct rp_file_entry *entry, const struct rp_tree_node **root_out,
                 const struct rp_file_entry **replaced_out)
 {
+    static const struct rp_tree_node EMPTY_LEAF = {0};
     struct successors successors;
-    const struct rp_file_entry *replaced = NULL;
-    int error;
-    if (root == NULL) {
-        struct slot only = {NULL, entry};
-        error = make_successors(tree, 0, &only, 1, &successors);
-    } else {
-        error = put_below(tree, root, entry, &successors, &replaced);
-    }
+    struct put put = {.entry = entry, .key = key_of(entry), .is_at_end = true};
+    int error = put_below(tree, root == NULL ? &EMPTY_LEAF : root, &put, &successors);
     if (error == 0) {
         error = join_roots(tree, &successors, root_out);
     }
     if (error == 0) {
-        *replaced_out = replaced;
+        *replaced_out = put.replaced;
     }
     return error;
 }
@@ -335,17 +472,25 @@ static const struct rp_tree_node *merge(const struct rp_tree *tree, const struct
     return make_node(tree, child->level, slots, (size_t)first->slot_count + second->slot_count);
 }
 
-static int remove_below(const struct rp_tree *tree, const struct rp_tree_node *node,
-                        struct rp_tree_key key, const struct rp_tree_node **node_out);
+/* `splice` adds no more than it removes. `node_out` is NULL if nothing is left. */
+static int shrink(const struct rp_tree *tree, const struct rp_tree_node *node,
+                  const struct splice *splice, const struct rp_tree_node **node_out)
+{
+    struct successors successors;
+    int error = make_successors(tree, node, splice, &successors);
+    if (error == 0) {
+        *node_out = successors.nodes[0];
+    }
+    return error;
+}
 
 static int remove_in_child(const struct rp_tree *tree, const struct rp_tree_node *node,
                            size_t position, const struct rp_tree_node *child,
                            const struct rp_tree_node **node_out)
 {
-    struct slot slots[RP_TREE_FANOUT + 1];
     size_t partner = child == NULL ? position : merge_partner(node, position, child->slot_count);
-    size_t removed = partner == position ? 1 : 2;
-    size_t start = partner < position ? partner : position;
+    struct splice splice = {.position = partner < position ? partner : position,
+                            .removed_count = partner == position ? 1 : 2};
     const struct rp_tree_node *merged = NULL;
     if (partner != position) {
         merged = merge(tree, node, position, partner, child);
@@ -354,38 +499,25 @@ static int remove_in_child(const struct rp_tree *tree, const struct rp_tree_node
         }
         child = merged;
     }
-    struct slot added = {NULL, NULL};
     if (child != NULL) {
-        added = slot_of(child);
+        splice.added[splice.added_count++] = slot_of(child);
     }
-    size_t count = splice(node, start, removed, &added, child == NULL ? 0 : 1, slots);
-    struct successors successors;
-    int error = make_successors(tree, node->level, slots, count, &successors);
+    int error = shrink(tree, node, &splice, node_out);
     rp_tree_release(tree, merged);
-    if (error == 0) {
-        *node_out = successors.count == 0 ? NULL : successors.nodes[0];
-    }
     return error;
 }
 
 /* `key` is present. */
 static int remove_below(const struct rp_tree *tree, const struct rp_tree_node *node,
-                        struct rp_tree_key key, const struct rp_tree_node **node_out)
+                        const struct rp_tree_key *key, const struct rp_tree_node **node_out)
 {
+    struct place place = place_in(tree, node, key);
+    size_t position = slot_at(place);
     if (node->level == 0) {
-        struct slot slots[RP_TREE_FANOUT];
-        struct successors successors;
-        bool is_present;
-        size_t position = leaf_position(tree, node, key, &is_present);
-        RP_ASSERT(is_present);
-        size_t count = splice(node, position, 1, NULL, 0, slots);
-        int error = make_successors(tree, 0, slots, count, &successors);
-        if (error == 0) {
-            *node_out = successors.count == 0 ? NULL : successors.nodes[0];
-        }
-        return error;
+        RP_ASSERT(place.is_equal);
+        struct splice splice = {.position = position, .removed_count = 1};
+        return shrink(tree, node, &splice, node_out);
     }
-    size_t position = child_for(tree, node, key);
     const struct rp_tree_node *child = NULL;
     int error = remove_below(tree, node->slots[position].child, key, &child);
     if (error == 0) {
@@ -406,7 +538,7 @@ int rp_tree_remove(const struct rp_tree *tree, const struct rp_tree_node *root,
         return 0;
     }
     const struct rp_tree_node *next = NULL;
-    int error = remove_below(tree, root, key, &next);
+    int error = remove_below(tree, root, &key, &next);
     if (error != 0) {
         return error;
     }
@@ -464,7 +596,8 @@ void rp_tree_walk_after(struct rp_tree_walk *walk, const struct rp_tree *tree,
 {
     walk->depth = -1;
     for (const struct rp_tree_node *node = root; node != NULL;) {
-        size_t slot = node->level == 0 ? slots_up_to(tree, node, key) : child_for(tree, node, key);
+        struct place place = place_in(tree, node, &key);
+        size_t slot = node->level == 0 ? place.count : slot_at(place);
         walk->depth += 1;
         RP_ASSERT(walk->depth < RP_TREE_DEPTH_MAX);
         walk->nodes[walk->depth] = node;
@@ -486,12 +619,18 @@ const struct rp_file_entry *rp_tree_walk_next(struct rp_tree_walk *walk)
     return entry;
 }
 
+static bool is_same_sum(struct sum left, struct sum right)
+{
+    return left.entry_count == right.entry_count && left.digest.low == right.digest.low &&
+           left.digest.high == right.digest.high;
+}
+
 bool rp_tree_equal(const struct rp_tree_node *left, const struct rp_tree_node *right)
 {
     if (left == right) {
         return true;
     }
-    if (rp_tree_count(left) != rp_tree_count(right)) {
+    if (left == NULL || right == NULL || !is_same_sum(left->sum, right->sum)) {
         return false;
     }
     struct rp_tree_walk left_walk;
@@ -515,7 +654,8 @@ bool rp_tree_equal(const struct rp_tree_node *left, const struct rp_tree_node *r
 static bool slot_is_sound(const struct rp_tree *tree, const struct rp_tree_node *node, size_t i)
 {
     const struct slot *slot = &node->slots[i];
-    if (i > 0 && compare(tree, node->slots[i - 1].first, key_of(slot->first)) >= 0) {
+    struct rp_tree_key key = key_of(slot->first);
+    if (i > 0 && compare(tree, node->slots[i - 1].first, &key) >= 0) {
         return false;
     }
     if (node->level == 0) {
@@ -530,19 +670,11 @@ bool rp_tree_is_sound(const struct rp_tree *tree, const struct rp_tree_node *roo
     if (root == NULL) {
         return true;
     }
-    size_t count = 0;
-    struct rp_digest sum = {0, 0};
     for (size_t i = 0; i < root->slot_count; i++) {
         if (!slot_is_sound(tree, root, i)) {
             return false;
         }
-        struct rp_digest digest = root->level == 0 ? rp_file_entry_digest(root->slots[i].first)
-                                                   : root->slots[i].child->digest;
-        count += root->level == 0 ? 1 : root->slots[i].child->entry_count;
-        sum.low += digest.low;
-        sum.high += digest.high;
     }
     return root->slot_count > 0 && root->slot_count <= RP_TREE_FANOUT &&
-           count == root->entry_count && sum.low == root->digest.low &&
-           sum.high == root->digest.high;
+           is_same_sum(root->sum, sum_of(root->slots, root->slot_count));
 }

@@ -41,6 +41,21 @@ struct rp_digest rp_tree_digest(const struct rp_tree_node *root);
 const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
                                          const struct rp_tree_node *root, struct rp_tree_key key);
 
+/* Where in a tree an entry was found once. It is tried before a search and never trusted, so any
+ * value will do for any tree. */
+typedef uint32_t rp_tree_hint;
+/* As rp_tree_find in a tree by path. A search that finds the entry renews `hint`. */
+const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, struct rp_view path,
+                                              rp_tree_hint *hint);
+
+/* The last entry at or before a key, and the first one after it; NULL: none. */
+struct rp_tree_neighbours {
+    const struct rp_file_entry *before, *after;
+};
+struct rp_tree_neighbours rp_tree_neighbours(const struct rp_tree *tree,
+                                             const struct rp_tree_node *root,
+                                             struct rp_tree_key key);
+
 /* `root_out` is a new reference; `root` stays the caller's. `replaced_out` (borrowed from `root`)
  * is NULL if there was none. Errors: RP_ERR_NOMEM, nothing written then. */
 RP_MUST_USE int rp_tree_put(const struct rp_tree *tree, const struct rp_tree_node *root,

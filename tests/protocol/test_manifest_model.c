@@ -101,6 +101,19 @@ static void check_databases(const struct manifest_member *member, const struct m
     ck_assert_uint_eq(total, model_count(model));
 }
 
+static void check_files(const struct manifest_member *member, const struct model *model)
+{
+    for (int i = 0; i < MODEL_PATHS; i++) {
+        char path[16];
+        model_path(i, path);
+        const struct rp_file_entry *entry = rp_manifest_file(member->manifest, rp_view_text(path));
+        ck_assert_uint_eq(entry == NULL ? 0 : entry->lsn, model->is_present[i] ? model->lsn[i] : 0);
+    }
+}
+
+/* Up to this index the database grows with the path, so that both orders are one. */
+static const uint64_t ONE_ORDER_UNTIL[] = {0, 0, 1200, 3000};
+
 /* index-consistent: random registers, moves and deletes, growing and then shrinking to nothing. */
 START_TEST(random_operations_agree_with_model)
 {
@@ -112,7 +125,8 @@ START_TEST(random_operations_agree_with_model)
         random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
         int i = (int)((random >> 33) % MODEL_PATHS);
         bool is_drop = (random >> 20) % 10 < (index < 1500 ? 2u : 8u);
-        char database[2] = {(char)('a' + (random >> 50) % 4), '\0'};
+        int letter = index <= ONE_ORDER_UNTIL[_i] ? i * 4 / MODEL_PATHS : (int)((random >> 50) % 4);
+        char database[2] = {(char)('a' + letter), '\0'};
         model_path(i, path);
         if (is_drop) {
             ck_assert_int_eq(manifest_drop(member, index, path), 0);
@@ -125,6 +139,7 @@ START_TEST(random_operations_agree_with_model)
         member->told[0] = '\0';
         if (index % 500 == 0) {
             check_pages(member, model, 1 + index % 63);
+            check_files(member, model);
             check_databases(member, model);
             check_trees(member);
         }
@@ -181,13 +196,107 @@ START_TEST(tree_stays_sound_and_old_roots_stay)
 }
 END_TEST
 
+static const struct rp_tree_node *put_number(const struct rp_tree *tree,
+                                             const struct rp_tree_node *root, int number)
+{
+    const struct rp_file_entry *entry = entry_of(number);
+    const struct rp_file_entry *ignored;
+    const struct rp_tree_node *next;
+    ck_assert_int_eq(rp_tree_put(tree, root, entry, &next, &ignored), 0);
+    rp_file_entry_release(entry);
+    rp_tree_release(tree, root);
+    return next;
+}
+
+/* Two trees of three levels, one grown at its end and one all over, with different entries. Each is
+ * asked with the hints that the other left, with its own, and with nonsense. */
+START_TEST(any_hint_gives_the_answer_of_a_search)
+{
+    enum { COUNT = 1500 };
+    struct rp_tree tree = {&manifest_bench.memory.alloc, RP_TREE_BY_PATH};
+    const struct rp_tree_node *roots[3] = {NULL};
+    for (int step = 0; step < COUNT; step++) {
+        roots[0] = put_number(&tree, roots[0], 2 * step);
+        roots[1] = put_number(&tree, roots[1], 3 * (step * 7 % COUNT));
+    }
+    ck_assert(rp_tree_is_sound(&tree, roots[0]));
+    for (int number = 0; number <= 3 * COUNT; number++) {
+        char path[16];
+        model_path(number, path);
+        struct rp_tree_key key = {.path = rp_view_text(path)};
+        rp_tree_hint hint = (rp_tree_hint)number * 2654435761U;
+        for (int turn = 0; turn < 6; turn++) {
+            const struct rp_tree_node *root = roots[turn / 2];
+            if (rp_tree_find_path(root, key.path, &hint) != rp_tree_find(&tree, root, key)) {
+                ck_abort_msg("%s in turn %d", path, turn);
+            }
+            if (turn == 0 && number % 2 == 0 && number < 2 * COUNT) {
+                ck_assert_uint_eq(hint % (1U << 15), (rp_tree_hint)number / 2); /* nodes are full */
+            }
+        }
+    }
+    rp_tree_release(&tree, roots[0]);
+    rp_tree_release(&tree, roots[1]);
+}
+END_TEST
+
+static void put_in_database(struct rp_state *state, int number, const char *database)
+{
+    char path[16];
+    const struct rp_file_entry *entry;
+    const struct rp_file_entry *before;
+    model_path(number, path);
+    struct rp_file_record file = manifest_record_of(path, database);
+    ck_assert_int_eq(rp_file_entry_new(state->alloc, &file, 1, &entry), 0);
+    ck_assert_int_eq(rp_state_put_file(state, entry, &before), 0);
+    rp_file_entry_release(before);
+    rp_file_entry_release(entry);
+}
+
+/* Even numbers are there: up to 62, which ends the first leaf, in database b, from 64 on in d. */
+static const struct {
+    const char *name;
+    const char *database;
+    int number;
+    bool is_one_tree;
+} NEWCOMERS[] = {
+    {"among its own", "b", 11, true},
+    {"between two databases", "c", 63, true},
+    {"a later one at the end", "e", 999, true},
+    {"the same again", "d", 64, true},
+    {"too early", "e", 63, false},
+    {"too late", "a", 63, false},
+    {"too late at the end", "c", 999, false},
+    {"moved", "a", 64, false},
+};
+
+START_TEST(orders_that_agree_have_one_tree)
+{
+    struct rp_state *state;
+    ck_assert_int_eq(rp_state_new(&manifest_bench.memory.alloc, &state), 0);
+    for (int number = 0; number < 100; number += 2) {
+        put_in_database(state, number, number < 64 ? "b" : "d");
+    }
+    put_in_database(state, NEWCOMERS[_i].number, NEWCOMERS[_i].database);
+    struct rp_tree by_database = rp_state_tree(state, RP_TREE_BY_DATABASE);
+    ck_assert_msg((state->by_database == state->files) == NEWCOMERS[_i].is_one_tree, "%s",
+                  NEWCOMERS[_i].name);
+    ck_assert(rp_tree_is_sound(&by_database, state->by_database));
+    ck_assert_uint_eq(rp_tree_count(state->by_database), rp_tree_count(state->files));
+    rp_state_release(state);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("manifest_model");
     TCase *tc = tcase_create("model");
     tcase_add_checked_fixture(tc, manifest_bench_setup, manifest_bench_teardown);
-    tcase_add_loop_test(tc, random_operations_agree_with_model, 0, 2);
+    tcase_add_loop_test(tc, random_operations_agree_with_model, 0, 4);
     tcase_add_loop_test(tc, tree_stays_sound_and_old_roots_stay, 0, 3);
+    tcase_add_test(tc, any_hint_gives_the_answer_of_a_search);
+    tcase_add_loop_test(tc, orders_that_agree_have_one_tree, 0,
+                        sizeof NEWCOMERS / sizeof NEWCOMERS[0]);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
