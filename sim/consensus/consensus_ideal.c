@@ -4,6 +4,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/base/table.h"
 
 /* A raft id that was admitted, alive or not. */
 struct membership {
@@ -17,8 +18,7 @@ struct sim_ideal_log {
     struct rp_block **entries; /* owned references; entry i has index i + 1; NULL: dropped */
     size_t dropped_count;      /* from the first on; the snapshot covers them */
     size_t entry_count, entry_capacity;
-    struct membership *memberships; /* in order of admission */
-    size_t membership_count, membership_capacity;
+    struct rp_table memberships;            /* owned, by raft id; in order of admission */
     struct sim_consensus_ideal *first_live; /* every process, admitted or not */
     struct rp_block *snapshot;              /* cached, or NULL */
     uint64_t snapshot_index;
@@ -63,6 +63,7 @@ int sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold,
     }
     log->alloc = alloc;
     log->snapshot_threshold = snapshot_threshold;
+    rp_table_init(&log->memberships, alloc);
     *log_out = log;
     return 0;
 }
@@ -78,7 +79,11 @@ void sim_ideal_log_free(struct sim_ideal_log *log)
     }
     rp_block_release(log->snapshot);
     rp_release(log->alloc, log->entries);
-    rp_release(log->alloc, log->memberships);
+    size_t cursor = 0;
+    for (void *membership; (membership = rp_table_next(&log->memberships, &cursor)) != NULL;) {
+        rp_release(log->alloc, membership);
+    }
+    rp_table_clear(&log->memberships);
     rp_release(log->alloc, log);
 }
 
@@ -107,14 +112,14 @@ static int log_append(struct sim_ideal_log *log, struct rp_view command)
     return 0;
 }
 
+static struct rp_view key_of(const uint64_t *raft_id)
+{
+    return rp_view_make(raft_id, sizeof *raft_id);
+}
+
 static struct membership *membership_of(const struct sim_ideal_log *log, uint64_t raft_id)
 {
-    for (size_t i = 0; i < log->membership_count; i++) {
-        if (log->memberships[i].raft_id == raft_id) {
-            return &log->memberships[i];
-        }
-    }
-    return NULL;
+    return rp_table_get(&log->memberships, key_of(&raft_id));
 }
 
 bool sim_ideal_log_is_member(const struct sim_ideal_log *log, uint64_t raft_id)
@@ -127,23 +132,20 @@ static int membership_add(struct sim_ideal_log *log, uint64_t raft_id)
     if (membership_of(log, raft_id) != NULL) {
         return 0;
     }
-    if (log->membership_count == log->membership_capacity) {
-        size_t capacity = log->membership_capacity == 0 ? 16 : 2 * log->membership_capacity;
-        struct membership *memberships =
-            rp_resize(log->alloc, log->memberships, capacity * sizeof *memberships);
-        if (memberships == NULL) {
-            return RP_ERR_NOMEM;
-        }
-        log->memberships = memberships;
-        log->membership_capacity = capacity;
+    struct membership *membership = rp_allocate(log->alloc, sizeof *membership);
+    if (membership == NULL) {
+        return RP_ERR_NOMEM;
     }
     struct sim_consensus_ideal *live = log->first_live;
     while (live != NULL && live->raft_id != raft_id) {
         live = live->next_live;
     }
-    log->memberships[log->membership_count] = (struct membership){raft_id, live};
-    log->membership_count += 1;
-    return 0;
+    *membership = (struct membership){raft_id, live};
+    int error = rp_table_put(&log->memberships, key_of(&membership->raft_id), membership, NULL);
+    if (error != 0) {
+        rp_release(log->alloc, membership);
+    }
+    return error;
 }
 
 /* ---- A member -------------------------------------------------------------------------------- */
@@ -191,8 +193,9 @@ static void tell_all(struct sim_ideal_log *log)
 static void choose_leader(struct sim_ideal_log *log, uint64_t except_raft_id)
 {
     uint64_t chosen = 0;
-    for (size_t i = 0; i < log->membership_count && chosen == 0; i++) {
-        const struct membership *membership = &log->memberships[i];
+    size_t cursor = 0;
+    const struct membership *membership;
+    while (chosen == 0 && (membership = rp_table_next(&log->memberships, &cursor)) != NULL) {
         bool is_fit = membership->live != NULL && !membership->live->is_stopping &&
                       membership->raft_id != except_raft_id;
         chosen = is_fit ? membership->raft_id : 0;
@@ -405,7 +408,7 @@ static int port_start(void *state, bool is_bootstrap)
     struct membership *membership = membership_of(log, member->raft_id);
     if (membership != NULL) {
         membership->live = member;
-    } else if (is_bootstrap && log->membership_count == 0 &&
+    } else if (is_bootstrap && rp_table_count(&log->memberships) == 0 &&
                membership_add(log, member->raft_id) != 0) {
         return RP_ERR_IO;
     }
@@ -503,12 +506,8 @@ static void port_expel(void *state, struct rp_consensus_request *request, uint64
     struct sim_consensus_ideal *member = state;
     struct sim_ideal_log *log = member->log;
     int error = leader_error(member);
-    struct membership *membership = membership_of(log, raft_id);
-    if (error == 0 && membership != NULL) {
-        size_t place = (size_t)(membership - log->memberships);
-        memmove(membership, membership + 1,
-                (log->membership_count - place - 1) * sizeof *membership);
-        log->membership_count -= 1;
+    if (error == 0 && membership_of(log, raft_id) != NULL) {
+        rp_release(log->alloc, rp_table_remove(&log->memberships, key_of(&raft_id)));
         if (log->leader_raft_id == raft_id) {
             choose_leader(log, raft_id);
         }
