@@ -96,7 +96,7 @@ static bool is_only_voter(const struct raft *raft)
     const struct raft_configuration *members = &raft->configuration;
     raft_id voter = 0;
     unsigned voter_count = 0;
-    for (unsigned at = 0; at < members->n; at += 1) {
+    for (unsigned at = 0; at < members->n && voter_count < 2; at += 1) {
         if (members->servers[at].role == RAFT_VOTER) {
             voter = members->servers[at].id;
             voter_count += 1;
@@ -116,8 +116,8 @@ int rp_guards_started(const struct rp_guards *guards)
 void rp_guards_tick(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
-    const bool will_lead = raft->state == RAFT_FOLLOWER && is_only_voter(raft) &&
-                           raft->io->time(raft->io) >= raft_timeout(raft);
+    const bool will_lead = raft->state == RAFT_FOLLOWER &&
+                           raft->io->time(raft->io) >= raft_timeout(raft) && is_only_voter(raft);
     if (!will_lead || begin_term(raft) == 0) {
         guards->tick(raft->io);
     }

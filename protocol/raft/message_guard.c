@@ -8,7 +8,7 @@ static size_t place_of(const struct rp_raft_guard *guard, uint64_t raft_id)
     size_t high = guard->count;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (guard->peers[middle].raft_id < raft_id) {
+        if (guard->rows[middle].raft_id < raft_id) {
             low = middle + 1;
         } else {
             high = middle;
@@ -17,28 +17,36 @@ static size_t place_of(const struct rp_raft_guard *guard, uint64_t raft_id)
     return low;
 }
 
+static bool has_room(struct rp_raft_guard *guard)
+{
+    if (guard->count < guard->capacity) {
+        return true;
+    }
+    size_t capacity = guard->capacity == 0 ? 4 : 2 * guard->capacity;
+    struct rp_raft_guard_row *rows = rp_resize(guard->alloc, guard->rows, capacity * sizeof *rows);
+    if (rows == NULL) {
+        return false;
+    }
+    guard->rows = rows;
+    guard->capacity = capacity;
+    return true;
+}
+
 static struct rp_raft_guard_peer *peer_of(struct rp_raft_guard *guard, uint64_t raft_id)
 {
     size_t place = place_of(guard, raft_id);
-    if (place < guard->count && guard->peers[place].raft_id == raft_id) {
-        return &guard->peers[place];
+    if (place < guard->count && guard->rows[place].raft_id == raft_id) {
+        return guard->rows[place].peer;
     }
-    if (guard->count == guard->capacity) {
-        size_t capacity = guard->capacity == 0 ? 4 : 2 * guard->capacity;
-        struct rp_raft_guard_peer *peers =
-            rp_resize(guard->alloc, guard->peers, capacity * sizeof *peers);
-        if (peers == NULL) {
-            return NULL;
-        }
-        guard->peers = peers;
-        guard->capacity = capacity;
+    struct rp_raft_guard_peer *peer =
+        has_room(guard) ? rp_allocate_zeroed(guard->alloc, sizeof *peer) : NULL;
+    if (peer != NULL) {
+        memmove(guard->rows + place + 1, guard->rows + place,
+                (guard->count - place) * sizeof *guard->rows);
+        guard->count += 1;
+        guard->rows[place] = (struct rp_raft_guard_row){raft_id, peer};
     }
-    memmove(guard->peers + place + 1, guard->peers + place,
-            (guard->count - place) * sizeof *guard->peers);
-    guard->count += 1;
-    memset(&guard->peers[place], 0, sizeof guard->peers[place]);
-    guard->peers[place].raft_id = raft_id;
-    return &guard->peers[place];
+    return peer;
 }
 
 static struct rp_raft_numbers *numbers_of(struct rp_raft_guard_peer *peer, enum rp_raft_kind kind)
@@ -110,5 +118,8 @@ bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_messag
 
 void rp_raft_guard_clear(struct rp_raft_guard *guard)
 {
-    rp_release(guard->alloc, guard->peers);
+    for (size_t row = 0; row < guard->count; row += 1) {
+        rp_release(guard->alloc, guard->rows[row].peer);
+    }
+    rp_release(guard->alloc, guard->rows);
 }

@@ -21,16 +21,20 @@ struct rp_raft_numbers {
     uint64_t seen[RP_RAFT_GUARD_WINDOW / 64];
 };
 struct rp_raft_guard_peer {
-    uint64_t raft_id;
     uint64_t session; /* of its present life, as far as we heard */
     struct rp_raft_numbers messages, snapshots;
+};
+
+struct rp_raft_guard_row {
+    uint64_t raft_id;
+    struct rp_raft_guard_peer *peer; /* owned */
 };
 
 struct rp_raft_guard {
     const struct rp_alloc *alloc;
     uint64_t raft_id, session; /* our own */
     struct rp_view cluster_name;
-    struct rp_raft_guard_peer *peers; /* owned; sorted by raft id */
+    struct rp_raft_guard_row *rows; /* owned; sorted by raft id */
     size_t count, capacity;
 };
 

@@ -228,9 +228,11 @@ static uint64_t last_voter(const struct rp_members *members, struct description 
     uint64_t last_id = 0;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
+        if (server->role != RAFT_VOTER || server->id == members->raft->id) {
+            continue;
+        }
         struct description description = description_of(members, server->id);
-        if (server->role == RAFT_VOTER && server->id != members->raft->id &&
-            (last_id == 0 || comes_before(last_out, last_id, &description, server->id))) {
+        if (last_id == 0 || comes_before(last_out, last_id, &description, server->id)) {
             *last_out = description;
             last_id = server->id;
         }

@@ -569,7 +569,7 @@ static bool is_welcome(struct sim_consensus_raft *member, const struct sim_raft_
 static void hear(struct sim_consensus_raft *member, struct sim_raft_message *message)
 {
     complete_sends(member, 0);
-    route_set(member, message->wire.source, rp_view_text(message->source_address));
+    route_set(member, message->wire.source, message->wire.source_address);
     if (rp_raft_kind_is_ours(message->wire.kind)) {
         rp_bridge_aux_received(member->bridge, message->wire.source,
                                rp_view_make(message->block->bytes, message->block->length_bytes));
@@ -639,7 +639,13 @@ static int create_bridge(struct sim_consensus_raft *member,
         .log = params->log,
     };
     rp_bridge_params_configure(&bridge, params->config);
-    return rp_bridge_new(&bridge, &member->bridge);
+    int error = rp_bridge_new(&bridge, &member->bridge);
+    if (error == 0) {
+        /* With a tracer the library formats lines about each step, whether anybody reads them or not. */
+        struct raft *raft = member->io.data;
+        raft->tracer = NULL;
+    }
+    return error;
 }
 
 int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,

@@ -14,6 +14,8 @@
 struct raft_shared_entry {
     uint64_t term;
     enum raft_entry_type type;
+    /* In a folder: so many entries back is the latest change of the members, or the log's beginning is passed. */
+    uint32_t change_distance;
     struct rp_block *block;
 };
 
@@ -44,13 +46,13 @@ struct sim_raft_message {
     /* Its payload is in the members below, and its texts are these. The session is that of a recording: whom it
      * was sent to; 0: the arrival's. */
     struct rp_raft_message wire;
-    char *source_address; /* owned */
-    char *cluster_name;   /* owned */
+    const char *source_address, *cluster_name; /* in `texts` */
     size_t size_bytes;
     struct sim_secrets secrets;                       /* of its sender; all 0: no member made it */
     struct raft_shared_entry *entries;                /* owned; NULL but for RP_RAFT_APPEND */
     struct raft_configuration snapshot_configuration; /* RP_RAFT_SNAPSHOT */
     struct rp_block *block;                           /* its bytes, or those of our own messages */
+    char texts[];
 };
 
 /* ---- raft_folder.c --------------------------------------------------------------------------- */

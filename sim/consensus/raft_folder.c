@@ -154,6 +154,14 @@ static int keep_cut(struct sim_raft_folder *folder, uint64_t index)
     return 0;
 }
 
+static void append(struct sim_raft_folder *folder, struct raft_shared_entry entry)
+{
+    const size_t count = folder->entry_count;
+    const uint32_t before = count == 0 ? 0 : folder->entries[count - 1].change_distance;
+    entry.change_distance = entry.type == RAFT_CHANGE ? 0 : before + 1;
+    folder->entries[folder->entry_count++] = entry;
+}
+
 int raft_folder_write(struct sim_raft_folder *folder, uint64_t first_index,
                       const struct raft_shared_entry *entries, size_t count)
 {
@@ -164,8 +172,9 @@ int raft_folder_write(struct sim_raft_folder *folder, uint64_t first_index,
         return RP_ERR_NOMEM;
     }
     truncate_entries(folder, first_index);
-    memcpy(folder->entries + kept_count, entries, count * sizeof *entries);
-    folder->entry_count += count;
+    for (size_t row = 0; row < count; row += 1) {
+        append(folder, entries[row]);
+    }
     return 0;
 }
 

@@ -7,29 +7,36 @@
 #define ENTRY_BYTES  16
 #define SERVER_BYTES 48
 
+/* The place is zeroed, and has room for a NUL behind the text. */
+static struct rp_view put_text(char *place, struct rp_view text)
+{
+    if (text.length_bytes > 0) {
+        memcpy(place, text.bytes, text.length_bytes);
+    }
+    return rp_view_text(place);
+}
+
 struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_raft_kind kind,
                                           uint64_t source, uint64_t target,
                                           struct rp_view source_address,
                                           struct rp_view cluster_name)
 {
-    struct sim_raft_message *message = rp_allocate_zeroed(alloc, sizeof *message);
+    struct sim_raft_message *message = rp_allocate_zeroed(
+        alloc, sizeof *message + source_address.length_bytes + cluster_name.length_bytes + 2);
     if (message == NULL) {
         return NULL;
     }
+    char *name = message->texts + source_address.length_bytes + 1;
     message->alloc = alloc;
     message->reference_count = 1;
     message->size_bytes = HEADER_BYTES;
-    message->source_address = rp_raft_text(alloc, source_address);
-    message->cluster_name = rp_raft_text(alloc, cluster_name);
-    if (message->source_address == NULL || message->cluster_name == NULL) {
-        sim_raft_message_release(message);
-        return NULL;
-    }
+    message->source_address = message->texts;
+    message->cluster_name = name;
     rp_raft_message_init(&message->wire, kind);
     message->wire.source = source;
     message->wire.target = target;
-    message->wire.source_address = rp_view_text(message->source_address);
-    message->wire.cluster_name = rp_view_text(message->cluster_name);
+    message->wire.source_address = put_text(message->texts, source_address);
+    message->wire.cluster_name = put_text(name, cluster_name);
     return message;
 }
 
@@ -64,8 +71,6 @@ void sim_raft_message_release(struct sim_raft_message *message)
     raft_message_drop_entries(message);
     raft_configuration_close(&message->snapshot_configuration);
     rp_block_release(message->block);
-    rp_release(message->alloc, message->source_address);
-    rp_release(message->alloc, message->cluster_name);
     rp_release(message->alloc, message);
 }
 

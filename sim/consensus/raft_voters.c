@@ -34,13 +34,18 @@ static void read_configuration(const struct rp_block *block, struct voter_list *
     raft_configuration_close(&configuration);
 }
 
+/* The entries up to the latest change of the members, and with it; 0: the log has none. */
+static size_t count_until_change(const struct sim_raft_folder *folder)
+{
+    const size_t count = folder->entry_count;
+    const size_t distance = count == 0 ? 0 : folder->entries[count - 1].change_distance;
+    return distance < count ? count - distance : 0;
+}
+
 size_t sim_raft_folder_voters(const struct sim_raft_folder *folder, uint64_t *ids_out, size_t max)
 {
     struct voter_list list = {ids_out, max, 0};
-    size_t count = folder->entry_count;
-    while (count > 0 && folder->entries[count - 1].type != RAFT_CHANGE) {
-        count -= 1;
-    }
+    size_t count = count_until_change(folder);
     uint64_t index = folder->first_index + count - 1;
     bool has_entry = count > 0;
     if (folder->snapshot.block != NULL &&

@@ -497,6 +497,74 @@ START_TEST(power_loss_brings_replaced_entries_back)
 }
 END_TEST
 
+/* The only voter of this change has the entry's term for its id. */
+static struct raft_shared_entry change_of(struct cluster *cluster, uint64_t term)
+{
+    struct raft_shared_entry entry = {.term = term, .type = RAFT_CHANGE};
+    struct raft_configuration members;
+    struct raft_buffer buffer;
+    uint8_t *bytes;
+    raft_configuration_init(&members);
+    ck_assert_int_eq(raft_configuration_add(&members, term, "host", RAFT_VOTER), 0);
+    ck_assert_int_eq(raft_configuration_encode(&members, &buffer), 0);
+    ck_assert_int_eq(rp_block_new(&cluster->test.alloc, buffer.len, &entry.block, &bytes), 0);
+    memcpy(bytes, buffer.base, buffer.len);
+    raft_free(buffer.base);
+    raft_configuration_close(&members);
+    return entry;
+}
+
+static void expect_voter_of_latest_change(const struct sim_raft_folder *folder)
+{
+    uint64_t expected = 0, found = 0;
+    for (size_t row = 0; row < folder->entry_count; row += 1) {
+        expected = folder->entries[row].type == RAFT_CHANGE ? folder->entries[row].term : expected;
+    }
+    ck_assert_uint_eq(sim_raft_folder_voters(folder, &found, 1), expected != 0);
+    ck_assert_uint_eq(found, expected);
+}
+
+/* The snapshot names no members. */
+static void cut_log(struct cluster *cluster, struct sim_raft_folder *folder, uint64_t trailing)
+{
+    const struct sim_raft_end end = sim_raft_folder_end(folder);
+    struct raft_stored_snapshot snapshot = {
+        .index = end.index, .term = end.term, .block = entry_of(cluster, 0).block};
+    (void)raft_folder_install(folder, &snapshot, trailing);
+}
+
+/* Whatever is written, replaced, lost or cut off, a folder finds the change that a walk through its log finds. */
+START_TEST(folder_knows_its_latest_change)
+{
+    struct cluster cluster;
+    struct sim_raft_folder *folder, *copy;
+    struct sim_rng rng;
+    cluster_open(&cluster, 1, 1);
+    sim_rng_init(&rng, 1, "folder", rp_view_text(""), 0);
+    ck_assert_int_eq(sim_raft_folder_new(&cluster.test.alloc, 7, &folder), 0);
+    for (uint64_t term = 1; term <= 1000; term += 1) {
+        const struct raft_shared_entry entry =
+            sim_rng_below(&rng, 4) == 0 ? change_of(&cluster, term) : entry_of(&cluster, term);
+        const uint64_t replaced = folder->entry_count > 2 ? sim_rng_below(&rng, 3) : 0;
+        const uint64_t index = sim_raft_folder_last_index(folder) + 1 - (term % 3 == 0) * replaced;
+        ck_assert_int_eq(raft_folder_write(folder, index, &entry, 1), 0);
+        switch (sim_rng_below(&rng, 12)) {
+        case 0: raft_folder_lose_unsynced(folder); break;
+        case 1: cut_log(&cluster, folder, sim_rng_below(&rng, 4)); break;
+        case 2:
+        case 3: raft_folder_synced(folder, index); break;
+        default: break;
+        }
+        expect_voter_of_latest_change(folder);
+        ck_assert_int_eq(sim_raft_folder_copy(folder, true, &copy), 0);
+        expect_voter_of_latest_change(copy);
+        sim_raft_folder_free(copy);
+    }
+    sim_raft_folder_free(folder);
+    cluster_close(&cluster);
+}
+END_TEST
+
 /* ---- Authentication -------------------------------------------------------------------------- */
 
 /* A message for another raft id, whose address we have now, stops at the door. */
@@ -589,6 +657,7 @@ int main(void)
     tcase_add_loop_test(tc, vote_counts_once_it_is_written, 0, 3);
     tcase_add_loop_test(tc, restart_on_a_stuck_volume_commits_nothing, 0, 2);
     tcase_add_loop_test(tc, power_loss_brings_replaced_entries_back, 0, 2);
+    tcase_add_test(tc, folder_knows_its_latest_change);
     tcase_add_test(tc, unwelcome_messages_are_refused);
     tcase_add_test(tc, same_seed_same_events);
     tcase_add_test(tc, idle_cluster_is_cheap);
