@@ -11,12 +11,12 @@
 
 struct rp_view sim_pod_id(const struct sim_pod *pod)
 {
-    return rp_view_text(pod->id);
+    return rp_view_make(pod->id, pod->id_bytes);
 }
 
 struct rp_view sim_pod_label(const struct sim_pod *pod)
 {
-    return rp_view_text(pod->label);
+    return rp_view_make(pod->label, pod->label_bytes);
 }
 
 sim_site sim_pod_site(const struct sim_pod *pod)

@@ -32,19 +32,22 @@ struct rp_view sim_pod_name(const struct sim_pod *pod)
     return rp_view_text(pod->has_twin ? pod->rank_name : pod->id);
 }
 
-struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
+static struct sim_pod *newest_twin(struct sim_world *world, struct sim_pod *first)
 {
-    struct sim_pod *newest = NULL;
+    struct sim_pod *newest = first;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
-        if (has_id(pod, node_id) && (newest == NULL || newest->is_gone || !pod->is_gone)) {
+        if (has_id(pod, sim_pod_id(first)) && (newest->is_gone || !pod->is_gone)) {
             newest = pod;
-            if (!pod->has_twin) {
-                break;
-            }
         }
     }
     return newest;
+}
+
+struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
+{
+    struct sim_pod *first = rp_table_get(&world->pods_by_id, node_id);
+    return first != NULL && first->has_twin ? newest_twin(world, first) : first;
 }
 
 static struct sim_pod *by_rank_name(struct sim_world *world, struct rp_view name)
@@ -65,12 +68,8 @@ struct sim_pod *sim_world_named(struct sim_world *world, struct rp_view name)
 
 struct sim_pod *sim_world_once_named(struct sim_world *world, struct rp_view name)
 {
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        if (has_id(world->pods[index], name)) {
-            return world->pods[index];
-        }
-    }
-    return by_rank_name(world, name);
+    struct sim_pod *first = rp_table_get(&world->pods_by_id, name);
+    return first != NULL ? first : by_rank_name(world, name);
 }
 
 /* ---- Birth ------------------------------------------------------------------------------------ */

@@ -115,6 +115,7 @@ int sim_world_make(struct sim_run *run, const struct sim_world_spec *spec,
     borrow_parts(world, run);
     sim_alloc_scope_init(&world->held, &run->alloc);
     rp_table_init(&world->cut_offs, &world->alloc);
+    rp_table_init(&world->pods_by_id, &world->alloc);
     take_world(run, world);
     *world_out = world;
     int error = sim_world_spec_copy(spec, &world->spec);
@@ -147,6 +148,7 @@ void sim_world_clear(struct sim_world *world)
         sim_pod_free(world->pods[index]);
     }
     rp_release(&world->alloc, (void *)world->pods);
+    rp_table_clear(&world->pods_by_id);
     sim_truth_free(world->truth);
     sim_ideal_log_free(world->ideal_log);
     sim_world_free_cut_offs(world);
@@ -238,14 +240,19 @@ static const struct sim_node_spec *exception_of(const struct sim_world *world, c
     return NULL;
 }
 
-static void grow_pods(struct sim_world *world)
+static void list_pod(struct sim_world *world, struct sim_pod *pod)
 {
-    if (world->pod_count < world->pod_max) {
-        return;
+    if (world->pod_count == world->pod_max) {
+        world->pod_max = world->pod_max == 0 ? 16 : world->pod_max * 2;
+        world->pods =
+            rp_resize(&world->alloc, world->pods, world->pod_max * sizeof(struct sim_pod *));
+        RP_ASSERT(world->pods != NULL);
     }
-    world->pod_max = world->pod_max == 0 ? 16 : world->pod_max * 2;
-    world->pods = rp_resize(&world->alloc, world->pods, world->pod_max * sizeof(struct sim_pod *));
-    RP_ASSERT(world->pods != NULL);
+    world->pods[world->pod_count++] = pod;
+    if (rp_table_get(&world->pods_by_id, sim_pod_id(pod)) == NULL) {
+        int error = rp_table_put(&world->pods_by_id, sim_pod_id(pod), pod, NULL);
+        RP_ASSERT(error == 0);
+    }
 }
 
 static int fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
@@ -374,15 +381,16 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
         return refusal;
     }
     pod->world = world;
-    pod->id = sim_copy_text(world, name, strlen(name));
+    pod->id_bytes = strlen(name);
+    pod->id = sim_copy_text(world, name, pod->id_bytes);
+    pod->label_bytes = strlen(label);
     pod->label = label;
-    pod->own_label = label + strlen(label) - strlen(rank == 1 ? name : rank_name);
+    pod->own_label = label + pod->label_bytes - strlen(rank == 1 ? name : rank_name);
     pod->rank_name = rank_name;
     number_pod(world->run, pod);
     pod->checked = world->check->pod_added(world->checks, pod);
     pod->role = sim_copy_text(world, spec->role, strlen(spec->role));
-    grow_pods(world);
-    world->pods[world->pod_count++] = pod;
+    list_pod(world, pod);
     int error = fill_pod(world, pod, spec);
     sim_truth_pod_added(world->truth, pod);
     *pod_out = pod;

@@ -50,10 +50,11 @@ struct sim_pod {
     uint64_t number;           /* order of birth, over all clusters of the run */
     char *id, *role, *zone;    /* owned */
     char *label;               /* owned: its id, in a further cluster behind the cluster's name */
-    char *rank_name;           /* owned: "reader-2#1" for the first pod with its id */
-    const char *own_label;     /* the end of `label`, without the cluster's name */
-    struct sim_alias *alias;   /* the latest that its node took, or NULL; held by the world */
-    bool has_twin;             /* another pod has its id, or had it */
+    size_t id_bytes, label_bytes;
+    char *rank_name;         /* owned: "reader-2#1" for the first pod with its id */
+    const char *own_label;   /* the end of `label`, without the cluster's name */
+    struct sim_alias *alias; /* the latest that its node took, or NULL; held by the world */
+    bool has_twin;           /* another pod has its id, or had it */
     enum sim_pod_state state;
     bool is_gone, is_bootstrap;
     struct sim_pod *successor;           /* of another identity, once one was ordered; borrowed */
@@ -212,6 +213,7 @@ struct sim_world {
     bool has_namesakes;        /* a pod has a twin or an alias, or had one */
     struct sim_pod **pods;     /* owned, in order of birth */
     size_t pod_count, pod_max;
+    struct rp_table pods_by_id; /* of twins the first */
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
     struct sim_alloc_scope held; /* sim_world_hold */
