@@ -31,8 +31,8 @@ static bool is_between(const struct net_firewall *firewall, sim_site left, sim_s
 static const struct net_firewall *firewall_on(const struct sim_net *net,
                                               const struct net_link *link)
 {
-    const sim_site from = (sim_site)(link->key >> 32);
-    const sim_site to = (sim_site)link->key;
+    const sim_site from = link->from;
+    const sim_site to = link->to;
     const struct net_firewall *firewall = from == to ? NULL : net->firewalls;
     while (firewall != NULL && !is_between(firewall, from, to) && !is_between(firewall, to, from)) {
         firewall = firewall->next;
@@ -51,8 +51,7 @@ static rp_time_ns forgets_at(const struct net_firewall *firewall, rp_time_ns sil
 static bool is_in_transit(const struct net_stream *stream)
 {
     return stream->piece_count > 0 &&
-           stream->pieces[(stream->piece_first + stream->piece_count - 1) % stream->piece_max]
-                   .transit != NULL;
+           net_piece_at(stream, stream->piece_count - 1)->transit != NULL;
 }
 
 void net_firewall_judge(struct net_conn *conn)
@@ -81,7 +80,7 @@ void net_firewall_judge(struct net_conn *conn)
 bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t source_session,
                         uint64_t target_session)
 {
-    struct net_session *session = &link->session;
+    struct net_session *session = &net_link_channel(net, link)->session;
     const rp_time_ns now_ns = net_now(net);
     if (session->source != source_session || session->target != target_session) {
         *session = (struct net_session){.source = source_session, .target = target_session};
@@ -137,11 +136,9 @@ static void let_pass(struct sim_net *net)
             conn->forgotten_ns = 0;
         }
     }
-    for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
-        for (struct net_link *link = net->links[bucket]; link != NULL; link = link->chained) {
-            if (firewall_on(net, link) == NULL) {
-                link->session.lost_until_ns = 0;
-            }
+    for (struct net_channel *channel = net->channels; channel != NULL; channel = channel->next) {
+        if (firewall_on(net, channel->link) == NULL) {
+            channel->session.lost_until_ns = 0;
         }
     }
 }

@@ -60,15 +60,6 @@ static void hosts_free(struct sim_net *net)
     }
 }
 
-/* Nothing is on it. */
-static void line_free(const struct sim_net *net, struct sim_line *line)
-{
-    if (line != NULL) {
-        RP_ASSERT(line->first == NULL);
-        rp_release(net->spec.alloc, line);
-    }
-}
-
 void sim_net_free(struct sim_net *net)
 {
     if (net == NULL) {
@@ -83,20 +74,12 @@ void sim_net_free(struct sim_net *net)
     net_partitions_free(net);
     net_firewalls_free(net);
     hosts_free(net);
-    for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
-        while (net->links[bucket] != NULL) {
-            struct net_link *link = net->links[bucket];
-            net->links[bucket] = link->chained;
-            line_free(net, link->line);
-            rp_release(net->spec.alloc, link);
-        }
-    }
+    net_links_free(net);
     for (size_t site = 0; site < net->site_count; site += 1) {
-        line_free(net, net->sites[site].out);
-        line_free(net, net->sites[site].in);
+        net_line_free(net, net->sites[site].out);
+        net_line_free(net, net->sites[site].in);
         rp_release(net->spec.alloc, net->sites[site].id);
     }
-    rp_release(net->spec.alloc, net->links);
     rp_release(net->spec.alloc, net->sites);
     rp_release(net->spec.alloc, net);
 }
@@ -182,11 +165,18 @@ static struct net_host *host_lookup(const struct sim_net *net, struct rp_view ad
     return host;
 }
 
-struct net_host *net_host_find(const struct sim_net *net, struct rp_view address)
+static struct net_host *who_answers(struct net_host *host)
 {
-    struct net_host *host = host_lookup(net, address);
     bool is_forwarded = host != NULL && host->endpoint == NULL && host->stand_in != NULL;
     return is_forwarded ? host->stand_in : host;
+}
+
+struct net_host *net_dialed_host(struct net_conn *conn)
+{
+    if (conn->dialed == NULL) {
+        conn->dialed = host_lookup(conn->net, rp_view_make(conn->address, conn->address_bytes));
+    }
+    return who_answers(conn->dialed);
 }
 
 static struct net_host *host_make(struct sim_net *net, struct rp_view address)
@@ -274,7 +264,7 @@ void sim_net_detach(struct sim_endpoint *endpoint, enum sim_net_end end)
                          end == SIM_NET_HOST_LOST);
         }
     }
-    struct net_datagram *datagram = net->datagram_first;
+    struct net_datagram *datagram = endpoint->holds_datagrams ? net->datagram_first : NULL;
     while (datagram != NULL) {
         struct net_datagram *next = datagram->next;
         if (datagram->held_by == endpoint) {
@@ -332,8 +322,8 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
                        bool is_stream, bool *is_lost_out)
 {
-    struct net_site *from = &net->sites[link->key >> 32];
-    struct net_site *to = &net->sites[(uint32_t)link->key];
+    struct net_site *from = &net->sites[link->from];
+    struct net_site *to = &net->sites[link->to];
     rp_time_ns now_ns = net_now(net);
     rp_time_ns arrive_ns = now_ns;
     net_count_faults(net, link);
@@ -344,8 +334,8 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
         arrive_ns = later(from->egress_free_ns, later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
     }
-    arrive_ns += net_latency(net, link) + (is_stream ? link->faults.late_ns : 0);
-    sim_chance loss = link->faults.has_loss ? link->faults.loss : net->spec.loss;
+    arrive_ns += net_latency(net, link) + (is_stream ? link->trouble->faults.late_ns : 0);
+    sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
     *is_lost_out = false;
     rp_time_ns wait_ns = SIM_NET_RTO_NS;
     while (sim_rng_chance(&link->rng, loss)) {
@@ -376,6 +366,7 @@ static void datagram_due(void *context, uint64_t argument)
     }
     if (!sim_gate_enter(&endpoint->gate)) {
         datagram->held_by = endpoint;
+        endpoint->holds_datagrams = true;
         return;
     }
     struct sim_gate gate = endpoint->gate;
@@ -393,6 +384,10 @@ static void datagram_due(void *context, uint64_t argument)
 void net_datagrams_thaw(struct sim_endpoint *endpoint)
 {
     struct sim_net *net = endpoint->net;
+    if (!endpoint->holds_datagrams) {
+        return;
+    }
+    endpoint->holds_datagrams = false;
     for (struct net_datagram *datagram = net->datagram_first; datagram != NULL;
          datagram = datagram->next) {
         if (datagram->held_by == endpoint) {
@@ -423,9 +418,10 @@ static uint64_t session_at(const struct net_host *host)
 static void datagram_passed(struct net_datagram *datagram, rp_time_ns rest_ns)
 {
     struct net_link *link = net_link(datagram->net, datagram->from, datagram->host->site);
-    rp_time_ns arrive_ns = later(net_now(datagram->net) + rest_ns, link->stalled_until_ns);
-    link->datagram_ns = later(arrive_ns, link->datagram_ns);
-    net_datagram_due_at(datagram, link->datagram_ns + datagram->held_back_ns);
+    rp_time_ns arrive_ns = later(net_now(datagram->net) + rest_ns, link->trouble->stalled_until_ns);
+    struct net_channel *channel = net_link_channel(datagram->net, link);
+    channel->last_arrive_ns = later(arrive_ns, channel->last_arrive_ns);
+    net_datagram_due_at(datagram, channel->last_arrive_ns + datagram->held_back_ns);
 }
 
 static void transit_passed(struct net_transit *transit)
@@ -456,7 +452,8 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
     memcpy(datagram->address, from->host->address, address_bytes);
     RP_QUEUE_APPEND(net->datagram_first, net->datagram_last, datagram);
     struct net_link *link = net_link(net, from->site, host->site);
-    struct net_transit *transit = net_transit_new(net, link, link->datagrams, wire_bytes);
+    struct net_transit *transit =
+        net_transit_new(net, link, &net_link_channel(net, link)->flows, wire_bytes);
     if (transit == NULL) {
         datagram_passed(datagram, rest_ns);
         return;
@@ -485,15 +482,15 @@ void sim_net_set_redial(struct sim_net *net, rp_time_ns pause_ns)
 }
 
 /* Has somebody refused the sender a short while ago, or does so now? */
-static bool is_refused(const struct sim_net *net, struct net_link *link,
+static bool is_refused(const struct sim_net *net, struct net_channel *channel,
                        const struct net_host *host)
 {
     rp_time_ns now_ns = net_now(net);
-    if (net->redial_pause_ns == 0 || now_ns < link->redial_ns) {
+    if (net->redial_pause_ns == 0 || now_ns < channel->redial_ns) {
         return net->redial_pause_ns > 0;
     }
     if (host->endpoint == NULL) {
-        link->redial_ns = now_ns + net->redial_pause_ns;
+        channel->redial_ns = now_ns + net->redial_pause_ns;
     }
     return host->endpoint == NULL;
 }
@@ -512,7 +509,7 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
         }
         address = rp_view_make(text, text_bytes);
     }
-    struct net_host *host = net_host_find(net, address);
+    struct net_host *host = who_answers(host_lookup(net, address));
     if (host == NULL || !host->is_present) {
         return;
     }
@@ -522,14 +519,14 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
     struct net_link *link = net_link(net, from->site, host->site);
     bool is_lost;
     rp_time_ns rest_ns = net_passage(net, link, wire_bytes, false, &is_lost);
-    if (is_lost || net_is_cut(net, link) || is_refused(net, link, host) ||
+    if (is_lost || net_is_cut(net, link) || is_refused(net, net_link_channel(net, link), host) ||
         net_firewall_loses(net, link, from->session, session_at(host))) {
         return;
     }
-    bool is_late = sim_rng_chance(&link->rng, link->faults.reorder);
+    bool is_late = sim_rng_chance(&link->rng, link->trouble->faults.reorder);
     rp_time_ns held_back_ns = is_late ? net_latency(net, link) * 2 : 0;
     datagram_launch(from, host, *chunk, wire_bytes, rest_ns, held_back_ns, false);
-    if (sim_rng_chance(&link->rng, link->faults.duplicate)) {
+    if (sim_rng_chance(&link->rng, link->trouble->faults.duplicate)) {
         held_back_ns += net_latency(net, link);
         datagram_launch(from, host, *chunk, wire_bytes, rest_ns, held_back_ns, true);
     }

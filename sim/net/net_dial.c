@@ -46,7 +46,7 @@ static void syn_due(void *context, uint64_t argument)
     struct net_conn *conn = context;
     struct sim_net *net = conn->net;
     conn->syn_event = 0;
-    struct net_host *host = net_host_find(net, rp_view_make(conn->address, conn->address_bytes));
+    struct net_host *host = net_dialed_host(conn);
     if (host == NULL || !host->is_present) {
         return;
     }
@@ -78,13 +78,13 @@ static void syn_due(void *context, uint64_t argument)
 static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
 {
     struct sim_net *net = conn->net;
-    struct net_host *host = net_host_find(net, rp_view_make(conn->address, conn->address_bytes));
+    struct net_host *host = net_dialed_host(conn);
     if (host == NULL) {
         return;
     }
     struct net_link *link = net_link(net, conn->sites[0], host->site);
-    rp_time_ns arrive_ns = later(at_ns + net_latency(net, link), link->stalled_until_ns);
-    sim_chance loss = link->faults.has_loss ? link->faults.loss : net->spec.loss;
+    rp_time_ns arrive_ns = later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
+    sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
     for (rp_time_ns wait_ns = RP_NS_PER_S;
          wait_ns < SIM_NET_RTO_MAX_NS && sim_rng_chance(&link->rng, loss); wait_ns *= 2) {
         arrive_ns += wait_ns;

@@ -27,24 +27,40 @@ struct net_session {
     rp_time_ns lost_until_ns; /* a firewall has forgotten it */
 };
 
+/* The datagrams of a link. */
+struct net_channel {
+    struct net_channel *next; /* of the network */
+    struct net_link *link;
+    struct sim_flow *flows; /* owned, as those of a stream */
+    rp_time_ns last_arrive_ns;
+    rp_time_ns redial_ns; /* none is sent before */
+    struct net_session session;
+};
+
+/* How a link differs from a healthy one, cuts apart. */
+struct net_trouble {
+    struct sim_line *line; /* owned; NULL: never had a bandwidth of its own */
+    rp_time_ns stalled_until_ns;
+    struct sim_link_faults faults;
+    struct fault_segment segment;
+};
+
+/* A thousand nodes have a million of these, so what few of them need lies apart. */
 struct net_link {
     struct net_link *chained;
-    uint64_t key; /* from, to */
-    struct sim_rng rng;
-    struct sim_line *line;                     /* owned; NULL: never had a bandwidth of its own */
-    struct sim_flow datagrams[NET_LINE_COUNT]; /* one connection's, as it were */
-    rp_time_ns datagram_ns;                    /* when the last datagram arrives */
-    rp_time_ns redial_ns;                      /* none is sent before */
-    rp_time_ns stalled_until_ns;
-    struct net_session session;
+    sim_site from, to;
     uint32_t cut_count;
-    struct fault_segment segment;
-    struct sim_link_faults faults;
+    struct net_trouble *trouble; /* the network's `no_trouble`, or owned */
+    struct net_channel *channel; /* NULL: it has carried no datagram */
+    struct sim_rng rng;
 };
 
 struct net_site {
     char *id, *zone; /* owned, one block */
     size_t id_bytes, zone_bytes;
+    struct net_link *
+        *pages; /* owned: by the site that they lead to; each NULL until it is needed */
+    size_t page_count;
     struct sim_line *out, *in;                  /* owned; NULL: too fast to be shared */
     rp_time_ns egress_free_ns, ingress_free_ns; /* without them */
     uint32_t isolated_count;
@@ -65,9 +81,9 @@ struct net_host {
 /* A piece on its way, or arrived and not yet taken. */
 struct net_piece {
     struct rp_chunk chunk;       /* owned reference */
-    size_t unacked_bytes;        /* of the sender's window */
     rp_time_ns arrive_ns;        /* RP_TIME_NEVER: still in transit */
     struct net_transit *transit; /* owned; NULL: it has passed the lines */
+    uint32_t unacked_bytes;      /* of the sender's window */
     bool is_end, is_reset;
 };
 
@@ -76,20 +92,30 @@ struct net_ack {
     size_t bytes;
 };
 
-/* One direction of a connection, kept with its sender. */
+/* A short exchange needs no larger rings: a message and its end. */
+#define NET_RING_FIRST 2u
+
+/* One direction of a connection, kept with its sender. Rings have a power of two of places. */
 struct net_stream {
-    struct net_piece *pieces; /* owned; a ring */
+    struct net_piece *pieces; /* a ring: `first_pieces`, or owned */
+    struct net_ack *acks;     /* likewise */
     uint32_t piece_first, piece_count, piece_max;
-    struct net_ack *acks; /* owned; a ring */
     uint32_t ack_first, ack_count, ack_max;
     size_t unacked_bytes;
     uint64_t sent_bytes;
-    struct sim_flow flows[NET_LINE_COUNT];
+    struct sim_flow *flows; /* owned, one a line; NULL: it has met no shared line */
     rp_time_ns last_arrive_ns;
     rp_time_ns stalled_ns; /* since when a cut holds it up; 0: not */
     uint32_t size_next;    /* of the link's cutting sizes */
     bool is_ended;
+    struct net_ack first_acks[NET_RING_FIRST];
+    struct net_piece first_pieces[NET_RING_FIRST];
 };
+
+static inline struct net_piece *net_piece_at(const struct net_stream *stream, uint32_t index)
+{
+    return &stream->pieces[(stream->piece_first + index) & (stream->piece_max - 1)];
+}
 
 struct net_side {
     struct sim_endpoint *endpoint; /* NULL: dead */
@@ -120,9 +146,10 @@ struct net_conn {
     rp_time_ns dialed_ns;
     rp_time_ns forgotten_ns; /* by a firewall: what would arrive from then on does not; 0: not */
     sim_event syn_event;
-    struct net_side sides[2]; /* 0: the dialer's */
     sim_site sites[2];
     struct net_link *links[2]; /* from side 0, from side 1 */
+    struct net_host *dialed;   /* the record of `address`; NULL: there was none so far */
+    struct net_side sides[2];  /* 0: the dialer's */
     size_t address_bytes;
     uint8_t address[]; /* dialed, resolved */
 };
@@ -145,7 +172,9 @@ struct sim_endpoint {
     uint64_t session;
     bool is_listening;
     struct net_handle *handles; /* owned */
-    uint32_t handle_max, handle_count, handle_next;
+    uint32_t handle_max, handle_count;
+    uint32_t handle_next; /* none before it is free */
+    bool holds_datagrams; /* some wait for its thaw */
 };
 
 struct net_datagram {
@@ -180,6 +209,8 @@ struct sim_net {
     size_t site_count, site_max;
     struct net_link **links; /* owned: buckets */
     size_t link_buckets, link_count;
+    struct net_trouble no_trouble; /* stays zeroed */
+    struct net_channel *channels;  /* owned */
     struct net_host *hosts[1024];
     struct net_conn *first, *last;
     struct net_datagram *datagram_first, *datagram_last;
@@ -199,8 +230,8 @@ void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passa
 /* net.c */
 void *net_allocate(const struct sim_net *net, size_t size_bytes); /* zeroed; panics when out */
 rp_time_ns net_now(const struct sim_net *net);
-/* Who answers there. */
-struct net_host *net_host_find(const struct sim_net *net, struct rp_view address);
+/* Who answers at the address that was dialed; NULL: nobody ever did. */
+struct net_host *net_dialed_host(struct net_conn *conn);
 /* How long what leaves now takes besides the shared lines; draws latency and loss. What a stream lost is
  * sent again, and only streams can be late. */
 rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
@@ -211,17 +242,20 @@ void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns);
 /* net/transit.c */
 /* None where the network's bandwidth is too high for sharing to matter. */
 void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint64_t number);
+void net_line_free(const struct sim_net *net, struct sim_line *line); /* nothing is on it */
 /* The bandwidth in the link's faults has changed. */
 void net_link_set_rate(const struct sim_net *net, struct net_link *link);
 /* The most bytes of a stream that are sent as one piece. */
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link);
-/* NULL: no line on the way is shared. `flows` are the sender's, one a line. */
+/* NULL: no line on the way is shared. `*flows` are the sender's, and made when first needed. */
 struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
-                                    struct sim_flow flows[NET_LINE_COUNT], size_t size_bytes);
+                                    struct sim_flow **flows, size_t size_bytes);
 void net_transit_free(struct net_transit *transit);
 
 /* net_link.c */
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to);
+struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link);
+void net_links_free(struct sim_net *net);
 bool net_is_cut(const struct sim_net *net, const struct net_link *link);
 /* Something passes a link: those of its faults that act on all that passes. */
 void net_count_faults(const struct sim_net *net, const struct net_link *link);

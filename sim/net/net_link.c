@@ -23,7 +23,7 @@ static void links_grow(struct sim_net *net)
         while (old[bucket] != NULL) {
             struct net_link *link = old[bucket];
             old[bucket] = link->chained;
-            size_t place = bucket_of(net, link->key);
+            size_t place = bucket_of(net, key_of(link->from, link->to));
             link->chained = net->links[place];
             net->links[place] = link;
         }
@@ -31,29 +31,81 @@ static void links_grow(struct sim_net *net)
     rp_release(net->spec.alloc, old);
 }
 
-struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to)
+static struct net_link *link_new(struct sim_net *net, sim_site from, sim_site to)
 {
-    RP_ASSERT(from < net->site_count && to < net->site_count);
-    uint64_t key = key_of(from, to);
-    struct net_link *link = net->link_buckets == 0 ? NULL : net->links[bucket_of(net, key)];
-    while (link != NULL && link->key != key) {
-        link = link->chained;
-    }
-    if (link != NULL) {
-        return link;
-    }
     if (net->link_count >= net->link_buckets) {
         links_grow(net);
     }
-    link = net_allocate(net, sizeof *link);
-    link->key = key;
-    struct rp_view id = sim_net_site_id(net, to);
+    struct net_link **bucket = &net->links[bucket_of(net, key_of(from, to))];
+    struct net_link *link = net_allocate(net, sizeof *link);
     uint64_t seed = net->spec.seed ^ (uint64_t)from * UINT64_C(0xd6e8feb86659fd93);
-    sim_rng_init(&link->rng, seed, "link", id, from);
-    link->chained = net->links[bucket_of(net, key)];
-    net->links[bucket_of(net, key)] = link;
+    *link =
+        (struct net_link){.chained = *bucket, .from = from, .to = to, .trouble = &net->no_trouble};
+    sim_rng_init(&link->rng, seed, "link", sim_net_site_id(net, to), from);
+    *bucket = link;
     net->link_count += 1;
     return link;
+}
+
+struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to)
+{
+    RP_ASSERT(from < net->site_count && to < net->site_count);
+    struct net_link *link =
+        net->link_buckets == 0 ? NULL : net->links[bucket_of(net, key_of(from, to))];
+    while (link != NULL && (link->from != from || link->to != to)) {
+        link = link->chained;
+    }
+    return link != NULL ? link : link_new(net, from, to);
+}
+
+struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link)
+{
+    if (link->channel == NULL) {
+        link->channel = net_allocate(net, sizeof *link->channel);
+        link->channel->link = link;
+        link->channel->next = net->channels;
+        net->channels = link->channel;
+    }
+    return link->channel;
+}
+
+/* Now, or ever before. */
+static bool is_troubled(const struct sim_net *net, const struct net_link *link)
+{
+    return link->trouble != &net->no_trouble;
+}
+
+/* That link, with a trouble of its own, which may be changed. */
+static struct net_link *troubled_link(struct sim_net *net, sim_site from, sim_site to)
+{
+    struct net_link *link = net_link(net, from, to);
+    if (!is_troubled(net, link)) {
+        link->trouble = net_allocate(net, sizeof *link->trouble);
+    }
+    return link;
+}
+
+void net_links_free(struct sim_net *net)
+{
+    const struct rp_alloc *alloc = net->spec.alloc;
+    while (net->channels != NULL) {
+        struct net_channel *channel = net->channels;
+        net->channels = channel->next;
+        rp_release(alloc, channel->flows);
+        rp_release(alloc, channel);
+    }
+    for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
+        while (net->links[bucket] != NULL) {
+            struct net_link *link = net->links[bucket];
+            net->links[bucket] = link->chained;
+            if (is_troubled(net, link)) {
+                net_line_free(net, link->trouble->line);
+                rp_release(alloc, link->trouble);
+            }
+            rp_release(alloc, link);
+        }
+    }
+    rp_release(alloc, net->links);
 }
 
 /* ---- A stall that ends early: what waits for its end goes on ------------------------------------- */
@@ -73,7 +125,7 @@ static rp_time_ns ease(const struct easing *easing, rp_time_ns arrive_ns)
     rp_time_ns left_ns = arrive_ns - easing->now_ns;
     left_ns = left_ns > easing->lifted_ns ? left_ns - easing->lifted_ns : 0;
     rp_time_ns eased_ns = easing->now_ns + easing->latency_ns + left_ns;
-    rp_time_ns stalled_ns = easing->link->stalled_until_ns;
+    rp_time_ns stalled_ns = easing->link->trouble->stalled_until_ns;
     eased_ns = eased_ns < stalled_ns ? stalled_ns : eased_ns;
     return eased_ns < arrive_ns ? eased_ns : arrive_ns;
 }
@@ -82,8 +134,8 @@ static void ease_datagrams(struct sim_net *net, const struct easing *easing)
 {
     for (struct net_datagram *datagram = net->datagram_first; datagram != NULL;
          datagram = datagram->next) {
-        uint64_t key = (uint64_t)datagram->from << 32 | datagram->host->site;
-        if (key == easing->link->key && datagram->event != 0) {
+        if (datagram->from == easing->link->from && datagram->host->site == easing->link->to &&
+            datagram->event != 0) {
             net_datagram_due_at(datagram, ease(easing, datagram->arrive_ns));
         }
     }
@@ -93,7 +145,7 @@ static void ease_stream(struct net_conn *conn, unsigned index, const struct easi
 {
     struct net_stream *stream = &conn->sides[index].out;
     for (uint32_t at = 0; at < stream->piece_count; at += 1) {
-        struct net_piece *piece = &stream->pieces[(stream->piece_first + at) % stream->piece_max];
+        struct net_piece *piece = net_piece_at(stream, at);
         piece->arrive_ns = ease(easing, piece->arrive_ns);
     }
     stream->last_arrive_ns = ease(easing, stream->last_arrive_ns);
@@ -103,7 +155,8 @@ static void ease_stream(struct net_conn *conn, unsigned index, const struct easi
 static void ease_all(struct sim_net *net, struct net_link *link, rp_time_ns former_until_ns)
 {
     rp_time_ns now_ns = net_now(net);
-    rp_time_ns kept_ns = link->stalled_until_ns > now_ns ? link->stalled_until_ns : now_ns;
+    rp_time_ns kept_ns =
+        link->trouble->stalled_until_ns > now_ns ? link->trouble->stalled_until_ns : now_ns;
     if (former_until_ns <= kept_ns) {
         return;
     }
@@ -121,15 +174,17 @@ static void ease_all(struct sim_net *net, struct net_link *link, rp_time_ns form
             }
         }
     }
-    link->datagram_ns = ease(&easing, link->datagram_ns);
+    if (link->channel != NULL) {
+        link->channel->last_arrive_ns = ease(&easing, link->channel->last_arrive_ns);
+    }
 }
 
 /* ---- Faults ------------------------------------------------------------------------------------- */
 
 static bool is_isolated(const struct sim_net *net, const struct net_link *link)
 {
-    const struct net_site *from = &net->sites[link->key >> 32];
-    const struct net_site *to = &net->sites[(uint32_t)link->key];
+    const struct net_site *from = &net->sites[link->from];
+    const struct net_site *to = &net->sites[link->to];
     return from != to && (from->isolated_count > 0 || to->isolated_count > 0);
 }
 
@@ -151,13 +206,13 @@ static bool is_bent(const struct sim_link_faults *faults)
 
 void net_count_faults(const struct sim_net *net, const struct net_link *link)
 {
-    if (net->spec.reach == NULL) {
+    if (net->spec.reach == NULL || !is_troubled(net, link)) {
         return;
     }
-    if (is_bent(&link->faults) || link->stalled_until_ns > net_now(net)) {
+    if (is_bent(&link->trouble->faults) || link->trouble->stalled_until_ns > net_now(net)) {
         sim_reach_fault(net->spec.reach, "link");
     }
-    if (link->faults.late_ns != 0) {
+    if (link->trouble->faults.late_ns != 0) {
         sim_reach_fault(net->spec.reach, "late");
     }
 }
@@ -170,24 +225,25 @@ bool sim_net_is_cut(struct sim_net *net, sim_site from, sim_site to)
 bool sim_net_is_clear(struct sim_net *net, sim_site from, sim_site to)
 {
     const struct net_link *link = net_link(net, from, to);
-    struct sim_link_faults faults = link->faults;
+    struct sim_link_faults faults = link->trouble->faults;
     faults.bandwidth_bytes_per_s = 0;
     return net->sites[to].inbound == SIM_NET_ANSWERS && link->cut_count == 0 &&
            !is_isolated(net, link) && !is_bent(&faults) && faults.late_ns == 0 &&
-           link->stalled_until_ns <= net_now(net);
+           link->trouble->stalled_until_ns <= net_now(net);
 }
 
 rp_time_ns net_latency(struct sim_net *net, struct net_link *link)
 {
     struct sim_range range =
-        link->faults.has_latency ? link->faults.latency_ns : net->spec.latency_ns;
-    return sim_rng_range(&link->rng, range) + sim_rng_range(&link->rng, link->faults.jitter_ns);
+        link->trouble->faults.has_latency ? link->trouble->faults.latency_ns : net->spec.latency_ns;
+    return sim_rng_range(&link->rng, range) +
+           sim_rng_range(&link->rng, link->trouble->faults.jitter_ns);
 }
 
 rp_time_ns net_latency_middle(const struct sim_net *net, const struct net_link *link)
 {
     struct sim_range range =
-        link->faults.has_latency ? link->faults.latency_ns : net->spec.latency_ns;
+        link->trouble->faults.has_latency ? link->trouble->faults.latency_ns : net->spec.latency_ns;
     return range.low + (range.high - range.low) / 2;
 }
 
@@ -214,8 +270,8 @@ void net_mark(struct sim_net *net, const char *name, sim_site site, struct rp_vi
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults)
 {
-    struct net_link *link = net_link(net, from, to);
-    link->faults = *faults;
+    struct net_link *link = troubled_link(net, from, to);
+    link->trouble->faults = *faults;
     net_link_set_rate(net, link);
     net_mark(net, is_bent(faults) || faults->late_ns != 0 ? "link" : "link-right", from,
              sim_net_site_id(net, to));
@@ -223,14 +279,14 @@ void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
 
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to)
 {
-    return &net_link(net, from, to)->faults;
+    return &net_link(net, from, to)->trouble->faults;
 }
 
 void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns duration_ns)
 {
-    struct net_link *link = net_link(net, from, to);
-    rp_time_ns former_until_ns = link->stalled_until_ns;
-    link->stalled_until_ns = duration_ns == 0 ? 0 : net_now(net) + duration_ns;
+    struct net_link *link = troubled_link(net, from, to);
+    rp_time_ns former_until_ns = link->trouble->stalled_until_ns;
+    link->trouble->stalled_until_ns = duration_ns == 0 ? 0 : net_now(net) + duration_ns;
     ease_all(net, link, former_until_ns);
     if (duration_ns != 0) {
         net_mark(net, "stall", from, sim_net_site_id(net, to));
@@ -240,8 +296,8 @@ void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns d
 int sim_net_segment(struct sim_net *net, sim_site from, sim_site to, const size_t *sizes_bytes,
                     size_t size_count, bool is_coalesced)
 {
-    return fault_segment_set(&net_link(net, from, to)->segment, sizes_bytes, size_count,
-                             is_coalesced);
+    return fault_segment_set(&troubled_link(net, from, to)->trouble->segment, sizes_bytes,
+                             size_count, is_coalesced);
 }
 
 /* ---- Partitions -------------------------------------------------------------------------------- */
@@ -374,6 +430,17 @@ void sim_net_reuse_handles(struct sim_net *net, bool is_reused)
     net->is_handle_reused = is_reused;
 }
 
+static void heal_link(struct sim_net *net, struct net_link *link)
+{
+    struct net_trouble *trouble = link->trouble;
+    rp_time_ns former_until_ns = trouble->stalled_until_ns;
+    memset(&trouble->faults, 0, sizeof trouble->faults);
+    trouble->stalled_until_ns = 0;
+    net_link_set_rate(net, link);
+    ease_all(net, link, former_until_ns);
+    memset(&trouble->segment, 0, sizeof trouble->segment);
+}
+
 void sim_net_heal(struct sim_net *net)
 {
     net_mark(net, "heal", SIM_SITE_NONE, rp_view_text(""));
@@ -381,12 +448,9 @@ void sim_net_heal(struct sim_net *net)
     net_firewalls_free(net);
     for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
         for (struct net_link *link = net->links[bucket]; link != NULL; link = link->chained) {
-            rp_time_ns former_until_ns = link->stalled_until_ns;
-            memset(&link->faults, 0, sizeof link->faults);
-            link->stalled_until_ns = 0;
-            net_link_set_rate(net, link);
-            ease_all(net, link, former_until_ns);
-            memset(&link->segment, 0, sizeof link->segment);
+            if (is_troubled(net, link)) {
+                heal_link(net, link);
+            }
         }
     }
     for (size_t site = 0; site < net->site_count; site += 1) {

@@ -15,26 +15,39 @@ static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 
 /* ---- Rings ------------------------------------------------------------------------------------- */
 
-static struct net_piece *piece_at(struct net_stream *stream, uint32_t index)
+static struct net_ack *ack_at(const struct net_stream *stream, uint32_t index)
 {
-    return &stream->pieces[(stream->piece_first + index) % stream->piece_max];
+    return &stream->acks[(stream->ack_first + index) & (stream->ack_max - 1)];
+}
+
+/* A ring that is not the stream's first one is owned. */
+static void ring_free(const struct sim_net *net, void *ring, uint32_t place_count)
+{
+    if (place_count > NET_RING_FIRST) {
+        rp_release(net->spec.alloc, ring);
+    }
+}
+
+static void pieces_grow(struct sim_net *net, struct net_stream *stream)
+{
+    uint32_t piece_max = stream->piece_max * 2;
+    struct net_piece *pieces = net_allocate(net, piece_max * sizeof *pieces);
+    for (uint32_t index = 0; index < stream->piece_count; index += 1) {
+        pieces[index] = *net_piece_at(stream, index);
+    }
+    ring_free(net, stream->pieces, stream->piece_max);
+    stream->pieces = pieces;
+    stream->piece_first = 0;
+    stream->piece_max = piece_max;
 }
 
 static struct net_piece *piece_push(struct sim_net *net, struct net_stream *stream)
 {
     if (stream->piece_count == stream->piece_max) {
-        uint32_t piece_max = stream->piece_max == 0 ? 4 : stream->piece_max * 2;
-        struct net_piece *pieces = net_allocate(net, piece_max * sizeof *pieces);
-        for (uint32_t index = 0; index < stream->piece_count; index += 1) {
-            pieces[index] = *piece_at(stream, index);
-        }
-        rp_release(net->spec.alloc, stream->pieces);
-        stream->pieces = pieces;
-        stream->piece_first = 0;
-        stream->piece_max = piece_max;
+        pieces_grow(net, stream);
     }
     stream->piece_count += 1;
-    return piece_at(stream, stream->piece_count - 1);
+    return net_piece_at(stream, stream->piece_count - 1);
 }
 
 static void piece_clear(struct net_piece *piece)
@@ -45,27 +58,30 @@ static void piece_clear(struct net_piece *piece)
 
 static void piece_pop(struct net_stream *stream)
 {
-    piece_clear(piece_at(stream, 0));
-    stream->piece_first = (stream->piece_first + 1) % stream->piece_max;
+    piece_clear(net_piece_at(stream, 0));
+    stream->piece_first = (stream->piece_first + 1) & (stream->piece_max - 1);
     stream->piece_count -= 1;
+}
+
+static void acks_grow(struct sim_net *net, struct net_stream *stream)
+{
+    uint32_t ack_max = stream->ack_max * 2;
+    struct net_ack *acks = net_allocate(net, ack_max * sizeof *acks);
+    for (uint32_t index = 0; index < stream->ack_count; index += 1) {
+        acks[index] = *ack_at(stream, index);
+    }
+    ring_free(net, stream->acks, stream->ack_max);
+    stream->acks = acks;
+    stream->ack_first = 0;
+    stream->ack_max = ack_max;
 }
 
 static void ack_push(struct sim_net *net, struct net_stream *stream, rp_time_ns at_ns, size_t bytes)
 {
     if (stream->ack_count == stream->ack_max) {
-        uint32_t ack_max = stream->ack_max == 0 ? 4 : stream->ack_max * 2;
-        struct net_ack *acks = net_allocate(net, ack_max * sizeof *acks);
-        for (uint32_t index = 0; index < stream->ack_count; index += 1) {
-            acks[index] = stream->acks[(stream->ack_first + index) % stream->ack_max];
-        }
-        rp_release(net->spec.alloc, stream->acks);
-        stream->acks = acks;
-        stream->ack_first = 0;
-        stream->ack_max = ack_max;
+        acks_grow(net, stream);
     }
-    struct net_ack *ack = &stream->acks[(stream->ack_first + stream->ack_count) % stream->ack_max];
-    ack->at_ns = at_ns;
-    ack->bytes = bytes;
+    *ack_at(stream, stream->ack_count) = (struct net_ack){at_ns, bytes};
     stream->ack_count += 1;
 }
 
@@ -74,9 +90,16 @@ static void acks_take(const struct sim_net *net, struct net_stream *stream)
 {
     while (stream->ack_count > 0 && stream->acks[stream->ack_first].at_ns <= net_now(net)) {
         stream->unacked_bytes -= stream->acks[stream->ack_first].bytes;
-        stream->ack_first = (stream->ack_first + 1) % stream->ack_max;
+        stream->ack_first = (stream->ack_first + 1) & (stream->ack_max - 1);
         stream->ack_count -= 1;
     }
+}
+
+static void stream_init(struct net_stream *stream)
+{
+    stream->pieces = stream->first_pieces;
+    stream->acks = stream->first_acks;
+    stream->piece_max = stream->ack_max = NET_RING_FIRST;
 }
 
 static void stream_clear(struct sim_net *net, struct net_stream *stream)
@@ -84,9 +107,9 @@ static void stream_clear(struct sim_net *net, struct net_stream *stream)
     while (stream->piece_count > 0) {
         piece_pop(stream);
     }
-    rp_release(net->spec.alloc, stream->pieces);
-    rp_release(net->spec.alloc, stream->acks);
-    memset(stream, 0, sizeof *stream);
+    ring_free(net, stream->pieces, stream->piece_max);
+    ring_free(net, stream->acks, stream->ack_max);
+    rp_release(net->spec.alloc, stream->flows);
 }
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
@@ -109,7 +132,7 @@ static struct net_side *side_find(struct sim_endpoint *endpoint, rp_conn handle,
 
 void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigned index)
 {
-    uint32_t place = 0;
+    uint32_t place = endpoint->handle_next;
     while (place < endpoint->handle_max && endpoint->handles[place].conn != NULL) {
         place += 1;
     }
@@ -126,6 +149,8 @@ void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigne
     handle->conn = conn;
     handle->side = (uint8_t)index;
     endpoint->handle_count += 1;
+    endpoint->handle_next = place + 1;
+    stream_init(&conn->sides[index].out);
     conn->sides[index].endpoint = endpoint;
     conn->sides[index].host = endpoint->host;
     conn->sides[index].is_open = true;
@@ -134,8 +159,10 @@ void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigne
 
 static void side_unschedule(struct net_conn *conn, unsigned index)
 {
-    sim_event_queue_cancel(conn->net->spec.queue, conn->sides[index].event);
-    conn->sides[index].event = 0;
+    if (conn->sides[index].event != 0) {
+        sim_event_queue_cancel(conn->net->spec.queue, conn->sides[index].event);
+        conn->sides[index].event = 0;
+    }
 }
 
 /* The process has the handle no more. */
@@ -146,8 +173,10 @@ static void side_shut(struct net_conn *conn, unsigned index)
         return;
     }
     struct sim_endpoint *endpoint = side->endpoint;
-    struct net_handle *handle = &endpoint->handles[(uint32_t)side->handle - 1u];
+    const uint32_t place = (uint32_t)side->handle - 1u;
+    struct net_handle *handle = &endpoint->handles[place];
     handle->conn = NULL;
+    endpoint->handle_next = place < endpoint->handle_next ? place : endpoint->handle_next;
     if (conn->net->is_handle_reused) {
         sim_reach_fault(conn->net->spec.reach, "reuse_handles");
     } else {
@@ -191,7 +220,7 @@ static rp_time_ns stream_due(const struct net_conn *conn, unsigned receiver)
     if (head->arrive_ns == RP_TIME_NEVER) {
         return RP_TIME_NEVER;
     }
-    bool is_waiting = conn->links[1 - receiver]->segment.is_coalesced && !head->is_end;
+    bool is_waiting = conn->links[1 - receiver]->trouble->segment.is_coalesced && !head->is_end;
     return head->arrive_ns + (is_waiting ? FAULT_COALESCE_NS : 0);
 }
 
@@ -315,11 +344,9 @@ static uint64_t draw(void *state)
     return sim_rng_next(state);
 }
 
-static bool is_answering(const struct net_conn *conn, unsigned index)
+static bool is_answering(struct net_conn *conn, unsigned index)
 {
-    const struct net_host *host =
-        index == 1 ? net_host_find(conn->net, rp_view_make(conn->address, conn->address_bytes))
-                   : NULL;
+    const struct net_host *host = index == 1 ? net_dialed_host(conn) : NULL;
     return !conn->sides[index].is_silent || (host != NULL && host->is_present);
 }
 
@@ -327,7 +354,7 @@ static bool is_answering(const struct net_conn *conn, unsigned index)
 static rp_time_ns arrival(struct net_stream *stream, const struct net_link *link,
                           rp_time_ns rest_ns, rp_time_ns now_ns)
 {
-    rp_time_ns arrive_ns = later(now_ns + rest_ns, link->stalled_until_ns);
+    rp_time_ns arrive_ns = later(now_ns + rest_ns, link->trouble->stalled_until_ns);
     stream->last_arrive_ns = later(arrive_ns, stream->last_arrive_ns);
     return stream->last_arrive_ns;
 }
@@ -360,11 +387,11 @@ static void transit_passed(struct net_transit *transit)
     unsigned sender = transit->sender;
     struct net_stream *stream = &conn->sides[sender].out;
     uint32_t at = 0;
-    while (piece_at(stream, at)->transit != transit) {
+    while (net_piece_at(stream, at)->transit != transit) {
         at += 1;
         RP_ASSERT(at < stream->piece_count);
     }
-    struct net_piece *piece = piece_at(stream, at);
+    struct net_piece *piece = net_piece_at(stream, at);
     rp_time_ns rest_ns = transit->rest_ns;
     net_transit_free(transit);
     piece->transit = NULL;
@@ -382,10 +409,12 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     struct net_stream *stream = &conn->sides[index].out;
     struct net_link *link = conn->links[index];
     size_t sent_bytes = chunk.length_bytes;
-    run_taps(conn, index, &chunk, is_end);
+    if (net->taps != NULL) {
+        run_taps(conn, index, &chunk, is_end);
+    }
     stream->sent_bytes += sent_bytes;
     stream->unacked_bytes += unacked_bytes;
-    if (chunk.length_bytes > 0 && sim_rng_chance(&link->rng, link->faults.corrupt)) {
+    if (chunk.length_bytes > 0 && sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
         struct fault_random random = {&link->rng, draw};
         fault_piece_corrupt(net->spec.alloc, &random, &chunk);
     }
@@ -407,11 +436,11 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     }
     struct net_piece *piece = piece_push(net, stream);
     piece->chunk = chunk;
-    piece->unacked_bytes = unacked_bytes;
+    piece->unacked_bytes = (uint32_t)unacked_bytes;
     piece->arrive_ns = RP_TIME_NEVER;
     piece->is_end = is_end;
-    piece->is_reset = !is_end && sim_rng_chance(&link->rng, link->faults.reset);
-    piece->transit = net_transit_new(net, link, stream->flows, chunk.length_bytes);
+    piece->is_reset = !is_end && sim_rng_chance(&link->rng, link->trouble->faults.reset);
+    piece->transit = net_transit_new(net, link, &stream->flows, chunk.length_bytes);
     if (piece->transit == NULL) {
         piece_passed(conn, index, piece, rest_ns);
         return;
@@ -492,7 +521,7 @@ static void incoming_refused(struct net_conn *conn, unsigned index)
     rp_time_ns arrive_ns = 0;
     bool has_bytes = false;
     for (uint32_t at = 0; at < incoming->piece_count; at += 1) {
-        struct net_piece *piece = piece_at(incoming, at);
+        struct net_piece *piece = net_piece_at(incoming, at);
         if (!piece->is_end && !has_bytes) {
             has_bytes = true;
             arrive_ns = piece->arrive_ns;
@@ -510,10 +539,10 @@ static void forget_unsent(struct net_conn *conn, unsigned index)
 {
     struct net_stream *stream = &conn->sides[index].out;
     struct net_link *link = conn->links[index];
-    rp_time_ns late_ns = net_now(conn->net) + SIM_NET_RTO_NS + link->faults.late_ns;
+    rp_time_ns late_ns = net_now(conn->net) + SIM_NET_RTO_NS + link->trouble->faults.late_ns;
     bool is_cut = stream->stalled_ns != 0 || net_is_cut(conn->net, link);
     while (stream->piece_count > 0) {
-        struct net_piece *last = piece_at(stream, stream->piece_count - 1);
+        struct net_piece *last = net_piece_at(stream, stream->piece_count - 1);
         if (!is_cut && last->arrive_ns <= late_ns) {
             return;
         }
@@ -624,10 +653,10 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
     size_t unacked_bytes = 0;
     uint32_t count = 0;
     while (length_bytes < wanted_bytes && count < stream->piece_count &&
-           !piece_at(stream, count)->is_end &&
-           piece_at(stream, count)->arrive_ns <= net_now(conn->net)) {
-        length_bytes += piece_at(stream, count)->chunk.length_bytes;
-        unacked_bytes += piece_at(stream, count)->unacked_bytes;
+           !net_piece_at(stream, count)->is_end &&
+           net_piece_at(stream, count)->arrive_ns <= net_now(conn->net)) {
+        length_bytes += net_piece_at(stream, count)->chunk.length_bytes;
+        unacked_bytes += net_piece_at(stream, count)->unacked_bytes;
         count += 1;
     }
     struct rp_block *block;
@@ -637,7 +666,7 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
     }
     size_t at = 0;
     for (uint32_t number = 0; number < count; number += 1) {
-        struct rp_chunk chunk = piece_at(stream, 0)->chunk;
+        struct rp_chunk chunk = net_piece_at(stream, 0)->chunk;
         if (chunk.length_bytes > 0) {
             memcpy(bytes + at, rp_chunk_view(chunk).bytes, chunk.length_bytes);
             at += chunk.length_bytes;
@@ -646,10 +675,10 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
             piece_pop(stream);
         }
     }
-    struct net_piece *head = piece_at(stream, 0);
+    struct net_piece *head = net_piece_at(stream, 0);
     rp_block_release(head->chunk.block);
     head->chunk = rp_chunk_of(block);
-    head->unacked_bytes = unacked_bytes;
+    head->unacked_bytes = (uint32_t)unacked_bytes;
 }
 
 /* The next bytes of the head piece, cut as the link says; a reference of their own. */
@@ -658,11 +687,11 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
     struct sim_net *net = conn->net;
     struct net_stream *stream = &conn->sides[sender].out;
     struct net_link *link = conn->links[sender];
-    struct net_piece *head = piece_at(stream, 0);
-    size_t size = fault_segment_read(&link->segment, stream->size_next);
+    struct net_piece *head = net_piece_at(stream, 0);
+    size_t size = fault_segment_read(&link->trouble->segment, stream->size_next);
     size_t part = head->chunk.length_bytes < size ? head->chunk.length_bytes : size;
-    stream->size_next += link->segment.size_count > 0;
-    if (link->segment.size_count > 0 || link->segment.is_coalesced) {
+    stream->size_next += link->trouble->segment.size_count > 0;
+    if (link->trouble->segment.size_count > 0 || link->trouble->segment.is_coalesced) {
         sim_reach_fault(net->spec.reach, "segment");
     }
     struct rp_chunk chunk = rp_chunk_slice(head->chunk, 0, part);
@@ -670,7 +699,7 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
     head->chunk = rp_chunk_slice(head->chunk, part, head->chunk.length_bytes - part);
     bool is_last = head->chunk.length_bytes == 0;
     size_t acked_bytes = is_last || head->unacked_bytes < part ? head->unacked_bytes : part;
-    head->unacked_bytes -= acked_bytes;
+    head->unacked_bytes -= (uint32_t)acked_bytes;
     if (acked_bytes > 0) {
         rp_time_ns back_ns = net_latency_middle(net, conn->links[1 - sender]);
         ack_push(net, stream, net_now(net) + back_ns, acked_bytes);
@@ -687,14 +716,15 @@ static void tell_stream(struct net_conn *conn, unsigned index, const struct sim_
     struct net_stream *incoming = &conn->sides[1 - index].out;
     struct rp_net_events events = endpoint->events;
     rp_conn handle = side->handle;
-    if (piece_at(incoming, 0)->is_end) {
+    if (net_piece_at(incoming, 0)->is_end) {
         piece_pop(incoming);
         events.ended(events.context, handle, 0);
         return;
     }
-    if (conn->links[1 - index]->segment.is_coalesced) {
-        join_arrived(conn, incoming,
-                     fault_segment_read(&conn->links[1 - index]->segment, incoming->size_next));
+    if (conn->links[1 - index]->trouble->segment.is_coalesced) {
+        join_arrived(
+            conn, incoming,
+            fault_segment_read(&conn->links[1 - index]->trouble->segment, incoming->size_next));
     }
     struct rp_chunk chunk = take_bytes(conn, 1 - index);
     if (conn->sides[1 - index].wants_room) {
@@ -714,7 +744,7 @@ static bool is_held_up(struct net_conn *conn, unsigned index)
     struct net_link *link = conn->links[1 - index];
     struct net_stream *incoming = &conn->sides[1 - index].out;
     const bool is_dropped =
-        conn->forgotten_ns != 0 && piece_at(incoming, 0)->arrive_ns >= conn->forgotten_ns;
+        conn->forgotten_ns != 0 && net_piece_at(incoming, 0)->arrive_ns >= conn->forgotten_ns;
     if (link == NULL || (!net_is_cut(conn->net, link) && !is_dropped)) {
         return false;
     }
@@ -809,7 +839,7 @@ void net_kick(struct sim_net *net)
             }
             stream->stalled_ns = 0;
             for (uint32_t at = 0; at < stream->piece_count; at += 1) {
-                struct net_piece *piece = piece_at(stream, at);
+                struct net_piece *piece = net_piece_at(stream, at);
                 piece->arrive_ns = later(piece->arrive_ns, retry_ns);
             }
             stream->last_arrive_ns = later(stream->last_arrive_ns, retry_ns);

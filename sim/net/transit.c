@@ -19,11 +19,19 @@ static struct sim_line *line_new(const struct sim_net *net, uint64_t bytes_per_s
     return line;
 }
 
+void net_line_free(const struct sim_net *net, struct sim_line *line)
+{
+    if (line != NULL) {
+        RP_ASSERT(line->first == NULL);
+        rp_release(net->spec.alloc, line);
+    }
+}
+
 void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint64_t number)
 {
     uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
     if (bytes_per_s != 0 && bytes_per_s <= RATE_SHARED_MAX) {
-        number = UINT64_C(1) << 63 | number << 1; /* no link's key */
+        number = UINT64_C(1) << 63 | number << 1; /* no link's */
         site->out = line_new(net, bytes_per_s, number);
         site->in = line_new(net, bytes_per_s, number | 1);
     }
@@ -31,31 +39,34 @@ void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint6
 
 void net_link_set_rate(const struct sim_net *net, struct net_link *link)
 {
-    uint64_t bytes_per_s = link->faults.bandwidth_bytes_per_s;
-    if (link->line != NULL && link->line->bytes_per_s != bytes_per_s) {
-        sim_line_set_rate(link->line, bytes_per_s);
-    } else if (link->line == NULL && bytes_per_s != 0) {
-        link->line = line_new(net, bytes_per_s, link->key);
+    uint64_t bytes_per_s = link->trouble->faults.bandwidth_bytes_per_s;
+    if (link->trouble->line != NULL && link->trouble->line->bytes_per_s != bytes_per_s) {
+        sim_line_set_rate(link->trouble->line, bytes_per_s);
+    } else if (link->trouble->line == NULL && bytes_per_s != 0) {
+        link->trouble->line = line_new(net, bytes_per_s, (uint64_t)link->from << 32 | link->to);
     }
 }
 
-/* NULL where none is shared. */
-static void find_lines(const struct sim_net *net, const struct net_link *link,
+/* NULL where none is shared. False: none is. */
+static bool find_lines(const struct sim_net *net, const struct net_link *link,
                        struct sim_line *lines_out[NET_LINE_COUNT])
 {
+    struct sim_line *own = link->trouble->line;
     /* Without a limit from now on: what is sent keeps behind what was before. */
-    bool is_limited =
-        link->line != NULL && (link->line->bytes_per_s != 0 || link->line->first != NULL);
-    lines_out[NET_LINE_OUT] = net->sites[link->key >> 32].out;
-    lines_out[NET_LINE_IN] = net->sites[(uint32_t)link->key].in;
-    lines_out[NET_LINE_LINK] = is_limited ? link->line : NULL;
+    bool is_limited = own != NULL && (own->bytes_per_s != 0 || own->first != NULL);
+    lines_out[NET_LINE_OUT] = net->sites[link->from].out;
+    lines_out[NET_LINE_IN] = net->sites[link->to].in;
+    lines_out[NET_LINE_LINK] = is_limited ? own : NULL;
+    return is_limited || lines_out[NET_LINE_OUT] != NULL || lines_out[NET_LINE_IN] != NULL;
 }
 
 size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
 {
     struct sim_line *lines[NET_LINE_COUNT];
     uint64_t most_bytes = SIM_NET_PIECE_BYTES;
-    find_lines(net, link, lines);
+    if (!find_lines(net, link, lines)) {
+        return SIM_NET_PIECE_BYTES;
+    }
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] != NULL && lines[row]->bytes_per_s != 0) {
             uint64_t part_bytes = lines[row]->bytes_per_s / PIECES_PER_S;
@@ -75,24 +86,26 @@ static void line_passed(void *context)
 }
 
 struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
-                                    struct sim_flow flows[NET_LINE_COUNT], size_t size_bytes)
+                                    struct sim_flow **flows, size_t size_bytes)
 {
     struct sim_line *lines[NET_LINE_COUNT];
-    struct net_transit *transit = NULL;
-    find_lines(net, link, lines);
+    if (!find_lines(net, link, lines)) {
+        return NULL;
+    }
+    if (*flows == NULL) {
+        *flows = net_allocate(net, NET_LINE_COUNT * sizeof **flows);
+    }
+    struct net_transit *transit = net_allocate(net, sizeof *transit);
+    transit->net = net;
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] == NULL) {
             continue;
-        }
-        if (transit == NULL) {
-            transit = net_allocate(net, sizeof *transit);
-            transit->net = net;
         }
         struct sim_load *load = &transit->loads[row];
         load->passed = line_passed;
         load->context = transit;
         transit->line_count += 1;
-        sim_line_add(lines[row], &flows[row], load, size_bytes);
+        sim_line_add(lines[row], &(*flows)[row], load, size_bytes);
     }
     return transit;
 }

@@ -288,7 +288,7 @@ static void note_pod(struct watch *watch, struct sim_pod *pod)
 static void note_link(struct watch *watch, struct sim_net *net, sim_site from, sim_site to)
 {
     const struct net_link *link = net_link(net, from, to);
-    const struct sim_link_faults *faults = &link->faults;
+    const struct sim_link_faults *faults = &link->trouble->faults;
     const uint64_t numbers[] = {
         faults->has_latency,
         faults->latency_ns.low,
@@ -302,11 +302,11 @@ static void note_link(struct watch *watch, struct sim_net *net, sim_site from, s
         faults->duplicate,
         faults->reorder,
         faults->late_ns,
-        link->segment.is_coalesced,
-        link->stalled_until_ns,
-        link->segment.size_count,
-        link->segment.sizes_bytes[0],
-        link->segment.sizes_bytes[1],
+        link->trouble->segment.is_coalesced,
+        link->trouble->stalled_until_ns,
+        link->trouble->segment.size_count,
+        link->trouble->segment.sizes_bytes[0],
+        link->trouble->segment.sizes_bytes[1],
         faults->bandwidth_bytes_per_s,
         sim_net_is_cut(net, from, to),
     };

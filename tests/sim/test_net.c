@@ -796,6 +796,73 @@ START_TEST(handles_are_used_again_when_told)
 }
 END_TEST
 
+/* Handles that were closed in any order are given out again from the lowest on. */
+START_TEST(lowest_free_handle_comes_first)
+{
+    static const size_t CLOSED[] = {30, 2, 17}, GIVEN[] = {2, 17, 30};
+    struct world world;
+    rp_conn conns[40];
+    world_make(&world);
+    sim_net_reuse_handles(world.net, true);
+    for (size_t row = 0; row < 40; row += 1) {
+        dial(&world, "10.0.0.9:9100");
+        conns[row] = world.left.conn;
+    }
+    for (size_t row = 0; row < 3; row += 1) {
+        world.left.port->close(world.left.port->state, conns[CLOSED[row]]);
+    }
+    for (size_t row = 0; row < 3; row += 1) {
+        dial(&world, "10.0.0.9:9100");
+        ck_assert_uint_eq(world.left.conn, conns[GIVEN[row]]);
+    }
+    dial(&world, "10.0.0.9:9100");
+    ck_assert_uint_eq(world.left.conn, conns[39] + 1);
+    world_clear(&world);
+}
+END_TEST
+
+/* An address that nobody had when it was dialed answers once somebody lives there. */
+START_TEST(dial_finds_a_host_that_comes_later)
+{
+    struct world world;
+    struct peer late;
+    world_make(&world);
+    dial(&world, "10.0.0.3:9100");
+    run_for(&world, RP_NS_PER_S / 2);
+    peer_attach(&world, &late, world.right_site, "10.0.0.3:9100");
+    late.port->listen(late.port->state);
+    run_for(&world, 2 * RP_NS_PER_S);
+    ck_assert_int_eq(late.accepted_count, 1);
+    world_clear(&world);
+}
+END_TEST
+
+/* Healthy links share what says so; a fault of one is not that of another. */
+START_TEST(fault_stays_with_its_link)
+{
+    const struct sim_link_faults faults = {.late_ns = RP_NS_PER_S};
+    const size_t size_bytes = 1;
+    struct world world;
+    world_make(&world);
+    sim_net_set_link(world.net, world.left_site, world.left_site, &faults);
+    sim_net_stall(world.net, world.right_site, world.right_site, RP_NS_PER_S);
+    ck_assert_int_eq(
+        sim_net_segment(world.net, world.right_site, world.left_site, &size_bytes, 1, true), 0);
+    ck_assert(!sim_net_is_clear(world.net, world.left_site, world.left_site));
+    ck_assert(!sim_net_is_clear(world.net, world.right_site, world.right_site));
+    ck_assert(sim_net_is_clear(world.net, world.left_site, world.right_site));
+    dial_right(&world);
+    world.left.left_bytes = 100;
+    feed(&world.left);
+    run_for(&world, 2 * RP_NS_PER_MS);
+    ck_assert_int_eq(world.right.piece_count, 1);
+    sim_net_heal(world.net);
+    ck_assert(sim_net_is_clear(world.net, world.left_site, world.left_site));
+    ck_assert(sim_net_is_clear(world.net, world.right_site, world.right_site));
+    world_clear(&world);
+}
+END_TEST
+
 /* ---- Shared lines -------------------------------------------------------------------------------- */
 
 #define LOAD_MAX 64
@@ -1026,6 +1093,9 @@ int main(void)
     tcase_add_test(tcase, coalesced_stream_in_small_sizes_is_copied_once);
     tcase_add_test(tcase, late_piece_holds_up_its_own_connection_only);
     tcase_add_loop_test(tcase, handles_are_used_again_when_told, 0, 2);
+    tcase_add_test(tcase, lowest_free_handle_comes_first);
+    tcase_add_test(tcase, dial_finds_a_host_that_comes_later);
+    tcase_add_test(tcase, fault_stays_with_its_link);
     tcase_add_loop_test(tcase, firewall_forgets_an_idle_connection, 0, 2);
     tcase_add_loop_test(tcase, firewall_lets_new_connections_pass, 0, 2);
     tcase_add_loop_test(tcase, firewall_forgets_during_a_partition, 0, 2);
