@@ -33,33 +33,39 @@ void rp_mixer_number(struct rp_mixer *mixer, uint64_t number)
 /* Eight bytes, the first one lowest, whatever the machine's byte order. Written out, the compiler
  * makes one load of it; views mixed by a loop were 2.4 % of the instructions of a rotation of 1 KiB
  * files. */
-static uint64_t load_word(const uint8_t *bytes)
+static inline uint64_t load_word(const uint8_t *bytes)
 {
     return (uint64_t)bytes[0] | (uint64_t)bytes[1] << 8 | (uint64_t)bytes[2] << 16 |
            (uint64_t)bytes[3] << 24 | (uint64_t)bytes[4] << 32 | (uint64_t)bytes[5] << 40 |
            (uint64_t)bytes[6] << 48 | (uint64_t)bytes[7] << 56;
 }
 
-/* Fewer than eight. */
-static uint64_t load(const uint8_t *bytes, size_t count)
+/* The last `count` bytes, fewer than eight. */
+static uint64_t load_tail(struct rp_view view, size_t count)
 {
+    if (view.length_bytes >= 8) {
+        return load_word(view.bytes + view.length_bytes - 8) >> (8 * (8 - count));
+    }
     uint64_t number = 0;
     for (size_t i = 0; i < count; i++) {
-        number |= (uint64_t)bytes[i] << (8 * i);
+        number |= (uint64_t)view.bytes[i] << (8 * i);
     }
     return number;
 }
 
 void rp_mixer_view(struct rp_mixer *mixer, struct rp_view view)
 {
+    /* A copy stays in registers: the bytes of the view cannot alias it. */
+    struct rp_mixer mixed = *mixer;
     size_t at = 0;
-    rp_mixer_number(mixer, view.length_bytes);
+    rp_mixer_number(&mixed, view.length_bytes);
     for (; view.length_bytes - at >= 8; at += 8) {
-        rp_mixer_number(mixer, load_word(view.bytes + at));
+        rp_mixer_number(&mixed, load_word(view.bytes + at));
     }
     if (at < view.length_bytes) {
-        rp_mixer_number(mixer, load(view.bytes + at, view.length_bytes - at));
+        rp_mixer_number(&mixed, load_tail(view, view.length_bytes - at));
     }
+    *mixer = mixed;
 }
 
 void rp_mixer_finish(struct rp_mixer *mixer)

@@ -1,6 +1,7 @@
 #include "protocol/node/node_context.h"
 
 #include "protocol/base/calendar.h"
+#include "protocol/base/digits.h"
 
 int64_t node_wall_s(const struct rp_node *node)
 {
@@ -57,13 +58,10 @@ void node_arm_after(struct rp_node *node, struct rp_timer *timer, rp_time_ns del
 
 void node_nonce(struct rp_node *node, char nonce_hex_out[RP_NONCE_HEX])
 {
-    static const char DIGITS[] = "0123456789abcdef";
+    _Static_assert(RP_NONCE_HEX == RP_SHA256_HEX, "a nonce is written like a digest");
     uint8_t bytes[RP_NONCE_HEX / 2];
     node->ports.random.fill(node->ports.random.state, RP_RANDOM_NONCE, bytes, sizeof bytes);
-    for (size_t at = 0; at < sizeof bytes; at += 1) {
-        nonce_hex_out[2 * at] = DIGITS[bytes[at] >> 4];
-        nonce_hex_out[2 * at + 1] = DIGITS[bytes[at] & 15];
-    }
+    rp_hex_write(bytes, nonce_hex_out);
 }
 
 uint64_t node_random_u64(struct rp_node *node, enum rp_random_purpose purpose)
@@ -108,13 +106,14 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
     if (node->auth == NULL) {
         return true; /* wire.md 8.6: without any check */
     }
+    int64_t now_unix_s = node_wall_s(node);
     enum rp_auth_verdict verdict =
-        rp_auth_check(node->auth, tuple, mac, node_wall_s(node), RP_MAC_TOLERANCE_S);
+        rp_auth_check(node->auth, tuple, mac, now_unix_s, RP_MAC_TOLERANCE_S);
     bool is_authentic = verdict == RP_AUTH_OK && is_proven_besides;
     if (is_authentic) {
-        is_authentic = rp_nonce_cache_track(node->nonces, tuple->kind, tuple->node_id, tuple->nonce,
-                                            tuple->timestamp, node_now(node),
-                                            node_wall_s(node)) == RP_NONCE_FRESH;
+        is_authentic =
+            rp_nonce_cache_track(node->nonces, tuple->kind, tuple->node_id, tuple->nonce,
+                                 tuple->timestamp, node_now(node), now_unix_s) == RP_NONCE_FRESH;
     }
     struct rp_observation seen = {
         .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,

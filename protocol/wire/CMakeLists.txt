@@ -12,4 +12,5 @@ target_sources(replisim_protocol PRIVATE
     message_table.c
     nonce_cache.c
     path.c
-    path_stored.c)
+    path_stored.c
+    sha256.c)

@@ -1,10 +1,8 @@
 #include "protocol/wire/auth.h"
 
-#include <openssl/core_names.h>
 #include <openssl/crypto.h>
-#include <openssl/evp.h>
-#include <openssl/params.h>
 
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
@@ -16,158 +14,12 @@
 struct rp_auth {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    EVP_MAC *algorithm;             /* owned */
-    EVP_MAC_CTX *context;           /* owned; holds the prepared key, started anew for each MAC */
+    struct rp_hmac *hmac;           /* owned */
     struct rp_sha256 *command_hash; /* owned */
     struct rp_auth *second;         /* owned: checks with the second secret; NULL: there is none */
 };
 
-/* ---- Text ------------------------------------------------------------------------------------ */
-
-static void hex_write(const uint8_t *bytes, size_t length_bytes, char *hex_out)
-{
-    static const char DIGITS[] = "0123456789abcdef";
-    for (size_t index = 0; index < length_bytes; index += 1) {
-        hex_out[2 * index] = DIGITS[bytes[index] >> 4];
-        hex_out[2 * index + 1] = DIGITS[bytes[index] & 0x0f];
-    }
-}
-
-/* -1: not a digit. Either case. */
-static int hex_digit(uint8_t character)
-{
-    if (character >= '0' && character <= '9') {
-        return character - '0';
-    }
-    if (character >= 'a' && character <= 'f') {
-        return character - 'a' + 10;
-    }
-    if (character >= 'A' && character <= 'F') {
-        return character - 'A' + 10;
-    }
-    return -1;
-}
-
-/* False unless the text is exactly a digest's hex. */
-static bool hex_read_digest(struct rp_view hex, uint8_t digest_out[RP_SHA256_SIZE])
-{
-    if (hex.length_bytes != RP_SHA256_HEX) {
-        return false;
-    }
-    for (size_t index = 0; index < RP_SHA256_SIZE; index += 1) {
-        int high = hex_digit(hex.bytes[2 * index]);
-        int low = hex_digit(hex.bytes[2 * index + 1]);
-        if (high < 0 || low < 0) {
-            return false;
-        }
-        digest_out[index] = (uint8_t)(high << 4 | low);
-    }
-    return true;
-}
-
-struct rp_view rp_auth_decimal_unsigned(uint64_t value, char text[DECIMAL_MAX])
-{
-    size_t at = DECIMAL_MAX;
-    do {
-        at -= 1;
-        text[at] = (char)('0' + value % 10);
-        value /= 10;
-    } while (value != 0);
-    return rp_view_make(text + at, DECIMAL_MAX - at);
-}
-
-struct rp_view rp_auth_decimal_signed(int64_t value, char text[DECIMAL_MAX])
-{
-    if (value >= 0) {
-        return rp_auth_decimal_unsigned((uint64_t)value, text);
-    }
-    struct rp_view digits = rp_auth_decimal_unsigned(0 - (uint64_t)value, text);
-    size_t at = DECIMAL_MAX - digits.length_bytes - 1;
-    text[at] = '-';
-    return rp_view_make(text + at, DECIMAL_MAX - at);
-}
-
-/* ---- SHA-256 --------------------------------------------------------------------------------- */
-
-struct rp_sha256 {
-    const struct rp_alloc *alloc; /* borrowed */
-    EVP_MD *algorithm;            /* owned */
-    EVP_MD_CTX *context;          /* owned */
-};
-
-int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **hash_out)
-{
-    struct rp_sha256 *hash = rp_allocate_zeroed(alloc, sizeof *hash);
-    *hash_out = NULL;
-    if (hash == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    hash->alloc = alloc;
-    hash->algorithm = EVP_MD_fetch(NULL, "SHA256", NULL);
-    hash->context = EVP_MD_CTX_new();
-    /* The first start allocates the context's state; later ones on the same context do not. */
-    if (hash->algorithm == NULL || hash->context == NULL ||
-        EVP_DigestInit_ex2(hash->context, hash->algorithm, NULL) != 1) {
-        rp_sha256_free(hash);
-        return RP_ERR_NOMEM;
-    }
-    *hash_out = hash;
-    return 0;
-}
-
-void rp_sha256_free(struct rp_sha256 *hash)
-{
-    if (hash == NULL) {
-        return;
-    }
-    EVP_MD_CTX_free(hash->context);
-    EVP_MD_free(hash->algorithm);
-    rp_release(hash->alloc, hash);
-}
-
-void rp_sha256_begin(struct rp_sha256 *hash)
-{
-    int started = EVP_DigestInit_ex2(hash->context, NULL, NULL);
-    RP_ASSERT(started == 1);
-}
-
-void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes)
-{
-    if (bytes.length_bytes > 0) {
-        int taken = EVP_DigestUpdate(hash->context, bytes.bytes, bytes.length_bytes);
-        RP_ASSERT(taken == 1);
-    }
-}
-
-void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX])
-{
-    uint8_t digest[EVP_MAX_MD_SIZE];
-    unsigned length_bytes = 0;
-    int finished = EVP_DigestFinal_ex(hash->context, digest, &length_bytes);
-    RP_ASSERT(finished == 1 && length_bytes == RP_SHA256_SIZE);
-    hex_write(digest, RP_SHA256_SIZE, hex_out);
-}
-
 /* ---- Key ------------------------------------------------------------------------------------- */
-
-static int prepare_key(struct rp_auth *auth, struct rp_view secret)
-{
-    char digest_name[] = "SHA256";
-    OSSL_PARAM params[] = {
-        OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST, digest_name, 0),
-        OSSL_PARAM_construct_end(),
-    };
-    auth->algorithm = EVP_MAC_fetch(NULL, "HMAC", NULL);
-    if (auth->algorithm == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    auth->context = EVP_MAC_CTX_new(auth->algorithm);
-    if (auth->context == NULL ||
-        EVP_MAC_init(auth->context, secret.bytes, secret.length_bytes, params) != 1) {
-        return RP_ERR_NOMEM;
-    }
-    return rp_sha256_new(auth->alloc, &auth->command_hash);
-}
 
 int rp_auth_new(const struct rp_traits *traits, struct rp_view secret, const struct rp_alloc *alloc,
                 struct rp_auth **auth_out)
@@ -182,7 +34,8 @@ int rp_auth_new(const struct rp_traits *traits, struct rp_view secret, const str
     }
     auth->alloc = alloc;
     auth->traits = traits;
-    if (prepare_key(auth, secret) != 0) {
+    if (rp_hmac_new(alloc, secret, &auth->hmac) != 0 ||
+        rp_sha256_new(alloc, &auth->command_hash) != 0) {
         rp_auth_free(auth);
         return RP_ERR_NOMEM;
     }
@@ -202,9 +55,7 @@ static void free_key(struct rp_auth *auth)
     if (auth == NULL) {
         return;
     }
-    /* The library wipes the key when it frees the context. */
-    EVP_MAC_CTX_free(auth->context);
-    EVP_MAC_free(auth->algorithm);
+    rp_hmac_free(auth->hmac);
     rp_sha256_free(auth->command_hash);
     rp_release(auth->alloc, auth);
 }
@@ -223,8 +74,8 @@ void rp_auth_free(struct rp_auth *auth)
 struct field_list {
     struct rp_view fields[FIELD_COUNT_MAX];
     size_t count;
-    char timestamp[DECIMAL_MAX];
-    char number[DECIMAL_MAX];
+    char timestamp[RP_DECIMAL_MAX];
+    char number[RP_DECIMAL_MAX];
     char hash_hex[RP_SHA256_HEX];
 };
 
@@ -317,10 +168,10 @@ static struct rp_view statement_field(const struct rp_auth *auth, const struct r
     for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
         hash_field(hash, texts[row]);
     }
-    hash_field(hash, rp_auth_decimal_signed(said->core_count, list->number));
-    hash_field(hash, rp_auth_decimal_unsigned(said->raft_id, list->number));
+    hash_field(hash, rp_decimal_signed(said->core_count, list->number));
+    hash_field(hash, rp_decimal_unsigned(said->raft_id, list->number));
     hash_field(hash, rp_view_text(said->is_bound_fetch ? "1" : "0"));
-    hash_field(hash, rp_auth_decimal_signed(tuple->timestamp, list->timestamp));
+    hash_field(hash, rp_decimal_signed(tuple->timestamp, list->timestamp));
     rp_sha256_hex(hash, list->hash_hex);
     return rp_view_make(list->hash_hex, RP_SHA256_HEX);
 }
@@ -351,7 +202,7 @@ static void list_fields(const struct rp_auth *auth, const struct rp_auth_tuple *
         add_field(list, tuple->path);
     }
     if (tuple->kind == RP_AUTH_BOUND_FETCH) {
-        add_field(list, rp_auth_decimal_signed(tuple->byte_offset, list->number));
+        add_field(list, rp_decimal_signed(tuple->byte_offset, list->number));
     }
     if (tuple->kind == RP_AUTH_FORWARD || tuple->kind == RP_AUTH_BOUND_FORWARD ||
         tuple->kind == RP_AUTH_LACKING) {
@@ -361,12 +212,12 @@ static void list_fields(const struct rp_auth *auth, const struct rp_auth_tuple *
         add_field(list, tuple->addressee);
     }
     if (tuple->kind == RP_AUTH_REPLICATE_SYNC) {
-        add_field(list, rp_auth_decimal_unsigned(tuple->last_seq, list->number));
+        add_field(list, rp_decimal_unsigned(tuple->last_seq, list->number));
         if (signs_messages(auth->traits)) {
             add_field(list, rp_view_text(tuple->has_binary_entries ? "true" : "false"));
         }
     }
-    add_field(list, rp_auth_decimal_signed(tuple->timestamp, list->timestamp));
+    add_field(list, rp_decimal_signed(tuple->timestamp, list->timestamp));
 }
 
 /* Trait `mac_fields`: with a delimiter inside a field, one MAC would stand for several tuples. */
@@ -388,28 +239,22 @@ static bool are_fields_signable(const struct rp_traits *traits, const struct fie
 
 /* Short fields are gathered: a call into the library costs more than the copy. */
 struct mac_feed {
-    EVP_MAC_CTX *context;
+    struct rp_hmac *hmac;
     size_t length_bytes;
-    bool is_ok;
     uint8_t bytes[GATHER_BYTES];
 };
 
 static void feed_flush(struct mac_feed *feed)
 {
-    if (feed->length_bytes > 0 && feed->is_ok) {
-        feed->is_ok = EVP_MAC_update(feed->context, feed->bytes, feed->length_bytes) == 1;
-    }
+    rp_hmac_update(feed->hmac, rp_view_make(feed->bytes, feed->length_bytes));
     feed->length_bytes = 0;
 }
 
-static void feed_add(struct mac_feed *feed, struct rp_view view)
+static inline void feed_add(struct mac_feed *feed, struct rp_view view)
 {
     if (view.length_bytes > GATHER_BYTES - feed->length_bytes) {
         feed_flush(feed);
-    }
-    if (view.length_bytes > GATHER_BYTES) {
-        feed->is_ok =
-            feed->is_ok && EVP_MAC_update(feed->context, view.bytes, view.length_bytes) == 1;
+        rp_hmac_update(feed->hmac, view);
     } else if (view.length_bytes > 0) {
         memcpy(feed->bytes + feed->length_bytes, view.bytes, view.length_bytes);
         feed->length_bytes += view.length_bytes;
@@ -418,26 +263,19 @@ static void feed_add(struct mac_feed *feed, struct rp_view view)
 
 static void feed_begin(struct mac_feed *feed, const struct rp_auth *auth)
 {
-    feed->context = auth->context;
+    feed->hmac = auth->hmac;
     feed->length_bytes = 0;
-    /* No key: starts anew from the state that prepare_key left. */
-    feed->is_ok = EVP_MAC_init(auth->context, NULL, 0, NULL) == 1;
+    rp_hmac_begin(feed->hmac);
 }
 
-static int feed_end(struct mac_feed *feed, uint8_t digest_out[RP_SHA256_SIZE])
+static void feed_end(struct mac_feed *feed, uint8_t digest_out[RP_SHA256_SIZE])
 {
-    size_t length_bytes = 0;
     feed_flush(feed);
-    if (!feed->is_ok ||
-        EVP_MAC_final(feed->context, digest_out, &length_bytes, RP_SHA256_SIZE) != 1) {
-        return RP_ERR_NOMEM;
-    }
-    RP_ASSERT(length_bytes == RP_SHA256_SIZE);
-    return 0;
+    rp_hmac_end(feed->hmac, digest_out);
 }
 
-static int digest_fields(const struct rp_auth *auth, const struct field_list *list,
-                         uint8_t digest_out[RP_SHA256_SIZE])
+static void digest_fields(const struct rp_auth *auth, const struct field_list *list,
+                          uint8_t digest_out[RP_SHA256_SIZE])
 {
     uint8_t delimiter = auth->traits->mac_delimiter == RP_MAC_COLON ? ':' : '\0';
     struct mac_feed feed;
@@ -448,25 +286,25 @@ static int digest_fields(const struct rp_auth *auth, const struct field_list *li
         }
         feed_add(&feed, list->fields[index]);
     }
-    return feed_end(&feed, digest_out);
+    feed_end(&feed, digest_out);
 }
 
 /* wire.md 8.9: "4:join0:2:ab" are the fields "join", "" and "ab". */
 static void feed_measured(void *context, struct rp_view field)
 {
-    char length[DECIMAL_MAX];
-    feed_add(context, rp_auth_decimal_unsigned(field.length_bytes, length));
+    char length[RP_DECIMAL_MAX];
+    feed_add(context, rp_decimal_unsigned(field.length_bytes, length));
     feed_add(context, rp_view_text(":"));
     feed_add(context, field);
 }
 
-static int digest_message(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
-                          uint8_t digest_out[RP_SHA256_SIZE])
+static void digest_message(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
+                           uint8_t digest_out[RP_SHA256_SIZE])
 {
     struct mac_feed feed;
     feed_begin(&feed, auth);
     rp_auth_list_message(tuple, feed_measured, &feed);
-    return feed_end(&feed, digest_out);
+    feed_end(&feed, digest_out);
 }
 
 static int sign_raw(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
@@ -477,13 +315,15 @@ static int sign_raw(const struct rp_auth *auth, const struct rp_auth_tuple *tupl
         return RP_ERR_UNENCODABLE;
     }
     if (is_signed_whole(auth->traits, tuple->kind)) {
-        return digest_message(auth, tuple, digest_out);
+        digest_message(auth, tuple, digest_out);
+        return 0;
     }
     list_fields(auth, tuple, &list);
     if (!are_fields_signable(auth->traits, &list)) {
         return RP_ERR_UNENCODABLE;
     }
-    return digest_fields(auth, &list, digest_out);
+    digest_fields(auth, &list, digest_out);
+    return 0;
 }
 
 int rp_auth_sign(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
@@ -492,7 +332,7 @@ int rp_auth_sign(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
     uint8_t digest[RP_SHA256_SIZE];
     int error = sign_raw(auth, tuple, digest);
     if (error == 0) {
-        hex_write(digest, sizeof digest, mac_hex_out);
+        rp_hex_write(digest, mac_hex_out);
     }
     return error;
 }
@@ -523,11 +363,11 @@ static bool is_same_mac(const struct rp_traits *traits, const uint8_t digest[RP_
 {
     if (traits->mac_compare == RP_MAC_COMPARE_TEXT) {
         char hex[RP_SHA256_HEX];
-        hex_write(digest, RP_SHA256_SIZE, hex);
+        rp_hex_write(digest, hex);
         return mac.length_bytes == sizeof hex && CRYPTO_memcmp(hex, mac.bytes, sizeof hex) == 0;
     }
     uint8_t received[RP_SHA256_SIZE];
-    return hex_read_digest(mac, received) && CRYPTO_memcmp(digest, received, sizeof received) == 0;
+    return rp_hex_read(mac, received) && CRYPTO_memcmp(digest, received, sizeof received) == 0;
 }
 
 static bool is_signed_by(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,

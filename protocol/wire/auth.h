@@ -1,13 +1,14 @@
 /* MAC inputs, freshness and comparison of every era (wire.md 8). Pure: clocks and nonces are given.
  *
- * The key is fetched and its HMAC state prepared once per node (rp_auth_new); signing and checking
- * start from that state. The only copy of the secret is the library's, which wipes it on free. */
+ * The key is prepared once per node (rp_auth_new); signing and checking start from that state, which is
+ * wiped on free. No copy of the secret itself is kept. */
 #ifndef REPLISIM_PROTOCOL_WIRE_AUTH_H
 #define REPLISIM_PROTOCOL_WIRE_AUTH_H
 
 #include "protocol/base/types.h"
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
+#include "protocol/wire/sha256.h"
 
 /* The first field of today's join family. */
 enum rp_auth_kind {
@@ -65,8 +66,7 @@ RP_MUST_USE int rp_auth_accept_second(struct rp_auth *auth, struct rp_view secre
 void rp_auth_free(struct rp_auth *auth);
 
 /* The MAC as 64 lowercase hex characters, not terminated (wire.md 8.1). Errors: RP_ERR_UNENCODABLE
- * when the release has no MAC for this kind or signs no NUL inside a field (trait `mac_fields`),
- * RP_ERR_NOMEM. */
+ * when the release has no MAC for this kind or signs no NUL inside a field (trait `mac_fields`). */
 RP_MUST_USE int rp_auth_sign(const struct rp_auth *auth, const struct rp_auth_tuple *tuple,
                              char mac_hex_out[RP_SHA256_HEX]);
 
@@ -83,13 +83,5 @@ RP_MUST_USE int rp_auth_sign_answer(const struct rp_auth *auth, struct rp_view r
 /* True also where answers are not signed. */
 bool rp_auth_is_answer_right(const struct rp_auth *auth, struct rp_view request_nonce,
                              int64_t now_unix_s, struct rp_message *answer);
-
-/* SHA-256 of bytes as lowercase hex; the fetched algorithm and a reused context behind it. */
-struct rp_sha256; /* one running hash; reusable after rp_sha256_hex */
-RP_MUST_USE int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **hash_out);
-void rp_sha256_free(struct rp_sha256 *hash);
-void rp_sha256_begin(struct rp_sha256 *hash);
-void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes);
-void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX]);
 
 #endif

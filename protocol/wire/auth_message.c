@@ -1,5 +1,6 @@
 /* What a message signs that is signed whole (wire.md 8.9): a label, the nonce, what it says, and last the
  * time of signing. */
+#include "protocol/base/digits.h"
 #include "protocol/base/panic.h"
 #include "protocol/wire/auth_internal.h"
 
@@ -20,8 +21,8 @@ static void put_text(const struct list *list, const char *text)
 
 static void put_int(const struct list *list, int64_t value)
 {
-    char text[DECIMAL_MAX];
-    put(list, rp_auth_decimal_signed(value, text));
+    char text[RP_DECIMAL_MAX];
+    put(list, rp_decimal_signed(value, text));
 }
 
 static void put_bool(const struct list *list, bool value)
