@@ -1,186 +1,210 @@
 #include "protocol/wire/nonce_cache.h"
 
+#include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "protocol/base/table.h"
 #include "protocol/limits.h"
 
-#define KEY_BYTES_MAX       128
-#define SWEEP_NS            (RP_NONCE_SWEEP_S * RP_NS_PER_S)
-#define HEAP_CAPACITY_FIRST ((size_t)64)
-/* Set in a key's first byte when the rest is a digest, so that no short key equals a long one's. */
-#define KEY_IS_DIGEST 0x80u
+#define SWEEP_NS           (RP_NONCE_SWEEP_S * RP_NS_PER_S)
+#define SLOT_COUNT_MIN     ((size_t)32)
+#define GROUP_CAPACITY_MIN ((size_t)16)
 
+/* An expiry is monotonic ns, or a timestamp made unsigned, by the release's rule. */
 struct nonce {
-    uint64_t expiry; /* ordered: monotonic ns, or the timestamp made unsigned */
-    size_t heap_index;
-    size_t key_length_bytes;
-    uint8_t key[];
+    uint64_t key; /* 0: the slot is empty */
+    uint64_t expiry;
 };
 
+/* The nonces that have one expiry. */
+struct group {
+    uint64_t expiry;
+    size_t count;
+};
+
+/* Nonces are forgotten in the order of their expiry, so the highest forgotten expiry tells which slots are dead.
+ * Forgetting touches the groups only; dead slots go when the table is built anew. */
 struct rp_nonce_cache {
     const struct rp_alloc *alloc; /* borrowed */
     const struct rp_traits *traits;
-    size_t count_max;
-    struct rp_table by_key; /* of struct nonce, owned by the heap */
-    struct nonce **heap;    /* owned; the earliest expiry first */
-    size_t heap_count;
-    size_t heap_capacity;
-    struct rp_sha256 *long_key_hash; /* owned */
+    size_t count, count_max;
+    struct nonce *slots; /* owned; open addressing, at most three quarters in use */
+    size_t slot_count;
+    size_t used_slot_count; /* dead ones included */
+    struct group *groups;   /* owned; the earliest expiry first */
+    size_t group_count, group_capacity;
     bool has_swept;
     rp_time_ns swept_ns;
     bool has_forgotten;
     uint64_t forgotten_expiry; /* highest ever forgotten */
 };
 
-/* A key in the making, on the stack. */
-struct key {
-    uint8_t bytes[KEY_BYTES_MAX];
-    size_t length_bytes;
-};
-
 int rp_nonce_cache_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
                        size_t count_max, struct rp_nonce_cache **cache_out)
 {
+    RP_ASSERT(count_max <= UINT32_MAX / 2);
     struct rp_nonce_cache *cache = rp_allocate_zeroed(alloc, sizeof *cache);
-    *cache_out = NULL;
+    *cache_out = cache;
     if (cache == NULL) {
         return RP_ERR_NOMEM;
     }
     cache->alloc = alloc;
     cache->traits = traits;
     cache->count_max = count_max;
-    rp_table_init(&cache->by_key, alloc);
-    int error = rp_sha256_new(alloc, &cache->long_key_hash);
-    if (error != 0) {
-        rp_nonce_cache_free(cache);
-        return error;
-    }
-    *cache_out = cache;
     return 0;
 }
 
 void rp_nonce_cache_free(struct rp_nonce_cache *cache)
 {
-    if (cache == NULL) {
-        return;
+    if (cache != NULL) {
+        rp_release(cache->alloc, cache->slots);
+        rp_release(cache->alloc, cache->groups);
+        rp_release(cache->alloc, cache);
     }
-    for (size_t index = 0; index < cache->heap_count; index += 1) {
-        rp_release(cache->alloc, cache->heap[index]);
-    }
-    rp_release(cache->alloc, cache->heap);
-    rp_table_clear(&cache->by_key);
-    rp_sha256_free(cache->long_key_hash);
-    rp_release(cache->alloc, cache);
 }
 
 size_t rp_nonce_cache_count(const struct rp_nonce_cache *cache)
 {
-    return cache->heap_count;
+    return cache->count;
 }
 
-/* ---- Heap ------------------------------------------------------------------------------------ */
+/* ---- Slots ----------------------------------------------------------------------------------- */
 
-static void heap_place(struct rp_nonce_cache *cache, size_t index, struct nonce *nonce)
+static bool is_forgotten(const struct rp_nonce_cache *cache, uint64_t expiry)
 {
-    cache->heap[index] = nonce;
-    nonce->heap_index = index;
+    return cache->has_forgotten && expiry <= cache->forgotten_expiry;
 }
 
-static void heap_rise(struct rp_nonce_cache *cache, struct nonce *nonce)
+static bool is_live(const struct rp_nonce_cache *cache, const struct nonce *slot)
 {
-    size_t index = nonce->heap_index;
-    while (index > 0 && cache->heap[(index - 1) / 2]->expiry > nonce->expiry) {
-        heap_place(cache, index, cache->heap[(index - 1) / 2]);
-        index = (index - 1) / 2;
+    return slot->key != 0 && !is_forgotten(cache, slot->expiry);
+}
+
+/* The slot with that key, or the empty one where it belongs. */
+static struct nonce *find_slot(struct nonce *slots, size_t slot_count, uint64_t key)
+{
+    size_t index = (size_t)((key >> 32) * slot_count >> 32);
+    while (slots[index].key != 0 && slots[index].key != key) {
+        index = index + 1 == slot_count ? 0 : index + 1;
     }
-    heap_place(cache, index, nonce);
+    return &slots[index];
 }
 
-static void heap_sink(struct rp_nonce_cache *cache, struct nonce *nonce)
+/* NULL: not remembered. */
+static struct nonce *find(const struct rp_nonce_cache *cache, uint64_t key)
 {
-    size_t index = nonce->heap_index;
-    for (;;) {
-        size_t child = 2 * index + 1;
-        if (child >= cache->heap_count) {
-            break;
-        }
-        if (child + 1 < cache->heap_count &&
-            cache->heap[child + 1]->expiry < cache->heap[child]->expiry) {
-            child += 1;
-        }
-        if (cache->heap[child]->expiry >= nonce->expiry) {
-            break;
-        }
-        heap_place(cache, index, cache->heap[child]);
-        index = child;
-    }
-    heap_place(cache, index, nonce);
+    struct nonce *slot = cache->count == 0 ? NULL : find_slot(cache->slots, cache->slot_count, key);
+    return slot != NULL && is_live(cache, slot) ? slot : NULL;
 }
 
-static bool heap_reserve(struct rp_nonce_cache *cache)
+/* Room for one more: if need be a new table, half filled by the live nonces. */
+static bool reserve_slot(struct rp_nonce_cache *cache)
 {
-    if (cache->heap_count < cache->heap_capacity) {
+    if (cache->used_slot_count < cache->slot_count / 4 * 3) {
         return true;
     }
-    size_t capacity = cache->heap_capacity == 0 ? HEAP_CAPACITY_FIRST : cache->heap_capacity * 2;
-    struct nonce **heap = rp_resize(cache->alloc, cache->heap, capacity * sizeof(struct nonce *));
-    if (heap == NULL) {
+    size_t slot_count = 2 * cache->count + SLOT_COUNT_MIN;
+    struct nonce *slots = rp_allocate_zeroed(cache->alloc, slot_count * sizeof *slots);
+    if (slots == NULL) {
         return false;
     }
-    cache->heap = heap;
-    cache->heap_capacity = capacity;
+    cache->used_slot_count = 0;
+    for (size_t index = 0; index < cache->slot_count; index += 1) {
+        if (is_live(cache, &cache->slots[index])) {
+            *find_slot(slots, slot_count, cache->slots[index].key) = cache->slots[index];
+            cache->used_slot_count += 1;
+        }
+    }
+    RP_ASSERT(cache->used_slot_count == cache->count);
+    rp_release(cache->alloc, cache->slots);
+    cache->slots = slots;
+    cache->slot_count = slot_count;
     return true;
+}
+
+/* ---- Groups ---------------------------------------------------------------------------------- */
+
+/* How many groups expire before that. */
+static size_t groups_below(const struct rp_nonce_cache *cache, uint64_t expiry)
+{
+    size_t low = 0, high = cache->group_count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (cache->groups[middle].expiry < expiry) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+static bool reserve_group(struct rp_nonce_cache *cache)
+{
+    if (cache->group_count < cache->group_capacity) {
+        return true;
+    }
+    size_t capacity = cache->group_capacity == 0 ? GROUP_CAPACITY_MIN : cache->group_capacity * 2;
+    struct group *groups = rp_resize(cache->alloc, cache->groups, capacity * sizeof *groups);
+    if (groups == NULL) {
+        return false;
+    }
+    cache->groups = groups;
+    cache->group_capacity = capacity;
+    return true;
+}
+
+/* After reserve_group. */
+static void join_group(struct rp_nonce_cache *cache, uint64_t expiry)
+{
+    size_t index = groups_below(cache, expiry);
+    struct group *group = &cache->groups[index];
+    if (index == cache->group_count || group->expiry != expiry) {
+        memmove(group + 1, group, (cache->group_count - index) * sizeof *group);
+        *group = (struct group){.expiry = expiry};
+        cache->group_count += 1;
+    }
+    group->count += 1;
 }
 
 /* ---- Remembering and forgetting -------------------------------------------------------------- */
 
-static void forget_first(struct rp_nonce_cache *cache)
-{
-    struct nonce *nonce = cache->heap[0];
-    void *removed =
-        rp_table_remove(&cache->by_key, rp_view_make(nonce->key, nonce->key_length_bytes));
-    RP_ASSERT(removed == nonce);
-    cache->heap_count -= 1;
-    if (cache->heap_count > 0) {
-        heap_place(cache, 0, cache->heap[cache->heap_count]);
-        heap_sink(cache, cache->heap[0]);
-    }
-    if (!cache->has_forgotten || nonce->expiry > cache->forgotten_expiry) {
-        cache->has_forgotten = true;
-        cache->forgotten_expiry = nonce->expiry;
-    }
-    rp_release(cache->alloc, nonce);
-}
-
 static void forget_below(struct rp_nonce_cache *cache, uint64_t limit)
 {
-    while (cache->heap_count > 0 && cache->heap[0]->expiry < limit) {
-        forget_first(cache);
+    size_t gone = 0;
+    for (; gone < cache->group_count && cache->groups[gone].expiry < limit; gone += 1) {
+        cache->count -= cache->groups[gone].count;
+        cache->has_forgotten = true;
+        cache->forgotten_expiry = cache->groups[gone].expiry;
+    }
+    if (gone > 0) {
+        cache->group_count -= gone;
+        memmove(cache->groups, cache->groups + gone, cache->group_count * sizeof *cache->groups);
     }
 }
 
-static enum rp_nonce_verdict remember(struct rp_nonce_cache *cache, const struct key *key,
-                                      uint64_t expiry)
+static enum rp_nonce_verdict remember(struct rp_nonce_cache *cache, uint64_t key, uint64_t expiry)
 {
-    if (cache->heap_count >= cache->count_max || !heap_reserve(cache)) {
+    RP_ASSERT(!is_forgotten(cache, expiry));
+    if (cache->count >= cache->count_max || !reserve_slot(cache) || !reserve_group(cache)) {
         return RP_NONCE_FULL;
     }
-    struct nonce *nonce = rp_allocate(cache->alloc, sizeof *nonce + key->length_bytes);
-    if (nonce == NULL) {
+    struct nonce *slot = find_slot(cache->slots, cache->slot_count, key);
+    cache->used_slot_count += slot->key == 0;
+    *slot = (struct nonce){key, expiry};
+    join_group(cache, expiry);
+    cache->count += 1;
+    return RP_NONCE_FRESH;
+}
+
+static enum rp_nonce_verdict renew(struct rp_nonce_cache *cache, struct nonce *nonce,
+                                   uint64_t expiry)
+{
+    if (!reserve_group(cache)) {
         return RP_NONCE_FULL;
     }
+    cache->groups[groups_below(cache, nonce->expiry)].count -= 1;
     nonce->expiry = expiry;
-    nonce->key_length_bytes = key->length_bytes;
-    memcpy(nonce->key, key->bytes, key->length_bytes);
-    struct rp_view view = rp_view_make(nonce->key, nonce->key_length_bytes);
-    if (rp_table_put(&cache->by_key, view, nonce, NULL) != 0) {
-        rp_release(cache->alloc, nonce);
-        return RP_NONCE_FULL;
-    }
-    nonce->heap_index = cache->heap_count;
-    cache->heap_count += 1;
-    heap_rise(cache, nonce);
+    join_group(cache, expiry);
     return RP_NONCE_FRESH;
 }
 
@@ -198,37 +222,23 @@ static uint8_t label_of(const struct rp_nonce_cache *cache, enum rp_auth_kind ki
                                                      : kind);
 }
 
-static void make_key(struct rp_nonce_cache *cache, enum rp_auth_kind kind, struct rp_view node_id,
-                     struct rp_view nonce, struct key *key)
+/* Never 0. */
+static uint64_t key_of(const struct rp_nonce_cache *cache, enum rp_auth_kind kind,
+                       struct rp_view node_id, struct rp_view nonce)
 {
-    static const uint8_t DELIMITER[1] = {0};
-    uint8_t label = label_of(cache, kind);
-    size_t length = 1 + node_id.length_bytes + 1 + nonce.length_bytes;
-    struct rp_view parts[] = {node_id, rp_view_make(DELIMITER, 1), nonce};
-    key->length_bytes = 1;
-    if (length > KEY_BYTES_MAX) {
-        key->bytes[0] = (uint8_t)(label | KEY_IS_DIGEST);
-        rp_sha256_begin(cache->long_key_hash);
-        for (int part = 0; part < 3; part += 1) {
-            rp_sha256_update(cache->long_key_hash, parts[part]);
-        }
-        rp_sha256_hex(cache->long_key_hash, (char *)key->bytes + 1);
-        key->length_bytes += RP_SHA256_HEX;
-        return;
-    }
-    key->bytes[0] = label;
-    for (int part = 0; part < 3; part += 1) {
-        if (parts[part].length_bytes > 0) {
-            memcpy(key->bytes + key->length_bytes, parts[part].bytes, parts[part].length_bytes);
-            key->length_bytes += parts[part].length_bytes;
-        }
-    }
+    struct rp_mixer mixer;
+    rp_mixer_begin(&mixer);
+    rp_mixer_number(&mixer, label_of(cache, kind));
+    rp_mixer_view(&mixer, node_id);
+    rp_mixer_view(&mixer, nonce);
+    rp_mixer_finish(&mixer);
+    return mixer.low == 0 ? 1 : mixer.low;
 }
 
 /* ---- The two rules --------------------------------------------------------------------------- */
 
 /* wire.md 8.5: 300 s or 601 s from first sight. What is past that but not swept is as good as gone. */
-static enum rp_nonce_verdict track_first_sight(struct rp_nonce_cache *cache, const struct key *key,
+static enum rp_nonce_verdict track_first_sight(struct rp_nonce_cache *cache, uint64_t key,
                                                rp_time_ns now_ns)
 {
     bool is_long = cache->traits->replay_memory == RP_REPLAY_ALL_BUT_FETCHES;
@@ -239,16 +249,11 @@ static enum rp_nonce_verdict track_first_sight(struct rp_nonce_cache *cache, con
         cache->swept_ns = now_ns;
         forget_below(cache, now_ns + 1);
     }
-    struct nonce *known = rp_table_get(&cache->by_key, rp_view_make(key->bytes, key->length_bytes));
+    struct nonce *known = find(cache, key);
     if (known == NULL) {
         return remember(cache, key, now_ns + lifetime_ns);
     }
-    if (known->expiry > now_ns) {
-        return RP_NONCE_REPLAY;
-    }
-    known->expiry = now_ns + lifetime_ns;
-    heap_sink(cache, known);
-    return RP_NONCE_FRESH;
+    return known->expiry > now_ns ? RP_NONCE_REPLAY : renew(cache, known, now_ns + lifetime_ns);
 }
 
 /* Order of signed seconds kept among unsigned numbers. */
@@ -260,17 +265,17 @@ static uint64_t ordered_second(int64_t second)
 /* For as long as the timestamp could be accepted; the expiry is the timestamp itself, to be compared
  * with the oldest acceptable second. A stamp that may have been forgotten is stale even when the
  * wall clock was set back since. */
-static enum rp_nonce_verdict track_timestamp(struct rp_nonce_cache *cache, const struct key *key,
+static enum rp_nonce_verdict track_timestamp(struct rp_nonce_cache *cache, uint64_t key,
                                              int64_t timestamp, int64_t now_unix_s)
 {
     uint64_t expiry = ordered_second(timestamp);
     if (now_unix_s >= INT64_MIN + RP_MAC_TOLERANCE_S) {
         forget_below(cache, ordered_second(now_unix_s - RP_MAC_TOLERANCE_S));
     }
-    if (rp_table_get(&cache->by_key, rp_view_make(key->bytes, key->length_bytes)) != NULL) {
+    if (find(cache, key) != NULL) {
         return RP_NONCE_REPLAY;
     }
-    if (cache->has_forgotten && expiry <= cache->forgotten_expiry) {
+    if (is_forgotten(cache, expiry)) {
         return RP_NONCE_STALE;
     }
     return remember(cache, key, expiry);
@@ -291,12 +296,11 @@ enum rp_nonce_verdict rp_nonce_cache_track(struct rp_nonce_cache *cache, enum rp
                                            struct rp_view node_id, struct rp_view nonce,
                                            int64_t timestamp, rp_time_ns now_ns, int64_t now_unix_s)
 {
-    struct key key;
     enum rp_replay_memory memory = cache->traits->replay_memory;
     if (!is_remembered(memory, kind)) {
         return RP_NONCE_FRESH;
     }
-    make_key(cache, kind, node_id, nonce, &key);
-    return memory == RP_REPLAY_EVERY_KIND ? track_timestamp(cache, &key, timestamp, now_unix_s)
-                                          : track_first_sight(cache, &key, now_ns);
+    uint64_t key = key_of(cache, kind, node_id, nonce);
+    return memory == RP_REPLAY_EVERY_KIND ? track_timestamp(cache, key, timestamp, now_unix_s)
+                                          : track_first_sight(cache, key, now_ns);
 }

@@ -15,8 +15,11 @@
  *   every stamp not above it is STALE from then on.
  *
  * A nonce is known by its message kind (but for "all but fetches"), node id and text. The plain and the bound one of a
- * kind are one, since one request carries both MACs and must not count as new when one is cut away. Keys
- * over 128 bytes are kept as their SHA-256, so the memory per nonce is bounded. */
+ * kind are one, since one request carries both MACs and must not count as new when one is cut away.
+ *
+ * Of these a digest of 64 bits is kept. Equal nonces have equal digests, so no replay passes. A new nonce
+ * is taken for a replay when its digest is that of another: in a full cache, one in 2 * 10^13. The digest need
+ * not be cryptographic, since only those who hold the secret get an entry, and none knows another's next nonce. */
 #ifndef REPLISIM_PROTOCOL_WIRE_NONCE_CACHE_H
 #define REPLISIM_PROTOCOL_WIRE_NONCE_CACHE_H
 
@@ -39,7 +42,7 @@ RP_MUST_USE int rp_nonce_cache_new(const struct rp_traits *traits, const struct 
 void rp_nonce_cache_free(struct rp_nonce_cache *cache);
 
 /* Anything but FRESH: refuse the message. `timestamp` is the message's, in Unix seconds, and has
- * passed rp_auth_check at `now_unix_s`. Amortised O(log count). */
+ * passed rp_auth_check at `now_unix_s`. Amortised O(log count) while stamps come roughly in order. */
 enum rp_nonce_verdict rp_nonce_cache_track(struct rp_nonce_cache *cache, enum rp_auth_kind kind,
                                            struct rp_view node_id, struct rp_view nonce,
                                            int64_t timestamp, rp_time_ns now_ns,

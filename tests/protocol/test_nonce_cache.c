@@ -279,18 +279,86 @@ START_TEST(no_memory_refuses_and_recovers)
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
     for (int index = 0; index < 200; index += 1) {
         snprintf(nonce, sizeof nonce, "%d", index);
-        memory.fail_at = memory.call_count + 1 + (size_t)index % 4;
-        enum rp_nonce_verdict verdict = fetch_at(nonce, 0, 0);
+        memory.fail_at = memory.call_count + 1;
+        enum rp_nonce_verdict verdict = fetch_at(nonce, index, 0);
         memory.fail_at = 0;
         if (verdict != RP_NONCE_FRESH) {
             ck_assert_int_eq(verdict, RP_NONCE_FULL);
-            ck_assert_int_eq(fetch_at(nonce, 0, 0), RP_NONCE_FRESH);
+            ck_assert_int_eq(fetch_at(nonce, index, 0), RP_NONCE_FRESH);
             refused += 1;
         }
-        ck_assert_int_eq(fetch_at(nonce, 0, 0), RP_NONCE_REPLAY);
+        ck_assert_int_eq(fetch_at(nonce, index, 0), RP_NONCE_REPLAY);
     }
-    ck_assert_uint_gt(refused, 10);
+    ck_assert_uint_gt(refused, 5);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 200);
+}
+END_TEST
+
+#define MODEL_NONCES 400
+
+/* The rule of `current`, the plain way. */
+struct model {
+    bool is_held[MODEL_NONCES];
+    int64_t stamps[MODEL_NONCES];
+    size_t count, count_max;
+    int64_t forgotten;
+};
+
+static enum rp_nonce_verdict model_track(struct model *model, size_t nonce, int64_t stamp,
+                                         int64_t wall)
+{
+    for (size_t index = 0; index < MODEL_NONCES; index += 1) {
+        int64_t held = model->stamps[index];
+        if (model->is_held[index] && held < wall - RP_MAC_TOLERANCE_S) {
+            model->is_held[index] = false;
+            model->count -= 1;
+            model->forgotten = held > model->forgotten ? held : model->forgotten;
+        }
+    }
+    if (model->is_held[nonce]) {
+        return RP_NONCE_REPLAY;
+    }
+    if (stamp <= model->forgotten) {
+        return RP_NONCE_STALE;
+    }
+    if (model->count == model->count_max) {
+        return RP_NONCE_FULL;
+    }
+    model->is_held[nonce] = true;
+    model->stamps[nonce] = stamp;
+    model->count += 1;
+    return RP_NONCE_FRESH;
+}
+
+static uint32_t draw(uint64_t *state, uint32_t bound)
+{
+    *state = *state * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return (uint32_t)(*state >> 33) % bound;
+}
+
+/* Nonces come again before and after they were forgotten, while the clock jumps both ways. */
+START_TEST(verdicts_agree_with_a_plain_list)
+{
+    struct model model = {.count_max = 150, .forgotten = INT64_MIN};
+    size_t verdict_counts[RP_NONCE_FULL + 1] = {0};
+    uint64_t state = 1;
+    int64_t wall = 0;
+    char text[24];
+    use(RP_RELEASE_CURRENT, model.count_max);
+    for (int round = 0; round < 10000; round += 1) {
+        wall += draw(&state, 200) == 0 ? (int64_t)draw(&state, 1000) - 500 : draw(&state, 3);
+        size_t nonce = draw(&state, MODEL_NONCES);
+        int64_t stamp = wall - RP_MAC_TOLERANCE_S + draw(&state, 2 * RP_MAC_TOLERANCE_S + 1);
+        snprintf(text, sizeof text, "%zu", nonce);
+        enum rp_nonce_verdict verdict = model_track(&model, nonce, stamp, wall);
+        ck_assert_msg(fetch_at(text, stamp, wall) == verdict &&
+                          rp_nonce_cache_count(cache) == model.count,
+                      "round %d", round);
+        verdict_counts[verdict] += 1;
+    }
+    for (int verdict = 0; verdict <= RP_NONCE_FULL; verdict += 1) {
+        ck_assert_uint_gt(verdict_counts[verdict], 100);
+    }
 }
 END_TEST
 
@@ -316,6 +384,7 @@ int main(void)
     tcase_add_test(tc, stamps_in_any_order_expire_in_order);
     tcase_add_test(tc, long_nonces_differ_in_their_last_byte);
     tcase_add_test(tc, no_memory_refuses_and_recovers);
+    tcase_add_test(tc, verdicts_agree_with_a_plain_list);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
