@@ -45,47 +45,14 @@ static int buffer_grow(struct rp_buffer *buffer, size_t needed_bytes)
     return RP_OK;
 }
 
-int rp_buffer_extend(struct rp_buffer *buffer, size_t length_bytes, uint8_t **bytes_out)
+int rp_buffer_reserve(struct rp_buffer *buffer, size_t length_bytes)
 {
     RP_ASSERT(buffer->length_bytes <= buffer->max_bytes);
     if (length_bytes > buffer->max_bytes - buffer->length_bytes) {
         return RP_ERR_TOO_LARGE;
     }
     size_t needed_bytes = buffer->length_bytes + length_bytes;
-    if (needed_bytes > buffer->capacity_bytes) {
-        int error = buffer_grow(buffer, needed_bytes);
-        if (error != RP_OK) {
-            return error;
-        }
-    }
-    *bytes_out = length_bytes == 0 ? NULL : buffer->bytes + buffer->length_bytes;
-    buffer->length_bytes = needed_bytes;
-    return RP_OK;
-}
-
-int rp_buffer_append(struct rp_buffer *buffer, struct rp_view view)
-{
-    uint8_t *room;
-    int error = rp_buffer_extend(buffer, view.length_bytes, &room);
-    if (error == RP_OK && view.length_bytes != 0) {
-        memcpy(room, view.bytes, view.length_bytes);
-    }
-    return error;
-}
-
-int rp_buffer_append_byte(struct rp_buffer *buffer, uint8_t byte)
-{
-    uint8_t *room;
-    int error = rp_buffer_extend(buffer, 1, &room);
-    if (error == RP_OK) {
-        *room = byte;
-    }
-    return error;
-}
-
-int rp_buffer_append_text(struct rp_buffer *buffer, const char *text)
-{
-    return rp_buffer_append(buffer, rp_view_text(text));
+    return needed_bytes > buffer->capacity_bytes ? buffer_grow(buffer, needed_bytes) : RP_OK;
 }
 
 struct rp_arena_block {

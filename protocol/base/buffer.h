@@ -2,6 +2,7 @@
 #ifndef REPLISIM_PROTOCOL_BASE_BUFFER_H
 #define REPLISIM_PROTOCOL_BASE_BUFFER_H
 
+#include "protocol/base/error.h"
 #include "protocol/base/types.h"
 
 struct rp_buffer {
@@ -23,13 +24,48 @@ static inline struct rp_view rp_buffer_view(const struct rp_buffer *buffer)
     return rp_view_make(buffer->bytes, buffer->length_bytes);
 }
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE; nothing appended then. */
-RP_MUST_USE int rp_buffer_append(struct rp_buffer *buffer, struct rp_view view);
-RP_MUST_USE int rp_buffer_append_byte(struct rp_buffer *buffer, uint8_t byte);
-RP_MUST_USE int rp_buffer_append_text(struct rp_buffer *buffer, const char *text);
+/* Errors of all that follow: RP_ERR_NOMEM, RP_ERR_TOO_LARGE; nothing appended then. They are inline because
+ * messages are written in pieces of a few bytes. */
+
+/* Makes sure that so many more bytes fit. */
+RP_MUST_USE int rp_buffer_reserve(struct rp_buffer *buffer, size_t length_bytes);
+
 /* Room for that many more bytes, uninitialised, counted into the length. */
-RP_MUST_USE int rp_buffer_extend(struct rp_buffer *buffer, size_t length_bytes,
-                                 uint8_t **bytes_out);
+RP_MUST_USE static inline int rp_buffer_extend(struct rp_buffer *buffer, size_t length_bytes,
+                                               uint8_t **bytes_out)
+{
+    size_t limit_bytes =
+        buffer->capacity_bytes < buffer->max_bytes ? buffer->capacity_bytes : buffer->max_bytes;
+    if (length_bytes > limit_bytes - buffer->length_bytes) {
+        int error = rp_buffer_reserve(buffer, length_bytes);
+        if (error != RP_OK) {
+            return error;
+        }
+    }
+    *bytes_out = length_bytes == 0 ? NULL : buffer->bytes + buffer->length_bytes;
+    buffer->length_bytes += length_bytes;
+    return RP_OK;
+}
+
+RP_MUST_USE static inline int rp_buffer_append(struct rp_buffer *buffer, struct rp_view view)
+{
+    uint8_t *room;
+    int error = rp_buffer_extend(buffer, view.length_bytes, &room);
+    if (error == RP_OK && view.length_bytes != 0) {
+        memcpy(room, view.bytes, view.length_bytes);
+    }
+    return error;
+}
+
+RP_MUST_USE static inline int rp_buffer_append_byte(struct rp_buffer *buffer, uint8_t byte)
+{
+    return rp_buffer_append(buffer, rp_view_make(&byte, 1));
+}
+
+RP_MUST_USE static inline int rp_buffer_append_text(struct rp_buffer *buffer, const char *text)
+{
+    return rp_buffer_append(buffer, rp_view_text(text));
+}
 
 /* Memory for one step or one message: allocations are bumped off blocks, freed in one go. */
 struct rp_arena_block;

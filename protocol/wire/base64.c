@@ -4,16 +4,30 @@
 
 #define NO 255 /* not of the alphabet */
 
-static const uint8_t VALUES[128] = {
-    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
-    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, 62,
-    NO, NO, NO, 63, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, NO, NO, NO, NO, NO, NO, NO, 0,
-    1,  2,  3,  4,  5,  6,  7,  8,  9,  10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22,
-    23, 24, 25, NO, NO, NO, NO, NO, NO, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38,
-    39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50, 51, NO, NO, NO, NO, NO,
+static const uint8_t VALUES[256] = {
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, 62, NO, NO, NO, 63,
+    52, 53, 54, 55, 56, 57, 58, 59, 60, 61, NO, NO, NO, NO, NO, NO, NO, 0,  1,  2,  3,  4,  5,  6,
+    7,  8,  9,  10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, NO, NO, NO, NO, NO,
+    NO, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 47, 48,
+    49, 50, 51, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
+    NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO, NO,
 };
 
 static const char ALPHABET[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+static inline void put_group(uint8_t first, uint8_t second, uint8_t third, uint8_t out[4])
+{
+    uint32_t group = (uint32_t)first << 16 | (uint32_t)second << 8 | third;
+    out[0] = (uint8_t)ALPHABET[group >> 18];
+    out[1] = (uint8_t)ALPHABET[group >> 12 & 63];
+    out[2] = (uint8_t)ALPHABET[group >> 6 & 63];
+    out[3] = (uint8_t)ALPHABET[group & 63];
+}
 
 int rp_base64_append(struct rp_buffer *text_out, struct rp_view bytes)
 {
@@ -22,22 +36,17 @@ int rp_base64_append(struct rp_buffer *text_out, struct rp_view bytes)
     if (error != RP_OK) {
         return error;
     }
-    for (size_t at = 0; at < bytes.length_bytes; at += 3, out += 4) {
-        size_t left = bytes.length_bytes - at;
-        uint32_t group = (uint32_t)bytes.bytes[at] << 16;
-        group |= left > 1 ? (uint32_t)bytes.bytes[at + 1] << 8 : 0;
-        group |= left > 2 ? bytes.bytes[at + 2] : 0;
-        out[0] = (uint8_t)ALPHABET[group >> 18];
-        out[1] = (uint8_t)ALPHABET[group >> 12 & 63];
-        out[2] = left > 1 ? (uint8_t)ALPHABET[group >> 6 & 63] : '=';
-        out[3] = left > 2 ? (uint8_t)ALPHABET[group & 63] : '=';
+    size_t at = 0;
+    for (; bytes.length_bytes - at >= 3; at += 3, out += 4) {
+        put_group(bytes.bytes[at], bytes.bytes[at + 1], bytes.bytes[at + 2], out);
+    }
+    if (at < bytes.length_bytes) {
+        bool has_two = bytes.length_bytes - at == 2;
+        put_group(bytes.bytes[at], has_two ? bytes.bytes[at + 1] : 0, 0, out);
+        out[2] = has_two ? out[2] : '=';
+        out[3] = '=';
     }
     return RP_OK;
-}
-
-static uint8_t value_of(uint8_t letter)
-{
-    return letter < 128 ? VALUES[letter] : NO;
 }
 
 struct base64_reader {
@@ -50,10 +59,10 @@ struct base64_reader {
 static void take_plain_groups(struct base64_reader *reader)
 {
     while (reader->end - reader->at >= 4) {
-        uint32_t a = value_of(reader->at[0]);
-        uint32_t b = value_of(reader->at[1]);
-        uint32_t c = value_of(reader->at[2]);
-        uint32_t d = value_of(reader->at[3]);
+        uint32_t a = VALUES[reader->at[0]];
+        uint32_t b = VALUES[reader->at[1]];
+        uint32_t c = VALUES[reader->at[2]];
+        uint32_t d = VALUES[reader->at[3]];
         if ((a | b | c | d) > 63) {
             return;
         }
@@ -99,10 +108,10 @@ static int take_odd_group(struct base64_reader *reader)
         if (is_padded) {
             break;
         }
-        if (value_of(letter) == NO) {
+        if (VALUES[letter] == NO) {
             return -1;
         }
-        group = group << 6 | value_of(letter);
+        group = group << 6 | VALUES[letter];
         count += 1;
     }
     if (count == 0 && !is_padded) {

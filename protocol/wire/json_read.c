@@ -54,7 +54,27 @@ static struct rp_view field_name(const struct rp_json_field *field)
     return rp_view_make(field->prefix + 2, (size_t)field->prefix_length - 4);
 }
 
-/* Honest peers write keys in our order: looking on from `*hint` finds them at the first try. */
+/* Honest peers write keys as we do, and in our order: one of the rows from `*hint` on is then at hand letter for
+ * letter, with its quotes and colon, and is passed without a scan. NULL: not so. */
+static const struct rp_json_field *
+take_expected_key(struct rp_json_reader *reader, const struct rp_json_shape *shape, size_t *hint)
+{
+    size_t left_bytes = (size_t)(reader->end - reader->at);
+    for (size_t index = *hint; index < shape->field_count; index++) {
+        const struct rp_json_field *field = &shape->fields[index];
+        size_t length_bytes = (size_t)field->prefix_length - 1; /* without the comma */
+        if (length_bytes <= left_bytes && reader->at[length_bytes - 1] == ':' &&
+            memcmp(reader->at, field->prefix + 1, length_bytes) == 0 &&
+            (field->needs & ~reader->features) == 0) {
+            reader->at += length_bytes;
+            *hint = index + 1;
+            return field;
+        }
+    }
+    return NULL;
+}
+
+/* The very name is preferred to one that the key folds to. */
 static const struct rp_json_field *match_key(const struct rp_json_reader *reader,
                                              const struct rp_json_shape *shape, struct rp_view key,
                                              size_t *hint)
@@ -144,7 +164,7 @@ static bool parse_digits(struct rp_view digits, uint64_t *value_out)
             return false;
         }
         uint64_t digit = (uint64_t)(digits.bytes[i] - '0');
-        if (value > (UINT64_MAX - digit) / 10) {
+        if (value >= UINT64_MAX / 10 && value > (UINT64_MAX - digit) / 10) {
             return false;
         }
         value = value * 10 + digit;
@@ -211,7 +231,7 @@ static int read_bool(struct rp_json_reader *reader, bool *out)
         return refuse_value(reader, RP_ERR_TYPE);
     }
     *out = byte == 't';
-    return rp_json_scan_literal(reader, byte == 't' ? "true" : "false");
+    return *out ? rp_json_scan_literal(reader, "true") : rp_json_scan_literal(reader, "false");
 }
 
 /* wire.md 4.6: the raw text is what counts, and no other kind of value is a time. */
@@ -416,6 +436,22 @@ static int read_member(struct rp_json_reader *reader, const struct rp_json_field
     return RP_ERR_INVALID;
 }
 
+/* A key and its value. */
+static int read_pair(struct rp_json_reader *reader, const struct rp_json_shape *shape, size_t *hint,
+                     void *target)
+{
+    const struct rp_json_field *field = take_expected_key(reader, shape, hint);
+    if (field == NULL) {
+        struct rp_json_scanned key;
+        int error = rp_json_scan_key(reader, &key);
+        if (error != RP_OK) {
+            return error;
+        }
+        field = find_field(reader, shape, &key, hint);
+    }
+    return field == NULL ? rp_json_skip_value(reader) : read_member(reader, field, target);
+}
+
 /* At the opening brace. Recurses only as deep as shapes nest in each other. */
 static int decode_members(struct rp_json_reader *reader, const struct rp_json_shape *shape,
                           void *target)
@@ -427,13 +463,7 @@ static int decode_members(struct rp_json_reader *reader, const struct rp_json_sh
     }
     if (!rp_json_take(reader, '}')) {
         do {
-            struct rp_json_scanned key;
-            error = rp_json_scan_key(reader, &key);
-            if (error != RP_OK) {
-                return error;
-            }
-            const struct rp_json_field *field = find_field(reader, shape, &key, &hint);
-            error = field == NULL ? rp_json_skip_value(reader) : read_member(reader, field, target);
+            error = read_pair(reader, shape, &hint, target);
             if (error != RP_OK) {
                 return error;
             }

@@ -1,5 +1,7 @@
 #include "protocol/wire/json_scan.h"
 
+#include "protocol/wire/lanes.h"
+
 /* ---- Characters ------------------------------------------------------------------------------ */
 
 size_t rp_utf8_length(const uint8_t *at, const uint8_t *end)
@@ -68,19 +70,18 @@ static int32_t hex_four(const uint8_t *at, const uint8_t *end)
 
 /* ---- Strings --------------------------------------------------------------------------------- */
 
-/* Eight bytes at a time while none is a quote, a backslash, a control byte or non-ASCII. */
+/* Up to the first quote, backslash, control byte or byte beyond ASCII. */
 static const uint8_t *skip_plain(const uint8_t *at, const uint8_t *end)
 {
-    const uint64_t ones = UINT64_C(0x0101010101010101);
-    while (end - at >= 8) {
-        uint64_t word;
-        memcpy(&word, at, sizeof word);
-        uint64_t stop = (word - ones * 0x20) | ((word ^ ones * '"') - ones) |
-                        ((word ^ ones * '\\') - ones) | word;
-        if ((stop & ones * 0x80) != 0) {
-            return at;
+    for (; (size_t)(end - at) >= RP_LANE_COUNT; at += RP_LANE_COUNT) {
+        rp_lanes bytes = rp_lanes_load(at);
+        rp_lanes stops = (bytes < ' ') | (bytes == '"') | (bytes == '\\');
+        if (rp_lanes_any(stops)) {
+            return at + rp_lanes_first(stops);
         }
-        at += 8;
+    }
+    while (at < end && *at >= ' ' && *at < 0x80 && *at != '"' && *at != '\\') {
+        at += 1;
     }
     return at;
 }
@@ -103,33 +104,36 @@ static int skip_escape(struct rp_json_reader *reader)
     return RP_OK;
 }
 
+/* From the first byte that is not plain up to the closing quote. */
+static int skip_mixed(struct rp_json_reader *reader, struct rp_json_scanned *out)
+{
+    for (uint8_t byte; (byte = rp_json_peek(reader)) != '"';) {
+        if (byte < 0x20) {
+            return RP_ERR_SYNTAX; /* a raw control byte, or the end */
+        }
+        if (byte != '\\') {
+            out->has_high = true;
+            reader->at += 1;
+        } else if (skip_escape(reader) == RP_OK) {
+            out->has_escape = true;
+        } else {
+            return RP_ERR_SYNTAX;
+        }
+        reader->at = skip_plain(reader->at, reader->end);
+    }
+    return RP_OK;
+}
+
 int rp_json_scan_string(struct rp_json_reader *reader, struct rp_json_scanned *out)
 {
     if (rp_json_peek(reader) != '"') {
         return RP_ERR_SYNTAX;
     }
-    reader->at += 1;
-    const uint8_t *start = reader->at;
+    const uint8_t *start = reader->at + 1;
     *out = (struct rp_json_scanned){.raw = {NULL, 0}};
-    for (;;) {
-        reader->at = skip_plain(reader->at, reader->end);
-        uint8_t byte = rp_json_peek(reader);
-        if (byte == '"') {
-            break;
-        }
-        if (byte < 0x20) {
-            return RP_ERR_SYNTAX; /* a raw control byte, or the end */
-        }
-        if (byte == '\\') {
-            out->has_escape = true;
-            int error = skip_escape(reader);
-            if (error != RP_OK) {
-                return error;
-            }
-            continue;
-        }
-        out->has_high |= byte >= 0x80;
-        reader->at += 1;
+    reader->at = skip_plain(start, reader->end);
+    if (rp_json_peek(reader) != '"' && skip_mixed(reader, out) != RP_OK) {
+        return RP_ERR_SYNTAX;
     }
     out->raw = rp_view_make(start, (size_t)(reader->at - start));
     reader->at += 1;
@@ -245,10 +249,12 @@ int rp_json_decode_text(struct rp_arena *arena, const struct rp_json_scanned *te
 static bool skip_digits(struct rp_json_reader *reader)
 {
     const uint8_t *start = reader->at;
-    while (rp_json_is_digit(rp_json_peek(reader))) {
-        reader->at += 1;
+    const uint8_t *at = start;
+    while (at < reader->end && rp_json_is_digit(*at)) {
+        at += 1;
     }
-    return reader->at > start;
+    reader->at = at;
+    return at > start;
 }
 
 int rp_json_scan_number(struct rp_json_reader *reader, struct rp_view *raw_out)
@@ -274,16 +280,6 @@ int rp_json_scan_number(struct rp_json_reader *reader, struct rp_view *raw_out)
         }
     }
     *raw_out = rp_view_make(start, (size_t)(reader->at - start));
-    return RP_OK;
-}
-
-int rp_json_scan_literal(struct rp_json_reader *reader, const char *literal)
-{
-    size_t length = strlen(literal);
-    if ((size_t)(reader->end - reader->at) < length || memcmp(reader->at, literal, length) != 0) {
-        return RP_ERR_SYNTAX;
-    }
-    reader->at += length;
     return RP_OK;
 }
 

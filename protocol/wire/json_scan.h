@@ -30,7 +30,7 @@ static inline void rp_json_skip_space(struct rp_json_reader *reader)
 {
     while (reader->at < reader->end) {
         uint8_t byte = *reader->at;
-        if (byte != ' ' && byte != '\t' && byte != '\n' && byte != '\r') {
+        if (byte > ' ' || (byte != ' ' && byte != '\t' && byte != '\n' && byte != '\r')) {
             return;
         }
         reader->at += 1;
@@ -65,14 +65,23 @@ static inline bool rp_json_is_digit(uint8_t byte)
     return byte >= '0' && byte <= '9';
 }
 
+/* Exactly this word. Errors: RP_ERR_SYNTAX. */
+static inline int rp_json_scan_literal(struct rp_json_reader *reader, const char *literal)
+{
+    size_t length = strlen(literal);
+    if ((size_t)(reader->end - reader->at) < length || memcmp(reader->at, literal, length) != 0) {
+        return RP_ERR_SYNTAX;
+    }
+    reader->at += length;
+    return RP_OK;
+}
+
 /* At the opening quote; stands after the closing one. Errors: RP_ERR_SYNTAX. */
 int rp_json_scan_string(struct rp_json_reader *reader, struct rp_json_scanned *out);
 /* A key and its colon. Errors: RP_ERR_SYNTAX. */
 int rp_json_scan_key(struct rp_json_reader *reader, struct rp_json_scanned *key_out);
 /* Errors: RP_ERR_SYNTAX. */
 int rp_json_scan_number(struct rp_json_reader *reader, struct rp_view *raw_out);
-/* Exactly this word. Errors: RP_ERR_SYNTAX. */
-int rp_json_scan_literal(struct rp_json_reader *reader, const char *literal);
 /* Any value, to any depth up to the limit, without recursion. Errors: RP_ERR_SYNTAX. */
 int rp_json_skip_value(struct rp_json_reader *reader);
 

@@ -1,6 +1,7 @@
 #include "protocol/wire/json.h"
 
 #include "protocol/base/calendar.h"
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
 
 #define SECONDS_PER_HOUR   3600
@@ -12,12 +13,15 @@
 
 /* ---- Writing --------------------------------------------------------------------------------- */
 
-static uint8_t *put_digits(uint8_t *out, int64_t value, size_t count)
+/* `count` is even. */
+static inline uint8_t *put_digits(uint8_t *out, int64_t value, size_t count)
 {
-    for (size_t i = count; i > 0; i--) {
-        out[i - 1] = (uint8_t)('0' + value % 10);
-        value /= 10;
+    uint32_t rest = (uint32_t)value;
+    for (size_t at = count - 2; at > 0; at -= 2) {
+        rp_decimal_pair(rest % 100, out + at);
+        rest /= 100;
     }
+    rp_decimal_pair(rest, out);
     return out + count;
 }
 
@@ -27,7 +31,8 @@ static uint8_t *put_fraction(uint8_t *out, int32_t nsec)
         return out;
     }
     *out++ = '.';
-    out = put_digits(out, nsec, NSEC_DIGITS);
+    out = put_digits(out, nsec / 10, NSEC_DIGITS - 1);
+    *out++ = (uint8_t)('0' + nsec % 10);
     while (out[-1] == '0') {
         out -= 1;
     }
@@ -95,22 +100,27 @@ struct time_reader {
     const uint8_t *end;
 };
 
-static bool at_digit(const struct time_reader *reader)
+static inline bool at_digit(const struct time_reader *reader)
 {
     return reader->at < reader->end && *reader->at >= '0' && *reader->at <= '9';
 }
 
-/* Between `min` and `max` digits, as many as there are. */
-static bool take_number(struct time_reader *reader, size_t min, size_t max, int64_t *value_out)
+/* One more digit of `*value`. */
+static inline bool take_digit(struct time_reader *reader, int64_t *value)
 {
-    size_t count = 0;
-    *value_out = 0;
-    while (count < max && at_digit(reader)) {
-        *value_out = *value_out * 10 + (*reader->at - '0');
-        reader->at += 1;
-        count += 1;
+    if (!at_digit(reader)) {
+        return false;
     }
-    return count >= min;
+    *value = *value * 10 + (*reader->at - '0');
+    reader->at += 1;
+    return true;
+}
+
+/* Two more. */
+static inline bool take_pair(struct time_reader *reader, int64_t *value)
+{
+    bool has_first = take_digit(reader, value);
+    return has_first && take_digit(reader, value);
 }
 
 static bool take_letter(struct time_reader *reader, char letter)
@@ -124,22 +134,23 @@ static bool take_letter(struct time_reader *reader, char letter)
 
 static bool take_date(struct time_reader *reader, struct rp_date *date_out)
 {
-    return take_number(reader, 4, 4, &date_out->year) && take_letter(reader, '-') &&
-           take_number(reader, 2, 2, &date_out->month) && take_letter(reader, '-') &&
-           take_number(reader, 2, 2, &date_out->day) && date_out->month >= 1 &&
-           date_out->month <= 12 && date_out->day >= 1 &&
-           date_out->day <= rp_days_in_month(date_out->year, date_out->month);
+    *date_out = (struct rp_date){0, 0, 0};
+    bool has_century = take_pair(reader, &date_out->year);
+    return has_century && take_pair(reader, &date_out->year) && take_letter(reader, '-') &&
+           take_pair(reader, &date_out->month) && take_letter(reader, '-') &&
+           take_pair(reader, &date_out->day) && date_out->month >= 1 && date_out->month <= 12 &&
+           date_out->day >= 1 && date_out->day <= rp_days_in_month(date_out->year, date_out->month);
 }
 
 /* A one-digit hour is let through; there is no leap second (wire.md 4.6). */
 static bool take_clock(struct time_reader *reader, int64_t *second_out)
 {
-    int64_t hour;
-    int64_t minute;
-    int64_t second;
-    bool is_ok = take_number(reader, 1, 2, &hour) && take_letter(reader, ':') &&
-                 take_number(reader, 2, 2, &minute) && take_letter(reader, ':') &&
-                 take_number(reader, 2, 2, &second) && hour <= 23 && minute <= 59 && second <= 59;
+    int64_t hour = 0, minute = 0, second = 0;
+    bool has_hour = take_digit(reader, &hour);
+    (void)take_digit(reader, &hour);
+    bool is_ok = has_hour && take_letter(reader, ':') && take_pair(reader, &minute) &&
+                 take_letter(reader, ':') && take_pair(reader, &second) && hour <= 23 &&
+                 minute <= 59 && second <= 59;
     if (is_ok) {
         *second_out = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE + second;
     }
@@ -179,10 +190,9 @@ static bool take_zone(struct time_reader *reader, int32_t *offset_out)
         return true;
     }
     bool is_west = take_letter(reader, '-');
-    int64_t hour;
-    int64_t minute;
-    bool is_ok = (is_west || take_letter(reader, '+')) && take_number(reader, 2, 2, &hour) &&
-                 take_letter(reader, ':') && take_number(reader, 2, 2, &minute) && hour <= 24 &&
+    int64_t hour = 0, minute = 0;
+    bool is_ok = (is_west || take_letter(reader, '+')) && take_pair(reader, &hour) &&
+                 take_letter(reader, ':') && take_pair(reader, &minute) && hour <= 24 &&
                  minute <= 60;
     if (is_ok) {
         int64_t offset = hour * SECONDS_PER_HOUR + minute * SECONDS_PER_MINUTE;

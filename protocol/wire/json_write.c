@@ -1,8 +1,8 @@
 #include "protocol/wire/json.h"
 
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
-
-#define DIGITS_MAX 20
+#include "protocol/wire/lanes.h"
 
 /* ---- Text ------------------------------------------------------------------------------------ */
 
@@ -13,25 +13,31 @@ static bool is_plain(uint8_t byte)
            byte != '>' && byte != '&';
 }
 
-#define EACH_BYTE UINT64_C(0x0101010101010101)
-
-/* The top bit of each byte of `word` that is 0; those above the first such byte may be wrong. */
-static uint64_t zero_bytes(uint64_t word)
+static bool are_lanes_plain(const uint8_t *at)
 {
-    return (word - EACH_BYTE) & ~word;
+    rp_lanes bytes = rp_lanes_load(at);
+    return !rp_lanes_any((bytes < ' ') | (bytes == '"') | (bytes == '\\') | (bytes == '<') |
+                         (bytes == '>') | (bytes == '&'));
 }
 
-/* Are these eight bytes all plain? Texts are paths, hashes and base64: with a look at each byte,
- * writing texts had 4 % of the time of pulls of 1 KiB. */
-static bool are_plain(const uint8_t *bytes)
+/* How many bytes at the beginning are plain. Texts are paths, hashes and base64, so mostly all. */
+static size_t plain_length(struct rp_view text)
 {
-    uint64_t word;
-    memcpy(&word, bytes, sizeof word);
-    uint64_t special = word | (word - 0x20 * EACH_BYTE); /* not ASCII, or a control */
-    special |= zero_bytes(word ^ '"' * EACH_BYTE) | zero_bytes(word ^ '\\' * EACH_BYTE);
-    special |= zero_bytes(word ^ '<' * EACH_BYTE) | zero_bytes(word ^ '>' * EACH_BYTE);
-    special |= zero_bytes(word ^ '&' * EACH_BYTE);
-    return (special & 0x80 * EACH_BYTE) == 0;
+    size_t length = 0;
+    if (text.length_bytes >= RP_LANE_COUNT) {
+        size_t last = text.length_bytes - RP_LANE_COUNT;
+        while (length < last && are_lanes_plain(text.bytes + length)) {
+            length += RP_LANE_COUNT;
+        }
+        /* The last lanes may overlap those before. */
+        if (length >= last && are_lanes_plain(text.bytes + last)) {
+            return text.length_bytes;
+        }
+    }
+    while (length < text.length_bytes && is_plain(text.bytes[length])) {
+        length += 1;
+    }
+    return length;
 }
 
 static char short_escape(uint8_t byte)
@@ -88,12 +94,7 @@ static int append_characters(struct rp_buffer *out, struct rp_view text)
     int error = RP_OK;
     while (at != end && error == RP_OK) {
         const uint8_t *start = at;
-        while (end - at >= 8 && are_plain(at)) {
-            at += 8;
-        }
-        while (at < end && is_plain(*at)) {
-            at += 1;
-        }
+        at += plain_length(rp_view_make(at, (size_t)(end - at)));
         error = rp_buffer_append(out, rp_view_make(start, (size_t)(at - start)));
         if (error == RP_OK && at < end) {
             error = append_special(out, &at, end);
@@ -102,7 +103,7 @@ static int append_characters(struct rp_buffer *out, struct rp_view text)
     return error;
 }
 
-int rp_json_append_text(struct rp_buffer *json_out, struct rp_view text)
+static int append_escaped(struct rp_buffer *json_out, struct rp_view text)
 {
     size_t length_before = json_out->length_bytes;
     int error = rp_buffer_append_byte(json_out, '"');
@@ -118,33 +119,32 @@ int rp_json_append_text(struct rp_buffer *json_out, struct rp_view text)
     return error;
 }
 
+int rp_json_append_text(struct rp_buffer *json_out, struct rp_view text)
+{
+    if (text.length_bytes == 0 || plain_length(text) < text.length_bytes) {
+        return append_escaped(json_out, text);
+    }
+    uint8_t *room;
+    int error = rp_buffer_extend(json_out, text.length_bytes + 2, &room);
+    if (error == RP_OK) {
+        room[0] = room[text.length_bytes + 1] = '"';
+        memcpy(room + 1, text.bytes, text.length_bytes);
+    }
+    return error;
+}
+
 /* ---- Numbers --------------------------------------------------------------------------------- */
 
 int rp_json_append_uint(struct rp_buffer *json_out, uint64_t value)
 {
-    uint8_t digits[DIGITS_MAX];
-    size_t at = DIGITS_MAX;
-    do {
-        at -= 1;
-        digits[at] = (uint8_t)('0' + value % 10);
-        value /= 10;
-    } while (value != 0);
-    return rp_buffer_append(json_out, rp_view_make(digits + at, DIGITS_MAX - at));
+    char text[RP_DECIMAL_MAX];
+    return rp_buffer_append(json_out, rp_decimal_unsigned(value, text));
 }
 
 int rp_json_append_int(struct rp_buffer *json_out, int64_t value)
 {
-    size_t length_before = json_out->length_bytes;
-    int error = value < 0 ? rp_buffer_append_byte(json_out, '-') : RP_OK;
-    if (error == RP_OK) {
-        /* The unsigned negation is right for INT64_MIN too. */
-        uint64_t magnitude = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
-        error = rp_json_append_uint(json_out, magnitude);
-    }
-    if (error != RP_OK) {
-        json_out->length_bytes = length_before;
-    }
-    return error;
+    char text[RP_DECIMAL_MAX];
+    return rp_buffer_append(json_out, rp_decimal_signed(value, text));
 }
 
 /* ---- Structs --------------------------------------------------------------------------------- */

@@ -565,6 +565,99 @@ START_TEST(time_in_nanoseconds_does_not_overflow)
 }
 END_TEST
 
+/* ---- Many bytes at a time, against one at a time --------------------------------------------- */
+
+#define LONG_TEXT_BYTES 50 /* three times the bytes that are looked at together, and a rest */
+
+/* A text of that byte alone is too short for anything but the look at each byte. */
+static bool is_written_as_alone(uint8_t byte, size_t at, size_t length)
+{
+    uint8_t text[LONG_TEXT_BYTES], wanted[LONG_TEXT_BYTES + 8];
+    rp_buffer_reset(&buffer);
+    if (rp_json_append_text(&buffer, rp_view_make(&byte, 1)) != RP_OK) {
+        return false;
+    }
+    size_t wanted_bytes = length - 1 + buffer.length_bytes;
+    memset(wanted, 'a', sizeof wanted);
+    memcpy(wanted + 1 + at, buffer.bytes + 1, buffer.length_bytes - 2);
+    wanted[0] = wanted[wanted_bytes - 1] = '"';
+    memset(text, 'a', sizeof text);
+    text[at] = byte;
+    rp_buffer_reset(&buffer);
+    return rp_json_append_text(&buffer, rp_view_make(text, length)) == RP_OK &&
+           rp_view_equal(rp_buffer_view(&buffer), rp_view_make(wanted, wanted_bytes));
+}
+
+/* Among letters that make no escape: a quote, a backslash and a control byte are wrong, and a byte beyond ASCII
+ * is U+FFFD. */
+static bool is_read_by_the_rules(uint8_t byte, size_t at, size_t length)
+{
+    static const char START[] = "{\"text\":\"";
+    uint8_t json[sizeof START + LONG_TEXT_BYTES + 2], wanted[LONG_TEXT_BYTES + 2];
+    uint8_t *text = json + sizeof START - 1;
+    memcpy(json, START, sizeof START);
+    memset(text, 'a', length);
+    text[at] = byte;
+    text[length] = '"';
+    text[length + 1] = '}';
+    rp_arena_reset(&arena);
+    int error = decode(rp_view_make(json, sizeof START + length + 1));
+    if (byte < 0x20 || byte == '"' || byte == '\\') {
+        return error == RP_ERR_SYNTAX;
+    }
+    struct rp_view meant = byte < 0x80 ? rp_view_make(&byte, 1) : rp_view_text("\xef\xbf\xbd");
+    memset(wanted, 'a', sizeof wanted);
+    memcpy(wanted + at, meant.bytes, meant.length_bytes);
+    return error == RP_OK &&
+           rp_view_equal(outer.text, rp_view_make(wanted, length - 1 + meant.length_bytes));
+}
+
+/* Every byte, at every place of texts of every length. */
+START_TEST(place_of_a_byte_makes_no_difference)
+{
+    for (size_t length = 1; length <= LONG_TEXT_BYTES; length++) {
+        for (size_t at = 0; at < length; at++) {
+            unsigned byte = 0;
+            while (byte < 256 && is_written_as_alone((uint8_t)byte, at, length) &&
+                   is_read_by_the_rules((uint8_t)byte, at, length)) {
+                byte++;
+            }
+            ck_assert_msg(byte == 256, "byte %u at %zu of %zu", byte, at, length);
+        }
+    }
+}
+END_TEST
+
+/* Keys that are written as we write them are not scanned; a space before the colon makes the reader scan. */
+START_TEST(expected_keys_are_read_as_scanned_ones)
+{
+    static const char *const keys[] = {"\"text\"",  "\"number\"", "\"count\"", "\"secret\"",
+                                       "\"Count\"", "\"counts\"", "\"coun\"",  "\"numbex\""};
+    static const char *const values[] = {"1", "22", "null", "\"a\""};
+    for (uint64_t seed = 0; seed < 300; seed++) {
+        struct outer read[2];
+        int errors[2];
+        for (size_t way = 0; way < 2; way++) {
+            struct dice dice = {seed};
+            rp_buffer_reset(&buffer);
+            for (size_t member = 0; member < 3; member++) {
+                put(member == 0 ? "{" : ",");
+                put(keys[dice_roll(&dice, (uint32_t)ROWS(keys))]);
+                put(way == 0 ? ":" : " :");
+                put(values[dice_roll(&dice, (uint32_t)ROWS(values))]);
+            }
+            put("}");
+            errors[way] = decode(rp_buffer_view(&buffer));
+            read[way] = outer;
+        }
+        ck_assert(errors[0] == errors[1] &&
+                  read[0].text.length_bytes == read[1].text.length_bytes &&
+                  read[0].number == read[1].number && read[0].count == read[1].count &&
+                  read[0].secret == read[1].secret);
+    }
+}
+END_TEST
+
 /* ---- Against Jansson, where the two must agree ----------------------------------------------- */
 
 static void put_random_string(struct dice *dice)
@@ -777,6 +870,8 @@ int main(void)
     tcase_add_loop_test(tcase, time_is_written_like_the_reference, 0, ROWS(WRITTEN_TIMES));
     tcase_add_test(tcase, time_in_nanoseconds_does_not_overflow);
     tcase_add_test(tcase, every_day_round_trips);
+    tcase_add_test(tcase, place_of_a_byte_makes_no_difference);
+    tcase_add_test(tcase, expected_keys_are_read_as_scanned_ones);
     tcase_add_loop_test(tcase, values_agree_with_jansson, 0, 4);
     tcase_add_loop_test(tcase, damaged_documents_are_judged_as_by_jansson, 0, 4);
     tcase_add_test(tcase, jansson_reads_what_we_write);
