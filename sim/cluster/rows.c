@@ -43,6 +43,15 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
     }
 }
 
+bool sim_rows_are_shared(const struct sim_version *version)
+{
+    size_t part = 0;
+    while (part < version->part_count && version->parts[part]->holder_count == 1) {
+        part += 1;
+    }
+    return part < version->part_count;
+}
+
 void sim_rows_deleted(const struct sim_version *version)
 {
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {

@@ -50,6 +50,9 @@ static inline bool sim_rows_are_owed(const struct sim_rows *rows)
     return rows->is_committed && !rows->is_deleted && !rows->is_undone;
 }
 
+/* Does another version hold any of its rows? */
+bool sim_rows_are_shared(const struct sim_version *version);
+
 /* Gives the version its rows: new ones, or with sources theirs. Once; out of memory is a panic. */
 void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
                     const struct sim_version *const *sources, size_t source_count);

@@ -5,6 +5,7 @@
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/engine/dense.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {
@@ -15,34 +16,35 @@ struct file_record {
     uint32_t number;     /* in the order of first commit, from 0 */
     const struct sim_lag_version
         *committed; /* the current version; borrowed from the run's copies */
-    char text[];    /* path */
 };
 
 struct version_record {
-    struct sim_version version;          /* first */
-    const struct version_record *former; /* of its path; NULL: it is the first */
-    size_t key_bytes;
-    uint8_t key[]; /* path, NUL, hash: a path with NUL is never registrable */
+    struct sim_version version;    /* first */
+    struct version_record *former; /* of its path; NULL: it is the first */
+    uint8_t sha256[];
 };
 
 struct sim_truth {
     struct sim_world *world;
     const struct rp_alloc *alloc;
-    struct rp_table versions;         /* key -> version_record */
-    struct rp_table paths;            /* path -> its latest version_record, borrowed */
-    struct sim_alloc_scope rows;      /* all of them, and who holds them */
-    struct rp_view command;           /* that is being applied; empty: none */
-    const struct rp_command *decoded; /* the same, once somebody asked what is in it */
-    size_t operation_next;            /* in it: those before have been heard of */
-    struct rp_table files;            /* path -> file_record, in order of first commit */
+    struct sim_paths *paths;   /* the run's */
+    struct sim_dense versions; /* version_record, owned: in the order in which they were made */
+    struct sim_dense files;    /* file_record, owned: in the order of first commit */
+    size_t version_count, file_count;
+    struct sim_dense latest_of, file_of; /* the same by number of the path; borrowed */
+    struct sim_alloc_scope rows;         /* all of them, and who holds them */
+    struct rp_view command;              /* that is being applied; empty: none */
+    const struct rp_command *decoded;    /* the same, once somebody asked what is in it */
+    size_t operation_next;               /* in it: those before have been heard of */
     size_t registered_count;
     size_t gone_count;   /* registered, and on no disk */
     uint64_t last_index; /* of the last command taken over */
     /* Whose callbacks of that index are taken, and in which life: a restart replays the log. */
     uint64_t last_pod, last_life;
-    struct file_record **sorted; /* owned; files in path order, valid while !is_unsorted */
+    struct file_record **sorted; /* owned; the first `sorted_count` of `files` in path order */
     size_t sorted_count;
-    bool is_unsorted;
+    /* Where the last page ended: so many of `sorted` hold so many registered ones. 0 after each change. */
+    size_t page_place, page_passed;
 };
 
 int sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc,
@@ -55,9 +57,7 @@ int sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc,
     truth->world = world;
     truth->alloc = alloc;
     sim_alloc_scope_init(&truth->rows, alloc);
-    rp_table_init(&truth->versions, alloc);
-    rp_table_init(&truth->paths, alloc);
-    rp_table_init(&truth->files, alloc);
+    truth->paths = sim_world_paths(world);
     *truth_out = truth;
     return 0;
 }
@@ -68,59 +68,54 @@ void sim_truth_free(struct sim_truth *truth)
         return;
     }
     size_t cursor = 0;
-    for (void *record; (record = rp_table_next(&truth->versions, &cursor)) != NULL;) {
-        rp_release(truth->alloc, record);
-    }
-    cursor = 0;
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         rp_release(truth->alloc, record->holder_bits);
-        rp_release(truth->alloc, record);
     }
     sim_alloc_scope_clear(&truth->rows);
-    rp_table_clear(&truth->paths);
-    rp_table_clear(&truth->versions);
-    rp_table_clear(&truth->files);
+    sim_dense_release_all(truth->alloc, &truth->versions);
+    sim_dense_release_all(truth->alloc, &truth->files);
+    rp_release(truth->alloc, (void *)truth->latest_of.items);
+    rp_release(truth->alloc, (void *)truth->file_of.items);
     rp_release(truth->alloc, truth->sorted);
     rp_release(truth->alloc, truth);
 }
 
 /* ---- Versions -------------------------------------------------------------------------------------- */
 
-#define KEY_BYTES_MAX (RP_PATH_BYTES_MAX + 256)
+/* Of path and hash together. */
+#define NAME_BYTES_MAX (RP_PATH_BYTES_MAX + 255)
 
-/* False: too long to be any version that a flush made. */
-static bool make_key(struct rp_view path, struct rp_view sha256, uint8_t key[KEY_BYTES_MAX],
-                     size_t *length_out)
+/* NULL: no flush wrote that path. */
+static struct version_record *latest_of(const struct sim_truth *truth, struct rp_view path)
 {
-    if (path.length_bytes + 1 + sha256.length_bytes > KEY_BYTES_MAX) {
-        return false;
-    }
-    memcpy(key, path.bytes, path.length_bytes);
-    key[path.length_bytes] = 0;
-    if (sha256.length_bytes != 0) {
-        memcpy(key + path.length_bytes + 1, sha256.bytes, sha256.length_bytes);
-    }
-    *length_out = path.length_bytes + 1 + sha256.length_bytes;
-    return true;
+    return sim_dense_get(&truth->latest_of, sim_paths_get(truth->paths, path)->number);
 }
 
-static int note_path(struct sim_truth *truth, struct version_record *record)
+static struct sim_version *version_of(const struct sim_truth *truth, struct rp_view path,
+                                      struct rp_view sha256)
 {
-    void *former = NULL;
-    int error = rp_table_put(&truth->paths, record->version.path, record, &former);
-    if (former != NULL) {
-        struct version_record *older = former;
-        older->version.has_others = record->version.has_others = true;
-        record->former = older;
+    struct version_record *record = latest_of(truth, path);
+    while (record != NULL && !rp_view_equal(record->version.sha256, sha256)) {
+        record = record->former;
     }
-    return error;
+    return record == NULL ? NULL : &record->version;
+}
+
+static void add_version(struct sim_truth *truth, struct version_record *record)
+{
+    uint32_t number = sim_paths_get(truth->paths, record->version.path)->number;
+    record->former = sim_dense_get(&truth->latest_of, number);
+    if (record->former != NULL) {
+        record->former->version.has_others = record->version.has_others = true;
+    }
+    sim_dense_put(truth->alloc, &truth->latest_of, number, record);
+    sim_dense_put(truth->alloc, &truth->versions, truth->version_count++, record);
 }
 
 const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct rp_view path,
                                           const struct sim_content *content)
 {
-    const struct version_record *record =
-        content == NULL ? NULL : rp_table_get(&truth->paths, path);
+    const struct version_record *record = content == NULL ? NULL : latest_of(truth, path);
     while (record != NULL &&
            !sim_content_is(content, record->version.key, record->version.length_bytes)) {
         record = record->former;
@@ -150,56 +145,41 @@ static void give_rows(struct sim_truth *truth, struct version_record *record,
 
 int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed)
 {
-    uint8_t text[KEY_BYTES_MAX];
-    size_t text_bytes = 0;
-    const struct rp_view path = flushed->path, sha256 = flushed->sha256;
-    if (!make_key(path, sha256, text, &text_bytes)) {
+    const struct rp_view sha256 = flushed->sha256;
+    if (flushed->path.length_bytes + sha256.length_bytes > NAME_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    struct version_record *record = rp_table_get(&truth->versions, rp_view_make(text, text_bytes));
-    if (record != NULL) { /* the same bytes under the same name again, maybe by somebody else */
-        record->version.origin_pod = sim_pod_number(flushed->pod);
+    const struct rp_view path = sim_paths_get(truth->paths, flushed->path)->text;
+    struct sim_version *known = version_of(truth, path, sha256);
+    if (known != NULL) { /* the same bytes under the same name again, maybe by somebody else */
+        known->origin_pod = sim_pod_number(flushed->pod);
         return 0;
     }
-    record = rp_allocate_zeroed(truth->alloc, sizeof *record + text_bytes);
+    struct version_record *record =
+        rp_allocate_zeroed(truth->alloc, sizeof *record + sha256.length_bytes);
     if (record == NULL) {
         return RP_ERR_NOMEM;
     }
-    memcpy(record->key, text, text_bytes);
-    record->key_bytes = text_bytes;
+    if (sha256.length_bytes != 0) {
+        memcpy(record->sha256, sha256.bytes, sha256.length_bytes);
+    }
     record->version = (struct sim_version){
-        .path = rp_view_make(record->key, path.length_bytes),
-        .sha256 = rp_view_make(record->key + path.length_bytes + 1, sha256.length_bytes),
+        .path = path,
+        .sha256 = rp_view_make(record->sha256, sha256.length_bytes),
         .key = flushed->key,
         .length_bytes = flushed->length_bytes,
         .origin_pod = sim_pod_number(flushed->pod),
         .is_known = true,
     };
-    int error = rp_table_put(&truth->versions, rp_view_make(record->key, text_bytes), record, NULL);
-    if (error != 0) {
-        rp_release(truth->alloc, record);
-        return error;
-    }
     sim_loss_version(&record->version.copies, flushed->pod, SIM_LOSS_ABSENT);
     give_rows(truth, record, flushed);
-    return note_path(truth, record);
+    add_version(truth, record);
+    return 0;
 }
 
 const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor)
 {
-    const struct version_record *record = rp_table_next(&truth->versions, cursor);
-    return record == NULL ? NULL : &record->version;
-}
-
-static struct sim_version *version_of(const struct sim_truth *truth, struct rp_view path,
-                                      struct rp_view sha256)
-{
-    uint8_t text[KEY_BYTES_MAX];
-    size_t text_bytes = 0;
-    if (!make_key(path, sha256, text, &text_bytes)) {
-        return NULL;
-    }
-    struct version_record *record = rp_table_get(&truth->versions, rp_view_make(text, text_bytes));
+    const struct version_record *record = sim_dense_next(&truth->versions, cursor);
     return record == NULL ? NULL : &record->version;
 }
 
@@ -211,7 +191,16 @@ const struct sim_version *sim_truth_version(const struct sim_truth *truth, struc
 
 bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
 {
-    return rp_table_get(&truth->paths, path) != NULL;
+    return latest_of(truth, path) != NULL;
+}
+
+bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
+{
+    const struct version_record *record = latest_of(truth, path);
+    while (record != NULL && !sim_rows_are_shared(&record->version)) {
+        record = record->former;
+    }
+    return record != NULL;
 }
 
 /* ---- Holders ---------------------------------------------------------------------------------------- */
@@ -239,7 +228,7 @@ static bool is_newer(const struct sim_truth *truth, const struct file_record *re
                      const struct sim_content *content)
 {
     const struct version_record *version =
-        content == NULL ? NULL : rp_table_get(&truth->paths, record->file.path);
+        content == NULL ? NULL : latest_of(truth, record->file.path);
     while (version != NULL && &version->version != record->file.version &&
            !sim_content_is(content, version->version.key, version->version.length_bytes)) {
         version = version->former;
@@ -340,21 +329,35 @@ uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim
 
 /* ---- The committed manifest --------------------------------------------------------------------------- */
 
-static struct file_record *file_of(struct sim_truth *truth, struct rp_view path)
+/* NULL: never committed. */
+static struct file_record *find_file(const struct sim_truth *truth, struct rp_view path)
 {
-    struct file_record *record = rp_table_get(&truth->files, path);
+    return sim_dense_get(&truth->file_of, sim_paths_get(truth->paths, path)->number);
+}
+
+static struct file_record *file_of(struct sim_truth *truth, struct rp_view text)
+{
+    const struct sim_path *path = sim_paths_get(truth->paths, text);
+    struct file_record *record = sim_dense_get(&truth->file_of, path->number);
     if (record != NULL) {
         return record;
     }
-    record = rp_allocate_zeroed(truth->alloc, sizeof *record + path.length_bytes);
+    record = rp_allocate_zeroed(truth->alloc, sizeof *record);
     RP_ASSERT(record != NULL);
-    memcpy(record->text, path.bytes, path.length_bytes);
-    record->file.path = rp_view_make(record->text, path.length_bytes);
+    record->file.path = path->text;
     record->origin_pod = UINT64_MAX;
-    record->number = (uint32_t)rp_table_count(&truth->files);
-    RP_ASSERT(rp_table_put(&truth->files, record->file.path, record, NULL) == 0);
-    truth->is_unsorted = true;
+    record->number = (uint32_t)truth->file_count++;
+    sim_dense_put(truth->alloc, &truth->files, record->number, record);
+    sim_dense_put(truth->alloc, &truth->file_of, path->number, record);
     return record;
+}
+
+static void set_registered(struct sim_truth *truth, struct file_record *record, bool is_registered)
+{
+    truth->registered_count -= record->file.is_registered;
+    truth->registered_count += is_registered;
+    record->file.is_registered = is_registered;
+    truth->page_place = truth->page_passed = 0;
 }
 
 /* Each node owes the new version, but for its maker. */
@@ -387,8 +390,7 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;
     sim_rows_registered(version, record->file.former);
-    truth->registered_count += !was_registered;
-    record->file.is_registered = true;
+    set_registered(truth, record, true);
     record->file.version = version;
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
     record->file.size_bytes = seen->size_bytes;
@@ -458,9 +460,8 @@ static void take_out(struct sim_truth *truth, struct file_record *record,
 {
     truth->gone_count -= is_gone(record);
     record->file.departure = departure;
-    record->file.is_registered = false;
+    set_registered(truth, record, false);
     record->file.delete_ns = sim_world_true_now(truth->world);
-    truth->registered_count -= 1;
     (void)recount(truth, record, true);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         sim_lag_lapses(truth->world->run->copies, record->file.path,
@@ -600,7 +601,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
     size_t cursor = 0;
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         compare_with(truth, record, pod, manifest);
     }
     const struct rp_file_entry *entry = NULL;
@@ -620,7 +621,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
 static void see_version(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view path,
                         const struct sim_content *content, enum sim_loss_cause cause)
 {
-    struct version_record *record = rp_table_get(&truth->paths, path);
+    struct version_record *record = latest_of(truth, path);
     if (record != NULL && sim_truth_shown(truth, path, content) != &record->version) {
         sim_loss_version(&record->version.copies, pod, cause);
     }
@@ -629,7 +630,8 @@ static void see_version(struct sim_truth *truth, const struct sim_pod *pod, stru
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
-    struct file_record *record = rp_table_get(&truth->files, path);
+    path = sim_paths_get(truth->paths, path)->text;
+    struct file_record *record = find_file(truth, path);
     if (record != NULL) {
         set_holder(truth, record, pod, shows(record, content), cause);
         note_copy(truth, record, pod, content);
@@ -640,7 +642,8 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
 void sim_truth_vanished(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                         enum sim_loss_cause cause)
 {
-    struct file_record *record = rp_table_get(&truth->files, path);
+    path = sim_paths_get(truth->paths, path)->text;
+    struct file_record *record = find_file(truth, path);
     if (record != NULL) {
         set_holder(truth, record, pod, false, cause);
         note_copy(truth, record, pod, NULL);
@@ -652,7 +655,7 @@ void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)
 {
     pod->missing_count = truth->registered_count;
     size_t cursor = 0;
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         (void)note_lacking(truth, record, pod, NULL);
     }
 }
@@ -664,7 +667,7 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
                              rp_view_text(pod->own_label), sim_world_true_now(truth->world))) {
         return;
     }
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         note_copy(truth, record, pod, sim_store_content(sim_pod_store(pod), record->file.path));
     }
 }
@@ -673,7 +676,7 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
 static void look_again(struct sim_truth *truth, struct sim_pod *pod)
 {
     size_t cursor = 0;
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         const struct sim_content *content =
             sim_store_content(sim_pod_store(pod), record->file.path);
         set_holder(truth, record, pod, shows(record, content), SIM_LOSS_VOLUME);
@@ -696,7 +699,7 @@ void sim_truth_volumes_swapped(struct sim_truth *truth, struct sim_pod *left, st
 
 const struct sim_truth_file *sim_truth_file(const struct sim_truth *truth, struct rp_view path)
 {
-    const struct file_record *record = rp_table_get(&truth->files, path);
+    const struct file_record *record = find_file(truth, path);
     return record == NULL ? NULL : &record->file;
 }
 
@@ -707,32 +710,43 @@ static int compare_records(const void *left, const void *right)
     return rp_view_compare((*a)->file.path, (*b)->file.path);
 }
 
+/* Only the files that are new since the last time are sorted, and merged into the others from the end. */
 static void sort_files(struct sim_truth *truth)
 {
-    if (!truth->is_unsorted) {
+    size_t old_count = truth->sorted_count, new_count = truth->file_count - old_count;
+    if (new_count == 0) {
         return;
     }
-    size_t count = rp_table_count(&truth->files);
-    truth->sorted = rp_resize(truth->alloc, truth->sorted, count * sizeof(struct file_record *));
-    RP_ASSERT(truth->sorted != NULL);
-    truth->sorted_count = 0;
-    size_t cursor = 0;
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
-        truth->sorted[truth->sorted_count++] = record;
+    struct file_record **news = rp_allocate(truth->alloc, new_count * sizeof(struct file_record *));
+    struct file_record **sorted =
+        rp_resize(truth->alloc, truth->sorted, truth->file_count * sizeof(struct file_record *));
+    RP_ASSERT(news != NULL && sorted != NULL);
+    for (size_t row = 0; row < new_count; row += 1) {
+        news[row] = sim_dense_get(&truth->files, old_count + row);
     }
-    qsort(truth->sorted, truth->sorted_count, sizeof(struct file_record *), compare_records);
-    truth->is_unsorted = false;
+    qsort(news, new_count, sizeof(struct file_record *), compare_records);
+    for (size_t place = truth->file_count; new_count > 0; place -= 1) {
+        bool is_old =
+            old_count > 0 && compare_records(&sorted[old_count - 1], &news[new_count - 1]) > 0;
+        sorted[place - 1] = is_old ? sorted[--old_count] : news[--new_count];
+    }
+    rp_release(truth->alloc, news);
+    truth->sorted = sorted;
+    truth->sorted_count = truth->file_count;
+    truth->page_place = truth->page_passed = 0;
 }
 
 size_t sim_truth_page(struct sim_truth *truth, size_t from, const struct sim_truth_file **files_out,
                       size_t max)
 {
     sort_files(truth);
-    size_t passed = 0;
+    if (from < truth->page_passed) {
+        truth->page_place = truth->page_passed = 0;
+    }
     size_t count = 0;
-    for (size_t index = 0; index < truth->sorted_count && count < max; index += 1) {
-        const struct sim_truth_file *file = &truth->sorted[index]->file;
-        if (file->is_registered && passed++ >= from) {
+    while (truth->page_place < truth->sorted_count && count < max) {
+        const struct sim_truth_file *file = &truth->sorted[truth->page_place++]->file;
+        if (file->is_registered && truth->page_passed++ >= from) {
             files_out[count++] = file;
         }
     }
@@ -768,6 +782,9 @@ const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_
 
 const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *cursor)
 {
+    if (truth->registered_count == truth->file_count) {
+        return NULL;
+    }
     sort_files(truth);
     while (*cursor < truth->sorted_count) {
         const struct sim_truth_file *file = &truth->sorted[*cursor]->file;
@@ -797,7 +814,7 @@ bool sim_truth_lacks_any(const struct sim_truth *truth, const struct sim_pod *po
 bool sim_truth_lacks_before(struct sim_truth *truth, const struct sim_pod *pod, rp_time_ns by_ns)
 {
     size_t cursor = 0;
-    for (struct file_record *record; (record = rp_table_next(&truth->files, &cursor)) != NULL;) {
+    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         if (record->file.is_registered && !is_gone(record) && record->file.commit_ns <= by_ns &&
             !sim_truth_holds(truth, pod, &record->file)) {
             return true;
@@ -808,7 +825,7 @@ bool sim_truth_lacks_before(struct sim_truth *truth, const struct sim_pod *pod, 
 
 size_t sim_truth_version_count(const struct sim_truth *truth)
 {
-    return rp_table_count(&truth->versions);
+    return truth->version_count;
 }
 
 size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,

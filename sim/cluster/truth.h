@@ -54,10 +54,12 @@ const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct 
 const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor);
 /* Did any flush write that path, registered or not? */
 bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path);
+/* Does any version of that path have rows that another version has, of whatever path? */
+bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path);
 size_t sim_truth_version_count(const struct sim_truth *truth); /* that flushes made */
 /* NULL: never committed. */
 const struct sim_truth_file *sim_truth_file(const struct sim_truth *truth, struct rp_view path);
-/* Committed files in path order, those registered now: `cursor` exclusive. */
+/* Committed files in path order, those registered now: without the first `from` of them. */
 size_t sim_truth_page(struct sim_truth *truth, size_t from, const struct sim_truth_file **files_out,
                       size_t max);
 /* The same one by one from the first path on that is not below `path`: start with that, NULL at the end. */

@@ -49,20 +49,32 @@ static void count_bytes(struct sim_world *world, const struct rp_observation *se
 void sim_world_see(struct sim_world *world, struct sim_pod *pod,
                    const struct rp_observation *observation)
 {
-    struct rp_observation labelled = *observation;
-    labelled.peer_id = sim_pod_peer_label(pod, observation);
-    if (observation->kind == RP_SEE_ALIAS) {
-        sim_pod_took_alias(pod, observation->peer_id);
+    struct sim_run *run = world->run;
+    const rp_time_ns now_ns = sim_world_true_now(world);
+    const struct rp_view label = sim_pod_label(pod);
+    struct rp_observation seen = *observation;
+    if (seen.path.length_bytes != 0) {
+        seen.path = sim_paths_get(&run->paths, seen.path)->text;
     }
-    sim_trace_observation(world->trace, sim_world_true_now(world), sim_pod_label(pod), &labelled);
-    sim_history_see(pod, observation);
-    sim_truth_observe(world->truth, pod, observation);
-    sim_lag_sees(world->run->copies, pod->number, &labelled, sim_world_true_now(world));
-    count_bytes(world, observation);
-    sim_transfers_see(world->run->transfers, sim_pod_label(pod), &labelled);
-    sim_reach_observe(&world->run->result.reach, observation);
-    world->check->observe(pod->checked, observation);
-    sim_world_cut_off_see(world, pod, observation);
+    struct rp_observation renamed;
+    const struct rp_observation *labelled = &seen; /* as results name its peer */
+    if (world->has_namesakes) {
+        renamed = seen;
+        renamed.peer_id = sim_pod_peer_label(pod, &seen);
+        labelled = &renamed;
+    }
+    if (seen.kind == RP_SEE_ALIAS) {
+        sim_pod_took_alias(pod, seen.peer_id);
+    }
+    sim_trace_observation(world->trace, now_ns, label, labelled);
+    sim_history_see(pod, &seen);
+    sim_truth_observe(world->truth, pod, &seen);
+    sim_lag_sees(run->copies, pod->number, labelled, now_ns);
+    count_bytes(world, &seen);
+    sim_transfers_see(run->transfers, pod->number, label, labelled);
+    sim_reach_observe(&run->result.reach, &seen);
+    world->check->observe(pod->checked, &seen);
+    sim_world_cut_off_see(world, pod, &seen);
 }
 
 /* ---- Birth ---------------------------------------------------------------------------------------- */
@@ -459,6 +471,11 @@ const struct sim_world_spec *sim_world_spec(const struct sim_world *world)
 struct sim_truth *sim_world_truth(struct sim_world *world)
 {
     return world->truth;
+}
+
+struct sim_paths *sim_world_paths(struct sim_world *world)
+{
+    return &world->run->paths;
 }
 
 struct sim_net *sim_world_net(struct sim_world *world)

@@ -151,6 +151,7 @@ struct sim_run {
     struct sim_disks *disks;
     struct rp_entry_pool *pool;
     const struct sim_check_port *check; /* borrowed */
+    struct sim_paths paths;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;
     struct sim_transfers *transfers;

@@ -25,13 +25,15 @@ static void add_window(struct sim_lag_copies *copies, const char *name, rp_time_
         (struct lag_window){copy_text(copies->alloc, rp_view_text(name)), now_ns};
 }
 
-int sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_lag_copies **copies_out)
+int sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths,
+                       struct sim_lag_copies **copies_out)
 {
     struct sim_lag_copies *copies = rp_allocate_zeroed(alloc, sizeof *copies);
     if (copies == NULL) {
         return RP_ERR_NOMEM;
     }
     copies->alloc = alloc;
+    copies->paths = paths;
     copies->over_ns = RP_TIME_NEVER;
     rp_table_init(&copies->servers, alloc);
     *copies_out = copies;
@@ -53,11 +55,9 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
         return;
     }
     const struct rp_alloc *alloc = copies->alloc;
-    for (size_t number = 0; number < copies->node_count; number += 1) {
-        if (copies->nodes[number] != NULL) {
-            free_table(&copies->nodes[number]->open, alloc);
-            rp_release(alloc, copies->nodes[number]);
-        }
+    size_t cursor = 0;
+    for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
+        sim_dense_release_all(alloc, &node->open);
     }
     for (struct sim_lag_version *next, *version = copies->versions; version != NULL;
          version = next) {
@@ -69,7 +69,7 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     }
     free_table(&copies->servers, alloc);
     rp_release(alloc, copies->windows);
-    rp_release(alloc, (void *)copies->nodes);
+    sim_dense_release_all(alloc, &copies->nodes);
     rp_release(alloc, copies->ended);
     rp_release(alloc, copies);
 }
@@ -119,21 +119,13 @@ double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns)
 
 static struct lag_node *node_of(struct sim_lag_copies *copies, uint64_t number)
 {
-    if (number >= copies->node_count) {
-        size_t count = copies->node_count * 2 > number ? copies->node_count * 2 : number + 8;
-        copies->nodes =
-            rp_resize(copies->alloc, (void *)copies->nodes, count * sizeof(struct lag_node *));
-        RP_ASSERT(copies->nodes != NULL);
-        memset((void *)(copies->nodes + copies->node_count), 0,
-               (count - copies->node_count) * sizeof(struct lag_node *));
-        copies->node_count = count;
+    struct lag_node *node = sim_dense_get(&copies->nodes, number);
+    if (node == NULL) {
+        node = rp_allocate_zeroed(copies->alloc, sizeof *node);
+        RP_ASSERT(node != NULL);
+        sim_dense_put(copies->alloc, &copies->nodes, number, node);
     }
-    if (copies->nodes[number] == NULL) {
-        copies->nodes[number] = rp_allocate_zeroed(copies->alloc, sizeof(struct lag_node));
-        RP_ASSERT(copies->nodes[number] != NULL);
-        rp_table_init(&copies->nodes[number]->open, copies->alloc);
-    }
-    return copies->nodes[number];
+    return node;
 }
 
 bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct rp_view label,
@@ -208,7 +200,7 @@ void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_
                      rp_time_ns now_ns)
 {
     struct lag_node *node = node_of(copies, number);
-    struct lag_open *open = copies->is_closed ? NULL : rp_table_remove(&node->open, path);
+    struct lag_open *open = sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open == NULL) {
         return;
     }
@@ -224,7 +216,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
                     enum sim_lag_end end)
 {
     struct lag_node *node = node_of(copies, number);
-    struct lag_open *open = copies->is_closed ? NULL : rp_table_remove(&node->open, path);
+    struct lag_open *open = sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
         (void)add_ended(copies, node, open, end);
         rp_release(copies->alloc, open);
@@ -238,13 +230,12 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
     size_t cursor = 0;
     RP_ASSERT(!node->is_up);
     node->is_retired = true;
-    for (struct lag_open *open; (open = rp_table_next(&node->open, &cursor)) != NULL;) {
+    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (open->from_ns < node->changed_ns) {
             (void)add_ended(copies, node, open, SIM_LAG_RETIRED);
         }
-        (void)rp_table_remove(&node->open, open->version->path);
-        rp_release(copies->alloc, open);
     }
+    sim_dense_release_all(copies->alloc, &node->open);
 }
 
 /* ---- Files ------------------------------------------------------------------------------------ */
@@ -256,7 +247,7 @@ const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, str
     RP_ASSERT(version != NULL);
     *version = (struct sim_lag_version){
         .next = copies->versions,
-        .path = path,
+        .path = sim_paths_get(copies->paths, path),
         .commit_ns = now_ns,
         .number = copies->version_count++,
         .index = index,
@@ -269,7 +260,7 @@ static void open_copy(struct sim_lag_copies *copies, const struct sim_lag_versio
                       struct lag_node *node, enum sim_lag_kind kind, rp_time_ns now_ns)
 {
     if (!copies->is_begun || copies->is_closed || node->is_retired ||
-        rp_table_get(&node->open, version->path) != NULL) {
+        sim_dense_get(&node->open, version->path->number) != NULL) {
         return;
     }
     struct lag_open *open = rp_allocate(copies->alloc, sizeof *open);
@@ -281,7 +272,7 @@ static void open_copy(struct sim_lag_copies *copies, const struct sim_lag_versio
         .marks = {lag_running_time(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
                   RP_TIME_NEVER},
     };
-    RP_ASSERT(rp_table_put(&node->open, version->path, open, NULL) == 0);
+    sim_dense_put(copies->alloc, &node->open, version->path->number, open);
 }
 
 /* A node that is not born yet will lack it. */
@@ -306,14 +297,6 @@ void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *
               now_ns);
 }
 
-void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
-                  const struct rp_observation *observation, rp_time_ns now_ns)
-{
-    if (copies->is_begun && !copies->is_closed) {
-        lag_mark(copies, node_of(copies, number), observation, now_ns);
-    }
-}
-
 /* ---- The end ---------------------------------------------------------------------------------- */
 
 int lag_order(const struct sim_lag_version *left, const struct lag_node *left_node,
@@ -323,35 +306,49 @@ int lag_order(const struct sim_lag_version *left, const struct lag_node *left_no
         return left->commit_ns < right->commit_ns ? -1 : 1;
     }
     int order = rp_view_compare(left_node->label, right_node->label);
-    order = order != 0 ? order : rp_view_compare(left->path, right->path);
+    order = order != 0 ? order : rp_view_compare(left->path->text, right->path->text);
     return order != 0 ? order : (left->number > right->number) - (left->number < right->number);
 }
 
-static int order_of_ended(const void *left_pointer, const void *right_pointer)
+static int order_of_labels(const void *left_pointer, const void *right_pointer)
 {
-    const struct lag_ended *left = left_pointer, *right = right_pointer;
-    int order = lag_order(left->version, left->node, right->version, right->node);
-    order =
-        order != 0 ? order : (left->from_ns > right->from_ns) - (left->from_ns < right->from_ns);
-    return order != 0 ? order : (int)left->kind - (int)right->kind;
+    const struct lag_node *const *left = left_pointer, *const *right = right_pointer;
+    return rp_view_compare((*left)->label, (*right)->label);
+}
+
+static void rank_nodes(struct sim_lag_copies *copies)
+{
+    struct lag_node **nodes =
+        (struct lag_node **)lag_report_rows(copies->nodes.max, sizeof(struct lag_node *));
+    size_t cursor = 0;
+    uint32_t count = 0;
+    while ((nodes[count] = sim_dense_next(&copies->nodes, &cursor)) != NULL) {
+        count += 1;
+    }
+    qsort((void *)nodes, count, sizeof(struct lag_node *), order_of_labels);
+    for (uint32_t rank = 0; rank < count; rank += 1) {
+        nodes[rank]->rank = rank;
+    }
+    free((void *)nodes);
+}
+
+static void close_node(struct sim_lag_copies *copies, struct lag_node *node, rp_time_ns now_ns)
+{
+    size_t cursor = 0;
+    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+        rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
+        lag_stages(node, open, now_ns, stages_ns);
+        note_slow(copies, open, add_ended(copies, node, open, SIM_LAG_MISSING), stages_ns);
+    }
+    sim_dense_release_all(copies->alloc, &node->open);
 }
 
 void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
-    for (size_t number = 0; number < copies->node_count; number += 1) {
-        struct lag_node *node = copies->nodes[number];
-        size_t cursor = 0;
-        for (struct lag_open *open;
-             node != NULL && (open = rp_table_next(&node->open, &cursor)) != NULL;) {
-            rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
-            lag_stages(node, open, now_ns, stages_ns);
-            note_slow(copies, open, add_ended(copies, node, open, SIM_LAG_MISSING), stages_ns);
-            (void)rp_table_remove(&node->open, open->version->path);
-            rp_release(copies->alloc, open);
-        }
+    size_t cursor = 0;
+    for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
+        close_node(copies, node, now_ns);
     }
     copies->is_closed = true;
-    if (copies->ended_count > 1) {
-        qsort(copies->ended, copies->ended_count, sizeof copies->ended[0], order_of_ended);
-    }
+    rank_nodes(copies);
 }

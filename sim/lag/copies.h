@@ -1,7 +1,7 @@
 /* Follows every copy of a run from the moment when a node owes it: when it arrived, or why it never did, and where its
  * time went. It only listens: no event and no random number comes from here.
  *
- * Nodes are known by their number in the run. Paths and names are borrowed, and outlive the record. Times are true
+ * Nodes are known by their number in the run. `paths` and names are borrowed, and outlive the record. Times are true
  * virtual time, and never go back. Out of memory is a panic. */
 #ifndef REPLISIM_SIM_LAG_COPIES_H
 #define REPLISIM_SIM_LAG_COPIES_H
@@ -9,11 +9,12 @@
 #include <stdio.h>
 
 #include "protocol/observe.h"
+#include "sim/engine/paths.h"
 #include "sim/lag/lag.h"
 
 struct sim_lag_copies;
 
-RP_MUST_USE int sim_lag_copies_new(const struct rp_alloc *alloc,
+RP_MUST_USE int sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths,
                                    struct sim_lag_copies **copies_out);
 void sim_lag_copies_free(struct sim_lag_copies *copies);
 
@@ -66,10 +67,10 @@ struct sim_lag_copy {
     enum sim_lag_end end;
     double stages_s[SIM_LAG_STAGE_COUNT]; /* of one that arrived */
 };
-/* Every copy once, so without refills, in the order of commit, node and path. Start with `*cursor` 0; false: no more. */
+/* Every copy once, so without refills, in the order in which they ended. Start with `*cursor` 0; false: no more. */
 bool sim_lag_next_copy(const struct sim_lag_copies *copies, size_t *cursor,
                        struct sim_lag_copy *copy_out);
-/* lag.csv (docs/results.md). Errors: RP_ERR_IO, RP_ERR_NOMEM. */
+/* lag.csv (docs/results.md): the same in the order of commit, node and path. Errors: RP_ERR_IO, RP_ERR_NOMEM. */
 RP_MUST_USE int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file);
 
 #endif

@@ -5,11 +5,12 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
+#include "sim/engine/dense.h"
 #include "sim/lag/copies.h"
 
 struct sim_lag_version {
     struct sim_lag_version *next; /* all of them, to free them */
-    struct rp_view path;          /* borrowed */
+    const struct sim_path *path;  /* borrowed */
     rp_time_ns commit_ns;
     uint64_t number; /* order of commit, from 0 */
     uint64_t index;  /* of the command */
@@ -62,7 +63,8 @@ struct lag_node {
     bool has_lost;         /* files, while it was down */
     rp_time_ns changed_ns; /* since when it is up or down */
     rp_time_ns ran_ns;     /* its running time, up to then */
-    struct rp_table open;  /* path -> lag_open, owned */
+    struct sim_dense open; /* by number of the path: lag_open, owned */
+    uint32_t rank;         /* among the labels of all nodes, once the record is closed */
 };
 
 struct lag_window {
@@ -81,15 +83,15 @@ struct lag_slow {
 
 struct sim_lag_copies {
     const struct rp_alloc *alloc; /* borrowed */
+    struct sim_paths *paths;      /* borrowed */
     bool is_begun, is_closed;
     rp_time_ns zero_ns, over_ns; /* the story's beginning and end; RP_TIME_NEVER: not yet */
     struct lag_window *windows;  /* owned; the first is the whole story */
     size_t window_count;
-    struct lag_node **nodes; /* owned, by number; NULL: never heard of */
-    size_t node_count;
+    struct sim_dense nodes;           /* by number: lag_node, owned */
     struct sim_lag_version *versions; /* owned */
     uint64_t version_count;
-    struct lag_ended *ended; /* owned; sorted when closed */
+    struct lag_ended *ended; /* owned */
     size_t ended_count, ended_max;
     struct rp_table servers;            /* name -> owned text */
     struct lag_slow slow[LAG_SLOW_MAX]; /* slowest first */
@@ -107,12 +109,10 @@ size_t lag_window_of(const struct sim_lag_copies *copies, rp_time_ns from_ns);
 
 /* ---- stages.c */
 rp_time_ns lag_running_time(const struct lag_node *node, rp_time_ns now_ns);
-void lag_mark(struct sim_lag_copies *copies, struct lag_node *node,
-              const struct rp_observation *seen, rp_time_ns now_ns);
 /* Where the time of a copy went until now, which adds up to all that passed since it was owed. */
 void lag_stages(const struct lag_node *node, const struct lag_open *open, rp_time_ns now_ns,
                 rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT]);
-/* Keeps it if it is among the slowest. */
+/* Keeps the copy if it is among the slowest. */
 void lag_note_slow(struct sim_lag_copies *copies, const struct lag_slow *slow);
 void lag_report_slow(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 

@@ -19,9 +19,10 @@ int sim_replay_new(const struct rp_alloc *alloc, const struct sim_replay_disks *
     rp_table_init(&replay->nodes, alloc);
     rp_table_init(&replay->files, alloc);
     rp_table_init(&replay->codes, alloc);
-    int error = sim_lag_copies_new(alloc, &replay->copies);
+    sim_paths_init(&replay->paths, alloc);
+    int error = sim_lag_copies_new(alloc, &replay->paths, &replay->copies);
     error = error == 0 ? sim_staleness_new(alloc, &replay->staleness) : error;
-    error = error == 0 ? sim_transfers_new(alloc, &replay->transfers) : error;
+    error = error == 0 ? sim_transfers_new(alloc, &replay->paths, &replay->transfers) : error;
     error = error == 0 ? sim_faults_new(alloc, &replay->faults) : error;
     if (error != 0) {
         sim_replay_free(replay);
@@ -54,6 +55,7 @@ void sim_replay_free(struct sim_replay *replay)
     sim_staleness_free(replay->staleness);
     sim_transfers_free(replay->transfers);
     sim_faults_free(replay->faults);
+    sim_paths_clear(&replay->paths);
     free_table(replay, &replay->nodes);
     free_table(replay, &replay->files);
     free_table(replay, &replay->codes);
@@ -82,7 +84,7 @@ static void see_transfer(struct sim_replay *replay, const struct replay_node *no
                          const struct rp_observation *seen)
 {
     replay->bytes += seen->kind == RP_SEE_FETCH_END ? seen->value2 : 0;
-    sim_transfers_see(replay->transfers, node->label, seen);
+    sim_transfers_see(replay->transfers, node->number, node->label, seen);
 }
 
 static void see(struct sim_replay *replay, struct replay_node *node,

@@ -45,6 +45,7 @@ struct sim_replay {
     const struct rp_alloc *alloc;  /* borrowed */
     struct sim_replay_disks disks; /* of real nodes */
     bool is_real;
+    struct sim_paths paths;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;
     struct sim_transfers *transfers;

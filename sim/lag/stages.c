@@ -20,7 +20,7 @@ static void on_restored(const struct lag_node *node, const struct rp_observation
                         rp_time_ns at_ns)
 {
     size_t cursor = 0;
-    for (struct lag_open *open; (open = rp_table_next(&node->open, &cursor)) != NULL;) {
+    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (seen->error == 0 && open->version->index <= seen->value) {
             mark_once(&open->marks.heard_ns, at_ns);
         }
@@ -77,28 +77,41 @@ static void on_pull(struct sim_lag_copies *copies, const struct lag_node *node,
 }
 
 /* Until the node has heard of the version and a worker took it, what it does with that path is about a former one. */
-void lag_mark(struct sim_lag_copies *copies, struct lag_node *node,
-              const struct rp_observation *seen, rp_time_ns now_ns)
+static void on_path(struct sim_lag_copies *copies, const struct lag_node *node,
+                    const struct rp_observation *seen, rp_time_ns now_ns)
 {
-    rp_time_ns at_ns = lag_running_time(node, now_ns);
-    bool is_pull = seen->kind == RP_SEE_ATTEMPT_BEGIN || seen->kind == RP_SEE_DIAL ||
-                   seen->kind == RP_SEE_FETCH_END;
-    if (seen->kind == RP_SEE_RESTORED) {
-        on_restored(node, seen, at_ns);
-    }
-    if (!is_pull && seen->kind != RP_SEE_FILE_REGISTERED && seen->kind != RP_SEE_PULL_BEGIN) {
-        return;
-    }
-    struct lag_open *open = rp_table_get(&node->open, seen->path);
+    struct lag_open *open =
+        sim_dense_get(&node->open, sim_paths_get(copies->paths, seen->path)->number);
     if (open == NULL) {
         return;
     }
-    if (seen->kind == RP_SEE_FILE_REGISTERED && seen->value >= open->version->index) {
-        mark_once(&open->marks.heard_ns, at_ns);
+    if (seen->kind == RP_SEE_FILE_REGISTERED) {
+        if (seen->value >= open->version->index) {
+            mark_once(&open->marks.heard_ns, lag_running_time(node, now_ns));
+        }
+    } else if (seen->kind == RP_SEE_PULL_BEGIN) {
+        open->is_taken |= open->marks.heard_ns != RP_TIME_NEVER;
+    } else if (open->is_taken) {
+        on_pull(copies, node, open, seen, lag_running_time(node, now_ns));
     }
-    open->is_taken |= seen->kind == RP_SEE_PULL_BEGIN && open->marks.heard_ns != RP_TIME_NEVER;
-    if (is_pull && open->is_taken) {
-        on_pull(copies, node, open, seen, at_ns);
+}
+
+/* Only copies that are open are marked: there are none before the story, or after the end. */
+void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
+                  const struct rp_observation *observation, rp_time_ns now_ns)
+{
+    const struct lag_node *node = sim_dense_get(&copies->nodes, number);
+    if (node == NULL) {
+        return;
+    }
+    switch (observation->kind) {
+    case RP_SEE_RESTORED: on_restored(node, observation, lag_running_time(node, now_ns)); break;
+    case RP_SEE_FILE_REGISTERED:
+    case RP_SEE_PULL_BEGIN:
+    case RP_SEE_ATTEMPT_BEGIN:
+    case RP_SEE_DIAL:
+    case RP_SEE_FETCH_END: on_path(copies, node, observation, now_ns); break;
+    default: break;
     }
 }
 
@@ -140,9 +153,14 @@ static bool is_slower(const struct lag_slow *left, const struct lag_slow *right)
 
 void lag_note_slow(struct sim_lag_copies *copies, const struct lag_slow *slow)
 {
-    size_t place = copies->slow_count;
-    while (place > 0 && is_slower(slow, &copies->slow[place - 1])) {
-        place -= 1;
+    size_t place = 0, beyond = copies->slow_count;
+    while (place < beyond) {
+        size_t middle = (place + beyond) / 2;
+        if (is_slower(slow, &copies->slow[middle])) {
+            beyond = middle;
+        } else {
+            place = middle + 1;
+        }
     }
     if (place == LAG_SLOW_MAX) {
         return;
@@ -162,7 +180,7 @@ void lag_report_slow(const struct sim_lag_copies *copies, struct sim_lag_report 
         struct sim_lag_slow_copy *copy = &report->slow_copies[report->slow_copy_count++];
         *copy = (struct sim_lag_slow_copy){
             .node = lag_report_text(slow->node->label),
-            .path = lag_report_text(slow->version->path),
+            .path = lag_report_text(slow->version->path->text),
             .committed_s = lag_moment(copies, slow->version->commit_ns),
             .lag_s = lag_seconds(slow->lag_ns),
             .attempts = attempts->count,

@@ -6,6 +6,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/engine/csv.h"
+#include "sim/engine/dense.h"
 
 /* Files that a node has lacked since the same moment. */
 struct batch {
@@ -65,24 +66,10 @@ void sim_staleness_free(struct sim_staleness *stale)
 
 /* ---- Recording --------------------------------------------------------------------------------- */
 
-/* Room for `needed` elements at least, the new ones zero. */
-static void *grow(const struct sim_staleness *stale, void *list, size_t *max, size_t needed,
-                  size_t element_bytes)
-{
-    if (needed <= *max) {
-        return list;
-    }
-    size_t more = *max * 2 > needed ? *max * 2 : needed + 7;
-    list = rp_resize(stale->alloc, list, more * element_bytes);
-    RP_ASSERT(list != NULL);
-    memset((char *)list + *max * element_bytes, 0, (more - *max) * element_bytes);
-    *max = more;
-    return list;
-}
-
 static struct node *node_of(struct sim_staleness *stale, uint64_t number)
 {
-    stale->nodes = grow(stale, stale->nodes, &stale->node_max, number + 1, sizeof *stale->nodes);
+    stale->nodes = sim_dense_reserve(stale->alloc, stale->nodes, &stale->node_max, number + 1,
+                                     sizeof *stale->nodes);
     stale->node_count = stale->node_count > number ? stale->node_count : number + 1;
     return &stale->nodes[number];
 }
@@ -113,8 +100,8 @@ static void note(const struct sim_staleness *stale, struct node *node, enum sim_
     if (last != NULL && last->says == says) {
         moment.ready_ns = last->ready_ns;
     }
-    node->moments = grow(stale, node->moments, &node->moment_max, node->moment_count + 1,
-                         sizeof *node->moments);
+    node->moments = sim_dense_reserve(stale->alloc, node->moments, &node->moment_max,
+                                      node->moment_count + 1, sizeof *node->moments);
     node->moments[node->moment_count++] = moment;
 }
 
@@ -138,11 +125,13 @@ static void add_lacking(const struct sim_staleness *stale, struct node *node, ui
 {
     if (node->batch_count == node->first ||
         node->batches[node->batch_count - 1].since_ns != now_ns) {
-        node->batches = grow(stale, node->batches, &node->batch_max, node->batch_count + 1,
-                             sizeof *node->batches);
+        node->batches = sim_dense_reserve(stale->alloc, node->batches, &node->batch_max,
+                                          node->batch_count + 1, sizeof *node->batches);
         node->batches[node->batch_count++] = (struct batch){now_ns, 0};
     }
     node->batches[node->batch_count - 1].file_count += 1;
+    node->batch_of = sim_dense_reserve(stale->alloc, node->batch_of, &node->file_max,
+                                       (size_t)file + 1, sizeof *node->batch_of);
     node->batch_of[file] = node->number + (uint32_t)node->batch_count;
 }
 
@@ -153,9 +142,7 @@ void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t 
         return;
     }
     struct node *node = node_of(stale, number);
-    node->batch_of =
-        grow(stale, node->batch_of, &node->file_max, (size_t)file + 1, sizeof *node->batch_of);
-    if ((node->batch_of[file] != 0) == is_lacking) {
+    if ((file < node->file_max && node->batch_of[file] != 0) == is_lacking) {
         return;
     }
     if (is_lacking) {

@@ -5,6 +5,59 @@
 
 /* Counts, quantiles and buckets of all copies, and of each node's in each window. */
 
+/* ---- Sorting ---------------------------------------------------------------------------------- */
+
+/* A copy, and what it is sorted by. */
+struct member {
+    uint64_t key;
+    const struct lag_ended *ended;
+};
+
+/* By that byte of their keys; equal ones keep their order. */
+static void distribute(const struct member *from, size_t count, unsigned shift, struct member *to)
+{
+    size_t places[UINT8_MAX + 2] = {0};
+    for (size_t row = 0; row < count; row += 1) {
+        places[(uint8_t)(from[row].key >> shift) + 1] += 1;
+    }
+    for (size_t byte = 1; byte <= UINT8_MAX; byte += 1) {
+        places[byte] += places[byte - 1];
+    }
+    for (size_t row = 0; row < count; row += 1) {
+        to[places[(uint8_t)(from[row].key >> shift)]++] = from[row];
+    }
+}
+
+/* A radix sort, whose time grows in step with the copies. Equal ones keep their order. Gives an array in the place of
+ * this one. */
+static struct member *sorted(struct member *members, size_t count)
+{
+    struct member *spare = lag_report_rows(count, sizeof *spare);
+    uint64_t differing = 0;
+    for (size_t row = 0; row < count; row += 1) {
+        differing |= members[row].key ^ members[0].key;
+    }
+    for (unsigned shift = 0; shift < 64; shift += 8) {
+        if ((uint8_t)(differing >> shift) != 0) {
+            struct member *from = members;
+            distribute(from, count, shift, spare);
+            members = spare;
+            spare = from;
+        }
+    }
+    free(spare);
+    return members;
+}
+
+static struct member *list_by_lag(const struct sim_lag_copies *copies)
+{
+    struct member *members = lag_report_rows(copies->ended_count, sizeof *members);
+    for (size_t row = 0; row < copies->ended_count; row += 1) {
+        members[row] = (struct member){copies->ended[row].lag_ns, &copies->ended[row]};
+    }
+    return sorted(members, copies->ended_count);
+}
+
 /* ---- Quantiles -------------------------------------------------------------------------------- */
 
 static void fill_quantiles(const double *lags_s, size_t count, struct sim_lag_sums *sums)
@@ -47,11 +100,12 @@ static double bound_s(size_t bucket)
 static void fill_buckets(const double *lags_s, size_t count, struct sim_lag_part *part)
 {
     size_t bucket = 0, bucket_max = 0;
+    double bound = bound_s(bucket);
     for (size_t row = 0; row < count && isfinite(lags_s[row]); row += 1) {
-        while (bound_s(bucket) < lags_s[row]) {
+        while (bound < lags_s[row]) {
             bucket += 1;
+            bound = bound_s(bucket);
         }
-        double bound = bound_s(bucket);
         if (part->bucket_count == 0 || part->buckets[part->bucket_count - 1].bound_s < bound) {
             if (part->bucket_count == bucket_max) {
                 bucket_max = bucket_max == 0 ? 16 : bucket_max * 2;
@@ -66,67 +120,52 @@ static void fill_buckets(const double *lags_s, size_t count, struct sim_lag_part
 
 /* ---- All copies ------------------------------------------------------------------------------- */
 
-static int order_of_seconds(const void *left_pointer, const void *right_pointer)
-{
-    double left = *(const double *)left_pointer, right = *(const double *)right_pointer;
-    return (left > right) - (left < right);
-}
-
-static void sum_all(const struct sim_lag_copies *copies, double *lags_s, struct sim_lag_sums *all)
+static void sum_all(const struct member *by_lag, size_t ended_count, double *lags_s,
+                    struct sim_lag_sums *all)
 {
     size_t count = 0;
-    for (size_t row = 0; row < copies->ended_count; row += 1) {
-        const struct lag_ended *ended = &copies->ended[row];
+    for (size_t row = 0; row < ended_count; row += 1) {
+        const struct lag_ended *ended = by_lag[row].ended;
         if (ended->kind != SIM_LAG_REFILL) {
             all->ends[ended->end] += 1;
             lags_s[count] = lag_seconds(ended->lag_ns);
             count += has_lag(ended);
         }
     }
-    qsort(lags_s, count, sizeof lags_s[0], order_of_seconds);
     fill_quantiles(lags_s, count, all);
 }
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
-/* A copy in one of its windows. */
-struct member {
-    size_t window;
-    const struct lag_ended *ended;
-};
-
-static int order_of_parts(const struct member *left, const struct member *right)
+/* The key of a part: window, node and kind, in the order of a report. */
+static struct member member_of(size_t window, const struct lag_ended *ended)
 {
-    if (left->window != right->window) {
-        return left->window < right->window ? -1 : 1;
-    }
-    int order = rp_view_compare(left->ended->node->label, right->ended->node->label);
-    return order != 0 ? order : (int)left->ended->kind - (int)right->ended->kind;
+    return (struct member){(uint64_t)window << 40 | (uint64_t)ended->node->rank << 8 | ended->kind,
+                           ended};
 }
 
-static int order_of_members(const void *left_pointer, const void *right_pointer)
+static size_t window_of(const struct member *member)
 {
-    const struct member *left = left_pointer, *right = right_pointer;
-    rp_time_ns left_ns = left->ended->lag_ns, right_ns = right->ended->lag_ns;
-    int order = order_of_parts(left, right);
-    return order != 0 ? order : (left_ns > right_ns) - (left_ns < right_ns);
+    return (size_t)(member->key >> 40);
 }
 
-static struct member *list_members(const struct sim_lag_copies *copies, size_t *count_out)
+/* Each copy in each of its windows: by part, and within a part by lag. */
+static struct member *list_by_part(const struct sim_lag_copies *copies, const struct member *by_lag,
+                                   size_t *count_out)
 {
     struct member *members = lag_report_rows(copies->ended_count * 2, sizeof *members);
     size_t count = 0;
+    RP_ASSERT(copies->window_count <= UINT64_MAX >> 40);
     for (size_t row = 0; row < copies->ended_count; row += 1) {
-        const struct lag_ended *ended = &copies->ended[row];
+        const struct lag_ended *ended = by_lag[row].ended;
         size_t window = lag_window_of(copies, ended->from_ns);
-        members[count++] = (struct member){0, ended};
+        members[count++] = member_of(0, ended);
         if (window != 0) {
-            members[count++] = (struct member){window, ended};
+            members[count++] = member_of(window, ended);
         }
     }
-    qsort(members, count, sizeof *members, order_of_members);
     *count_out = count;
-    return members;
+    return sorted(members, count);
 }
 
 static void fill_part(const struct member *members, size_t count, double *lags_s,
@@ -134,7 +173,7 @@ static void fill_part(const struct member *members, size_t count, double *lags_s
 {
     size_t lag_count = 0;
     *part = (struct sim_lag_part){
-        .window = members[0].window,
+        .window = window_of(members),
         .node = lag_report_text(members[0].ended->node->label),
         .kind = (enum sim_lag_kind)members[0].ended->kind,
     };
@@ -153,12 +192,12 @@ static void sum_parts(const struct member *members, size_t count, double *lags_s
 {
     size_t part_count = 0;
     for (size_t row = 0; row < count; row += 1) {
-        part_count += row == 0 || order_of_parts(&members[row - 1], &members[row]) != 0;
+        part_count += row == 0 || members[row - 1].key != members[row].key;
     }
     report->parts = lag_report_rows(part_count, sizeof report->parts[0]);
     for (size_t first = 0; first < count;) {
         size_t last = first + 1;
-        while (last < count && order_of_parts(&members[first], &members[last]) == 0) {
+        while (last < count && members[first].key == members[last].key) {
             last += 1;
         }
         fill_part(members + first, last - first, lags_s, &report->parts[report->part_count++]);
@@ -168,27 +207,29 @@ static void sum_parts(const struct member *members, size_t count, double *lags_s
 
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
-/* Of one stage in the copies of one node and window. */
-static void append_stage(const struct member *members, size_t count, enum sim_lag_stage stage,
-                         struct sim_lag_report *report)
+/* Of the copies of one node and window. */
+static void append_stages(const struct member *members, size_t count, struct sim_lag_report *report)
 {
-    uint64_t copies = 0;
-    rp_time_ns sum_ns = 0;
+    uint64_t copies[SIM_LAG_STAGE_COUNT] = {0};
+    rp_time_ns sums_ns[SIM_LAG_STAGE_COUNT] = {0};
     for (size_t row = 0; row < count; row += 1) {
         const struct lag_ended *ended = members[row].ended;
-        if (ended->kind != SIM_LAG_REFILL && ended->stages_ns[stage] != 0) {
-            copies += 1;
-            sum_ns += ended->stages_ns[stage];
+        for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && ended->kind != SIM_LAG_REFILL;
+             stage += 1) {
+            copies[stage] += ended->stages_ns[stage] != 0;
+            sums_ns[stage] += ended->stages_ns[stage];
         }
     }
-    if (copies != 0) {
-        report->stages[report->stage_count++] = (struct sim_lag_stage_sum){
-            .window = members[0].window,
-            .node = lag_report_text(members[0].ended->node->label),
-            .stage = stage,
-            .copies = copies,
-            .seconds = lag_seconds(sum_ns),
-        };
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        if (copies[stage] != 0) {
+            report->stages[report->stage_count++] = (struct sim_lag_stage_sum){
+                .window = window_of(members),
+                .node = lag_report_text(members[0].ended->node->label),
+                .stage = (enum sim_lag_stage)stage,
+                .copies = copies[stage],
+                .seconds = lag_seconds(sums_ns[stage]),
+            };
+        }
     }
 }
 
@@ -199,13 +240,10 @@ static void sum_stages(const struct member *members, size_t count, struct sim_la
         lag_report_rows(report->part_count * SIM_LAG_STAGE_COUNT, sizeof report->stages[0]);
     for (size_t first = 0; first < count;) {
         size_t last = first + 1;
-        while (last < count && members[last].window == members[first].window &&
-               members[last].ended->node == members[first].ended->node) {
+        while (last < count && members[last].key >> 8 == members[first].key >> 8) {
             last += 1;
         }
-        for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
-            append_stage(members + first, last - first, (enum sim_lag_stage)stage, report);
-        }
+        append_stages(members + first, last - first, report);
         first = last;
     }
 }
@@ -213,9 +251,11 @@ static void sum_stages(const struct member *members, size_t count, struct sim_la
 void lag_report_sums(const struct sim_lag_copies *copies, struct sim_lag_report *report)
 {
     double *lags_s = lag_report_rows(copies->ended_count, sizeof *lags_s);
-    sum_all(copies, lags_s, &report->all);
+    struct member *by_lag = list_by_lag(copies);
+    sum_all(by_lag, copies->ended_count, lags_s, &report->all);
     size_t count = 0;
-    struct member *members = list_members(copies, &count);
+    struct member *members = list_by_part(copies, by_lag, &count);
+    free(by_lag);
     sum_parts(members, count, lags_s, report);
     sum_stages(members, count, report);
     free(members);

@@ -5,16 +5,13 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
-#include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
-
-/* A key is two texts with a NUL between them. What a peer calls itself may be longer, and is cut. */
-#define KEY_BYTES_MAX (RP_PATH_BYTES_MAX + 1024)
+#include "sim/engine/dense.h"
 
 struct pair {
     struct sim_lag_transfer sums; /* without names */
-    size_t puller_bytes, key_bytes;
-    char key[]; /* puller, NUL, id of the server */
+    size_t server_bytes;
+    char server[]; /* its id */
 };
 
 /* Bytes that one attempt brought, in their place of the file. */
@@ -28,16 +25,24 @@ struct pull {
     struct piece *pieces; /* owned; each begins where the one before it ends */
     size_t piece_count;
     uint64_t begin; /* of the attempt under way */
-    size_t key_bytes;
-    char key[]; /* puller, NUL, path */
+};
+
+struct puller {
+    struct rp_table pairs;  /* by id of the server; owned */
+    struct sim_dense pulls; /* by number of the path; owned */
+    size_t label_bytes;
+    char label[];
 };
 
 struct sim_transfers {
     const struct rp_alloc *alloc; /* borrowed */
-    struct rp_table pairs, pulls;
+    struct sim_paths *paths;      /* borrowed */
+    struct sim_dense pullers;     /* by number; owned */
+    size_t pair_count;
 };
 
-int sim_transfers_new(const struct rp_alloc *alloc, struct sim_transfers **transfers_out)
+int sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths,
+                      struct sim_transfers **transfers_out)
 {
     struct sim_transfers *transfers = rp_allocate_zeroed(alloc, sizeof *transfers);
     *transfers_out = transfers;
@@ -45,8 +50,7 @@ int sim_transfers_new(const struct rp_alloc *alloc, struct sim_transfers **trans
         return RP_ERR_NOMEM;
     }
     transfers->alloc = alloc;
-    rp_table_init(&transfers->pairs, alloc);
-    rp_table_init(&transfers->pulls, alloc);
+    transfers->paths = paths;
     return 0;
 }
 
@@ -58,54 +62,70 @@ static void free_pull(const struct sim_transfers *transfers, struct pull *pull)
     }
 }
 
+static void clear_puller(const struct sim_transfers *transfers, struct puller *puller)
+{
+    size_t cursor = 0;
+    for (void *pair; (pair = rp_table_next(&puller->pairs, &cursor)) != NULL;) {
+        rp_release(transfers->alloc, pair);
+    }
+    rp_table_clear(&puller->pairs);
+    cursor = 0;
+    for (struct pull *pull; (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
+        rp_release(transfers->alloc, pull->pieces);
+    }
+    sim_dense_release_all(transfers->alloc, &puller->pulls);
+}
+
 void sim_transfers_free(struct sim_transfers *transfers)
 {
     if (transfers == NULL) {
         return;
     }
     size_t cursor = 0;
-    for (void *pair; (pair = rp_table_next(&transfers->pairs, &cursor)) != NULL;) {
-        rp_release(transfers->alloc, pair);
+    for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
+        clear_puller(transfers, puller);
     }
-    cursor = 0;
-    for (struct pull *pull; (pull = rp_table_next(&transfers->pulls, &cursor)) != NULL;) {
-        free_pull(transfers, pull);
-    }
-    rp_table_clear(&transfers->pairs);
-    rp_table_clear(&transfers->pulls);
+    sim_dense_release_all(transfers->alloc, &transfers->pullers);
     rp_release(transfers->alloc, transfers);
 }
 
 /* ---- Watching ---------------------------------------------------------------------------------- */
 
-static struct rp_view make_key(struct rp_view puller, struct rp_view other,
-                               char key_out[KEY_BYTES_MAX])
+static struct puller *puller_of(struct sim_transfers *transfers, uint64_t number,
+                                struct rp_view label)
 {
-    RP_ASSERT(puller.length_bytes < KEY_BYTES_MAX);
-    size_t room = KEY_BYTES_MAX - puller.length_bytes - 1;
-    size_t other_bytes = other.length_bytes < room ? other.length_bytes : room;
-    memcpy(key_out, puller.bytes, puller.length_bytes);
-    key_out[puller.length_bytes] = '\0';
-    if (other_bytes != 0) {
-        memcpy(key_out + puller.length_bytes + 1, other.bytes, other_bytes);
+    struct puller *puller = sim_dense_get(&transfers->pullers, number);
+    if (puller == NULL) {
+        puller = rp_allocate_zeroed(transfers->alloc, sizeof *puller + label.length_bytes);
+        RP_ASSERT(puller != NULL);
+        rp_table_init(&puller->pairs, transfers->alloc);
+        puller->label_bytes = label.length_bytes;
+        memcpy(puller->label, label.bytes, label.length_bytes);
+        sim_dense_put(transfers->alloc, &transfers->pullers, number, puller);
     }
-    return rp_view_make(key_out, puller.length_bytes + 1 + other_bytes);
+    return puller;
 }
 
-static struct pair *pair_of(struct sim_transfers *transfers, struct rp_view puller,
+static uint32_t path_number(const struct sim_transfers *transfers,
+                            const struct rp_observation *seen)
+{
+    return sim_paths_get(transfers->paths, seen->path)->number;
+}
+
+static struct pair *pair_of(struct sim_transfers *transfers, struct puller *puller,
                             struct rp_view server)
 {
-    char text[KEY_BYTES_MAX];
-    struct rp_view key = make_key(puller, server, text);
-    struct pair *pair = rp_table_get(&transfers->pairs, key);
+    struct pair *pair = rp_table_get(&puller->pairs, server);
     if (pair == NULL) {
-        pair = rp_allocate_zeroed(transfers->alloc, sizeof *pair + key.length_bytes);
+        pair = rp_allocate_zeroed(transfers->alloc, sizeof *pair + server.length_bytes);
         RP_ASSERT(pair != NULL);
-        pair->puller_bytes = puller.length_bytes;
-        pair->key_bytes = key.length_bytes;
-        memcpy(pair->key, key.bytes, key.length_bytes);
-        key = rp_view_make(pair->key, key.length_bytes);
-        RP_ASSERT(rp_table_put(&transfers->pairs, key, pair, NULL) == 0);
+        pair->server_bytes = server.length_bytes;
+        if (server.length_bytes != 0) {
+            memcpy(pair->server, server.bytes, server.length_bytes);
+        }
+        server = rp_view_make(pair->server, server.length_bytes);
+        RP_ASSERT(rp_table_put(&puller->pairs, server, pair, NULL) == 0);
+        transfers->pair_count += 1;
     }
     return pair;
 }
@@ -126,21 +146,17 @@ static void cut_pieces(struct pull *pull, uint64_t end)
     }
 }
 
-static void see_dial(struct sim_transfers *transfers, struct rp_view label,
+static void see_dial(struct sim_transfers *transfers, struct puller *puller,
                      const struct rp_observation *seen)
 {
-    char text[KEY_BYTES_MAX];
-    struct rp_view key = make_key(label, seen->path, text);
-    struct pull *pull = rp_table_get(&transfers->pulls, key);
+    uint32_t path = path_number(transfers, seen);
+    struct pull *pull = sim_dense_get(&puller->pulls, path);
     if (pull != NULL) { /* an earlier attempt came to nothing */
-        pair_of(transfers, label, seen->peer_id)->sums.retries += 1;
+        pair_of(transfers, puller, seen->peer_id)->sums.retries += 1;
     } else {
-        pull = rp_allocate_zeroed(transfers->alloc, sizeof *pull + key.length_bytes);
+        pull = rp_allocate_zeroed(transfers->alloc, sizeof *pull);
         RP_ASSERT(pull != NULL);
-        pull->key_bytes = key.length_bytes;
-        memcpy(pull->key, key.bytes, key.length_bytes);
-        key = rp_view_make(pull->key, key.length_bytes);
-        RP_ASSERT(rp_table_put(&transfers->pulls, key, pull, NULL) == 0);
+        sim_dense_put(transfers->alloc, &puller->pulls, path, pull);
     }
     pull->begin = seen->value2;
 }
@@ -160,12 +176,11 @@ static bool is_refusal(const struct rp_observation *seen)
            rp_view_equal(seen->code, rp_view_text(rp_fetch_class_name(RP_FETCH_CLASS_REJECTED)));
 }
 
-static void see_end(struct sim_transfers *transfers, struct rp_view label,
+static void see_end(struct sim_transfers *transfers, struct puller *puller,
                     const struct rp_observation *seen)
 {
-    char text[KEY_BYTES_MAX];
-    struct pair *pair = pair_of(transfers, label, seen->peer_id);
-    struct pull *pull = rp_table_get(&transfers->pulls, make_key(label, seen->path, text));
+    struct pair *pair = pair_of(transfers, puller, seen->peer_id);
+    struct pull *pull = sim_dense_get(&puller->pulls, path_number(transfers, seen));
     pair->sums.bytes += seen->value2;
     if (seen->value == RP_FETCH_OK) {
         pair->sums.files += 1;
@@ -180,16 +195,16 @@ static void see_end(struct sim_transfers *transfers, struct rp_view label,
     }
 }
 
-void sim_transfers_see(struct sim_transfers *transfers, struct rp_view label,
+void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct rp_view label,
                        const struct rp_observation *seen)
 {
-    char text[KEY_BYTES_MAX];
     if (seen->kind == RP_SEE_DIAL) {
-        see_dial(transfers, label, seen);
+        see_dial(transfers, puller_of(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_FETCH_END) {
-        see_end(transfers, label, seen);
+        see_end(transfers, puller_of(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_PUBLISHED && seen->error == 0) {
-        free_pull(transfers, rp_table_remove(&transfers->pulls, make_key(label, seen->path, text)));
+        struct puller *puller = puller_of(transfers, number, label);
+        free_pull(transfers, sim_dense_take(&puller->pulls, path_number(transfers, seen)));
     }
 }
 
@@ -208,16 +223,30 @@ static char *copy_text(struct rp_view before, struct rp_view text)
 }
 
 /* Nodes that talk to each other are of one cluster, so the server's name begins as the puller's. */
-static void name_pair(const struct pair *pair, struct sim_lag_transfer *row)
+static void name_pair(const struct puller *puller, const struct pair *pair,
+                      struct sim_lag_transfer *row)
 {
-    struct rp_view puller = rp_view_make(pair->key, pair->puller_bytes), cluster = puller;
-    struct rp_view server =
-        rp_view_make(pair->key + pair->puller_bytes + 1, pair->key_bytes - pair->puller_bytes - 1);
+    struct rp_view label = rp_view_make(puller->label, puller->label_bytes), cluster = label;
     while (cluster.length_bytes != 0 && cluster.bytes[cluster.length_bytes - 1] != '/') {
         cluster.length_bytes -= 1;
     }
-    row->puller = copy_text(rp_view_text(""), puller);
-    row->server = copy_text(cluster, server);
+    row->puller = copy_text(rp_view_text(""), label);
+    row->server = copy_text(cluster, rp_view_make(pair->server, pair->server_bytes));
+}
+
+/* Gives how many rows it has filled. */
+static size_t report_puller(const struct puller *puller, struct sim_lag_transfer *rows)
+{
+    size_t cursor = 0, count = 0;
+    for (struct pull *pull; (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
+        cut_pieces(pull, 0); /* nobody goes on with them any more */
+    }
+    cursor = 0;
+    for (const struct pair *pair; (pair = rp_table_next(&puller->pairs, &cursor)) != NULL;) {
+        rows[count] = pair->sums;
+        name_pair(puller, pair, &rows[count++]);
+    }
+    return count;
 }
 
 static int order_of_pairs(const void *left_pointer, const void *right_pointer)
@@ -252,17 +281,11 @@ static void sum_up_rest(struct sim_lag_transfer *rest, size_t count)
 
 void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report *report)
 {
-    size_t cursor = 0;
-    for (struct pull *pull; (pull = rp_table_next(&transfers->pulls, &cursor)) != NULL;) {
-        cut_pieces(pull, 0); /* nobody goes on with them any more */
-    }
-    size_t count = 0;
-    struct sim_lag_transfer *rows = calloc(rp_table_count(&transfers->pairs) + 1, sizeof *rows);
+    size_t cursor = 0, count = 0;
+    struct sim_lag_transfer *rows = calloc(transfers->pair_count + 1, sizeof *rows);
     RP_ASSERT(rows != NULL);
-    cursor = 0;
-    for (const struct pair *pair; (pair = rp_table_next(&transfers->pairs, &cursor)) != NULL;) {
-        rows[count] = pair->sums;
-        name_pair(pair, &rows[count++]);
+    for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
+        count += report_puller(puller, rows + count);
     }
     qsort(rows, count, sizeof *rows, order_of_pairs);
     if (count > SIM_TRANSFER_ROWS_MAX) {

@@ -7,18 +7,19 @@
 #define REPLISIM_SIM_LAG_TRANSFERS_H
 
 #include "protocol/observe.h"
+#include "sim/engine/paths.h"
 #include "sim/lag/lag.h"
 
 struct sim_transfers;
 
-/* Errors: RP_ERR_NOMEM. Later calls that find no memory are a panic. */
-RP_MUST_USE int sim_transfers_new(const struct rp_alloc *alloc,
+/* `paths` is borrowed. Errors: RP_ERR_NOMEM. Later calls that find no memory are a panic. */
+RP_MUST_USE int sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths,
                                   struct sim_transfers **transfers_out);
 void sim_transfers_free(struct sim_transfers *transfers);
 
-/* What was seen of a node. `label` is its name in results: the node's id, in a further cluster behind the cluster's
+/* What was seen of the node with that number. `label` is its name in results: the node's id, in a further cluster behind the cluster's
  * name and a slash. */
-void sim_transfers_see(struct sim_transfers *transfers, struct rp_view label,
+void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct rp_view label,
                        const struct rp_observation *seen);
 
 /* Pairs beyond so many are one row. */

@@ -161,6 +161,7 @@ static void run_free(struct sim_run *run)
     sim_staleness_free(run->staleness);
     sim_transfers_free(run->transfers);
     sim_faults_free(run->faults);
+    sim_paths_clear(&run->paths);
     sim_bodies_free(run->bodies);
     sim_trace_free(run->trace);
     sim_event_queue_free(run->queue);
@@ -192,14 +193,15 @@ static int make_parts(struct sim_run *run, uint64_t permutation_key)
     if (error == 0) {
         error = sim_dns_new(alloc, run->seed, &run->dns);
     }
+    sim_paths_init(&run->paths, alloc);
     if (error == 0) {
-        error = sim_lag_copies_new(alloc, &run->copies);
+        error = sim_lag_copies_new(alloc, &run->paths, &run->copies);
     }
     if (error == 0) {
         error = sim_staleness_new(alloc, &run->staleness);
     }
     if (error == 0) {
-        error = sim_transfers_new(alloc, &run->transfers);
+        error = sim_transfers_new(alloc, &run->paths, &run->transfers);
     }
     if (error == 0) {
         error = sim_faults_new(alloc, &run->faults);

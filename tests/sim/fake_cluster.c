@@ -26,6 +26,11 @@ const struct sim_world_spec *sim_world_spec(const struct sim_world *world)
     return &QUICK;
 }
 
+struct sim_paths *sim_world_paths(struct sim_world *world)
+{
+    return &world->paths;
+}
+
 struct sim_truth *sim_world_truth(struct sim_world *world)
 {
     return &world->truth;
@@ -443,6 +448,7 @@ struct sim_world *fake_cluster_new(void)
                                              .damaged = on_damaged}};
     ck_assert_int_eq(sim_disks_new(&disks, &world->disks), 0);
     ck_assert_int_eq(rp_entry_pool_new(alloc, &world->pool), 0);
+    sim_paths_init(&world->paths, alloc);
     ck_assert_int_eq(sim_checks_new(world, alloc, &world->checks), 0);
     for (int number = 0; number < FAKE_POD_COUNT; number += 1) {
         pod_make(world, number);
@@ -453,6 +459,7 @@ struct sim_world *fake_cluster_new(void)
 void fake_cluster_free(struct sim_world *world)
 {
     sim_checks_free(world->checks);
+    sim_paths_clear(&world->paths);
     sim_alloc_scope_clear(&world->truth.rows);
     for (int number = 0; number < FAKE_POD_COUNT; number += 1) {
         sim_store_free(world->pods[number].store);

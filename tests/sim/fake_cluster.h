@@ -12,6 +12,7 @@
 #include "sim/check/check.h"
 #include "sim/cluster/truth.h"
 #include "sim/engine/alloc.h"
+#include "sim/engine/paths.h"
 #include "sim/result/reach.h"
 #include "sim/store/store.h"
 #include "tests/lib/test_alloc.h"
@@ -83,6 +84,7 @@ struct sim_world {
     struct sim_bodies *bodies;
     struct sim_disks *disks;
     struct rp_entry_pool *pool;
+    struct sim_paths paths;
     struct sim_checks *checks;
     struct sim_reach reach;
     rp_time_ns now_ns;

@@ -54,6 +54,17 @@ bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
     return false;
 }
 
+bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
+{
+    for (size_t row = 0; row < truth->version_count; row += 1) {
+        const struct sim_version *version = &truth->versions[row].version;
+        if (rp_view_equal(version->path, path) && sim_rows_are_shared(version)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 const struct sim_truth_file *sim_truth_file(const struct sim_truth *truth, struct rp_view path)
 {
     for (size_t row = 0; row < truth->file_count; row += 1) {

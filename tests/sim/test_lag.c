@@ -133,6 +133,7 @@ END_TEST
 enum { WRITER, READER, LATER };
 
 struct record {
+    struct sim_paths *paths;
     struct sim_lag_copies *copies;
     const struct sim_lag_version *version; /* the last one that was committed */
     uint64_t index;
@@ -152,8 +153,10 @@ static void born(struct record *record, uint64_t node, const char *id, double at
 /* A writer and a reader; the story begins at 10 s. */
 static struct record begun(void)
 {
-    struct record record = {.index = 1};
-    ck_assert_int_eq(sim_lag_copies_new(sim_libc_alloc(), &record.copies), 0);
+    struct record record = {.paths = malloc(sizeof *record.paths), .index = 1};
+    ck_assert_ptr_nonnull(record.paths);
+    sim_paths_init(record.paths, sim_libc_alloc());
+    ck_assert_int_eq(sim_lag_copies_new(sim_libc_alloc(), record.paths, &record.copies), 0);
     born(&record, WRITER, "writer-1", 1);
     born(&record, READER, "reader-1", 1);
     sim_lag_story_begins(record.copies, s(10));
@@ -201,6 +204,8 @@ static void done(struct record *record, struct sim_lag_report *report)
 {
     sim_lag_report_clear(report);
     sim_lag_copies_free(record->copies);
+    sim_paths_clear(record->paths);
+    free(record->paths);
 }
 
 static void assert_csv(const struct record *record, const char *rows)

@@ -13,6 +13,15 @@
 
 /* ---- Attempts, one by one ---------------------------------------------------------------------------- */
 
+static struct sim_paths paths, pullers; /* the latter numbers them */
+
+static void see(struct sim_transfers *transfers, const char *puller,
+                const struct rp_observation *seen)
+{
+    const struct sim_path *named = sim_paths_get(&pullers, rp_view_text(puller));
+    sim_transfers_see(transfers, named->number, named->text, seen);
+}
+
 static void dial(struct sim_transfers *transfers, const char *puller, const char *server,
                  const char *path, uint64_t offset)
 {
@@ -20,7 +29,7 @@ static void dial(struct sim_transfers *transfers, const char *puller, const char
                                         .path = rp_view_text(path),
                                         .peer_id = rp_view_text(server),
                                         .value2 = offset};
-    sim_transfers_see(transfers, rp_view_text(puller), &seen);
+    see(transfers, puller, &seen);
 }
 
 static void end(struct sim_transfers *transfers, const char *puller, const char *server,
@@ -37,20 +46,29 @@ static void end(struct sim_transfers *transfers, const char *puller, const char 
                                         .code = rp_view_text(rp_fetch_class_name(class)),
                                         .value = (uint64_t)outcomes[class],
                                         .value2 = bytes};
-    sim_transfers_see(transfers, rp_view_text(puller), &seen);
+    see(transfers, puller, &seen);
 }
 
 static void publish(struct sim_transfers *transfers, const char *puller, const char *path)
 {
     const struct rp_observation seen = {.kind = RP_SEE_PUBLISHED, .path = rp_view_text(path)};
-    sim_transfers_see(transfers, rp_view_text(puller), &seen);
+    see(transfers, puller, &seen);
 }
 
 static struct sim_transfers *make(void)
 {
     struct sim_transfers *transfers = NULL;
-    ck_assert_int_eq(sim_transfers_new(sim_libc_alloc(), &transfers), 0);
+    sim_paths_init(&paths, sim_libc_alloc());
+    sim_paths_init(&pullers, sim_libc_alloc());
+    ck_assert_int_eq(sim_transfers_new(sim_libc_alloc(), &paths, &transfers), 0);
     return transfers;
+}
+
+static void done(struct sim_transfers *transfers)
+{
+    sim_transfers_free(transfers);
+    sim_paths_clear(&paths);
+    sim_paths_clear(&pullers);
 }
 
 /* `wanted`: files, bytes, wasted bytes, refused, broken, retries. */
@@ -92,7 +110,7 @@ START_TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
     assert_row(&report, 1, "c", "n", (const uint64_t[6]){1, 100, 0, 0, 0, 1});
     assert_row(&report, 2, "a", "n", (const uint64_t[6]){0, 80, 30, 0, 2, 0});
     sim_lag_report_clear(&report);
-    sim_transfers_free(transfers);
+    done(transfers);
 }
 END_TEST
 
@@ -113,7 +131,7 @@ START_TEST(an_attempt_ends_in_one_way)
     ck_assert_uint_eq(report.transfer_count, 1);
     assert_row(&report, 0, "staging/a", "staging/n", (const uint64_t[6]){0, 1, 1, 3, 2, 4});
     sim_lag_report_clear(&report);
-    sim_transfers_free(transfers);
+    done(transfers);
 }
 END_TEST
 
@@ -138,7 +156,7 @@ START_TEST(pairs_beyond_the_largest_are_one_row)
     }
     ck_assert_uint_eq(bytes, (SIM_TRANSFER_ROWS_MAX + 3) * (SIM_TRANSFER_ROWS_MAX + 4) / 2);
     sim_lag_report_clear(&report);
-    sim_transfers_free(transfers);
+    done(transfers);
 }
 END_TEST
 

@@ -1,0 +1,41 @@
+#include "sim/engine/paths.h"
+
+#include "protocol/base/panic.h"
+
+void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc)
+{
+    rp_table_init(&paths->table, alloc);
+    paths->last = NULL;
+}
+
+void sim_paths_clear(struct sim_paths *paths)
+{
+    size_t cursor = 0;
+    for (void *path; (path = rp_table_next(&paths->table, &cursor)) != NULL;) {
+        rp_release(paths->table.alloc, path);
+    }
+    rp_table_clear(&paths->table);
+    paths->last = NULL;
+}
+
+static const struct sim_path *add(struct sim_paths *paths, struct rp_view text)
+{
+    struct sim_path *path = rp_allocate(paths->table.alloc, sizeof *path + text.length_bytes);
+    RP_ASSERT(path != NULL);
+    if (text.length_bytes != 0) {
+        memcpy(path + 1, text.bytes, text.length_bytes);
+    }
+    path->text = rp_view_make(path + 1, text.length_bytes);
+    path->number = (uint32_t)rp_table_count(&paths->table);
+    RP_ASSERT(rp_table_put(&paths->table, path->text, path, NULL) == 0);
+    return path;
+}
+
+const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)
+{
+    if (paths->last == NULL || !rp_view_equal(paths->last->text, text)) {
+        const struct sim_path *known = rp_table_get(&paths->table, text);
+        paths->last = known != NULL ? known : add(paths, text);
+    }
+    return paths->last;
+}
