@@ -67,11 +67,6 @@ void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_p
     }
 }
 
-void check_reached(const struct check_pod *pod, enum sim_property property)
-{
-    pod->checks->reach->checked[property] += !pod->checks->is_disabled[property];
-}
-
 int check_length(struct rp_view view)
 {
     return view.length_bytes < 200 ? (int)view.length_bytes : 200;
@@ -124,6 +119,21 @@ void check_forget_all(struct rp_table *table)
     }
 }
 
+uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *marks,
+                        struct rp_view path)
+{
+    uint32_t number = check_path_number(pod, path);
+    return number < marks->max ? marks->bytes[number] : 0;
+}
+
+void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp_view path,
+                     uint8_t byte)
+{
+    size_t number = check_path_number(pod, path);
+    marks->bytes = sim_dense_reserve(&pod->memory.alloc, marks->bytes, &marks->max, number + 1, 1);
+    marks->bytes[number] = byte;
+}
+
 rp_time_ns check_now(const struct sim_checks *checks)
 {
     return sim_world_true_now(checks->world);
@@ -158,11 +168,7 @@ bool check_has_catchup(const struct check_pod *pod)
 
 struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t number)
 {
-    struct check_pod *pod = checks->pods;
-    while (pod != NULL && sim_pod_number(pod->pod) != number) {
-        pod = pod->next;
-    }
-    return pod;
+    return sim_dense_get(&checks->pod_by_number, number);
 }
 
 /* ---- The table -------------------------------------------------------------------------------- */
@@ -199,6 +205,7 @@ int sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc,
     }
     checks->world = world;
     checks->reach = sim_world_reach(world);
+    checks->paths = sim_world_paths(world);
     sim_alloc_scope_init(&checks->memory, alloc);
     checks->alloc = &checks->memory.alloc;
     checks->pods_end = &checks->pods;
@@ -238,7 +245,28 @@ static void forget_life(struct check_pod *pod)
     sim_alloc_scope_clear(&pod->memory);
     pod->life = (struct check_life){.is_stopped = pod->life.is_stopped};
     for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        pod->life_state[row] = check_allocate(&pod->memory.alloc, ROWS[row]->life_bytes);
+        memset(pod->life_state[row], 0, ROWS[row]->life_bytes);
+    }
+}
+
+static size_t aligned(size_t size_bytes)
+{
+    return (size_bytes + _Alignof(max_align_t) - 1) / _Alignof(max_align_t) * _Alignof(max_align_t);
+}
+
+/* In one block, since each event of the pod touches several of them. */
+static void place_states(struct check_pod *pod)
+{
+    size_t size_bytes = 0;
+    for (int row = 0; row < CHECKER_COUNT; row += 1) {
+        size_bytes += aligned(ROWS[row]->life_bytes) + aligned(ROWS[row]->pod_bytes);
+    }
+    uint8_t *place = check_allocate(pod->checks->alloc, size_bytes);
+    for (int row = 0; row < CHECKER_COUNT; row += 1) {
+        pod->life_state[row] = place;
+        place += aligned(ROWS[row]->life_bytes);
+        pod->state[row] = place;
+        place += aligned(ROWS[row]->pod_bytes);
     }
 }
 
@@ -249,10 +277,8 @@ static struct check_pod *pod_added(struct sim_checks *checks, struct sim_pod *po
     watch->pod = pod;
     watch->config = sim_pod_config(pod);
     sim_alloc_scope_init(&watch->memory, checks->memory.below);
-    for (int row = 0; row < CHECKER_COUNT; row += 1) {
-        watch->state[row] = check_allocate(checks->alloc, ROWS[row]->pod_bytes);
-    }
-    forget_life(watch);
+    place_states(watch);
+    sim_dense_put(checks->alloc, &checks->pod_by_number, sim_pod_number(pod), watch);
     *checks->pods_end = watch;
     checks->pods_end = &watch->next;
     return watch;
@@ -287,6 +313,7 @@ static void observe(struct check_pod *pod, const struct rp_observation *seen)
 static void visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                     const struct sim_content *content, bool is_by_node)
 {
+    path = sim_paths_get(pod->checks->paths, path)->text;
     check_store_visible(pod, path, sha256, content, is_by_node);
     check_reconcile_visible(pod, path);
     if (is_by_node) {
@@ -311,6 +338,7 @@ static void vanished(struct check_pod *pod, struct rp_view path, const struct si
 
 static void called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
+    path = sim_paths_get(pod->checks->paths, path)->text;
     check_message_called(pod, call);
     check_access_called(pod, call, path);
     check_pull_called(pod, call, path);
@@ -318,9 +346,10 @@ static void called(struct check_pod *pod, enum sim_store_call call, struct rp_vi
 
 static void step(struct check_pod *pod)
 {
-    check_budget_step(pod);
+    rp_time_ns now_ns = check_now(pod->checks);
+    check_budget_step(pod, now_ns);
     check_owed_step(pod);
-    check_complete_step(pod->checks);
+    check_complete_step(pod->checks, now_ns);
 }
 
 static void damaged(struct check_pod *pod, struct rp_view path)

@@ -64,10 +64,9 @@ void check_budget_received(struct check_pod *pod, size_t length_bytes)
     budget->piece_count += 1;
 }
 
-void check_budget_step(struct check_pod *pod)
+void check_budget_step(struct check_pod *pod, rp_time_ns now_ns)
 {
     struct budget *budget = pod->life_state[CHECK_BUDGET];
-    rp_time_ns now_ns = check_now(pod->checks);
     if (now_ns >= budget->window_end_ns) {
         check_window(pod);
         budget->window_end_ns = now_ns + RP_NS_PER_S;

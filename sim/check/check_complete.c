@@ -18,9 +18,8 @@ struct lack {
     rp_time_ns look_ns;
     rp_time_ns
         since_ns; /* the file could have been fetched at each look; RP_TIME_NEVER: not at the last */
-    uint64_t lsn;
-    size_t path_bytes;
-    uint8_t path[];
+    const struct sim_truth_file *file;
+    uint64_t lsn; /* of the version that is missed */
 };
 
 /* State for the cluster. All wait equally long, so the first is due first. */
@@ -42,12 +41,11 @@ static void put(struct sim_checks *checks, struct lack *lack)
 
 static void add(struct sim_checks *checks, struct check_pod *pod, const struct sim_truth_file *file)
 {
-    struct lack *lack = check_allocate(checks->alloc, sizeof *lack + file->path.length_bytes);
+    struct lack *lack = check_allocate(checks->alloc, sizeof *lack);
     lack->pod = pod;
     lack->since_ns = RP_TIME_NEVER;
     lack->lsn = file->lsn;
-    lack->path_bytes = file->path.length_bytes;
-    memcpy(lack->path, file->path.bytes, file->path.length_bytes);
+    lack->file = file;
     put(checks, lack);
 }
 
@@ -90,9 +88,8 @@ static void judge(struct lack *lack, const struct sim_truth_file *file)
 
 static void look(struct sim_checks *checks, struct lack *lack)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(checks->world), rp_view_make(lack->path, lack->path_bytes));
-    bool is_owed = file != NULL && file->is_registered && file->lsn == lack->lsn;
+    const struct sim_truth_file *file = lack->file;
+    bool is_owed = file->is_registered && file->lsn == lack->lsn;
     if (is_owed && lack->pod != NULL && is_lacking(lack->pod, file)) {
         judge(lack, file);
         put(checks, lack);
@@ -107,10 +104,10 @@ static void look(struct sim_checks *checks, struct lack *lack)
     rp_release(checks->alloc, lack);
 }
 
-void check_complete_step(struct sim_checks *checks)
+void check_complete_step(struct sim_checks *checks, rp_time_ns now_ns)
 {
     struct lacks *lacks = checks->state[CHECK_COMPLETE];
-    while (lacks->first != NULL && lacks->first->look_ns <= check_now(checks)) {
+    while (lacks->first != NULL && lacks->first->look_ns <= now_ns) {
         struct lack *lack = lacks->first;
         lacks->first = lack->next;
         look(checks, lack);

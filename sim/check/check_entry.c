@@ -38,15 +38,14 @@ static bool is_separator(uint8_t byte)
 /* Written anew from the rule, so that a slip of the protocol's own validator shows. */
 static bool has_traversal(struct rp_view path)
 {
-    size_t segment = 0; /* where it begins */
-    for (size_t at = 0; at <= path.length_bytes; at += 1) {
-        if (at < path.length_bytes && !is_separator(path.bytes[at])) {
-            continue;
-        }
-        if (at - segment == 2 && path.bytes[segment] == '.' && path.bytes[segment + 1] == '.') {
+    const uint8_t *end = path.bytes + path.length_bytes;
+    const uint8_t *dot = memchr(path.bytes, '.', path.length_bytes);
+    for (; dot != NULL && end - dot >= 2; dot = memchr(dot + 1, '.', (size_t)(end - dot - 1))) {
+        bool is_segment = (dot == path.bytes || is_separator(dot[-1])) &&
+                          (dot + 2 == end || is_separator(dot[2]));
+        if (dot[1] == '.' && is_segment) {
             return true;
         }
-        segment = at + 1;
     }
     return false;
 }
@@ -58,14 +57,19 @@ static bool is_path_admissible(struct rp_view path)
            memchr(path.bytes, ':', path.length_bytes) == NULL && !has_traversal(path);
 }
 
+/* Without an early end, so that the compiler looks at many digits at once. */
 static bool is_hash(struct rp_view text)
 {
-    bool is_fine = text.length_bytes == RP_SHA256_HEX;
-    for (size_t at = 0; is_fine && at < text.length_bytes; at += 1) {
-        uint8_t byte = text.bytes[at];
-        is_fine = (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f');
+    if (text.length_bytes != RP_SHA256_HEX) {
+        return false;
     }
-    return is_fine;
+    uint8_t digit_count = 0;
+    for (size_t at = 0; at < RP_SHA256_HEX; at += 1) {
+        bool is_digit = (uint8_t)(text.bytes[at] - '0') < 10;
+        bool is_letter = (uint8_t)(text.bytes[at] - 'a') < 6;
+        digit_count = (uint8_t)(digit_count + is_digit + is_letter);
+    }
+    return digit_count == RP_SHA256_HEX;
 }
 
 static void check_clean(struct check_pod *pod, const struct rp_file_entry *entry)

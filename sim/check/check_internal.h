@@ -4,6 +4,9 @@
  * own, and lives as long as the table says: for a life of a pod, for a pod over all its lives, or for the
  * whole run of the cluster. It is zeroed at first and needs no end: its memory goes with it.
  *
+ * What a checker keeps of many paths lies in an array by their numbers (check_path_number); what it keeps of a few, in a
+ * table (check_record).
+ *
  * Running out of memory in a checker is a panic: it would be a silent gap otherwise. */
 #ifndef REPLISIM_SIM_CHECK_CHECK_INTERNAL_H
 #define REPLISIM_SIM_CHECK_CHECK_INTERNAL_H
@@ -13,8 +16,11 @@
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
 #include "sim/check/check.h"
+#include "sim/check/numbered.h"
 #include "sim/cluster/truth.h"
 #include "sim/engine/alloc.h"
+#include "sim/engine/dense.h"
+#include "sim/engine/paths.h"
 #include "sim/result/reach.h"
 #include "sim/store/store.h"
 
@@ -102,7 +108,8 @@ struct check_pull {
     uint64_t lsn;
     uint64_t attempt; /* 0: none yet */
     uint64_t candidate_count, dial_count;
-    uint64_t *dialed; /* owned: hashes of the ids dialled in this attempt */
+    /* Hashes of the ids dialled in this attempt: the first, and the further ones (owned). */
+    uint64_t first_dialed, *dialed;
     size_t dialed_max;
     rp_time_ns began_ns, try_ended_ns;
     rp_time_ns try_ended_clock_ns; /* by check_clock */
@@ -127,7 +134,7 @@ struct check_pull {
 
 /* A path that an announcement was accepted for, while anything of it is open. */
 struct check_path {
-    struct rp_view path;
+    struct rp_view path; /* borrowed from the paths of the run */
     uint64_t owed_count; /* accepted announcements without an outcome */
     /* check_queue.c: when the one that waits was accepted, how many pulls had begun, how many
      * waited before it */
@@ -153,10 +160,10 @@ struct check_life {
     bool is_handing_over;                        /* likewise: it stops, and still serves others */
     bool has_barrier, is_walking, is_walked, is_ready, was_leader; /* check_manifest.c */
     uint64_t applied_index;                                        /* likewise */
-    uint64_t callback_count; /* check_entry.c: of the command that is being applied */
-    struct rp_table serves;  /* check_wait.c: transfers that are served */
+    uint64_t callback_count;      /* check_entry.c: of the command that is being applied */
+    struct check_numbered serves; /* check_wait.c: transfers that are served */
     /* check_pull.c */
-    struct rp_table paths; /* -> struct check_path */
+    struct sim_dense paths; /* by their numbers: struct check_path */
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
     rp_time_ns taken_ns; /* by check_clock: until then no worker was there for a retry */
 };
@@ -179,10 +186,12 @@ struct check_pod {
 struct sim_checks {
     struct sim_world *world;       /* borrowed */
     struct sim_reach *reach;       /* the world's */
+    struct sim_paths *paths;       /* likewise */
     struct sim_alloc_scope memory; /* of all but the lives */
     const struct rp_alloc *alloc;  /* this one's */
     void *state[CHECKER_COUNT];
     struct check_pod *pods, **pods_end; /* in order of birth */
+    struct sim_dense pod_by_number;     /* the same */
     /* Who hears of each kind of observation, in the order of the table; NULL ends a list. */
     check_hear_fn *hearers[RP_OBSERVATION_KIND_COUNT][CHECKER_COUNT + 1];
     bool is_disabled[SIM_PROPERTY_COUNT];
@@ -199,7 +208,26 @@ void check_violate(struct check_pod *pod, enum sim_property property, const char
 void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
                       const char *what, const char *detail);
 /* The checker is about to judge something that could have been otherwise. */
-void check_reached(const struct check_pod *pod, enum sim_property property);
+static inline void check_reached(const struct check_pod *pod, enum sim_property property)
+{
+    pod->checks->reach->checked[property] += !pod->checks->is_disabled[property];
+}
+
+static inline uint32_t check_path_number(const struct check_pod *pod, struct rp_view path)
+{
+    return sim_paths_get(pod->checks->paths, path)->number;
+}
+
+/* A byte for each path, by its number. All zero: each is 0. */
+struct check_marks {
+    uint8_t *bytes; /* of the life's memory */
+    size_t max;
+};
+uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *marks,
+                        struct rp_view path);
+void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp_view path,
+                     uint8_t byte);
+
 void *check_allocate(const struct rp_alloc *alloc, size_t size_bytes); /* zeroed, never NULL */
 /* The record of that key in the table; when there is none a new one, zeroed but for the key. The first
  * member of each record is a struct rp_view of its key. */
@@ -224,9 +252,19 @@ int check_length(struct rp_view view);
 /* ---- Of single checkers --------------------------------------------------------------------------- */
 
 /* NULL: nothing is open for it. */
-struct check_path *check_path_find(struct check_pod *pod, struct rp_view path);
+static inline struct check_path *check_path_find(struct check_pod *pod, struct rp_view path)
+{
+    return sim_dense_get(&pod->life.paths, check_path_number(pod, path));
+}
+
 /* The one pull of the path; NULL when there is none, or several that nothing tells apart. */
-struct check_pull *check_pull_of(struct check_pod *pod, struct rp_view path);
+static inline struct check_pull *check_pull_of(struct check_pod *pod, struct rp_view path)
+{
+    const struct check_path *record = check_path_find(pod, path);
+    struct check_pull *pull = record == NULL ? NULL : record->pulls;
+    return pull == NULL || pull->next != NULL ? NULL : pull;
+}
+
 void check_pull_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path);
 
 void check_store_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
@@ -286,7 +324,7 @@ void check_forgotten_vanished(struct check_pod *pod, struct rp_view path,
 
 /* The pod's disk lost or changed what it showed under that name, whoever did that. */
 void check_complete_lost(struct check_pod *pod, struct rp_view path);
-void check_complete_step(struct sim_checks *checks);
+void check_complete_step(struct sim_checks *checks, rp_time_ns now_ns);
 
 void check_owed_step(struct check_pod *pod); /* something is about to call into the node */
 
@@ -332,23 +370,11 @@ void check_hostile_forged(struct check_pod *pod, struct rp_view path);
 
 void check_budget_received(struct check_pod *pod, size_t length_bytes);
 void check_budget_allocated(struct check_pod *pod, size_t size_bytes);
-void check_budget_step(struct check_pod *pod);
+void check_budget_step(struct check_pod *pod, rp_time_ns now_ns);
 
-/* Sets of hashes, none of which is zero. */
-struct check_tuple {
-    uint64_t low, high; /* both 0: empty */
-};
-struct check_tuples {
-    struct check_tuple *slots; /* owned */
-    size_t slot_count, used_count;
-};
-void check_tuples_insert(const struct rp_alloc *alloc, struct check_tuples *tuples,
-                         struct check_tuple tuple);
-bool check_tuples_contain(const struct check_tuples *tuples, struct check_tuple tuple);
-void check_tuples_clear(const struct rp_alloc *alloc, struct check_tuples *tuples);
-
-/* A member says this in a heartbeat: a hash of its bytes up to here. Kept where some release asks no MAC
- * of heartbeats. */
+/* Has a release run that asks no MAC of heartbeats? Only then does it matter what they say. */
+bool check_wire_keeps_heartbeats(const struct sim_checks *checks);
+/* A member says this in a heartbeat: a hash of its bytes up to here. */
 void check_wire_heartbeat(struct check_pod *pod, uint64_t said);
 /* Did a member say so? In clusters too large for it to be kept: yes. */
 bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said);

@@ -17,7 +17,7 @@
 
 /* A connection of the node, as its ports see it. Times are true ones. */
 struct conn {
-    struct rp_view number;
+    struct check_link link;
     uint64_t received_bytes, limit_bytes;        /* check_hostile.c: 0: no limit */
     rp_time_ns opened_clock_ns, active_clock_ns; /* by check_clock */
     bool is_inbound, has_accepted, has_request;
@@ -39,7 +39,7 @@ struct call {
 
 /* State for a life of a pod. */
 struct messages {
-    struct rp_table conns; /* by number -> struct conn */
+    struct check_numbered conns; /* struct conn */
     struct call call;
     struct {
         bool is_known;
@@ -47,15 +47,10 @@ struct messages {
     } refusals[REQUEST_KINDS];
 };
 
-static struct rp_view number_key(const uint64_t *number)
-{
-    return rp_view_make(number, sizeof *number);
-}
-
 static struct conn *conn_find(const struct check_pod *pod, uint64_t number)
 {
     const struct messages *messages = pod->life_state[CHECK_MESSAGE];
-    return rp_table_get(&messages->conns, number_key(&number));
+    return check_numbered_find(&messages->conns, number);
 }
 
 static struct call *call_of(struct check_pod *pod)
@@ -69,9 +64,11 @@ static struct call *call_of(struct check_pod *pod)
 void check_message_opened(struct check_pod *pod, uint64_t number, bool is_inbound)
 {
     struct messages *messages = pod->life_state[CHECK_MESSAGE];
-    check_forget(&messages->conns, number_key(&number)); /* a handle that is used again */
-    struct conn *conn =
-        check_record(&messages->conns, &pod->memory.alloc, number_key(&number), sizeof *conn);
+    struct conn *conn = conn_find(pod, number);
+    if (conn != NULL) { /* a handle that is used again */
+        check_numbered_remove(&messages->conns, &pod->memory.alloc, &conn->link);
+    }
+    conn = check_numbered_add(&messages->conns, &pod->memory.alloc, number, sizeof *conn);
     conn->is_inbound = is_inbound;
     conn->opened_clock_ns = conn->active_clock_ns = check_clock(pod);
     conn->limit_bytes = is_inbound ? 0 : check_hostile_limit(pod);
@@ -108,11 +105,11 @@ static rp_time_ns limit_of(const struct conn *conn)
 static void check_age(struct check_pod *pod, const struct conn *conn, const char *what)
 {
     rp_time_ns limit_ns = limit_of(conn);
-    rp_time_ns now_ns = check_clock(pod);
-    rp_time_ns age_ns = now_ns > conn->opened_clock_ns ? now_ns - conn->opened_clock_ns : 0;
     if (limit_ns == RP_TIME_NEVER) {
         return;
     }
+    rp_time_ns now_ns = check_clock(pod);
+    rp_time_ns age_ns = now_ns > conn->opened_clock_ns ? now_ns - conn->opened_clock_ns : 0;
     check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
     if (age_ns > limit_ns + SLACK_NS) {
         check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, what,
@@ -128,10 +125,8 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 {
     const struct messages *messages = pod->life_state[CHECK_MESSAGE];
     (void)rest;
-    size_t cursor = 0;
-    const struct conn *conn;
-    while ((conn = rp_table_next(&messages->conns, &cursor)) != NULL) {
-        check_age(pod, conn, "rest/connection");
+    for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
+        check_age(pod, (const struct conn *)link, "rest/connection");
     }
 }
 
@@ -161,9 +156,9 @@ static void check_idle_one(struct check_pod *pod, const struct conn *conn)
 void check_message_idle(struct check_pod *pod)
 {
     const struct messages *messages = pod->life_state[CHECK_MESSAGE];
-    size_t cursor = 0, session_count = 0;
-    const struct conn *conn;
-    while ((conn = rp_table_next(&messages->conns, &cursor)) != NULL) {
+    size_t session_count = 0;
+    for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
+        const struct conn *conn = (const struct conn *)link;
         if (is_own_session(conn)) {
             session_count += 1;
         } else {
@@ -192,7 +187,7 @@ static bool is_heartbeat(const struct conn *conn)
 }
 
 /* Byte by byte (FNV-1a): the pieces that arrive are not those that were sent. */
-static void note_said(struct conn *conn, struct rp_chunk chunk)
+static void note_said(const struct check_pod *pod, struct conn *conn, struct rp_chunk chunk)
 {
     if (conn->head_count == sizeof conn->head && !is_heartbeat(conn)) {
         return;
@@ -200,7 +195,10 @@ static void note_said(struct conn *conn, struct rp_chunk chunk)
     struct rp_view bytes = rp_chunk_view(chunk);
     note_head(conn, bytes);
     bool is_other = conn->head_count == sizeof conn->head && !is_heartbeat(conn);
-    for (size_t at = 0; at < bytes.length_bytes && !is_other; at += 1) {
+    if (is_other || !check_wire_keeps_heartbeats(pod->checks)) {
+        return;
+    }
+    for (size_t at = 0; at < bytes.length_bytes; at += 1) {
         conn->said = (conn->said ^ bytes.bytes[at]) * UINT64_C(0x100000001b3);
     }
 }
@@ -229,7 +227,7 @@ void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_chun
     messages->call.is_inbound = conn->is_inbound;
     if (conn->is_inbound) {
         const struct rp_node *node = sim_pod_node(pod->pod);
-        note_said(conn, bytes);
+        note_said(pod, conn, bytes);
         messages->call.is_trusted = conn->has_accepted || needs_no_mac(pod, conn);
         messages->call.nonce_count = node == NULL ? 0 : rp_node_nonce_count(node);
         messages->call.heard_count = node == NULL ? 0 : rp_node_heard_count(node);
@@ -345,7 +343,7 @@ void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk 
         conn->active_clock_ns = check_clock(pod);
     }
     if (!conn->is_inbound) {
-        note_said(conn, bytes);
+        note_said(pod, conn, bytes);
     }
     if (!conn->is_inbound && is_heartbeat(conn)) {
         check_wire_heartbeat(pod, conn->said);
@@ -360,11 +358,11 @@ void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_nod
         add_work(call, 2, rp_view_make(NULL, 0));
         call->is_closed = true;
     }
-    const struct conn *conn = conn_find(pod, number);
+    struct conn *conn = conn_find(pod, number);
     if (conn != NULL) {
         check_age(pod, conn, "connection");
+        check_numbered_remove(&messages->conns, &pod->memory.alloc, &conn->link);
     }
-    check_forget(&messages->conns, number_key(&number));
 }
 
 /* invariants.md, auth-before-effect: a refusal, and nothing else. */
@@ -424,7 +422,6 @@ static bool is_unauthenticated(const struct rp_observation *seen, uint32_t kind)
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct call *call = call_of(pod);
-    uint32_t kind = kind_of(seen->code);
     if (!call->is_open) {
         return;
     }
@@ -438,9 +435,9 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
         if (conn != NULL) {
             conn->has_accepted = true;
         }
-    } else if (is_unauthenticated(seen, kind)) {
+    } else if (is_unauthenticated(seen, kind_of(seen->code))) {
         call->is_refused = true;
-        call->kind = kind;
+        call->kind = kind_of(seen->code);
     }
 }
 

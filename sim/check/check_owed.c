@@ -10,60 +10,43 @@
 
 enum owed_mark { OWED_AWAITED, OWED_FAILED, OWED_DROPPED, OWED_MARK_COUNT };
 
-struct owed {
-    struct rp_view path;
-    bool has[OWED_MARK_COUNT];
-};
-
 /* State for a life of a pod. */
 struct account {
-    struct rp_table paths; /* -> struct owed */
+    struct check_marks paths; /* a bit for each mark */
     uint64_t counts[OWED_MARK_COUNT];
     bool is_pulling, is_changed;
 };
 
 /* ---- The account ------------------------------------------------------------------------------ */
 
-static void set(struct check_pod *pod, struct owed *owed, enum owed_mark mark, bool value)
-{
-    struct account *account = pod->life_state[CHECK_OWED];
-    uint64_t *count = &account->counts[mark];
-    *count += (uint64_t)(value && !owed->has[mark]);
-    *count -= (uint64_t)(!value && owed->has[mark]);
-    owed->has[mark] = value;
-    account->is_changed = true;
-}
-
-static struct owed *find(struct check_pod *pod, struct rp_view path)
+static bool has(const struct check_pod *pod, struct rp_view path, enum owed_mark mark)
 {
     const struct account *account = pod->life_state[CHECK_OWED];
-    return rp_table_get(&account->paths, path);
+    return (check_marks_get(pod, &account->paths, path) >> mark & 1) != 0;
 }
 
-static void await(struct check_pod *pod, struct rp_view path)
+static bool has_any(const struct check_pod *pod, struct rp_view path)
+{
+    const struct account *account = pod->life_state[CHECK_OWED];
+    return check_marks_get(pod, &account->paths, path) != 0;
+}
+
+static void set(struct check_pod *pod, struct rp_view path, enum owed_mark mark, bool value)
 {
     struct account *account = pod->life_state[CHECK_OWED];
-    set(pod, check_record(&account->paths, &pod->memory.alloc, path, sizeof(struct owed)),
-        OWED_AWAITED, true);
-}
-
-static void close_if_bare(struct check_pod *pod, struct owed *owed)
-{
-    if (!owed->has[OWED_AWAITED] && !owed->has[OWED_FAILED] && !owed->has[OWED_DROPPED]) {
-        struct account *account = pod->life_state[CHECK_OWED];
-        check_forget(&account->paths, owed->path);
+    uint8_t marks = check_marks_get(pod, &account->paths, path);
+    if (((marks >> mark & 1) != 0) != value) {
+        account->counts[mark] = value ? account->counts[mark] + 1 : account->counts[mark] - 1;
+        check_marks_set(pod, &account->paths, path, marks ^ (uint8_t)(1u << mark));
     }
+    account->is_changed = true;
 }
 
 /* Nothing is owed for the path any more, whatever came of it. */
 static void settle(struct check_pod *pod, struct rp_view path)
 {
-    struct owed *owed = find(pod, path);
-    if (owed != NULL) {
-        for (int mark = 0; mark < OWED_MARK_COUNT; mark += 1) {
-            set(pod, owed, (enum owed_mark)mark, false);
-        }
-        close_if_bare(pod, owed);
+    for (int mark = 0; mark < OWED_MARK_COUNT && has_any(pod, path); mark += 1) {
+        set(pod, path, (enum owed_mark)mark, false);
     }
 }
 
@@ -88,40 +71,41 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (!is_judged(pod)) {
         return;
     }
+    bool is_awaited = is_awaited_from(&pod->life, seen->value2);
+    if (!is_awaited && !has_any(pod, seen->path)) {
+        return;
+    }
     if (check_entry(pod, seen->path) == NULL ||
         rp_manifest_is_waiting(check_manifest_of(pod), seen->path)) {
         settle(pod, seen->path); /* deleted since the walk read its page; or nobody reads it yet */
         return;
     }
-    if (is_awaited_from(&pod->life, seen->value2)) {
-        await(pod, seen->path);
+    if (is_awaited) {
+        set(pod, seen->path, OWED_AWAITED, true);
     }
-    struct owed *owed = find(pod, seen->path);
-    if (owed != NULL && owed->has[OWED_AWAITED] && seen->value == RP_ANNOUNCE_DROPPED) {
-        set(pod, owed, OWED_AWAITED, false);
-        set(pod, owed, OWED_DROPPED, true);
+    if (seen->value == RP_ANNOUNCE_DROPPED && has(pod, seen->path, OWED_AWAITED)) {
+        set(pod, seen->path, OWED_AWAITED, false);
+        set(pod, seen->path, OWED_DROPPED, true);
     }
 }
 
 /* After check_pull.c: a version that replaced the one whose pull ends is still announced. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (!is_judged(pod)) {
+    if (!has_any(pod, seen->path) || !is_judged(pod)) {
         return;
     }
-    struct owed *owed = find(pod, seen->path);
     const struct check_path *record = check_path_find(pod, seen->path);
     bool is_replaced = seen->value == RP_PULL_OBSOLETE && record != NULL && record->owed_count != 0;
     bool is_here = seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT;
     if (is_here || check_entry(pod, seen->path) == NULL) {
         settle(pod, seen->path);
-    } else if (owed != NULL && !is_replaced) {
-        bool has_failed = owed->has[OWED_AWAITED] && seen->value == RP_PULL_FAILED;
-        bool was_dropped = owed->has[OWED_AWAITED] && seen->value == RP_PULL_DROPPED;
-        set(pod, owed, OWED_FAILED, owed->has[OWED_FAILED] || has_failed);
-        set(pod, owed, OWED_DROPPED, owed->has[OWED_DROPPED] || was_dropped);
-        set(pod, owed, OWED_AWAITED, false);
-        close_if_bare(pod, owed);
+    } else if (!is_replaced) {
+        bool is_awaited = has(pod, seen->path, OWED_AWAITED);
+        if (is_awaited && (seen->value == RP_PULL_FAILED || seen->value == RP_PULL_DROPPED)) {
+            set(pod, seen->path, seen->value == RP_PULL_FAILED ? OWED_FAILED : OWED_DROPPED, true);
+        }
+        set(pod, seen->path, OWED_AWAITED, false);
     }
 }
 
@@ -177,8 +161,8 @@ static void compare(struct check_pod *pod, const char *name, int64_t told, enum 
 void check_owed_step(struct check_pod *pod)
 {
     struct account *account = pod->life_state[CHECK_OWED];
-    struct rp_node *node = sim_pod_node(pod->pod);
-    if (!account->is_changed || node == NULL || !is_judged(pod)) {
+    struct rp_node *node = account->is_changed ? sim_pod_node(pod->pod) : NULL;
+    if (node == NULL || !is_judged(pod)) {
         return;
     }
     struct rp_catchup_status status;

@@ -15,14 +15,16 @@ struct history {
 
 /* ---- Paths and pulls -------------------------------------------------------------------------- */
 
-struct check_path *check_path_find(struct check_pod *pod, struct rp_view path)
+static struct check_path *path_open(struct check_pod *pod, struct rp_view text)
 {
-    return rp_table_get(&pod->life.paths, path);
-}
-
-static struct check_path *path_open(struct check_pod *pod, struct rp_view path)
-{
-    return check_record(&pod->life.paths, &pod->memory.alloc, path, sizeof(struct check_path));
+    const struct sim_path *path = sim_paths_get(pod->checks->paths, text);
+    struct check_path *record = sim_dense_get(&pod->life.paths, path->number);
+    if (record == NULL) {
+        record = check_allocate(&pod->memory.alloc, sizeof *record);
+        record->path = path->text;
+        sim_dense_put(&pod->memory.alloc, &pod->life.paths, path->number, record);
+    }
+    return record;
 }
 
 static void pull_free(struct check_pod *pod, struct check_pull *pull)
@@ -34,17 +36,21 @@ static void pull_free(struct check_pod *pod, struct check_pull *pull)
 static void path_close_if_bare(struct check_pod *pod, struct check_path *record)
 {
     if (record->owed_count == 0 && record->pulls == NULL) {
-        check_forget(&pod->life.paths, record->path);
+        rp_release(&pod->memory.alloc,
+                   sim_dense_take(&pod->life.paths, check_path_number(pod, record->path)));
     }
 }
 
 /* Older releases register hashes that are none: of those, as much as there is room for. */
 static void copy_hash(char hash_out[RP_SHA256_HEX], struct rp_view sha256)
 {
-    bool is_long = sha256.length_bytes > RP_SHA256_HEX;
+    if (sha256.length_bytes >= RP_SHA256_HEX) {
+        memcpy(hash_out, sha256.bytes, RP_SHA256_HEX);
+        return;
+    }
     memset(hash_out, 0, RP_SHA256_HEX);
     if (sha256.length_bytes != 0) {
-        memcpy(hash_out, sha256.bytes, is_long ? RP_SHA256_HEX : sha256.length_bytes);
+        memcpy(hash_out, sha256.bytes, sha256.length_bytes);
     }
 }
 
@@ -63,13 +69,6 @@ static struct check_pull *pull_of_version(const struct check_path *record,
         pull = pull->next;
     }
     return pull;
-}
-
-struct check_pull *check_pull_of(struct check_pod *pod, struct rp_view path)
-{
-    const struct check_path *record = check_path_find(pod, path);
-    struct check_pull *pull = record == NULL ? NULL : record->pulls;
-    return pull == NULL || pull->next != NULL ? NULL : pull;
 }
 
 /* How many of the path wait in the queue: a successor of a pull under way does not. */
@@ -327,20 +326,20 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 
 static void note_dialed(struct check_pod *pod, struct check_pull *pull, uint64_t peer)
 {
-    if (pull->dial_count >= pull->dialed_max) {
-        pull->dialed_max = pull->dialed_max == 0 ? 8 : pull->dialed_max * 2;
-        pull->dialed =
-            rp_resize(&pod->memory.alloc, pull->dialed, pull->dialed_max * sizeof *pull->dialed);
-        RP_ASSERT(pull->dialed != NULL);
+    if (pull->dial_count == 0) {
+        pull->first_dialed = peer;
+    } else {
+        pull->dialed = sim_dense_reserve(&pod->memory.alloc, pull->dialed, &pull->dialed_max,
+                                         pull->dial_count, sizeof *pull->dialed);
+        pull->dialed[pull->dial_count - 1] = peer;
     }
-    pull->dialed[pull->dial_count] = peer;
     pull->dial_count += 1;
 }
 
 static bool was_dialed(const struct check_pull *pull, uint64_t peer)
 {
     for (uint64_t row = 0; row < pull->dial_count; row += 1) {
-        if (pull->dialed[row] == peer) {
+        if ((row == 0 ? pull->first_dialed : pull->dialed[row - 1]) == peer) {
             return true;
         }
     }
@@ -372,12 +371,13 @@ static void check_health(struct check_pod *pod, const struct check_pull *pull,
                          const struct rp_observation *seen)
 {
     const struct history *history = pod->life_state[CHECK_PULL];
-    const struct rp_file_entry *entry = check_entry(pod, seen->path);
     const struct rp_node *node = sim_pod_node(pod->pod);
-    bool is_origin = entry == NULL || rp_view_equal(entry->origin_node_id, seen->peer_id);
-    if (!is_origin && seen->value2 == 0 && node != NULL &&
-        history->peer_change_count == pull->peer_changes &&
-        rp_node_lists(node, seen->peer_id) != RP_PEER_HEALTHY) {
+    if (seen->value2 != 0 || node == NULL || history->peer_change_count != pull->peer_changes ||
+        rp_node_lists(node, seen->peer_id) == RP_PEER_HEALTHY) {
+        return;
+    }
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    if (entry != NULL && !rp_view_equal(entry->origin_node_id, seen->peer_id)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/unhealthy",
                       "%.*s is asked for %.*s, and neither wrote it nor counts as healthy",
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));

@@ -24,6 +24,11 @@ static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *
     return maker != NULL && sim_pod_release(maker->pod) < sim_pod_release(pod->pod) ? maker : pod;
 }
 
+static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
+{
+    return is_answering(pod) && sim_truth_shares_rows(sim_world_truth(pod->checks->world), path);
+}
+
 static void check_once(struct check_pod *pod, struct rp_view path,
                        const struct sim_version *version)
 {
@@ -59,7 +64,9 @@ static void check_still_here(struct check_pod *pod, struct rp_view path,
 void check_rows_visible(struct check_pod *pod, struct rp_view path,
                         const struct sim_content *content)
 {
-    check_once(pod, path, version_of(pod, path, content));
+    if (may_be_read_twice(pod, path)) {
+        check_once(pod, path, version_of(pod, path, content));
+    }
 }
 
 void check_rows_vanished(struct check_pod *pod, struct rp_view path,
@@ -165,7 +172,9 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 static void on_file(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    on_entry_changed(pod, seen);
+    if (seen->kind == RP_SEE_FILE_DELETED || may_be_read_twice(pod, seen->path)) {
+        on_entry_changed(pod, seen);
+    }
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         (seen->kind == RP_SEE_FILE_REGISTERED ? on_registered : on_deleted)(pod, seen);
     }

@@ -89,13 +89,12 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 
 bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_view sha256)
 {
-    const struct sim_store *store = sim_pod_store(pod->pod);
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
-    const struct sim_content *content = sim_store_content(store, path);
+    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), path);
     if (content == NULL) {
         return false;
     }
+    const struct sim_version *version =
+        sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
     return version == NULL || !version->is_known ||
            sim_content_is(content, version->key, version->length_bytes);
 }

@@ -38,15 +38,18 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
-    bool is_clear = !check_store_is_exempt(pod, seen->path) && pull != NULL && !pull->is_doubtful &&
-                    !check_has_disk_trouble(pod);
+    if (pull == NULL) {
+        return;
+    }
+    bool was_doubtful = pull->is_doubtful;
+    pull->is_doubtful = false; /* the next attempt looks again */
+    if (was_doubtful || !check_store_holds(pod, seen->path, seen->sha256)) {
+        return;
+    }
     const struct sim_version *version =
         sim_truth_version(sim_world_truth(pod->checks->world), seen->path, seen->sha256);
-    if (pull != NULL) {
-        pull->is_doubtful = false; /* the next attempt looks again */
-    }
-    if (is_clear && version != NULL && version->is_known &&
-        check_store_holds(pod, seen->path, seen->sha256)) {
+    if (version != NULL && version->is_known && !check_store_is_exempt(pod, seen->path) &&
+        !check_has_disk_trouble(pod)) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "attempt/present",
                       "peers are asked for %.*s, which the node has intact",
                       CHECK_TEXT(seen->path));

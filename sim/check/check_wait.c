@@ -9,7 +9,7 @@
 
 /* A fetch that the node serves. */
 struct serve {
-    struct rp_view number;
+    struct check_link link;
     rp_time_ns began_ns; /* by check_clock */
     rp_time_ns began_frozen_ns;
     uint64_t tail_bytes;
@@ -132,14 +132,9 @@ static rp_time_ns serve_timeout(struct check_pod *pod)
     return timeout_ns == 0 ? SERVE_TIMEOUT_NS : timeout_ns;
 }
 
-static struct rp_view number_key(const uint64_t *number)
-{
-    return rp_view_make(number, sizeof *number);
-}
-
 bool check_wait_is_served(const struct check_pod *pod, uint64_t number)
 {
-    return rp_table_get(&pod->life.serves, number_key(&number)) != NULL;
+    return check_numbered_find(&pod->life.serves, number) != NULL;
 }
 
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
@@ -147,8 +142,8 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
     if (check_wait_is_served(pod, seen->value2)) {
         return;
     }
-    struct serve *serve = check_record(&pod->life.serves, &pod->memory.alloc,
-                                       number_key(&seen->value2), sizeof *serve);
+    struct serve *serve =
+        check_numbered_add(&pod->life.serves, &pod->memory.alloc, seen->value2, sizeof *serve);
     serve->began_ns = check_clock(pod);
     serve->began_frozen_ns = sim_pod_frozen_ns(pod->pod);
     serve->tail_bytes = (uint64_t)seen->size_bytes > seen->value && seen->size_bytes > 0
@@ -159,7 +154,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 /* wire.md 6: the ok ack has a limit of its own, the body another. */
 static void on_serve_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct serve *serve = rp_table_remove(&pod->life.serves, number_key(&seen->value2));
+    struct serve *serve = check_numbered_find(&pod->life.serves, seen->value2);
     if (serve == NULL) {
         return; /* it ended before its ok ack */
     }
@@ -167,7 +162,7 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns whole_ns = with_frozen(pod, took_ns, serve->began_frozen_ns);
     uint64_t tail_bytes = serve->tail_bytes;
     check_reached(pod, SIM_PROP_EXACT_STREAM);
-    rp_release(&pod->memory.alloc, serve);
+    check_numbered_remove(&pod->life.serves, &pod->memory.alloc, &serve->link);
     if (seen->value > tail_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-end/beyond",
                       "%llu bytes of %.*s were sent, announced were %llu",
@@ -274,16 +269,15 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     (void)rest;
     size_t cursor = 0;
     const struct check_path *record;
-    while ((record = rp_table_next(&pod->life.paths, &cursor)) != NULL) {
+    while ((record = sim_dense_next(&pod->life.paths, &cursor)) != NULL) {
         const struct check_pull *pull = record->pulls;
         if (pull != NULL && pull->next == NULL && pull->dialed_ns != 0) {
             check_not_longer(pod, "rest/fetch", "a fetch at one peer that has not ended",
                              since(pod, pull->dialed_ns), fetch_timeout(pod));
         }
     }
-    cursor = 0;
-    const struct serve *serve;
-    while ((serve = rp_table_next(&pod->life.serves, &cursor)) != NULL) {
+    for (const struct check_link *link = pod->life.serves.first; link != NULL; link = link->next) {
+        const struct serve *serve = (const struct serve *)link;
         check_not_longer(pod, "rest/serve", "a transfer that is served and has not ended",
                          since(pod, serve->began_ns), RP_SERVE_ACK_TIMEOUT_NS + serve_timeout(pod));
     }

@@ -1,6 +1,4 @@
 /* The walk: walk-complete, walk-ends. */
-#include <xxhash.h>
-
 #include "sim/check/check_internal.h"
 
 #define PAGE_MAX 256u
@@ -9,8 +7,15 @@
 struct walk {
     bool has_begun, has_ended;
     uint64_t entry_count, announced_count, deleted_count, index;
-    struct check_tuples visited; /* hashes of paths */
+    struct check_marks visited;
 };
+
+static void forget_visits(struct check_pod *pod)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    rp_release(&pod->memory.alloc, walk->visited.bytes);
+    walk->visited = (struct check_marks){0};
+}
 
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -24,19 +29,10 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
     walk->entry_count = seen->value2;
     walk->announced_count = walk->deleted_count = 0;
     walk->index = seen->value;
-    check_tuples_clear(&pod->memory.alloc, &walk->visited);
+    forget_visits(pod);
 }
 
 /* ---- Visits ----------------------------------------------------------------------------------- */
-
-static struct check_tuple hash_of(struct rp_view path)
-{
-    XXH128_hash_t hash =
-        XXH3_128bits(path.length_bytes == 0 ? "" : (const void *)path.bytes, path.length_bytes);
-    struct check_tuple tuple = {hash.low64, hash.high64};
-    tuple.high += tuple.low == 0 && tuple.high == 0;
-    return tuple;
-}
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -45,17 +41,14 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
         return;
     }
     walk->announced_count += 1;
-    struct check_tuple tuple = hash_of(seen->path);
-    if (!check_tuples_contain(&walk->visited, tuple)) {
-        check_tuples_insert(&pod->memory.alloc, &walk->visited, tuple);
-    }
+    check_marks_set(pod, &walk->visited, seen->path, 1);
 }
 
 /* An entry of a later command was told by its callback. */
 static void check_entry_visited(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     const struct walk *walk = pod->life_state[CHECK_WALK];
-    if (entry->lsn <= walk->index && !check_tuples_contain(&walk->visited, hash_of(entry->path))) {
+    if (entry->lsn <= walk->index && check_marks_get(pod, &walk->visited, entry->path) == 0) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/entry",
                       "%.*s was in the manifest throughout, and catch-up did not look at it",
                       CHECK_TEXT(entry->path));
@@ -105,7 +98,7 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
         check_visits(pod);
     }
     walk->has_ended = true;
-    check_tuples_clear(&pod->memory.alloc, &walk->visited);
+    forget_visits(pod);
 }
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)

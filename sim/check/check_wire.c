@@ -1,6 +1,6 @@
 /* Accepted requests: no-replay, mac-binds-all and freshness-window.
  *
- * A tuple is remembered for two generations, each as long as a stamp can be acceptable: from 300 s
+ * The hash of a request is remembered for two generations, each as long as a stamp can be acceptable: from 300 s
  * before the server's clock to 300 s after it. */
 #include <xxhash.h>
 
@@ -9,6 +9,7 @@
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
 #include "sim/check/check_internal.h"
+#include "sim/check/hashes.h"
 #include "sim/consensus/secrets.h"
 
 /* Clusters up to this size have their heartbeats' signatures kept. */
@@ -17,10 +18,24 @@
 #define TOLERANCE_S   300
 #define GENERATION_NS (2 * TOLERANCE_S * RP_NS_PER_S)
 
-/* State for the cluster: two generations of tuples, what was accepted and what was signed. */
+/* Hashes of two generations. */
+struct remembered {
+    struct check_hashes now, before;
+    uint64_t generation; /* of `now` */
+};
+
+/* State for the cluster. */
 struct requests {
-    struct check_tuples accepted_now, accepted_before, signed_now, signed_before;
+    struct remembered signatures;
+    uint64_t generation;
     rp_time_ns since_ns;
+    bool has_open_heartbeats; /* a release has run that asks no MAC of them */
+};
+
+/* State for a life of a pod. Its configuration is the next life's as soon as that is ordered, so the secrets are kept. */
+struct server {
+    struct sim_secrets secrets;
+    struct remembered accepted;
 };
 
 /* State for a pod, over all its lives. */
@@ -28,79 +43,29 @@ struct goodbye {
     int64_t left_unix_s; /* the stamp of its last one; 0: none */
 };
 
-/* ---- A set of tuples -------------------------------------------------------------------------- */
+/* ---- Generations ------------------------------------------------------------------------------ */
 
-static bool is_empty(const struct check_tuple *slot)
+static void forget_old(struct remembered *remembered, const struct rp_alloc *alloc,
+                       uint64_t generation)
 {
-    return slot->low == 0 && slot->high == 0;
-}
-
-/* The slot of the tuple, or the empty one where it would go. */
-static struct check_tuple *find(const struct check_tuples *tuples, struct check_tuple tuple)
-{
-    size_t at = (size_t)tuple.low & (tuples->slot_count - 1);
-    while (!is_empty(&tuples->slots[at]) &&
-           (tuples->slots[at].low != tuple.low || tuples->slots[at].high != tuple.high)) {
-        at = (at + 1) & (tuples->slot_count - 1);
+    for (int step = 0; step < 2 && remembered->generation + (uint64_t)step < generation;
+         step += 1) {
+        check_hashes_clear(&remembered->before, alloc);
+        remembered->before = remembered->now;
+        remembered->now = (struct check_hashes){0};
     }
-    return &tuples->slots[at];
-}
-
-bool check_tuples_contain(const struct check_tuples *tuples, struct check_tuple tuple)
-{
-    return tuples->slot_count != 0 && !is_empty(find(tuples, tuple));
-}
-
-static void grow(const struct rp_alloc *alloc, struct check_tuples *tuples)
-{
-    struct check_tuples larger = {
-        .slot_count = tuples->slot_count == 0 ? 256 : tuples->slot_count * 2,
-        .used_count = tuples->used_count,
-    };
-    larger.slots = check_allocate(alloc, larger.slot_count * sizeof *larger.slots);
-    for (size_t at = 0; at < tuples->slot_count; at += 1) {
-        if (!is_empty(&tuples->slots[at])) {
-            *find(&larger, tuples->slots[at]) = tuples->slots[at];
-        }
-    }
-    rp_release(alloc, tuples->slots);
-    *tuples = larger;
-}
-
-void check_tuples_insert(const struct rp_alloc *alloc, struct check_tuples *tuples,
-                         struct check_tuple tuple)
-{
-    if (tuples->used_count * 4 >= tuples->slot_count * 3) {
-        grow(alloc, tuples);
-    }
-    *find(tuples, tuple) = tuple;
-    tuples->used_count += 1;
-}
-
-void check_tuples_clear(const struct rp_alloc *alloc, struct check_tuples *tuples)
-{
-    rp_release(alloc, tuples->slots);
-    *tuples = (struct check_tuples){0};
-}
-
-static void next_generation(const struct rp_alloc *alloc, struct check_tuples *now,
-                            struct check_tuples *before)
-{
-    rp_release(alloc, before->slots);
-    *before = *now;
-    *now = (struct check_tuples){0};
+    remembered->generation = generation;
 }
 
 static void rotate(struct sim_checks *checks)
 {
     struct requests *requests = checks->state[CHECK_WIRE];
     rp_time_ns now_ns = check_now(checks);
-    if (now_ns - requests->since_ns < GENERATION_NS) {
-        return;
+    if (now_ns - requests->since_ns >= GENERATION_NS) {
+        requests->generation += 1;
+        requests->since_ns = now_ns;
+        forget_old(&requests->signatures, checks->alloc, requests->generation);
     }
-    next_generation(checks->alloc, &requests->accepted_now, &requests->accepted_before);
-    next_generation(checks->alloc, &requests->signed_now, &requests->signed_before);
-    requests->since_ns = now_ns;
 }
 
 /* ---- Checks ----------------------------------------------------------------------------------- */
@@ -111,72 +76,64 @@ static uint64_t mix(struct rp_view view, uint64_t seed)
                                 view.length_bytes, seed);
 }
 
-/* What makes two acceptances the same one: server's life, kind, sender, nonce. */
-static struct check_tuple tuple_of(const struct check_pod *pod, const struct rp_observation *seen)
-{
-    uint64_t life[2] = {sim_pod_number(pod->pod), sim_pod_life(pod->pod)};
-    uint64_t seed = mix(rp_view_make(life, sizeof life), 0);
-    seed = mix(seen->code, seed);
-    seed = mix(seen->peer_id, seed);
-    XXH128_hash_t hash = XXH3_128bits_withSeed(seen->sha256.bytes, seen->sha256.length_bytes, seed);
-    struct check_tuple tuple = {hash.low64, hash.high64};
-    tuple.high += is_empty(&tuple);
-    return tuple;
-}
-
+/* Two acceptances in a life are the same one by their kind, sender and nonce. */
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct sim_checks *checks = pod->checks;
-    rotate(checks);
-    struct requests *requests = checks->state[CHECK_WIRE];
-    struct check_tuple tuple = tuple_of(pod, seen);
+    const struct requests *requests = pod->checks->state[CHECK_WIRE];
+    struct server *server = pod->life_state[CHECK_WIRE];
+    uint64_t hash = mix(seen->sha256, mix(seen->peer_id, mix(seen->code, 0)));
+    rotate(pod->checks);
+    forget_old(&server->accepted, &pod->memory.alloc, requests->generation);
     check_reached(pod, SIM_PROP_NO_REPLAY);
-    if (check_tuples_contain(&requests->accepted_now, tuple) ||
-        check_tuples_contain(&requests->accepted_before, tuple)) {
+    if (check_hashes_contain(&server->accepted.before, hash) ||
+        !check_hashes_add(&server->accepted.now, &pod->memory.alloc, hash)) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "accepted",
                       "a %.*s request of %.*s is accepted a second time", CHECK_TEXT(seen->code),
                       CHECK_TEXT(seen->peer_id));
-        return;
     }
-    check_tuples_insert(checks->alloc, &requests->accepted_now, tuple);
 }
 
 /* ---- What members sign ------------------------------------------------------------------------ */
 
-static void note_signed(struct sim_checks *checks, struct check_tuple tuple)
+static void note_signed(struct sim_checks *checks, uint64_t hash)
 {
     struct requests *requests = checks->state[CHECK_WIRE];
-    check_tuples_insert(checks->alloc, &requests->signed_now, tuple);
+    (void)check_hashes_add(&requests->signatures.now, checks->alloc, hash);
 }
 
-static bool was_signed(const struct sim_checks *checks, struct check_tuple tuple)
+static bool was_signed(const struct sim_checks *checks, uint64_t hash)
 {
     const struct requests *requests = checks->state[CHECK_WIRE];
-    return check_tuples_contain(&requests->signed_now, tuple) ||
-           check_tuples_contain(&requests->signed_before, tuple);
+    return check_hashes_contain(&requests->signatures.now, hash) ||
+           check_hashes_contain(&requests->signatures.before, hash);
 }
 
+/* How much is known to be signed of a request. Each says more than the one before. */
 enum signature {
+    UNSIGNED,
     SIGNED,       /* kind, nonce, sender, path, timestamp, and the secret */
     SIGNED_BOUND, /* of these, one with an addressee and an offset exists */
     SIGNED_WHOLE  /* and it is this one */
 };
 
-static struct check_tuple signature_of(const struct rp_observation *seen, struct rp_view signer,
-                                       struct rp_view addressee, enum signature signature,
-                                       uint64_t secret)
+/* What is kept for SIGNED. The two functions below make of it what is kept for the others. */
+static uint64_t signed_of(const struct check_pod *pod, const struct rp_observation *seen,
+                          struct rp_view signer, uint64_t secret)
 {
-    uint64_t numbers[4] = {(uint64_t)signature, seen->value, 0, secret};
-    uint64_t seed = mix(seen->code, mix(signer, mix(seen->path, 0)));
-    if (signature == SIGNED_WHOLE) {
-        numbers[2] = seen->value2;
-        seed = mix(addressee, seed);
-    }
-    seed = mix(rp_view_make(numbers, sizeof numbers), seed);
-    XXH128_hash_t hash = XXH3_128bits_withSeed(seen->sha256.bytes, seen->sha256.length_bytes, seed);
-    struct check_tuple tuple = {hash.low64, hash.high64};
-    tuple.high += is_empty(&tuple);
-    return tuple;
+    uint64_t path = seen->path.length_bytes == 0 ? UINT64_MAX : check_path_number(pod, seen->path);
+    uint64_t numbers[4] = {mix(signer, mix(seen->code, 0)), path, seen->value, secret};
+    return mix(seen->sha256, mix(rp_view_make(numbers, sizeof numbers), 0));
+}
+
+static uint64_t bound_of(uint64_t hash)
+{
+    return ~hash;
+}
+
+static uint64_t whole_of(uint64_t hash, const struct rp_observation *seen, struct rp_view addressee)
+{
+    uint64_t numbers[2] = {mix(addressee, 0), seen->value2};
+    return mix(rp_view_make(numbers, sizeof numbers), hash);
 }
 
 /* Heartbeats of a large cluster are too many to be kept; it is never smaller again. */
@@ -199,23 +156,22 @@ static bool is_leave(const struct rp_observation *seen)
 }
 
 /* A goodbye, and the life that signed it. */
-static struct check_tuple goodbye_of(const struct sim_pod *signer,
-                                     const struct rp_observation *seen)
+static uint64_t goodbye_of(const struct sim_pod *signer, const struct rp_observation *seen)
 {
     uint64_t life[3] = {sim_pod_number(signer), sim_pod_life(signer), RP_MSG_LEAVE_NOTIFY};
-    struct check_tuple tuple = {mix(seen->sha256, mix(rp_view_make(life, sizeof life), 0)), 1};
-    return tuple;
+    return mix(seen->sha256, mix(rp_view_make(life, sizeof life), 0));
 }
 
 static void note_signed_as(struct check_pod *pod, const struct rp_observation *seen,
                            struct rp_view signer)
 {
-    struct sim_checks *checks = pod->checks;
-    const struct sim_secrets *secrets = pod->life_state[CHECK_WIRE];
-    note_signed(checks, signature_of(seen, signer, seen->peer_id, SIGNED, secrets->own));
+    const struct server *server = pod->life_state[CHECK_WIRE];
+    uint64_t hash = signed_of(pod, seen, signer, server->secrets.own);
     if (seen->peer_id.length_bytes != 0 && binds_addressee(pod, seen)) {
-        note_signed(checks, signature_of(seen, signer, seen->peer_id, SIGNED_BOUND, secrets->own));
-        note_signed(checks, signature_of(seen, signer, seen->peer_id, SIGNED_WHOLE, secrets->own));
+        note_signed(pod->checks, bound_of(hash));
+        note_signed(pod->checks, whole_of(hash, seen, seen->peer_id));
+    } else {
+        note_signed(pod->checks, hash);
     }
 }
 
@@ -245,23 +201,28 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* With one of the secrets of the pod that accepted it. */
-static bool is_signed_for(const struct check_pod *pod, const struct rp_observation *seen,
-                          struct rp_view addressee, enum signature signature)
+static enum signature signature_with(const struct check_pod *pod, const struct rp_observation *seen,
+                                     uint64_t secret)
 {
-    const struct sim_secrets *secrets = pod->life_state[CHECK_WIRE];
-    return was_signed(pod->checks,
-                      signature_of(seen, seen->peer_id, addressee, signature, secrets->own)) ||
-           (secrets->second != 0 &&
-            was_signed(pod->checks,
-                       signature_of(seen, seen->peer_id, addressee, signature, secrets->second)));
+    const struct sim_checks *checks = pod->checks;
+    uint64_t hash = signed_of(pod, seen, seen->peer_id, secret);
+    if (!was_signed(checks, bound_of(hash))) {
+        return was_signed(checks, hash) ? SIGNED : UNSIGNED;
+    }
+    bool is_whole =
+        was_signed(checks, whole_of(hash, seen, sim_pod_id(pod->pod))) ||
+        (has_alias(pod) && was_signed(checks, whole_of(hash, seen, sim_pod_goes_by(pod->pod))));
+    return is_whole ? SIGNED_WHOLE : SIGNED_BOUND;
 }
 
-static bool is_signed(const struct check_pod *pod, const struct rp_observation *seen,
-                      enum signature signature)
+/* With one of the secrets of the pod that accepted it. */
+static enum signature signature_of(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    return is_signed_for(pod, seen, sim_pod_id(pod->pod), signature) ||
-           (has_alias(pod) && is_signed_for(pod, seen, sim_pod_goes_by(pod->pod), signature));
+    const struct server *server = pod->life_state[CHECK_WIRE];
+    enum signature own = signature_with(pod, seen, server->secrets.own);
+    enum signature second =
+        server->secrets.second == 0 ? UNSIGNED : signature_with(pod, seen, server->secrets.second);
+    return own > second ? own : second;
 }
 
 /* Whom the server means by that id, if it is up; NULL: nobody. */
@@ -291,8 +252,7 @@ static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *
     if (signer == NULL || !is_registered(pod, seen)) {
         return;
     }
-    struct check_tuple goodbye = goodbye_of(signer, seen);
-    if (!was_signed(checks, goodbye)) {
+    if (!was_signed(checks, goodbye_of(signer, seen))) {
         check_message_late_goodbye(pod);
     }
 }
@@ -305,7 +265,8 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
         return;
     }
     check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
-    if (!is_signed(pod, seen, SIGNED)) {
+    enum signature signature = signature_of(pod, seen);
+    if (signature == UNSIGNED) {
         check_violate(
             pod, SIM_PROP_MAC_BINDS_ALL, "accepted",
             "a %.*s request is accepted that %.*s did not sign in this form, or not with a "
@@ -313,8 +274,7 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
             CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
     } else if (is_leave(seen)) {
         look_at_goodbye(pod, seen);
-    } else if (binds_addressee(pod, seen) && is_signed(pod, seen, SIGNED_BOUND) &&
-               !is_signed(pod, seen, SIGNED_WHOLE)) {
+    } else if (signature == SIGNED_BOUND && binds_addressee(pod, seen)) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/binding",
                       "a %.*s request of %.*s is accepted with another addressee or offset",
                       CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
@@ -324,8 +284,7 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
 /* ---- What joins say --------------------------------------------------------------------------- */
 
 /* Everything that a join says of its sender; with an addressee (maybe ""), also to whom. */
-static struct check_tuple statement_of(const struct rp_join_request *join,
-                                       const struct rp_view *addressee)
+static uint64_t statement_of(const struct rp_join_request *join, const struct rp_view *addressee)
 {
     const struct rp_view texts[] = {join->node_id,   join->node_name, join->role,
                                     join->raft_addr, join->api_addr,  join->coord_addr,
@@ -336,10 +295,7 @@ static struct check_tuple statement_of(const struct rp_join_request *join,
     for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
         seed = mix(texts[row], seed);
     }
-    XXH128_hash_t hash = XXH3_128bits_withSeed(numbers, sizeof numbers, seed);
-    struct check_tuple tuple = {hash.low64, hash.high64};
-    tuple.high += is_empty(&tuple);
-    return tuple;
+    return mix(rp_view_make(numbers, sizeof numbers), seed);
 }
 
 static bool binds_joins(const struct check_pod *pod)
@@ -407,28 +363,24 @@ static void on_join_believed(struct check_pod *pod, const struct rp_observation 
 /* ---- Heartbeats without a MAC ------------------------------------------------------------------- */
 
 /* wire.md 8.1: where no MAC is asked for, only truth knows that a member made a heartbeat. */
-static bool are_any_open(const struct sim_checks *checks)
+bool check_wire_keeps_heartbeats(const struct sim_checks *checks)
 {
-    bool is_open = false;
-    for (int release = 0; release < RP_RELEASE_COUNT; release += 1) {
-        const struct rp_traits *traits = rp_release_traits((enum rp_release)release);
-        is_open = is_open || ((checks->releases & 1u << release) != 0 &&
-                              traits->heartbeat_auth == RP_HEARTBEAT_OPEN);
-    }
-    return is_open;
+    const struct requests *requests = checks->state[CHECK_WIRE];
+    return requests->has_open_heartbeats;
 }
 
-static struct check_tuple tuple_of_said(uint64_t said)
+/* The lower bits of `said` are not mixed well enough for a set. */
+static uint64_t hash_of_said(uint64_t said)
 {
-    return (struct check_tuple){said, RP_MSG_HEARTBEAT};
+    return mix(rp_view_make(&said, sizeof said), RP_MSG_HEARTBEAT);
 }
 
 void check_wire_heartbeat(struct check_pod *pod, uint64_t said)
 {
     struct sim_checks *checks = pod->checks;
-    if (are_any_open(checks) && !check_wire_is_heartbeat(pod, said)) {
+    if (check_wire_keeps_heartbeats(checks) && !check_wire_is_heartbeat(pod, said)) {
         rotate(checks);
-        note_signed(checks, tuple_of_said(said));
+        note_signed(checks, hash_of_said(said));
     }
 }
 
@@ -436,7 +388,7 @@ bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said)
 {
     const struct sim_checks *checks = pod->checks;
     return sim_world_pod_count(checks->world) > SIGNED_HEARTBEAT_PODS ||
-           was_signed(checks, tuple_of_said(said));
+           was_signed(checks, hash_of_said(said));
 }
 
 /* ---- Freshness -------------------------------------------------------------------------------- */
@@ -489,15 +441,16 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-/* The pod's configuration is the next life's as soon as that is ordered, so the secrets are kept. */
 static void life_begins(struct check_pod *pod)
 {
-    struct sim_secrets *secrets = pod->life_state[CHECK_WIRE];
-    *secrets = sim_secrets_of(pod->config, sim_pod_release(pod->pod));
+    struct requests *requests = pod->checks->state[CHECK_WIRE];
+    struct server *server = pod->life_state[CHECK_WIRE];
+    server->secrets = sim_secrets_of(pod->config, sim_pod_release(pod->pod));
+    requests->has_open_heartbeats |= check_traits(pod)->heartbeat_auth == RP_HEARTBEAT_OPEN;
 }
 
 const struct checker checker_wire = {
-    .life_bytes = sizeof(struct sim_secrets),
+    .life_bytes = sizeof(struct server),
     .life_begins = life_begins,
     .cluster_bytes = sizeof(struct requests),
     .pod_bytes = sizeof(struct goodbye),

@@ -58,9 +58,15 @@ _Static_assert(SIM_REACH_REGISTER_ABANDONED - SIM_REACH_REGISTER_DONE == RP_REGI
 
 static uint64_t place_of_kind(struct rp_view code)
 {
-    static const char *const KINDS[] = {"join", "leave", "heartbeat", "fetch", "forward"};
+#define KIND(text)                                                                                 \
+    {                                                                                              \
+        (const uint8_t *)(text), sizeof(text) - 1                                                  \
+    }
+    static const struct rp_view KINDS[] = {KIND("join"), KIND("leave"), KIND("heartbeat"),
+                                           KIND("fetch"), KIND("forward")};
+#undef KIND
     uint64_t place = 0;
-    while (place < 5 && !rp_view_equal(code, rp_view_text(KINDS[place]))) {
+    while (place < 5 && !rp_view_equal(code, KINDS[place])) {
         place += 1;
     }
     return place;
