@@ -202,7 +202,7 @@ struct rp_hash_calls {
     /* Forgets what came before, also in the middle of a file. */
     void (*begin)(struct rp_hash *hash);
     /* The next bytes, in any pieces. They come as slices of the chunk that a store or a connection gave, so that
-     * a port which knows the block need not look at its bytes. */
+     * a port which knows the block need not ask for its bytes (chunk.h). */
     void (*update)(struct rp_hash *hash, struct rp_chunk chunk);
     /* Lowercase hex of all bytes since `begin`, which has to come before the next `update`. */
     void (*finish)(struct rp_hash *hash, char hex_out[RP_SHA256_HEX]);

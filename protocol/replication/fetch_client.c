@@ -5,6 +5,8 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 
+#define ACK_STEP_BYTES 1024u /* holds any ordinary ack */
+
 enum client_state {
     CLIENT_NEW,
     CLIENT_DIALLING,
@@ -526,13 +528,26 @@ static void begin_body(struct rp_fetch_client *client)
     }
 }
 
+/* Takes the ack off the chunk. The body may follow in it, so its bytes are asked for step by step. */
+static enum rp_frame_progress take_frame(struct rp_fetch_client *client, struct rp_chunk *chunk,
+                                         struct rp_frame *frame_out, bool *is_out_of_memory_out)
+{
+    enum rp_frame_progress progress = RP_FRAME_NEED_MORE;
+    while (progress == RP_FRAME_NEED_MORE && chunk->length_bytes > 0) {
+        size_t step = chunk->length_bytes < ACK_STEP_BYTES ? chunk->length_bytes : ACK_STEP_BYTES;
+        struct rp_view rest = rp_chunk_view(rp_chunk_slice(*chunk, 0, step));
+        progress = rp_frame_reader_take(&client->reader, &rest, frame_out, is_out_of_memory_out);
+        size_t taken = step - rest.length_bytes;
+        *chunk = rp_chunk_slice(*chunk, taken, chunk->length_bytes - taken);
+    }
+    return progress;
+}
+
 static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
 {
-    struct rp_view rest = rp_chunk_view(chunk);
     struct rp_frame frame;
     bool is_out_of_memory = false;
-    enum rp_frame_progress progress =
-        rp_frame_reader_take(&client->reader, &rest, &frame, &is_out_of_memory);
+    enum rp_frame_progress progress = take_frame(client, &chunk, &frame, &is_out_of_memory);
     if (progress == RP_FRAME_NEED_MORE) {
         return;
     }
@@ -548,8 +563,7 @@ static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
         return;
     }
     /* The body begins at the very next byte, often in the same segment (wire.md 5.4). */
-    take_body(client,
-              rp_chunk_slice(chunk, chunk.length_bytes - rest.length_bytes, rest.length_bytes));
+    take_body(client, chunk);
 }
 
 static void on_received(struct rp_fetch_client *client, struct rp_chunk chunk)

@@ -1,12 +1,12 @@
 /* Connections: two sides, each with the stream it sends. A side has one event at most, at the next
  * time when something is to be told to its process; pieces, ends, room and resets all come by it. */
-#include <xxhash.h>
-
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "sim/net/net_internal.h"
 #include "sim/store/body.h"
+#include "sim/store/joined.h"
+#include "sim/store/lazy.h"
 
 static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
 {
@@ -295,7 +295,7 @@ static void note_piece(const struct net_conn *conn, unsigned index, struct rp_ch
     uint64_t note[5] = {conn->serial << 1 | index, chunk.length_bytes, is_end ? 1u : 0u, 0, 0};
     if (chunk.length_bytes > 0 && !sim_body_identify(chunk, &note[3], &note[4])) {
         note[2] += 2;
-        note[3] = XXH3_64bits(rp_chunk_view(chunk).bytes, chunk.length_bytes);
+        note[3] = sim_chunk_xxh3(chunk);
     }
     sim_trace_note_words(net->spec.trace, "net", note, 5);
 }
@@ -660,20 +660,17 @@ static void join_arrived(struct net_conn *conn, struct net_stream *stream, size_
         count += 1;
     }
     struct rp_block *block;
-    uint8_t *bytes;
-    if (count < 2 || rp_block_new(conn->net->spec.alloc, length_bytes, &block, &bytes) != 0) {
+    if (count < 2 || sim_joined_new(conn->net->spec.alloc, &block) != 0) {
         return;
     }
-    size_t at = 0;
     for (uint32_t number = 0; number < count; number += 1) {
-        struct rp_chunk chunk = net_piece_at(stream, 0)->chunk;
-        if (chunk.length_bytes > 0) {
-            memcpy(bytes + at, rp_chunk_view(chunk).bytes, chunk.length_bytes);
-            at += chunk.length_bytes;
+        if (sim_joined_add(block, net_piece_at(stream, number)->chunk) != 0) {
+            rp_block_release(block);
+            return;
         }
-        if (number + 1 < count) {
-            piece_pop(stream);
-        }
+    }
+    for (uint32_t number = 1; number < count; number += 1) {
+        piece_pop(stream);
     }
     struct net_piece *head = net_piece_at(stream, 0);
     rp_block_release(head->chunk.block);

@@ -2,6 +2,8 @@ target_sources(replisim_sim PRIVATE
     body.c
     content.c
     hasher.c
+    joined.c
+    lazy.c
     store.c
     store_fault.c
     store_file.c

@@ -1,17 +1,12 @@
 #include "sim/store/body.h"
 
 #include <xxhash.h>
-#if __has_include(<sanitizer/asan_interface.h>)
-#include <sanitizer/asan_interface.h>
-#else
-#define ASAN_POISON_MEMORY_REGION(bytes, length_bytes)   ((void)0)
-#define ASAN_UNPOISON_MEMORY_REGION(bytes, length_bytes) ((void)0)
-#endif
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/wire/hasher.h"
+#include "sim/store/lazy.h"
 
 #define KEY_LITERAL   (UINT64_C(1) << 63)
 #define KEY_SPARSE    (UINT64_C(1) << 62)
@@ -19,12 +14,10 @@
 
 /* A range of a generated body. */
 struct piece {
-    struct rp_block block; /* first */
+    struct sim_lazy lazy; /* first */
     struct sim_bodies *bodies;
     sim_body_key key;
-    uint64_t offset_bytes;        /* within the body */
-    uint8_t *room;                /* owned; NULL until a byte is asked for */
-    size_t made_from, made_until; /* the part of the room that holds bytes */
+    uint64_t offset_bytes; /* within the body */
 };
 
 struct literal {
@@ -47,7 +40,8 @@ struct sim_bodies {
     uint64_t made_bytes, hashed_bytes;
     struct rp_hasher *hasher; /* owned */
     struct rp_hash *hash;     /* owned: for sim_body_sha256 */
-    struct rp_table digests;  /* by `of` -> struct digest, owned */
+    struct sim_hash_check check;
+    struct rp_table digests; /* by `of` -> struct digest, owned */
 };
 
 /* ---- The function ------------------------------------------------------------------------------ */
@@ -149,45 +143,17 @@ static void piece_destroy(struct rp_block_kind const *kind, void *block)
 {
     (void)kind;
     struct piece *piece = block;
-    struct sim_bodies *bodies = piece->bodies;
-    if (piece->room != NULL) {
-        ASAN_UNPOISON_MEMORY_REGION(piece->room, piece->block.length_bytes);
-        rp_release(bodies->alloc, piece->room);
-    }
-    bodies->piece_count -= 1;
-    rp_release(bodies->alloc, piece);
+    piece->bodies->piece_count -= 1;
+    sim_lazy_free(&piece->lazy);
 }
 
-static void piece_fill(struct piece *piece, size_t from, size_t until)
+static void piece_fill(const struct sim_lazy *lazy, size_t offset_bytes, uint8_t *bytes,
+                       size_t length_bytes)
 {
-    ASAN_UNPOISON_MEMORY_REGION(piece->room + from, until - from);
-    sim_body_fill(piece->bodies, piece->key, piece->offset_bytes + from, piece->room + from,
-                  until - from);
-    piece->bodies->made_bytes += until - from;
-}
-
-/* What is made stays one range. Whoever reads has no way to fail, so lack of memory ends the
- * program, as it does in the checkers. */
-static const uint8_t *piece_make(void *block, size_t offset_bytes, size_t length_bytes)
-{
-    struct piece *piece = block;
-    size_t until = offset_bytes + length_bytes;
-    RP_ASSERT(until <= piece->block.length_bytes);
-    if (piece->room == NULL) {
-        piece->room = rp_allocate(piece->bodies->alloc, piece->block.length_bytes);
-        RP_ASSERT(piece->room != NULL);
-        ASAN_POISON_MEMORY_REGION(piece->room, piece->block.length_bytes);
-        piece->made_from = piece->made_until = offset_bytes;
-    }
-    if (offset_bytes < piece->made_from) {
-        piece_fill(piece, offset_bytes, piece->made_from);
-        piece->made_from = offset_bytes;
-    }
-    if (until > piece->made_until) {
-        piece_fill(piece, piece->made_until, until);
-        piece->made_until = until;
-    }
-    return piece->room + offset_bytes;
+    const struct piece *piece = (const struct piece *)lazy;
+    sim_body_fill(piece->bodies, piece->key, piece->offset_bytes + offset_bytes, bytes,
+                  length_bytes);
+    piece->bodies->made_bytes += length_bytes;
 }
 
 static void literal_destroy(struct rp_block_kind const *kind, void *block)
@@ -197,7 +163,7 @@ static void literal_destroy(struct rp_block_kind const *kind, void *block)
     rp_release(literal->alloc, literal);
 }
 
-static const struct rp_block_kind SIM_BODY_BLOCK = {"body", piece_destroy, piece_make};
+static const struct rp_block_kind SIM_BODY_BLOCK = {"body", piece_destroy, sim_lazy_make};
 static const struct rp_block_kind SIM_LITERAL_BLOCK = {"literal", literal_destroy, NULL};
 
 static struct rp_chunk literal_chunk(struct literal *literal, uint64_t offset_bytes,
@@ -223,13 +189,15 @@ int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_
     size_t start = (size_t)(offset_bytes % SIM_BODY_PIECE_BYTES);
     size_t rest = (size_t)SIM_BODY_PIECE_BYTES - start;
     *piece = (struct piece){
-        .block = {&SIM_BODY_BLOCK, 1, NULL, length_bytes < rest ? length_bytes : rest},
+        .lazy = {.block = {&SIM_BODY_BLOCK, 1, NULL, length_bytes < rest ? length_bytes : rest},
+                 .alloc = bodies->alloc,
+                 .fill = piece_fill},
         .bodies = bodies,
         .key = key,
         .offset_bytes = (key & KEY_SPARSE) != 0 ? start : offset_bytes,
     };
     bodies->piece_count += 1;
-    *chunk_out = rp_chunk_of(&piece->block);
+    *chunk_out = rp_chunk_of(&piece->lazy.block);
     return 0;
 }
 
@@ -344,6 +312,11 @@ uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies)
 uint64_t sim_bodies_hashed_bytes(const struct sim_bodies *bodies)
 {
     return bodies->hashed_bytes;
+}
+
+struct sim_hash_check *sim_bodies_check(struct sim_bodies *bodies)
+{
+    return &bodies->check;
 }
 
 /* ---- Digests ----------------------------------------------------------------------------------- */

@@ -1,6 +1,6 @@
 /* The bytes of files. A body is a pure function of (key, offset), so a chunk only names its body and
- * range, and its bytes are made when somebody asks for them (rp_chunk_view). Sanitizer builds poison
- * what was not made. In an ordinary copy nobody asks: hashes (hasher.h) and truth go by identity.
+ * range, and its bytes are made when somebody asks for them (lazy.h). In an ordinary copy nobody
+ * asks: hashes (hasher.h) and truth go by identity.
  *
  * Three sorts of bodies, told apart by the top bits of their keys: generated (endless), sparse (one
  * generated piece repeated, so that huge files cost no time to make), and literal (registered bytes,
@@ -52,6 +52,19 @@ const struct rp_alloc *sim_bodies_alloc(const struct sim_bodies *bodies);
 uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies);
 uint64_t sim_bodies_hashed_bytes(const struct sim_bodies *bodies);
 
+/* `run --check-hashes`. While it is on, hashes (hasher.h) also compute from every byte what they know
+ * by identity, and compare. They give the same answers as without it. */
+struct sim_hash_check {
+    bool is_on;
+    uint64_t compared_count, differing_count;
+    struct {
+        uint64_t length_bytes;
+        char given[RP_SHA256_HEX], computed[RP_SHA256_HEX];
+    } first; /* that differed */
+};
+
+struct sim_hash_check *sim_bodies_check(struct sim_bodies *bodies);
+
 /* ---- What an object holds --------------------------------------------------------------------- */
 
 struct sim_extent {
@@ -83,8 +96,8 @@ void sim_content_truncate(struct sim_content *content, uint64_t length_bytes);
  * Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_content_read(const struct sim_content *content, uint64_t offset_bytes,
                                  size_t length_bytes, struct rp_chunk *chunk_out);
-/* As before, but exactly min(length_bytes, rest): joined into a block of its own when it spans
- * several extents. */
+/* As before, but exactly min(length_bytes, rest): joined (joined.h) when it spans several
+ * extents or pieces. */
 RP_MUST_USE int sim_content_read_joined(const struct sim_content *content, uint64_t offset_bytes,
                                         size_t length_bytes, struct rp_chunk *chunk_out);
 /* Truth: the bytes are those of the body, all of them. By identity where possible. */

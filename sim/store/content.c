@@ -3,6 +3,8 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/store/hasher.h"
+#include "sim/store/joined.h"
+#include "sim/store/lazy.h"
 
 static const struct rp_alloc *alloc_of(const struct sim_content *content)
 {
@@ -99,17 +101,23 @@ static bool follows(const struct sim_extent *last, const struct sim_extent *next
                                next->offset_bytes);
 }
 
+/* Takes no reference. */
+static struct sim_extent extent_of(struct rp_chunk chunk)
+{
+    struct sim_extent extent = {.length_bytes = chunk.length_bytes};
+    if (!sim_body_identify(chunk, &extent.key, &extent.offset_bytes)) {
+        extent.block = chunk.block;
+        extent.offset_bytes = chunk.offset_bytes;
+    }
+    return extent;
+}
+
 int sim_content_append(struct sim_content *content, struct rp_chunk chunk)
 {
     if (chunk.length_bytes == 0) {
         return 0;
     }
-    struct sim_extent next = {0};
-    next.length_bytes = chunk.length_bytes;
-    if (!sim_body_identify(chunk, &next.key, &next.offset_bytes)) {
-        next.block = chunk.block;
-        next.offset_bytes = chunk.offset_bytes;
-    }
+    const struct sim_extent next = extent_of(chunk);
     struct sim_extent *extents = extents_of(content);
     if (content->extent_count > 0 && follows(&extents[content->extent_count - 1], &next)) {
         extents[content->extent_count - 1].length_bytes += chunk.length_bytes;
@@ -205,38 +213,31 @@ static void extent_fill(const struct sim_content *content, const struct sim_exte
     if (extent->is_zero) {
         memset(bytes, 0, length_bytes);
     } else if (extent->block != NULL) {
-        memcpy(bytes, rp_chunk_view(part_of(extent, within, length_bytes)).bytes, length_bytes);
+        sim_chunk_copy(part_of(extent, within, length_bytes), bytes);
     } else {
         sim_body_fill(content->bodies, extent->key, extent->offset_bytes + within, bytes,
                       length_bytes);
     }
 }
 
-/* Writes a range that lies within the content. */
-static void content_fill(const struct sim_content *content, uint64_t offset_bytes, uint8_t *bytes,
-                         size_t length_bytes)
-{
-    uint64_t within;
-    const struct sim_extent *extent = &extents_seen(content)[find(content, offset_bytes, &within)];
-    for (size_t at = 0; at < length_bytes; extent += 1) {
-        uint64_t rest = extent->length_bytes - within;
-        size_t part = rest < length_bytes - at ? (size_t)rest : length_bytes - at;
-        extent_fill(content, extent, within, bytes + at, part);
-        at += part;
-        within = 0;
-    }
-}
-
 static int join(const struct sim_content *content, uint64_t offset_bytes, size_t length_bytes,
                 struct rp_chunk *chunk_out)
 {
-    uint8_t *bytes;
-    struct rp_block *block;
-    int error = rp_block_new(alloc_of(content), length_bytes, &block, &bytes);
+    struct rp_block *block = NULL;
+    int error = sim_joined_new(alloc_of(content), &block);
+    while (error == 0 && block->length_bytes < length_bytes) {
+        struct rp_chunk part;
+        error = sim_content_read(content, offset_bytes + block->length_bytes,
+                                 length_bytes - block->length_bytes, &part);
+        if (error == 0) {
+            error = sim_joined_add(block, part);
+            rp_block_release(part.block);
+        }
+    }
     if (error != 0) {
+        rp_block_release(block);
         return error;
     }
-    content_fill(content, offset_bytes, bytes, length_bytes);
     *chunk_out = rp_chunk_of(block);
     return 0;
 }
@@ -251,6 +252,7 @@ int sim_content_read_joined(const struct sim_content *content, uint64_t offset_b
         return error;
     }
     rp_block_release(chunk_out->block);
+    *chunk_out = (struct rp_chunk){0};
     return join(content, offset_bytes, wanted, chunk_out);
 }
 
@@ -274,6 +276,32 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
     return true;
 }
 
+static bool part_is(const struct sim_content *content, const struct sim_extent *extent,
+                    sim_body_key key, uint64_t offset_bytes)
+{
+    bool is_same = extent->block == NULL && !extent->is_zero && extent->key == key &&
+                   sim_body_same_place(key, extent->offset_bytes, offset_bytes);
+    return is_same || bytes_are(content, extent, key, offset_bytes);
+}
+
+/* Does it hold the body's bytes from that offset on? A joined block is asked part by part. */
+static bool extent_is(const struct sim_content *content, const struct sim_extent *extent,
+                      sim_body_key key, uint64_t offset_bytes)
+{
+    if (extent->block == NULL) {
+        return part_is(content, extent, key, offset_bytes);
+    }
+    struct rp_chunk rest = part_of(extent, 0, (size_t)extent->length_bytes);
+    while (rest.length_bytes > 0) {
+        const struct sim_extent part = extent_of(sim_joined_take(&rest));
+        if (!part_is(content, &part, key, offset_bytes)) {
+            return false;
+        }
+        offset_bytes += part.length_bytes;
+    }
+    return true;
+}
+
 bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,
                             uint64_t from_bytes)
 {
@@ -282,9 +310,7 @@ bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,
     for (uint32_t index = 0; index < content->extent_count; index += 1) {
         const struct sim_extent *extent = &extents[index];
         bool is_before = offset_bytes + extent->length_bytes <= from_bytes;
-        bool is_same = extent->block == NULL && !extent->is_zero && extent->key == key &&
-                       sim_body_same_place(key, extent->offset_bytes, offset_bytes);
-        if (!is_before && !is_same && !bytes_are(content, extent, key, offset_bytes)) {
+        if (!is_before && !extent_is(content, extent, key, offset_bytes)) {
             return false;
         }
         offset_bytes += extent->length_bytes;
@@ -350,7 +376,9 @@ int sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t
     if (error != 0) {
         return error;
     }
-    content_fill(content, offset_bytes, bytes, 1);
+    uint64_t within;
+    uint32_t index = find(content, offset_bytes, &within);
+    extent_fill(content, &extents_seen(content)[index], within, bytes, 1);
     bytes[0] ^= mask;
     extent.length_bytes = 1;
     overlay(content, offset_bytes, &extent);

@@ -1,11 +1,13 @@
 #include "sim/store/hasher.h"
 
 #include "protocol/base/error.h"
+#include "sim/store/joined.h"
 
 struct sim_hash {
     struct rp_hash hash; /* first */
     struct sim_hasher *hasher;
-    struct rp_hash *real; /* owned; has been fed everything unless is_one_body */
+    struct rp_hash *real; /* owned */
+    bool is_real_fed;     /* `real` has had every byte since `begin` */
     bool is_one_body;     /* all that was fed is the first length_bytes of the body `key` */
     sim_body_key key;
     uint64_t length_bytes;
@@ -17,20 +19,34 @@ static void begin(struct rp_hash *hash)
     own->is_one_body = true;
     own->key = 0;
     own->length_bytes = 0;
+    own->is_real_fed = sim_bodies_check(own->hasher->bodies)->is_on;
+    if (own->is_real_fed) {
+        rp_hash_begin(own->real);
+    }
 }
 
-/* Adds the chunk to the account if it goes on with the body. */
+static bool goes_on(const struct sim_hash *own, struct rp_chunk part, sim_body_key *key_out)
+{
+    uint64_t offset_bytes;
+    return sim_body_identify(part, key_out, &offset_bytes) &&
+           (own->length_bytes == 0 || *key_out == own->key) &&
+           sim_body_same_place(*key_out, offset_bytes, own->length_bytes);
+}
+
+/* Adds the chunk to the account if all of it goes on with the body. */
 static bool account(struct sim_hash *own, struct rp_chunk chunk)
 {
-    sim_body_key key;
-    uint64_t offset_bytes;
-    if (!sim_body_identify(chunk, &key, &offset_bytes) ||
-        (own->length_bytes > 0 && key != own->key) ||
-        !sim_body_same_place(key, offset_bytes, own->length_bytes)) {
-        return false;
+    struct sim_hash after = *own;
+    while (chunk.length_bytes > 0) {
+        struct rp_chunk part = sim_joined_take(&chunk);
+        sim_body_key key;
+        if (!goes_on(&after, part, &key)) {
+            return false;
+        }
+        after.key = key;
+        after.length_bytes += part.length_bytes;
     }
-    own->key = key;
-    own->length_bytes += chunk.length_bytes;
+    *own = after;
     return true;
 }
 
@@ -38,12 +54,13 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
 {
     struct sim_hash *own = (struct sim_hash *)hash;
     const struct sim_hasher *hasher = own->hasher;
-    if (own->is_one_body && chunk.length_bytes > 0 && !account(own, chunk)) {
-        own->is_one_body = false;
+    own->is_one_body = own->is_one_body && account(own, chunk);
+    if (!own->is_one_body && !own->is_real_fed) {
+        own->is_real_fed = true;
         rp_hash_begin(own->real);
         sim_body_feed(hasher->bodies, own->key, own->length_bytes, own->real);
     }
-    if (!own->is_one_body) {
+    if (own->is_real_fed) {
         rp_hash_update(own->real, chunk);
     }
     if (hasher->hashed != NULL) {
@@ -51,13 +68,33 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
     }
 }
 
+static void compare(const struct sim_hash *own, const char given[RP_SHA256_HEX])
+{
+    struct sim_hash_check *check = sim_bodies_check(own->hasher->bodies);
+    char computed[RP_SHA256_HEX];
+    rp_hash_finish(own->real, computed);
+    check->compared_count += 1;
+    if (memcmp(given, computed, RP_SHA256_HEX) == 0) {
+        return;
+    }
+    check->differing_count += 1;
+    if (check->differing_count == 1) {
+        check->first.length_bytes = own->length_bytes;
+        memcpy(check->first.given, given, RP_SHA256_HEX);
+        memcpy(check->first.computed, computed, RP_SHA256_HEX);
+    }
+}
+
 static void finish(struct rp_hash *hash, char hex_out[RP_SHA256_HEX])
 {
     const struct sim_hash *own = (const struct sim_hash *)hash;
-    if (own->is_one_body) {
-        sim_body_sha256(own->hasher->bodies, own->key, own->length_bytes, hex_out);
-    } else {
+    if (!own->is_one_body) {
         rp_hash_finish(own->real, hex_out);
+        return;
+    }
+    sim_body_sha256(own->hasher->bodies, own->key, own->length_bytes, hex_out);
+    if (own->is_real_fed) {
+        compare(own, hex_out);
     }
 }
 

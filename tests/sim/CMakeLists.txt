@@ -19,6 +19,7 @@ replisim_add_test(sim.import SOURCES test_import.c LINK replisim_import PkgConfi
 replisim_add_test(sim.judgement SOURCES test_judgement.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.lag SOURCES test_lag.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.literal SOURCES test_literal.c LINK replisim_script LABELS unit)
+replisim_add_test(sim.hasher SOURCES test_hasher.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.machine SOURCES test_machine.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.matters SOURCES test_matters.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.leave SOURCES test_leave.c consensus_harness.c LINK replisim_sim LABELS sim)

@@ -1,0 +1,241 @@
+/* The simulator's hash port gives the SHA-256 of what it is fed, and computes as little as it can. */
+#include <check.h>
+#include <openssl/sha.h>
+#include <stdio.h>
+
+#include "protocol/base/buffer.h"
+#include "sim/engine/rng.h"
+#include "sim/store/hasher.h"
+#include "sim/store/joined.h"
+#include "sim/store/lazy.h"
+#include "tests/lib/hash_contract.h"
+#include "tests/lib/test_alloc.h"
+
+#define LITERAL_BYTES 40000U
+#define STEP_BYTES    3000U
+#define STEP_MAX      6U
+
+/* ---- Fixture ------------------------------------------------------------------------------------ */
+
+enum { GENERATED, OTHER, SPARSE, LITERAL, KEY_COUNT };
+
+static struct test_alloc memory;
+static struct sim_bodies *bodies;
+static struct sim_hasher hasher;
+static struct rp_hash *hash;
+static sim_body_key keys[KEY_COUNT];
+static struct rp_buffer fed; /* the real bytes, made without chunks */
+static struct sim_rng rng;
+
+static void set_up(void)
+{
+    static uint8_t literal[LITERAL_BYTES];
+    test_alloc_init(&memory);
+    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    hasher = (struct sim_hasher){.bodies = bodies};
+    const struct rp_hash_port port = sim_hasher_port(&hasher);
+    hash = contract_open(&port);
+    for (uint64_t row = 0; row < LITERAL; row += 1) {
+        keys[row] = sim_body_key_make(1, rp_view_text("test"), row, row == SPARSE);
+    }
+    sim_rng_init(&rng, 1, "test", rp_view_text("literal"), 0);
+    sim_rng_fill(&rng, literal, sizeof literal);
+    ck_assert_int_eq(
+        sim_bodies_literal(bodies, rp_view_make(literal, sizeof literal), &keys[LITERAL]), 0);
+    rp_buffer_init(&fed, &memory.alloc, SIZE_MAX / 2);
+}
+
+static void tear_down(void)
+{
+    rp_buffer_clear(&fed);
+    rp_hash_close(hash);
+    sim_bodies_free(bodies);
+    ck_assert_uint_eq(memory.live_count, 0);
+}
+
+/* ---- Helpers ------------------------------------------------------------------------------------ */
+
+static void begin(void)
+{
+    rp_buffer_clear(&fed);
+    rp_hash_begin(hash);
+}
+
+static void expect_hash_of_fed(void)
+{
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+    char hex[RP_SHA256_HEX + 1];
+    SHA256(fed.bytes, fed.length_bytes, digest);
+    for (size_t at = 0; at < sizeof digest; at += 1) {
+        (void)snprintf(hex + 2 * at, 3, "%02x", digest[at]);
+    }
+    contract_ends(hash, hex);
+}
+
+/* A referenced chunk, maybe shorter than asked for; its bytes are added to `fed`. */
+static struct rp_chunk take(sim_body_key key, uint64_t offset_bytes, size_t length_bytes)
+{
+    struct rp_chunk chunk;
+    uint8_t *bytes = NULL;
+    RP_ASSERT(sim_body_chunk(bodies, key, offset_bytes, length_bytes, &chunk) == 0);
+    if (chunk.length_bytes > 0) {
+        RP_ASSERT(rp_buffer_extend(&fed, chunk.length_bytes, &bytes) == 0);
+        sim_body_fill(bodies, key, offset_bytes, bytes, chunk.length_bytes);
+    }
+    return chunk;
+}
+
+static void feed(struct rp_chunk chunk)
+{
+    rp_hash_update(hash, chunk);
+    rp_block_release(chunk.block);
+}
+
+/* Both references pass to the result. */
+static struct rp_chunk join(struct rp_chunk first, struct rp_chunk second)
+{
+    struct rp_block *block;
+    RP_ASSERT(sim_joined_new(&memory.alloc, &block) == 0);
+    RP_ASSERT(sim_joined_add(block, first) == 0 && sim_joined_add(block, second) == 0);
+    rp_block_release(first.block);
+    rp_block_release(second.block);
+    return rp_chunk_of(block);
+}
+
+/* A block of its own in place of the chunk that was taken last, with the bits of `mask` flipped. */
+static struct rp_chunk copy(struct rp_chunk chunk, uint8_t mask)
+{
+    struct rp_block *block;
+    uint8_t *bytes;
+    RP_ASSERT(rp_block_new(&memory.alloc, chunk.length_bytes, &block, &bytes) == 0);
+    sim_chunk_copy(chunk, bytes);
+    if (chunk.length_bytes > 0) {
+        bytes[chunk.length_bytes - 1] ^= mask;
+        fed.bytes[fed.length_bytes - 1] ^= mask;
+    }
+    rp_block_release(chunk.block);
+    return rp_chunk_of(block);
+}
+
+static uint64_t below(uint64_t bound)
+{
+    return sim_rng_below(&rng, bound);
+}
+
+/* Mostly the next bytes of the body; `offset_bytes` is where they begin. */
+static struct rp_chunk draw_chunk(sim_body_key key, uint64_t *offset_bytes)
+{
+    enum { GAP, REPETITION, ANOTHER_BODY, DAMAGE, COPY, EMPTY, KIND_COUNT };
+    uint64_t kind = below(4 * (uint64_t)KIND_COUNT);
+    if (kind == GAP) {
+        *offset_bytes += 1 + below(2);
+    } else if (kind == REPETITION) {
+        *offset_bytes = below(*offset_bytes + 1);
+    }
+    struct rp_chunk chunk = take(kind == ANOTHER_BODY ? keys[below(KEY_COUNT)] : key, *offset_bytes,
+                                 kind == EMPTY ? 0 : below(STEP_BYTES));
+    *offset_bytes += chunk.length_bytes;
+    return kind == DAMAGE || kind == COPY ? copy(chunk, kind == DAMAGE) : chunk;
+}
+
+static void feed_a_mixture(void)
+{
+    sim_body_key key = keys[below(KEY_COUNT)];
+    uint64_t offset_bytes = below(10) == 0 ? below(STEP_BYTES) : 0;
+    for (uint64_t step_count = below(STEP_MAX); step_count > 0; step_count -= 1) {
+        struct rp_chunk chunk = draw_chunk(key, &offset_bytes);
+        for (int joins = 0; joins < 2 && below(4) == 0 && offset_bytes < LITERAL_BYTES / 2;
+             joins += 1) {
+            chunk = join(chunk, draw_chunk(key, &offset_bytes));
+        }
+        size_t split = below(chunk.length_bytes + 1);
+        rp_hash_update(hash, rp_chunk_slice(chunk, 0, split));
+        feed(rp_chunk_slice(chunk, split, chunk.length_bytes - split));
+    }
+}
+
+/* ---- Tests -------------------------------------------------------------------------------------- */
+
+/* Every other round is with --check-hashes, which must find nothing. */
+START_TEST(any_mixture_has_the_hash_of_its_bytes)
+{
+    struct sim_hash_check *check = sim_bodies_check(bodies);
+    check->is_on = _i % 2 == 1;
+    sim_rng_init(&rng, (uint64_t)_i, "test", rp_view_text("mixture"), 0);
+    for (int file = 0; file < 1000; file += 1) {
+        begin();
+        feed_a_mixture();
+        if (below(10) != 0) { /* else it is given up */
+            expect_hash_of_fed();
+        }
+    }
+    ck_assert_uint_eq(check->differing_count, 0);
+    ck_assert(!check->is_on || (check->compared_count > 300 && check->compared_count < 700));
+}
+END_TEST
+
+/* Three copies, cut differently, one through reads that span pieces. Then a prefix, which is another digest. */
+START_TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes)
+{
+    const uint64_t length_bytes = 2 * SIM_BODY_PIECE_BYTES + 100;
+    for (size_t round = 0; round < 3; round += 1) {
+        begin();
+        while (fed.length_bytes < length_bytes) {
+            size_t rest = length_bytes - fed.length_bytes;
+            size_t wanted = rest < 50000 * (round + 1) ? rest : 50000 * (round + 1);
+            struct rp_chunk chunk = take(keys[_i], fed.length_bytes, wanted);
+            size_t missing = wanted - chunk.length_bytes;
+            feed(round == 2 ? join(chunk, take(keys[_i], fed.length_bytes, missing)) : chunk);
+        }
+        expect_hash_of_fed();
+    }
+    ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), length_bytes);
+    begin();
+    feed(take(keys[_i], 0, 100));
+    expect_hash_of_fed();
+    ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), length_bytes + 100);
+    ck_assert_uint_eq(sim_bodies_made_bytes(bodies), 0);
+}
+END_TEST
+
+/* The first piece twice: that is a sparse body, and no generated one. */
+START_TEST(a_repeated_piece_has_the_hash_of_its_bytes)
+{
+    begin();
+    feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
+    feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
+    expect_hash_of_fed();
+}
+END_TEST
+
+/* Memory to remember it fails: the digest is right, and is computed again the next time. */
+START_TEST(a_digest_needs_no_memory)
+{
+    for (size_t round = 1; round <= 2; round += 1) {
+        begin();
+        feed(take(keys[GENERATED], 0, 100));
+        memory.fail_at = memory.call_count + round;
+        expect_hash_of_fed();
+        ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), 100 * round);
+    }
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("hasher");
+    TCase *cases = tcase_create("hasher");
+    tcase_set_timeout(cases, 60);
+    tcase_add_checked_fixture(cases, set_up, tear_down);
+    tcase_add_loop_test(cases, any_mixture_has_the_hash_of_its_bytes, 0, 4);
+    tcase_add_loop_test(cases, copies_of_a_body_are_hashed_once_and_need_no_bytes, GENERATED,
+                        LITERAL);
+    tcase_add_loop_test(cases, a_repeated_piece_has_the_hash_of_its_bytes, GENERATED, LITERAL);
+    tcase_add_test(cases, a_digest_needs_no_memory);
+    suite_add_tcase(suite, cases);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}
