@@ -10,10 +10,15 @@ struct name {
     uint8_t path[];
 };
 
+/* The faults that change bytes, or make some up. */
+static const char *const CHANGERS[] = {"link", "corrupt", "tamper", "disk.torn"};
+#define CHANGER_COUNT (sizeof CHANGERS / sizeof CHANGERS[0])
+
 /* State for a pod, over all its lives. */
 struct access {
     bool has_compacted;
-    struct rp_table names; /* -> struct name */
+    struct rp_table names;          /* -> struct name */
+    size_t changers[CHANGER_COUNT]; /* their places in struct sim_reach */
 };
 
 static bool ends_in(struct rp_view path, const char *ending)
@@ -49,8 +54,8 @@ static bool is_known(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth *truth = sim_world_truth(pod->checks->world);
     const struct access *access = pod->state[CHECK_ACCESS];
-    return is_note(path) || check_entry(pod, path) != NULL || sim_truth_file(truth, path) != NULL ||
-           check_reconcile_is_running(pod) || access->has_compacted;
+    return access->has_compacted || sim_truth_file(truth, path) != NULL || is_note(path) ||
+           check_entry(pod, path) != NULL || check_reconcile_is_running(pod);
 }
 
 /* What an orderly stop left unregistered, the next life looks for on its disk (behaviour.md 2). */
@@ -168,24 +173,26 @@ void check_access_called(struct check_pod *pod, enum sim_store_call call, struct
     if (call == SIM_STORE_CALL_SECOND_WRITER) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "stage-open/second",
                       "two downloads write the same partial file of %.*s", CHECK_TEXT(path));
-    } else if (!is_known(pod, path) && !is_known(pod, without_part(path)) &&
-               !is_temporary(pod, path) && !is_looked_for(pod, call, path)) {
+    } else if (is_known(pod, path)) {
+        check_distinct(pod, path);
+    } else if (is_known(pod, without_part(path)) || is_temporary(pod, path) ||
+               is_looked_for(pod, call, path)) {
+        check_distinct(pod, without_part(path));
+    } else {
         check_violate(pod, SIM_PROP_PATH_CONFINED, "store-call",
                       "the node accesses %.*s on its disk, which was never registered",
                       CHECK_TEXT(path));
-    } else {
-        check_distinct(pod, is_known(pod, path) ? path : without_part(path));
     }
 }
 
 /* Did anything in this run change bytes, or make some up? */
 static bool may_bytes_differ(const struct check_pod *pod)
 {
-    static const char *const FAULTS[] = {"link", "corrupt", "tamper", "disk.torn"};
+    const struct access *access = pod->state[CHECK_ACCESS];
     const struct sim_reach *reach = pod->checks->reach;
     bool may_differ = pod->checks->has_hostile;
-    for (size_t row = 0; reach != NULL && row < sizeof FAULTS / sizeof FAULTS[0]; row += 1) {
-        may_differ = may_differ || reach->faults[sim_reach_fault_place(FAULTS[row])] != 0;
+    for (size_t row = 0; reach != NULL && row < CHANGER_COUNT; row += 1) {
+        may_differ = may_differ || reach->faults[access->changers[row]] != 0;
     }
     return may_differ;
 }
@@ -202,10 +209,12 @@ static bool is_current_only(const struct check_pod *pod)
 void check_access_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                          const struct sim_content *content, uint64_t from_bytes)
 {
+    if (may_bytes_differ(pod) || !is_current_only(pod)) {
+        return;
+    }
     const struct sim_version *version =
         sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
-    if (version == NULL || !version->is_known || version->has_others || may_bytes_differ(pod) ||
-        !is_current_only(pod)) {
+    if (version == NULL || !version->is_known || version->has_others) {
         return;
     }
     check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
@@ -252,8 +261,17 @@ static void on_compaction(struct check_pod *pod, const struct rp_observation *se
     access->has_compacted = true;
 }
 
+static void life_begins(struct check_pod *pod)
+{
+    struct access *access = pod->state[CHECK_ACCESS];
+    for (size_t row = 0; row < CHANGER_COUNT; row += 1) {
+        access->changers[row] = sim_reach_fault_place(CHANGERS[row]);
+    }
+}
+
 const struct checker checker_access = {
     .pod_bytes = sizeof(struct access),
+    .life_begins = life_begins,
     .on =
         {
             [RP_SEE_DIAL] = on_dial,
