@@ -208,9 +208,10 @@ bool cli_watch_is_interrupted(void);
 struct sim_result;
 
 struct cli_summary {
-    const char *path;   /* of the scenario */
-    const char *report; /* folder of the report; NULL: none was written */
-    bool is_repeated;   /* a second run was the same */
+    const char *path;                    /* of the scenario */
+    const char *report;                  /* folder of the report; NULL: none was written */
+    bool is_repeated;                    /* a second run was the same */
+    const struct sim_hash_check *hashes; /* NULL: not asked for */
 };
 struct sim_lag_report;
 /* Its lines about replication lag. */

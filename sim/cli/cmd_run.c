@@ -15,6 +15,7 @@
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
 #include "sim/script/script.h"
+#include "sim/store/body.h"
 
 const char cli_help_run[] =
     "usage: replisim run FILE.lua [OPTION...]\n"
@@ -49,6 +50,9 @@ const char cli_help_run[] =
     "  --without PROPERTY   does not check this property; may be given again\n"
     "  --no-loss            fails when a file is lost: when no disk has it any more\n"
     "  --check-determinism  runs twice and names the first event that differs\n"
+    "  --check-hashes       computes the SHA-256 of every copy from its bytes, and compares it "
+    "with\n"
+    "                       the one that the simulator has remembered; slower, and the same run\n"
     "  --timeout TIME       stops after so much real time, such as 10m; default: no limit\n"
     "\n"
     "results:\n"
@@ -63,7 +67,8 @@ const char cli_help_run[] =
     "exit codes: 0 all properties held; 1 a property was violated; 2 the command, an option or "
     "the\n"
     "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that "
-    "differ)\n"
+    "differ,\n"
+    "a wrong hash)\n"
     "\n"
     "examples:\n"
     "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
@@ -82,7 +87,7 @@ struct run_options {
     struct cli_decisions decisions; /* owned; of that file */
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
-    bool is_json, is_quiet, is_determinism_checked, is_no_loss;
+    bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
 };
 
 /* One run of the script, and the sink of its trace. */
@@ -97,6 +102,7 @@ struct run {
     int sink_errno;                /* why */
     struct cli_parting *recording; /* borrowed: this run is the first side; NULL: not asked for */
     struct cli_parting *parting;   /* borrowed: it is the second one; NULL likewise */
+    struct sim_hash_check hashes;  /* as it was when the world ended */
     double wall_s;
     struct cli_run_progress progress;
 };
@@ -111,6 +117,7 @@ enum {
     OPTION_OUT,
     OPTION_TRACE,
     OPTION_CHECK,
+    OPTION_CHECK_HASHES,
     OPTION_TIMEOUT,
     OPTION_WITHOUT,
     OPTION_DECISIONS,
@@ -126,6 +133,7 @@ static const struct cli_option options_known[] = {
     [OPTION_OUT] = {"--out", "-o", true},
     [OPTION_TRACE] = {"--trace", NULL, true},
     [OPTION_CHECK] = {"--check-determinism", NULL, false},
+    [OPTION_CHECK_HASHES] = {"--check-hashes", NULL, false},
     [OPTION_TIMEOUT] = {"--timeout", NULL, true},
     [OPTION_WITHOUT] = {"--without", NULL, true},
     [OPTION_DECISIONS] = {"--decisions", NULL, true},
@@ -166,6 +174,7 @@ static bool take_option(void *context, size_t option, const char *value)
     case OPTION_NO_LOSS: options->is_no_loss = true; return true;
     case OPTION_JSON: options->is_json = true; return true;
     case OPTION_CHECK: options->is_determinism_checked = true; return true;
+    case OPTION_CHECK_HASHES: options->are_hashes_checked = true; return true;
     case OPTION_QUIET: options->is_quiet = true; return true;
     default: return false;
     }
@@ -213,6 +222,7 @@ static bool read_options(struct run_options *options, int argc, char **argv)
 static void world_begins(void *context, struct sim_world *world)
 {
     struct run *run = context;
+    sim_world_hash_check(world)->is_on = run->options->are_hashes_checked;
     if (run->sink != NULL) {
         sim_trace_sink(sim_world_trace(world), run->sink, run->sink_format);
     }
@@ -234,6 +244,7 @@ static void world_ends(void *context, struct sim_world *world)
 {
     struct run *run = context;
     cli_watch_world(NULL);
+    run->hashes = *sim_world_hash_check(world);
     if (run->sink != NULL) {
         errno = 0; /* the trace may have come to grief long ago */
         run->is_sink_failed = sim_trace_sink_end(sim_world_trace(world)) != 0;
@@ -445,23 +456,40 @@ static void print_outcome(const struct run_options *options, const struct run *r
     } else if (outcome->result != NULL && options->is_quiet) {
         print_quiet(outcome->result);
     } else if (outcome->result != NULL) {
-        const struct cli_summary summary = {options->path, out, run->is_repeated};
+        const struct cli_summary summary = {options->path, out, run->is_repeated, &run->hashes};
         cli_summary_print(outcome->result, &summary, stdout);
     }
 }
 
-/* A run that was cut off by the clock is an error of the program's, whatever held until then. */
-static void note_timeout(const struct run_options *options, struct script_outcome *outcome)
+/* The program has failed, as `outcome->error` says, whatever held until then. */
+static void note_broken(struct script_outcome *outcome)
 {
     outcome->end = SCRIPT_END_BROKEN;
-    snprintf(outcome->error, sizeof outcome->error,
-             "%s: stopped after %g s of real time, as --timeout says", options->path,
-             options->timeout_s);
     if (outcome->result != NULL) {
         outcome->result->verdict = SIM_VERDICT_ERROR;
         free(outcome->result->error);
         outcome->result->error = strdup(outcome->error);
     }
+}
+
+static void note_timeout(const struct run_options *options, struct script_outcome *outcome)
+{
+    snprintf(outcome->error, sizeof outcome->error,
+             "%s: stopped after %g s of real time, as --timeout says", options->path,
+             options->timeout_s);
+    note_broken(outcome);
+}
+
+static void note_wrong_hashes(const struct run_options *options, struct run *run)
+{
+    const struct sim_hash_check *check = &run->hashes;
+    snprintf(run->outcome.error, sizeof run->outcome.error,
+             "%s: --check-hashes: %" PRIu64 " of %" PRIu64 " remembered hashes are wrong, which is "
+             "a bug in replisim. The first, of %" PRIu64
+             " bytes, is %.64s, but the bytes give %.64s",
+             options->path, check->differing_count, check->compared_count,
+             check->first.length_bytes, check->first.given, check->first.computed);
+    note_broken(&run->outcome);
 }
 
 /* False: told. */
@@ -512,6 +540,9 @@ static int run_and_tell(const struct run_options *options, struct run *run, stru
     }
     if (cli_watch_is_timed_out()) {
         note_timeout(options, &run->outcome);
+    }
+    if (run->hashes.differing_count > 0) {
+        note_wrong_hashes(options, run);
     }
     int code = (int)run->outcome.end;
     if (code != CLI_EXIT_BROKEN && run->outcome.is_run && options->is_determinism_checked) {

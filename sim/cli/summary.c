@@ -8,6 +8,7 @@
 #include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
+#include "sim/store/body.h"
 
 /* Groups and samples beyond these are only counted. */
 #define GROUPS_SHOWN   12
@@ -359,6 +360,10 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     }
     if (summary->is_repeated) {
         fputs("  determinism: a second run was the same, event by event\n", file);
+    }
+    if (summary->hashes != NULL && summary->hashes->is_on) {
+        fprintf(file, "  hashes       %" PRIu64 " compared with their bytes, %" PRIu64 " wrong\n",
+                summary->hashes->compared_count, summary->hashes->differing_count);
     }
     if (summary->report != NULL) {
         fprintf(file, "  report: %s/index.html\n", summary->report);

@@ -483,6 +483,11 @@ struct sim_net *sim_world_net(struct sim_world *world)
     return world->net;
 }
 
+struct sim_hash_check *sim_world_hash_check(struct sim_world *world)
+{
+    return sim_bodies_check(world->bodies);
+}
+
 struct sim_trace *sim_world_trace(struct sim_world *world)
 {
     return world->trace;

@@ -162,6 +162,8 @@ void sim_world_cancel(struct sim_world *world, sim_event event);
 uint64_t sim_world_seed(const struct sim_world *world);
 /* The record of everything in it, for a sink (`--trace`). Borrowed from the world. */
 struct sim_trace *sim_world_trace(struct sim_world *world);
+/* Of the whole run (sim/store/body.h). Borrowed from the world. */
+struct sim_hash_check *sim_world_hash_check(struct sim_world *world);
 
 /* ---- Further clusters -------------------------------------------------------------------------- */
 

@@ -2,8 +2,8 @@
  * writer and `c:settle` lead to. Files are on all disks at once, and each node holds them for verified; their
  * registrations go the ordinary way through the log.
  *
- * Whoever fetches or checks such a file later really hashes it. Here bodies are hashed once, and few of them: of many large
- * files several have the same bytes. */
+ * Each body costs the time of hashing it once, so there are few of them: of many large files several have the same
+ * bytes. */
 #ifndef REPLISIM_SIM_WORKLOAD_FILL_H
 #define REPLISIM_SIM_WORKLOAD_FILL_H
 

@@ -12,12 +12,12 @@ set_tests_properties(cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.r
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 
-# The program with defects planted in it, for cli.diff and cli.shrink.
+# The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)
 target_link_libraries(replisim_planted PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
 target_link_options(replisim_planted PRIVATE
     -Wl,--wrap=sim_event_queue_add -Wl,--wrap=sim_trace_note_words
-    -Wl,--wrap=sim_pod_pause)
+    -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
 # Which addresses `replisim conform` may dial.
 replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c ${CMAKE_SOURCE_DIR}/sim/cli/conform_peer.c

@@ -4,7 +4,9 @@
  * event, note   The clock is read once, in the middle of a run, and matters: --check-determinism and diff have to
  *               name that very event. What was planted is told on standard error. Only the first run of a process
  *               is disturbed, so a difference is there once and never again.
- * crash         The program aborts when a node is paused: for shrink and explain. */
+ * crash         The program aborts when a node is paused: for shrink and explain.
+ * digest        The remembered hashes of bodies are wrong, for nodes and truth alike: only --check-hashes can tell.
+ * gap, repeat   The second node that hashes a file skips a byte, or feeds its first half twice. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +16,7 @@
 #include "sim/cluster/pod.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/trace.h"
+#include "sim/store/hasher.h"
 
 #define PLANTED_CALL 200u
 
@@ -30,6 +33,13 @@ void __wrap_sim_trace_note_words(struct sim_trace *trace, const char *what, cons
 
 void __real_sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
 void __wrap_sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
+
+void __real_sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                            char hex_out[64]);
+void __wrap_sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                            char hex_out[64]);
+struct rp_hash_port __real_sim_hasher_port(struct sim_hasher *hasher);
+struct rp_hash_port __wrap_sim_hasher_port(struct sim_hasher *hasher);
 
 static unsigned call_count;
 
@@ -88,4 +98,51 @@ void __wrap_sim_trace_note_words(struct sim_trace *trace, const char *what, cons
         words = changed;
     }
     __real_sim_trace_note_words(trace, what, words, word_count);
+}
+
+/* ---- Hashes ------------------------------------------------------------------------------------ */
+
+void __wrap_sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                            char hex_out[64])
+{
+    __real_sim_body_sha256(bodies, is_asked("digest") ? key ^ 1 : key, length_bytes, hex_out);
+}
+
+static const struct rp_hash_calls *honest_calls;
+static struct rp_hash_calls careless_calls;
+
+/* Of files that come in one piece. */
+static void update_carelessly(struct rp_hash *hash, struct rp_chunk chunk)
+{
+    call_count += 1;
+    if (call_count != 2) {
+        honest_calls->update(hash, chunk);
+    } else if (is_asked("gap")) {
+        honest_calls->update(hash, rp_chunk_slice(chunk, 0, chunk.length_bytes - 2));
+        honest_calls->update(hash, rp_chunk_slice(chunk, chunk.length_bytes - 1, 1));
+    } else {
+        honest_calls->update(hash, rp_chunk_slice(chunk, 0, chunk.length_bytes / 2));
+        honest_calls->update(hash, rp_chunk_slice(chunk, 0, chunk.length_bytes / 2));
+    }
+}
+
+static int open_careless(void *state, struct rp_hash **hash_out)
+{
+    int error = __real_sim_hasher_port(state).open(state, hash_out);
+    if (error == 0) {
+        honest_calls = (*hash_out)->calls;
+        careless_calls = *honest_calls;
+        careless_calls.update = update_carelessly;
+        (*hash_out)->calls = &careless_calls;
+    }
+    return error;
+}
+
+struct rp_hash_port __wrap_sim_hasher_port(struct sim_hasher *hasher)
+{
+    struct rp_hash_port port = __real_sim_hasher_port(hasher);
+    if (is_asked("gap") || is_asked("repeat")) {
+        port.open = open_careless;
+    }
+    return port;
 }

@@ -39,7 +39,8 @@ offers node --faults -- :lua
 # Each line: what is typed, a bar, and the one word that it becomes.
 cat >lines.txt <<'LINES'
 replisim sw|sweep
-replisim run --che|--check-determinism
+replisim run --check-d|--check-determinism
+replisim run --check-h|--check-hashes
 replisim run --set release=arc-|release=arc-26.09
 replisim run clock/jump_b|clock/jump_back_replay.lua
 replisim run clock/set_back.lua --config replication_pull_w|replication_pull_workers=

@@ -5,6 +5,7 @@
 #   --fingerprints  shows that of each run that passed, too
 #   without scenarios: all of scenarios/. The program is REPLISIM_PROGRAM, or the first that is built
 #   of build/release, build/check and build/dev.
+# One run in fifty has --check-hashes, chosen by the name of its file and its seed.
 # Exit codes: 0 every run passed, 1 some did not, 2 the command is wrong.
 set -eu
 
@@ -55,16 +56,20 @@ passed=0
 failed=0
 for scenario in "$@"; do
     seed=$first
+    turn=$(printf %s "${scenario##*/}" | cksum)
+    turn=$((${turn%% *} % 50))
     while [ "$seed" -le "$last" ]; do
         code=0
-        "$program" run "$scenario" --seed "$seed" >"$said" 2>&1 || code=$?
+        check=
+        [ $((seed % 50)) -ne "$turn" ] || check=--check-hashes
+        "$program" run "$scenario" --seed "$seed" ${check:+"$check"} >"$said" 2>&1 || code=$?
         if [ "$code" -eq 0 ]; then
             passed=$((passed + 1))
             [ -z "$shows_fingerprints" ] ||
                 sed -n "s|^ *fingerprint  *|fingerprint: $scenario $seed |p" "$said"
         else
             failed=$((failed + 1))
-            echo "FAILED: $scenario with seed $seed: exit code $code"
+            echo "FAILED: $scenario with seed $seed${check:+ and $check}: exit code $code"
             cat "$said"
             # A crash has no chance to say it.
             grep -q '^ *repeat: ' "$said" ||
