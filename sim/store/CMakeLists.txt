@@ -8,6 +8,7 @@ target_sources(replisim_sim PRIVATE
     store_fault.c
     store_file.c
     store_image.c
+    store_index.c
     store_names.c
     store_port.c
     store_table.c)

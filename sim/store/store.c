@@ -2,7 +2,6 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "protocol/limits.h"
 #include "sim/store/store_internal.h"
 
 const struct rp_alloc *store_alloc(const struct sim_store *store)
@@ -22,6 +21,7 @@ int sim_disks_new(const struct sim_disks_spec *spec, struct sim_disks **disks_ou
         return RP_ERR_NOMEM;
     }
     disks->spec = *spec;
+    store_index_init(&disks->index, spec->alloc);
     *disks_out = disks;
     return 0;
 }
@@ -29,6 +29,7 @@ int sim_disks_new(const struct sim_disks_spec *spec, struct sim_disks **disks_ou
 void sim_disks_free(struct sim_disks *disks)
 {
     if (disks != NULL) {
+        store_index_clear(&disks->index);
         rp_release(disks->spec.alloc, disks);
     }
 }
@@ -43,7 +44,7 @@ int sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec,
     store->disks = disks;
     store->spec = *spec;
     store->spec.name = rp_view_text(NULL);
-    store->table.alloc = disks->spec.alloc;
+    store->table.index = &disks->index;
     sim_rng_init(&store->rng, disks->spec.seed, "disk", spec->name, 0);
     sim_rng_init(&store->fault_rng, disks->spec.seed, "disk-fault", spec->name, 0);
     store_port_init(store);
@@ -75,12 +76,10 @@ void sim_store_wipe(struct sim_store *store)
     while (store->stages != NULL) {
         store_stage_free(store, store->stages);
     }
-    /* One sort for all: a table that is asked anew after each removal sorts n times, 18 % of the
-     * instructions of a rotation of 1000 files of 1 KiB. */
-    struct store_record **order = store_table_order(&store->table);
-    RP_ASSERT(order != NULL || store->table.count == 0);
-    for (size_t index = store->table.count; index > 0; index -= 1) {
-        store_hide(store, order[index - 1], store_record_path(order[index - 1]), false);
+    size_t place = store_table_end(&store->table);
+    struct store_record *record;
+    while ((record = store_table_previous(&store->table, &place)) != NULL) {
+        store_hide(store, record, record->name, false);
     }
     store_table_clear(&store->table);
     store->used_bytes = 0;
@@ -146,40 +145,50 @@ void store_unuse(struct sim_store *store, uint64_t bytes)
     store->used_bytes -= bytes;
 }
 
-void store_unname(struct sim_store *store, struct store_object *object)
+struct store_object *store_own(struct sim_store *store, struct store_record *record)
 {
-    store->plain_count -= object->is_plain;
-    object->is_plain = false;
-    object->is_named = false;
+    struct store_object *object = store_table_get(&store->table, record);
+    if (!object->is_shared) {
+        return object;
+    }
+    struct store_object *copy = store_object_copy(store_alloc(store), object);
+    if (copy == NULL) {
+        return NULL;
+    }
+    copy->is_named = true;
+    for (uint32_t index = 0; index < store->handle_max; index += 1) {
+        if (store->handles[index].object == object) {
+            store->handles[index].object = copy;
+            copy->reference_count += 1;
+            store_object_release(store_alloc(store), object);
+        }
+    }
+    return store_table_put(&store->table, record, copy) == 0 ? copy : NULL;
 }
 
-int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
-               struct store_object *object, bool is_by_node)
+void store_unname(struct sim_store *store, struct store_object *object)
 {
-    struct rp_buffer scratch;
-    struct rp_view name;
-    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    if (!store_name(store, path, &scratch, &name)) {
-        store_unuse(store, object->content.length_bytes);
-        store_object_release(store_alloc(store), object);
-        rp_buffer_clear(&scratch);
-        return RP_ERR_INVALID;
+    if (!object->is_shared) {
+        store->plain_count -= object->is_plain;
+        object->is_plain = false;
+        object->is_named = false;
     }
-    struct store_record *old = store_table_find(&store->table, name);
+}
+
+/* As store_show, of an object that has its identity and is not yet counted as used. */
+static int show_as(struct sim_store *store, struct store_record *record, struct rp_view path,
+                   struct rp_view sha256_hex, struct store_object *object, bool is_by_node)
+{
+    struct store_object *old = store_table_get(&store->table, record);
     if (old != NULL) {
-        store_unuse(store, old->object->content.length_bytes);
-        store_unname(store, old->object); /* somebody may still have it open */
+        store_unuse(store, old->content.length_bytes);
+        store_unname(store, old); /* somebody may still have it open */
     }
-    store->identity_next += 1;
-    object->identity = store->identity_next;
-    object->is_named = true;
-    uint64_t length_bytes = object->content.length_bytes;
-    int error = store_table_put(&store->table, name, object);
-    rp_buffer_clear(&scratch);
+    int error = store_table_put(&store->table, record, object);
     if (error != 0) {
-        store_unuse(store, length_bytes);
         return error;
     }
+    store_use(store, object->content.length_bytes);
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (watch->visible != NULL) {
         watch->visible(watch->context, store, path, sha256_hex, &object->content, is_by_node);
@@ -187,25 +196,36 @@ int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha2
     return 0;
 }
 
+int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
+               struct store_object *object, bool is_by_node)
+{
+    struct store_record *record;
+    store_unuse(store, object->content.length_bytes);
+    int error = store_record_of(store, path, &record);
+    if (error != 0) {
+        store_object_release(store_alloc(store), object);
+        return error;
+    }
+    store->identity_next += 1;
+    object->identity = store->identity_next;
+    object->is_named = true;
+    return show_as(store, record, path, sha256_hex, object, is_by_node);
+}
+
 void store_hide(struct sim_store *store, struct store_record *record, struct rp_view path,
                 bool is_by_node)
 {
     const struct sim_store_watch *watch = &store->disks->spec.watch;
-    store_unuse(store, record->object->content.length_bytes);
-    store_unname(store, record->object);
-    /* The watcher is told before the name's memory goes, and looks the store up without it. */
-    uint8_t *copy = rp_allocate(store_alloc(store), path.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, path.bytes, path.length_bytes);
-    struct store_object *object = record->object;
+    struct store_object *object = store_table_get(&store->table, record);
+    store_unuse(store, object->content.length_bytes);
+    store_unname(store, object);
+    /* The watcher finds the store without the name, and is shown what it held. */
     object->reference_count += 1;
     store_table_remove(&store->table, record);
     if (watch->vanished != NULL) {
-        watch->vanished(watch->context, store, rp_view_make(copy, path.length_bytes),
-                        &object->content, is_by_node);
+        watch->vanished(watch->context, store, path, &object->content, is_by_node);
     }
     store_object_release(store_alloc(store), object);
-    rp_release(store_alloc(store), copy);
 }
 
 /* ---- Lives ------------------------------------------------------------------------------------- */
@@ -269,26 +289,24 @@ void sim_store_detach(struct sim_store *store)
 /* Half of it is there, under its name, and stays from now on. */
 static void leave_half(struct sim_store *store, struct store_record *record)
 {
-    struct store_object *object = record->object;
-    int error = sim_store_damage(store, store_record_path(record), SIM_STORE_TRUNCATE);
+    int error = sim_store_damage(store, record->name, SIM_STORE_TRUNCATE);
     RP_ASSERT(error == 0); /* a truncation needs no memory, and there are bytes to lose */
-    object->durable_ns = store_now(store);
+    store_table_get(&store->table, record)->durable_ns = store_now(store);
 }
 
 static void unsynced_vanish(struct sim_store *store)
 {
-    struct store_record **order = store_table_order(&store->table);
-    size_t count = store->table.count;
-    for (size_t index = count; index > 0; index -= 1) {
-        struct store_record *record = order[index - 1];
-        if (store_now(store) >= record->object->durable_ns) {
+    size_t place = store_table_end(&store->table);
+    struct store_record *record;
+    while ((record = store_table_previous(&store->table, &place)) != NULL) {
+        const struct store_object *object = store_table_get(&store->table, record);
+        if (store_now(store) >= object->durable_ns) {
             continue;
         }
-        if (is_torn(store, record->object->content.length_bytes)) {
+        if (is_torn(store, object->content.length_bytes)) {
             leave_half(store, record);
         } else {
-            /* From the end: the order of those before stays as it is. */
-            store_hide(store, record, store_record_path(record), false);
+            store_hide(store, record, record->name, false);
         }
     }
 }
@@ -358,8 +376,8 @@ struct fault_disk_spec sim_store_faults(const struct sim_store *store)
 
 const struct sim_content *sim_store_content(const struct sim_store *store, struct rp_view path)
 {
-    const struct store_record *record = store_find(store, path);
-    return record == NULL ? NULL : &record->object->content;
+    const struct store_object *object = store_object_at(store, path);
+    return object == NULL ? NULL : &object->content;
 }
 
 bool sim_store_verify(const struct sim_store *store, struct rp_view path, sim_body_key key,
@@ -371,18 +389,16 @@ bool sim_store_verify(const struct sim_store *store, struct rp_view path, sim_bo
 
 bool sim_store_is_durable(const struct sim_store *store, struct rp_view path)
 {
-    const struct store_record *record = store_find(store, path);
-    return record == NULL || record->object->durable_ns <= store_now(store);
+    const struct store_object *object = store_object_at(store, path);
+    return object == NULL || object->durable_ns <= store_now(store);
 }
 
 bool sim_store_is_all_durable(const struct sim_store *store)
 {
-    for (size_t bucket = 0; bucket < store->table.bucket_count; bucket += 1) {
-        const struct store_record *record = store->table.buckets[bucket];
-        for (; record != NULL; record = record->chained) {
-            if (store_now(store) < record->object->durable_ns) {
-                return false;
-            }
+    for (size_t number = 0; number < store->table.room; number += 1) {
+        const struct store_object *object = store->table.objects[number];
+        if (object != NULL && store_now(store) < object->durable_ns) {
+            return false;
         }
     }
     return true;
@@ -401,12 +417,11 @@ uint64_t sim_store_used_bytes(const struct sim_store *store)
 size_t sim_store_names(struct sim_store *store, struct rp_view cursor, struct rp_view *paths_out,
                        size_t path_max)
 {
-    struct store_record **order = store_table_order(&store->table);
-    RP_ASSERT(order != NULL || store->table.count == 0);
-    size_t first = store_table_after(&store->table, cursor);
+    size_t place = store_index_after(store->table.index, cursor);
     size_t count = 0;
-    while (count < path_max && first + count < store->table.count) {
-        paths_out[count] = store_record_path(order[first + count]);
+    const struct store_record *record;
+    while (count < path_max && (record = store_table_next(&store->table, &place)) != NULL) {
+        paths_out[count] = record->name;
         count += 1;
     }
     return count;
@@ -448,17 +463,48 @@ bool sim_store_is_staged_up_to(const struct sim_store *store, struct rp_view pat
     return false;
 }
 
+struct rp_store_stat store_object_stat(const struct store_object *object)
+{
+    if (object == NULL) {
+        return (struct rp_store_stat){0};
+    }
+    return (struct rp_store_stat){
+        .is_present = true,
+        .size_bytes = object->content.length_bytes,
+        .identity = object->identity,
+        .mtime_unix_ns = object->mtime_unix_ns,
+    };
+}
+
 struct rp_store_stat sim_store_stat(const struct sim_store *store, struct rp_view path)
 {
-    struct rp_store_stat stat = {0};
-    const struct store_record *record = store_find(store, path);
-    if (record != NULL) {
-        stat.is_present = true;
-        stat.size_bytes = record->object->content.length_bytes;
-        stat.identity = record->object->identity;
-        stat.mtime_unix_ns = record->object->mtime_unix_ns;
+    return store_object_stat(store_object_at(store, path));
+}
+
+/* A referenced object with the store's next identity. Disks that are filled alike ask for equal ones, and
+ * get the same. NULL: no memory. */
+static struct store_object *shared_object(struct sim_store *store, struct store_record *record,
+                                          sim_body_key key, uint64_t length_bytes,
+                                          int64_t mtime_unix_ns)
+{
+    struct store_object *object = record->last_put;
+    store->identity_next += 1;
+    if (object == NULL || object->identity != store->identity_next ||
+        object->mtime_unix_ns != mtime_unix_ns || object->content.one.key != key ||
+        object->content.length_bytes != length_bytes) {
+        object = store_object_new(store_alloc(store), store->disks->spec.bodies);
+        if (object == NULL) {
+            return NULL;
+        }
+        sim_content_set_body(&object->content, key, length_bytes);
+        object->is_shared = true;
+        object->identity = store->identity_next;
+        object->mtime_unix_ns = mtime_unix_ns;
+        store_object_release(store_alloc(store), record->last_put);
+        record->last_put = object;
     }
-    return stat;
+    object->reference_count += 1;
+    return object;
 }
 
 int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key,
@@ -467,14 +513,14 @@ int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key
     if (length_bytes > store_room_bytes(store)) {
         return RP_ERR_NO_SPACE;
     }
-    struct store_object *object = store_object_new(store_alloc(store), store->disks->spec.bodies);
-    if (object == NULL) {
-        return RP_ERR_NOMEM;
+    struct store_record *record;
+    int error = store_record_of(store, path, &record);
+    if (error != 0) {
+        return error;
     }
-    sim_content_set_body(&object->content, key, length_bytes);
-    object->mtime_unix_ns = mtime_unix_ns;
-    store_use(store, length_bytes);
-    return store_show(store, path, rp_view_text(NULL), object, false);
+    struct store_object *object = shared_object(store, record, key, length_bytes, mtime_unix_ns);
+    return object == NULL ? RP_ERR_NOMEM
+                          : show_as(store, record, path, rp_view_text(NULL), object, false);
 }
 
 int sim_store_remove(struct sim_store *store, struct rp_view path)
@@ -516,10 +562,11 @@ int sim_store_damage(struct sim_store *store, struct rp_view path, enum sim_stor
     if (record == NULL) {
         return RP_ERR_NOT_FOUND;
     }
-    if (record->object->content.length_bytes == 0) {
+    if (store_table_get(&store->table, record)->content.length_bytes == 0) {
         return RP_ERR_INVALID;
     }
-    int error = damage_content(store, &record->object->content, damage);
+    struct store_object *object = store_own(store, record);
+    int error = object == NULL ? RP_ERR_NOMEM : damage_content(store, &object->content, damage);
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (error == 0 && watch->damaged != NULL) {
         watch->damaged(watch->context, store, path);

@@ -1,6 +1,5 @@
 /* Plain files: final objects that a node writes in place, and renames. */
 #include "protocol/base/error.h"
-#include "protocol/limits.h"
 #include "sim/store/store_internal.h"
 
 /* The system writes back by itself after a while; nobody asked it to. */
@@ -27,19 +26,20 @@ void store_file_grown(struct sim_store *store, struct store_object *object, size
     touch(store, object);
 }
 
-static int file_make(struct sim_store *store, struct rp_view name)
+/* NULL: no memory. */
+static struct store_object *file_make(struct sim_store *store, struct store_record *record)
 {
     struct store_object *object = store_object_new(store_alloc(store), store->disks->spec.bodies);
-    if (object == NULL) {
-        return RP_ERR_NOMEM;
+    if (object == NULL || store_table_put(&store->table, record, object) != 0) {
+        return NULL;
     }
     touch(store, object);
     store->identity_next += 1;
     object->identity = store->identity_next;
     object->is_named = true;
-    object->is_plain = !store_name_is_hidden(name);
+    object->is_plain = !store_name_is_hidden(record->name);
     store->plain_count += object->is_plain;
-    return store_table_put(&store->table, name, object);
+    return object;
 }
 
 static void file_empty(struct sim_store *store, struct store_object *object)
@@ -49,40 +49,35 @@ static void file_empty(struct sim_store *store, struct store_object *object)
     touch(store, object);
 }
 
-static int file_open(struct sim_store *store, struct store_op *op, struct rp_view path)
+int store_file_open(struct sim_store *store, struct store_op *op)
 {
-    bool is_append = op->mode == RP_STAGE_APPEND;
-    struct store_record *record = store_table_find(&store->table, path);
-    if (record == NULL && is_append) {
+    struct store_record *record;
+    int error = store_record_of(store, rp_view_make(op->text, op->path_bytes), &record);
+    if (error != 0) {
+        return error;
+    }
+    bool is_there = store_table_get(&store->table, record) != NULL;
+    if (!is_there && op->mode == RP_STAGE_APPEND) {
         return RP_ERR_NOT_FOUND;
     }
     struct store_handle *handle = NULL;
     rp_store_handle name = store_handle_take(store, &handle);
-    if (name == 0 || (record == NULL && file_make(store, path) != 0)) {
+    if (name == 0) {
         return RP_ERR_NOMEM;
     }
-    if (record == NULL) {
-        record = store_table_find(&store->table, path);
-    } else if (!is_append) {
-        file_empty(store, record->object);
+    struct store_object *object = is_there ? store_own(store, record) : file_make(store, record);
+    if (object == NULL) {
+        return RP_ERR_NOMEM;
     }
-    handle->object = record->object;
-    handle->object->reference_count += 1;
+    if (is_there && op->mode == RP_STAGE_TRUNCATE) {
+        file_empty(store, object);
+    }
+    object->reference_count += 1;
+    handle->object = object;
     handle->is_file_writer = true;
     op->request->handle = name;
-    op->request->size_bytes = handle->object->content.length_bytes;
+    op->request->size_bytes = object->content.length_bytes;
     return 0;
-}
-
-int store_file_open(struct sim_store *store, struct store_op *op)
-{
-    struct rp_buffer scratch;
-    struct rp_view name;
-    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    bool is_named = store_name(store, rp_view_make(op->text, op->path_bytes), &scratch, &name);
-    int error = is_named ? file_open(store, op, name) : RP_ERR_INVALID;
-    rp_buffer_clear(&scratch);
-    return error;
 }
 
 int store_file_rename(struct sim_store *store, struct store_op *op)
@@ -92,9 +87,12 @@ int store_file_rename(struct sim_store *store, struct store_op *op)
     if (record == NULL || !store_name_is_storable(store, to)) {
         return record == NULL ? RP_ERR_NOT_FOUND : RP_ERR_INVALID;
     }
-    struct store_object *object = record->object;
     if (store_find(store, to) == record) {
         return 0; /* another path of the same file */
+    }
+    struct store_object *object = store_own(store, record);
+    if (object == NULL) {
+        return RP_ERR_NOMEM;
     }
     object->reference_count += 1; /* the old name's goes, the new one takes this */
     store_unname(store, object);
@@ -102,12 +100,7 @@ int store_file_rename(struct sim_store *store, struct store_op *op)
     touch(store, object);
     int error = store_show(store, to, rp_view_text(NULL), object, true);
     if (error == 0) {
-        op->request->stat = (struct rp_store_stat){
-            .is_present = true,
-            .size_bytes = object->content.length_bytes,
-            .identity = object->identity,
-            .mtime_unix_ns = object->mtime_unix_ns,
-        };
+        op->request->stat = store_object_stat(object);
     }
     return error;
 }

@@ -3,6 +3,7 @@
 #define REPLISIM_SIM_STORE_STORE_INTERNAL_H
 
 #include "protocol/base/buffer.h"
+#include "protocol/base/table.h"
 #include "sim/store/store.h"
 
 /* Bytes that a name, or a reader after the name is gone, refers to. */
@@ -10,28 +11,36 @@ struct store_object {
     uint32_t reference_count;
     bool is_named;         /* under a name: its bytes count as used */
     bool is_plain;         /* a plain file that was not renamed, under a name that is listed */
+    bool is_shared;        /* several disks may hold it, so it never changes: see store_own */
     rp_time_ns durable_ns; /* power loss takes it before that; RP_TIME_NEVER: a disk that lies */
     uint64_t identity;
     int64_t mtime_unix_ns;
     struct sim_content content;
 };
 
+/* A final name, for all disks of a run. It outlives its last holder until another name is added. */
 struct store_record {
-    struct store_record *chained;
-    struct store_object *object; /* owned reference */
-    uint64_t hash;
-    size_t path_bytes;
-    uint8_t path[];
+    struct rp_view name;           /* in `text` */
+    uint32_t number;               /* its place in the `objects` of every table */
+    uint32_t holder_count;         /* tables that have an object under it */
+    struct store_object *last_put; /* owned reference, or NULL: what sim_store_put made last */
+    uint8_t text[];
 };
 
-/* Final names: a chained hash table, and an order made only when somebody lists. */
-struct store_table {
+struct store_index {
     const struct rp_alloc *alloc;
-    struct store_record **buckets;
-    size_t bucket_count, count;
-    struct store_record **order; /* owned; valid while is_ordered */
-    size_t order_max;
-    bool is_ordered;
+    struct rp_table by_name;     /* -> struct store_record */
+    struct store_record **order; /* owned, with the records; the first ordered_count are sorted */
+    uint32_t *spare_numbers;     /* owned */
+    size_t count, ordered_count, spare_count;
+    size_t room; /* of both arrays; above every number */
+};
+
+/* The final objects of one disk or image. */
+struct store_table {
+    struct store_index *index;     /* borrowed */
+    struct store_object **objects; /* owned references, by the number of a record; NULL: absent */
+    size_t room, count;
 };
 
 struct store_stage {
@@ -84,6 +93,7 @@ struct store_handle {
 
 struct sim_disks {
     struct sim_disks_spec spec;
+    struct store_index index;
 };
 
 struct sim_store {
@@ -111,23 +121,40 @@ struct sim_store {
     struct sim_rng fault_rng;
 };
 
-static inline struct rp_view store_record_path(const struct store_record *record)
-{
-    return rp_view_make(record->path, record->path_bytes);
-}
+/* store_index.c */
+void store_index_init(struct store_index *index, const struct rp_alloc *alloc);
+void store_index_clear(struct store_index *index); /* after its tables */
+/* The record of that name, which is not empty; made if there is none. NULL: no memory. */
+struct store_record *store_index_add(struct store_index *index, struct rp_view name);
+/* Brings all of `order` into bytewise order, until a name is added. Out of memory is a panic. */
+void store_index_sort(struct store_index *index);
+/* These sort too. The place in `order` of the first name from `name` on, and of the first after it. */
+size_t store_index_from(struct store_index *index, struct rp_view name);
+size_t store_index_after(struct store_index *index, struct rp_view name);
 
 /* store_table.c */
+static inline struct store_object *store_table_get(const struct store_table *table,
+                                                   const struct store_record *record)
+{
+    return record != NULL && record->number < table->room ? table->objects[record->number] : NULL;
+}
 void store_table_clear(struct store_table *table);
-struct store_record *store_table_find(const struct store_table *table, struct rp_view path);
-/* Takes the object's reference over, also on failure; an object that was there is released. */
-RP_MUST_USE int store_table_put(struct store_table *table, struct rp_view path,
+/* NULL: this table has nothing under the name. */
+struct store_record *store_table_find(const struct store_table *table, struct rp_view name);
+/* Takes the object's reference over, also on failure; an object that was there is released. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int store_table_put(struct store_table *table, struct store_record *record,
                                 struct store_object *object);
 void store_table_remove(struct store_table *table, struct store_record *record);
-/* In bytewise order; NULL with a count of 0, or when out of memory. */
-struct store_record **store_table_order(struct store_table *table);
-/* The index in the order of the first name after `cursor` (empty: 0). */
-size_t store_table_after(const struct store_table *table, struct rp_view cursor);
+/* Walks the table's own records along the index's order: the next from `*place` on, or the next before
+ * it; NULL at the end. Records may be removed meanwhile, but no name added. */
+struct store_record *store_table_next(const struct store_table *table, size_t *place);
+struct store_record *store_table_previous(const struct store_table *table, size_t *place);
+/* Sorts the index. The place from which to walk backwards. */
+size_t store_table_end(const struct store_table *table);
+/* NULL: no memory. A copy is unnamed, durable and not shared. */
 struct store_object *store_object_new(const struct rp_alloc *alloc, struct sim_bodies *bodies);
+struct store_object *store_object_copy(const struct rp_alloc *alloc,
+                                       const struct store_object *object);
 void store_object_release(const struct rp_alloc *alloc, struct store_object *object);
 
 /* store.c */
@@ -141,17 +168,26 @@ void store_unuse(struct sim_store *store, uint64_t bytes);
 /* The object becomes visible under the name; takes its reference over. */
 RP_MUST_USE int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
                            struct store_object *object, bool is_by_node);
+/* The object under a name that the store has, fit to be changed: a shared one gives way to a copy, also
+ * for its readers. NULL: no memory. */
+struct store_object *store_own(struct sim_store *store, struct store_record *record);
 /* The object is under no name any more, or about to get another. */
 void store_unname(struct sim_store *store, struct store_object *object);
 /* `path`: as it is told to the watcher. */
 void store_hide(struct sim_store *store, struct store_record *record, struct rp_view path,
                 bool is_by_node);
+struct rp_store_stat store_object_stat(const struct store_object *object /* NULL: absent */);
 void store_stage_free(struct sim_store *store, struct store_stage *stage);
 
 /* store_names.c. The name of a path, maybe in `scratch`, which the caller clears; false: refused. */
 bool store_name(const struct sim_store *store, struct rp_view path, struct rp_buffer *scratch,
                 struct rp_view *name_out);
+/* NULL: the store has nothing there. */
 struct store_record *store_find(const struct sim_store *store, struct rp_view path);
+struct store_object *store_object_at(const struct sim_store *store, struct rp_view path);
+/* For an object that is about to be put there. Errors: RP_ERR_INVALID (refused), RP_ERR_NOMEM. */
+RP_MUST_USE int store_record_of(struct sim_store *store, struct rp_view path,
+                                struct store_record **record_out);
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path);
 bool store_name_is_hidden(struct rp_view name);
 

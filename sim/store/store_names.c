@@ -1,5 +1,6 @@
 /* Under which names files lie on the disk: exactly their paths', or those of the reference's local
  * storage, where `a..b` and `a_b` are one file. */
+#include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/path.h"
 #include "sim/store/store_internal.h"
@@ -81,6 +82,9 @@ bool sim_store_object_name(const struct sim_store *store, struct rp_view path,
 
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path)
 {
+    if (store->names == NULL) {
+        return path.length_bytes > 0;
+    }
     struct rp_buffer scratch;
     struct rp_view name;
     rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
@@ -101,4 +105,23 @@ struct store_record *store_find(const struct sim_store *store, struct rp_view pa
         store_name(store, path, &scratch, &name) ? store_table_find(&store->table, name) : NULL;
     rp_buffer_clear(&scratch);
     return record;
+}
+
+struct store_object *store_object_at(const struct sim_store *store, struct rp_view path)
+{
+    return store_table_get(&store->table, store_find(store, path));
+}
+
+int store_record_of(struct sim_store *store, struct rp_view path, struct store_record **record_out)
+{
+    struct rp_buffer scratch;
+    struct rp_view name;
+    int error = RP_ERR_INVALID;
+    rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
+    if (store_name(store, path, &scratch, &name)) {
+        *record_out = store_index_add(store->table.index, name);
+        error = *record_out == NULL ? RP_ERR_NOMEM : 0;
+    }
+    rp_buffer_clear(&scratch);
+    return error;
 }

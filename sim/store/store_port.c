@@ -308,19 +308,13 @@ static int publish(struct sim_store *store, struct store_stage *stage,
     }
     object->mtime_unix_ns = store_stamp(store);
     object->durable_ns = store_durable_ns(store, store->names == NULL);
-    sim_content_clear(&object->content);
     object->content = stage->content;
     sim_content_init(&stage->content, store->disks->spec.bodies);
     struct rp_view path = rp_view_make(stage->text, stage->path_bytes);
     struct rp_view sha256 = rp_view_make(stage->text + stage->path_bytes, stage->sha256_bytes);
     int error = store_show(store, path, sha256, object, true);
     if (error == 0) {
-        *stat_out = (struct rp_store_stat){
-            .is_present = true,
-            .size_bytes = object->content.length_bytes,
-            .identity = object->identity,
-            .mtime_unix_ns = object->mtime_unix_ns,
-        };
+        *stat_out = store_object_stat(object);
     }
     store_stage_free(store, stage);
     return error;
@@ -350,8 +344,8 @@ static int apply_stage_discard(struct sim_store *store, struct store_op *op)
 
 static int apply_read_open(struct sim_store *store, struct store_op *op)
 {
-    const struct store_record *record = store_find(store, op_path(op));
-    if (record == NULL) {
+    struct store_object *object = store_object_at(store, op_path(op));
+    if (object == NULL) {
         return RP_ERR_NOT_FOUND;
     }
     struct store_handle *handle = NULL;
@@ -359,7 +353,7 @@ static int apply_read_open(struct sim_store *store, struct store_op *op)
     if (name == 0) {
         return RP_ERR_NOMEM;
     }
-    handle->object = record->object;
+    handle->object = object;
     handle->object->reference_count += 1;
     op->request->handle = name;
     op->request->size_bytes = handle->object->content.length_bytes;
@@ -441,40 +435,38 @@ static int op_apply(struct sim_store *store, struct store_op *op)
 
 /* ---- Completions ------------------------------------------------------------------------------- */
 
+/* The store's next record from that place on, if its name has the prefix. */
+static const struct store_record *next_under(const struct sim_store *store, struct rp_view prefix,
+                                             size_t *place)
+{
+    const struct store_record *record = store_table_next(&store->table, place);
+    return record != NULL && has_prefix(record->name, prefix) ? record : NULL;
+}
+
 /* The page is made when it is given out, so that its views hold during `done`. */
 static struct rp_store_list_item *list_page(struct sim_store *store, const struct store_op *op)
 {
     struct rp_store_request *request = op->request;
     struct rp_view prefix = op_path(op);
     struct rp_view cursor = op_second(op);
-    struct store_record **order = store_table_order(&store->table);
-    bool is_from_prefix = rp_view_compare(cursor, prefix) < 0;
-    size_t index = store_table_after(&store->table, is_from_prefix ? prefix : cursor);
-    /* The prefix itself may be a name; `after` has stepped over it. */
-    if (is_from_prefix && index > 0 && rp_view_equal(store_record_path(order[index - 1]), prefix)) {
-        index -= 1;
-    }
-    size_t room =
-        store->table.count - index < op->item_max ? store->table.count - index : op->item_max;
+    size_t place = rp_view_compare(cursor, prefix) < 0
+                       ? store_index_from(store->table.index, prefix)
+                       : store_index_after(store->table.index, cursor);
+    size_t room = store->table.count < op->item_max ? store->table.count : op->item_max;
     struct rp_store_list_item *items = rp_allocate(store_alloc(store), (room + 1) * sizeof *items);
     RP_ASSERT(items != NULL);
     request->items = items;
     request->item_count = 0;
-    while (request->item_count < room && index < store->table.count &&
-           has_prefix(store_record_path(order[index]), prefix)) {
-        if (store->names != NULL && store_name_is_hidden(store_record_path(order[index]))) {
-            index += 1;
-            continue;
+    const struct store_record *record = next_under(store, prefix, &place);
+    for (; record != NULL && request->item_count < room;
+         record = next_under(store, prefix, &place)) {
+        if (store->names == NULL || !store_name_is_hidden(record->name)) {
+            const struct store_object *object = store_table_get(&store->table, record);
+            items[request->item_count++] = (struct rp_store_list_item){
+                record->name, object->content.length_bytes, object->mtime_unix_ns};
         }
-        struct rp_store_list_item *item = &items[request->item_count];
-        item->path = store_record_path(order[index]);
-        item->size_bytes = order[index]->object->content.length_bytes;
-        item->mtime_unix_ns = order[index]->object->mtime_unix_ns;
-        request->item_count += 1;
-        index += 1;
     }
-    request->has_more =
-        index < store->table.count && has_prefix(store_record_path(order[index]), prefix);
+    request->has_more = record != NULL;
     return items;
 }
 

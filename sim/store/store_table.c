@@ -1,7 +1,4 @@
-#include <stdlib.h>
-
-#include <xxhash.h>
-
+/* The objects of one disk, and which of them lies under which name of the index. */
 #include "protocol/base/error.h"
 #include "sim/store/store_internal.h"
 
@@ -13,6 +10,20 @@ struct store_object *store_object_new(const struct rp_alloc *alloc, struct sim_b
         sim_content_init(&object->content, bodies);
     }
     return object;
+}
+
+struct store_object *store_object_copy(const struct rp_alloc *alloc,
+                                       const struct store_object *object)
+{
+    struct store_object *copy = store_object_new(alloc, object->content.bodies);
+    if (copy == NULL || sim_content_copy(&object->content, &copy->content) != 0) {
+        store_object_release(alloc, copy);
+        return NULL;
+    }
+    copy->is_plain = object->is_plain;
+    copy->identity = object->identity;
+    copy->mtime_unix_ns = object->mtime_unix_ns;
+    return copy;
 }
 
 void store_object_release(const struct rp_alloc *alloc, struct store_object *object)
@@ -27,161 +38,83 @@ void store_object_release(const struct rp_alloc *alloc, struct store_object *obj
     }
 }
 
-static uint64_t hash_of(struct rp_view path)
+void store_table_clear(struct store_table *table)
 {
-    return path.length_bytes == 0 ? 0 : XXH3_64bits(path.bytes, path.length_bytes);
+    size_t place = 0;
+    while (table->count > 0) {
+        store_table_remove(table, store_table_next(table, &place));
+    }
+    rp_release(table->index->alloc, table->objects);
+    *table = (struct store_table){.index = table->index};
+}
+
+struct store_record *store_table_find(const struct store_table *table, struct rp_view name)
+{
+    struct store_record *record = rp_table_get(&table->index->by_name, name);
+    return store_table_get(table, record) == NULL ? NULL : record;
 }
 
 static int grow(struct store_table *table)
 {
-    size_t bucket_count = table->bucket_count == 0 ? 64 : table->bucket_count * 2;
-    struct store_record **buckets =
-        rp_allocate_zeroed(table->alloc, bucket_count * sizeof(struct store_record *));
-    if (buckets == NULL) {
+    size_t room = table->index->room;
+    struct store_object **objects =
+        rp_resize(table->index->alloc, table->objects, room * sizeof(struct store_object *));
+    if (objects == NULL) {
         return RP_ERR_NOMEM;
     }
-    for (size_t bucket = 0; bucket < table->bucket_count; bucket += 1) {
-        struct store_record *record = table->buckets[bucket];
-        while (record != NULL) {
-            struct store_record *next = record->chained;
-            record->chained = buckets[record->hash % bucket_count];
-            buckets[record->hash % bucket_count] = record;
-            record = next;
-        }
-    }
-    rp_release(table->alloc, table->buckets);
-    table->buckets = buckets;
-    table->bucket_count = bucket_count;
+    memset(objects + table->room, 0, (room - table->room) * sizeof(struct store_object *));
+    table->objects = objects;
+    table->room = room;
     return 0;
 }
 
-void store_table_clear(struct store_table *table)
+int store_table_put(struct store_table *table, struct store_record *record,
+                    struct store_object *object)
 {
-    for (size_t bucket = 0; bucket < table->bucket_count; bucket += 1) {
-        while (table->buckets[bucket] != NULL) {
-            store_table_remove(table, table->buckets[bucket]);
-        }
-    }
-    rp_release(table->alloc, table->buckets);
-    rp_release(table->alloc, table->order);
-    table->buckets = NULL;
-    table->bucket_count = 0;
-    table->order = NULL;
-    table->order_max = 0;
-    table->is_ordered = false;
-}
-
-struct store_record *store_table_find(const struct store_table *table, struct rp_view path)
-{
-    if (table->bucket_count == 0) {
-        return NULL;
-    }
-    uint64_t hash = hash_of(path);
-    struct store_record *record = table->buckets[hash % table->bucket_count];
-    while (record != NULL &&
-           (record->hash != hash || !rp_view_equal(store_record_path(record), path))) {
-        record = record->chained;
-    }
-    return record;
-}
-
-static int insert(struct store_table *table, struct rp_view path, struct store_object *object)
-{
-    if (table->count >= table->bucket_count && grow(table) != 0) {
+    if (record->number >= table->room && grow(table) != 0) {
+        store_object_release(table->index->alloc, object);
         return RP_ERR_NOMEM;
     }
-    struct store_record *record = rp_allocate(table->alloc, sizeof *record + path.length_bytes);
-    if (record == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    record->hash = hash_of(path);
-    record->object = object;
-    record->path_bytes = path.length_bytes;
-    if (path.length_bytes > 0) {
-        memcpy(record->path, path.bytes, path.length_bytes);
-    }
-    struct store_record **bucket = &table->buckets[record->hash % table->bucket_count];
-    record->chained = *bucket;
-    *bucket = record;
-    table->count += 1;
-    table->is_ordered = false;
+    struct store_object *old = table->objects[record->number];
+    table->objects[record->number] = object;
+    table->count += old == NULL;
+    record->holder_count += old == NULL;
+    store_object_release(table->index->alloc, old);
     return 0;
-}
-
-int store_table_put(struct store_table *table, struct rp_view path, struct store_object *object)
-{
-    struct store_record *record = store_table_find(table, path);
-    if (record != NULL) {
-        store_object_release(table->alloc, record->object);
-        record->object = object;
-        return 0;
-    }
-    int error = insert(table, path, object);
-    if (error != 0) {
-        store_object_release(table->alloc, object);
-    }
-    return error;
 }
 
 void store_table_remove(struct store_table *table, struct store_record *record)
 {
-    struct store_record **link = &table->buckets[record->hash % table->bucket_count];
-    while (*link != record) {
-        link = &(*link)->chained;
-    }
-    *link = record->chained;
-    store_object_release(table->alloc, record->object);
-    rp_release(table->alloc, record);
+    store_object_release(table->index->alloc, table->objects[record->number]);
+    table->objects[record->number] = NULL;
     table->count -= 1;
-    table->is_ordered = false;
+    record->holder_count -= 1;
 }
 
-static int compare(const void *left, const void *right)
+struct store_record *store_table_next(const struct store_table *table, size_t *place)
 {
-    const struct store_record *const *a = left;
-    const struct store_record *const *b = right;
-    return rp_view_compare(store_record_path(*a), store_record_path(*b));
+    while (*place < table->index->count) {
+        struct store_record *record = table->index->order[(*place)++];
+        if (store_table_get(table, record) != NULL) {
+            return record;
+        }
+    }
+    return NULL;
 }
 
-struct store_record **store_table_order(struct store_table *table)
+struct store_record *store_table_previous(const struct store_table *table, size_t *place)
 {
-    if (table->is_ordered || table->count == 0) {
-        return table->order;
-    }
-    if (table->order_max < table->count) {
-        struct store_record **order = rp_resize(
-            table->alloc, table->order, table->bucket_count * sizeof(struct store_record *));
-        if (order == NULL) {
-            return NULL;
-        }
-        table->order = order;
-        table->order_max = table->bucket_count;
-    }
-    size_t count = 0;
-    for (size_t bucket = 0; bucket < table->bucket_count; bucket += 1) {
-        for (struct store_record *record = table->buckets[bucket]; record != NULL;
-             record = record->chained) {
-            table->order[count] = record;
-            count += 1;
+    while (*place > 0) {
+        struct store_record *record = table->index->order[--(*place)];
+        if (store_table_get(table, record) != NULL) {
+            return record;
         }
     }
-    /* Names are unique, so the order is total. */
-    qsort(table->order, count, sizeof(struct store_record *), compare);
-    table->is_ordered = true;
-    return table->order;
+    return NULL;
 }
 
-size_t store_table_after(const struct store_table *table, struct rp_view cursor)
+size_t store_table_end(const struct store_table *table)
 {
-    size_t low = 0;
-    size_t high = cursor.length_bytes == 0 ? 0 : table->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (rp_view_compare(store_record_path(table->order[middle]), cursor) <= 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    store_index_sort(table->index);
+    return table->index->count;
 }

@@ -51,6 +51,7 @@ replisim_add_test(sim.shrink SOURCES test_shrink.c LINK replisim_shrink LABELS u
 replisim_add_test(sim.shrink_record SOURCES test_shrink_record.c LINK replisim_shrink LABELS sim TIMEOUT 120)
 replisim_add_test(sim.staleness SOURCES test_staleness.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.store SOURCES test_store.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.store_shared SOURCES test_store_shared.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.store_names SOURCES test_store_names.c ../lib/pull_bench.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.sweep_db SOURCES test_sweep_db.c sweep_files.c sweep_runs.c LINK replisim_sweep PkgConfig::SQLITE3 LABELS unit)
 replisim_add_test(sim.sweep_group SOURCES test_sweep_group.c sweep_runs.c LINK replisim_sweep LABELS unit)

@@ -1,0 +1,153 @@
+/* The final names of all disks of a run. Disks mostly hold the same files, so the text of a name, its
+ * place in the bytewise order and its number are kept once. */
+#include <stdlib.h>
+
+#include "protocol/base/panic.h"
+#include "sim/store/store_internal.h"
+
+#define ROOM_FIRST 64U
+
+void store_index_init(struct store_index *index, const struct rp_alloc *alloc)
+{
+    *index = (struct store_index){.alloc = alloc};
+    rp_table_init(&index->by_name, alloc);
+}
+
+/* Frees the records that no table holds; their numbers are given out again. */
+static void sweep(struct store_index *index)
+{
+    size_t kept_count = 0;
+    size_t ordered_count = 0;
+    for (size_t place = 0; place < index->count; place += 1) {
+        struct store_record *record = index->order[place];
+        if (record->holder_count > 0) {
+            index->order[kept_count++] = record;
+            ordered_count += place < index->ordered_count;
+        } else {
+            index->spare_numbers[index->spare_count++] = record->number;
+            (void)rp_table_remove(&index->by_name, record->name);
+            store_object_release(index->alloc, record->last_put);
+            rp_release(index->alloc, record);
+        }
+    }
+    index->count = kept_count;
+    index->ordered_count = ordered_count;
+}
+
+void store_index_clear(struct store_index *index)
+{
+    sweep(index);
+    RP_ASSERT(index->count == 0);
+    rp_table_clear(&index->by_name);
+    rp_release(index->alloc, (void *)index->order);
+    rp_release(index->alloc, index->spare_numbers);
+}
+
+/* A full index is swept, and doubled if that frees less than half of it. False: no memory. */
+static bool make_room(struct store_index *index)
+{
+    if (index->count < index->room) {
+        return true;
+    }
+    sweep(index);
+    if (index->count < index->room / 2) {
+        return true;
+    }
+    size_t room = index->room == 0 ? ROOM_FIRST : index->room * 2;
+    void *order =
+        rp_resize(index->alloc, (void *)index->order, room * sizeof(struct store_record *));
+    if (order == NULL) {
+        return false;
+    }
+    index->order = order;
+    uint32_t *numbers = rp_resize(index->alloc, index->spare_numbers, room * sizeof *numbers);
+    if (numbers == NULL) {
+        return false;
+    }
+    index->spare_numbers = numbers;
+    index->room = room;
+    return true;
+}
+
+struct store_record *store_index_add(struct store_index *index, struct rp_view name)
+{
+    struct store_record *record = rp_table_get(&index->by_name, name);
+    if (record != NULL || !make_room(index)) {
+        return record;
+    }
+    record = rp_allocate(index->alloc, sizeof *record + name.length_bytes);
+    if (record == NULL) {
+        return NULL;
+    }
+    *record = (struct store_record){.name = rp_view_make(record->text, name.length_bytes)};
+    memcpy(record->text, name.bytes, name.length_bytes);
+    if (rp_table_put(&index->by_name, record->name, record, NULL) != 0) {
+        rp_release(index->alloc, record);
+        return NULL;
+    }
+    /* Without spare ones, exactly the numbers below the count are in use. */
+    record->number = index->spare_count > 0 ? index->spare_numbers[--index->spare_count]
+                                            : (uint32_t)index->count;
+    index->order[index->count++] = record;
+    return record;
+}
+
+/* ---- Order ------------------------------------------------------------------------------------- */
+
+/* The first place below `end` whose name is not before that one; `end` if there is none. */
+static size_t search(const struct store_index *index, size_t end, struct rp_view name)
+{
+    size_t low = 0;
+    while (low < end) {
+        size_t middle = low + (end - low) / 2;
+        if (rp_view_compare(index->order[middle]->name, name) < 0) {
+            low = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    return low;
+}
+
+/* Names are unique, so the order is total. */
+static int compare(const void *left, const void *right)
+{
+    const struct store_record *const *first = left;
+    const struct store_record *const *second = right;
+    return rp_view_compare((*first)->name, (*second)->name);
+}
+
+/* Sorts only the names that are new, and merges them in from the end. */
+void store_index_sort(struct store_index *index)
+{
+    const size_t size_bytes = sizeof(struct store_record *);
+    size_t new_count = index->count - index->ordered_count;
+    if (new_count == 0) {
+        return;
+    }
+    struct store_record **news = rp_allocate(index->alloc, new_count * size_bytes);
+    RP_ASSERT(news != NULL);
+    memcpy((void *)news, (void *)(index->order + index->ordered_count), new_count * size_bytes);
+    qsort((void *)news, new_count, size_bytes, compare);
+    for (size_t end = index->ordered_count; new_count > 0; new_count -= 1) {
+        size_t place = search(index, end, news[new_count - 1]->name);
+        memmove((void *)(index->order + place + new_count), (void *)(index->order + place),
+                (end - place) * size_bytes);
+        index->order[place + new_count - 1] = news[new_count - 1];
+        end = place;
+    }
+    index->ordered_count = index->count;
+    rp_release(index->alloc, (void *)news);
+}
+
+size_t store_index_from(struct store_index *index, struct rp_view name)
+{
+    store_index_sort(index);
+    return search(index, index->count, name);
+}
+
+size_t store_index_after(struct store_index *index, struct rp_view name)
+{
+    size_t place = store_index_from(index, name);
+    return place + (place < index->count && rp_view_equal(index->order[place]->name, name));
+}

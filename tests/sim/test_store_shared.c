@@ -1,0 +1,288 @@
+/* The disks of a run share names and the objects that were put on them alike. None of that may show. */
+#include <check.h>
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "sim/store/store.h"
+#include "tests/lib/test_alloc.h"
+
+#define DISK_COUNT 3
+#define NAME_COUNT 400U
+#define FILE_BYTES 100U
+#define PAGE_MAX   7U
+
+/* ---- Fixture ------------------------------------------------------------------------------------ */
+
+static struct test_alloc memory;
+static struct sim_event_queue *queue;
+static struct sim_bodies *bodies;
+static struct sim_disks *disks;
+static struct sim_store *stores[DISK_COUNT];
+static const struct rp_store_port *ports[DISK_COUNT];
+static char names[NAME_COUNT][8]; /* in bytewise order: "0/00" to "3/99" */
+
+static void set_up(void)
+{
+    test_alloc_init(&memory);
+    ck_assert_int_eq(sim_event_queue_new(&memory.alloc, &queue), 0);
+    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    const struct sim_disks_spec spec = {.alloc = &memory.alloc, .queue = queue, .bodies = bodies};
+    ck_assert_int_eq(sim_disks_new(&spec, &disks), 0);
+    for (int disk = 0; disk < DISK_COUNT; disk += 1) {
+        const struct sim_store_spec store = {.capacity_bytes = UINT64_MAX};
+        ck_assert_int_eq(sim_store_new(disks, &store, &stores[disk]), 0);
+        ports[disk] = sim_store_attach(stores[disk], NULL, NULL);
+    }
+    for (unsigned row = 0; row < NAME_COUNT; row += 1) {
+        (void)snprintf(names[row], sizeof names[row], "%u/%02u", row / 100, row % 100);
+    }
+}
+
+static void tear_down(void)
+{
+    for (int disk = 0; disk < DISK_COUNT; disk += 1) {
+        sim_store_free(stores[disk]);
+    }
+    sim_disks_free(disks);
+    sim_bodies_free(bodies);
+    sim_event_queue_free(queue);
+    ck_assert_uint_eq(memory.live_count, 0);
+}
+
+/* ---- Helpers ------------------------------------------------------------------------------------ */
+
+static struct rp_view name_of(size_t row)
+{
+    return rp_view_text(names[row]);
+}
+
+static void put(int disk, size_t row, sim_body_key key)
+{
+    RP_ASSERT(sim_store_put(stores[disk], name_of(row), key, FILE_BYTES, 0) == 0);
+}
+
+static void on_done(struct rp_store_request *request, int error)
+{
+    (void)request;
+    RP_ASSERT(error == 0);
+}
+
+static void run(void)
+{
+    while (sim_event_queue_step(queue)) {
+    }
+}
+
+/* ---- The plain way: for each disk and name the key of its body, or 0 ------------------------------ */
+
+static sim_body_key held[DISK_COUNT][NAME_COUNT];
+
+/* Of a listing: the rows from `row` up to `end` that the disk holds. */
+struct listing {
+    int disk;
+    size_t row, end;
+};
+
+static bool skip_absent(struct listing *listing)
+{
+    while (listing->row < listing->end && held[listing->disk][listing->row] == 0) {
+        listing->row += 1;
+    }
+    return listing->row < listing->end;
+}
+
+static void on_page(struct rp_store_request *request, int error)
+{
+    struct listing *listing = request->context;
+    RP_ASSERT(error == 0);
+    for (size_t index = 0; index < request->item_count; index += 1) {
+        RP_ASSERT(skip_absent(listing));
+        RP_ASSERT(rp_view_equal(request->items[index].path, name_of(listing->row)));
+        listing->row += 1;
+    }
+    RP_ASSERT(request->has_more == skip_absent(listing));
+    RP_ASSERT(!request->has_more || request->item_count == PAGE_MAX);
+}
+
+/* One page of the folder of that row, after that row. */
+static void expect_page(int disk, size_t row)
+{
+    struct listing listing = {disk, row + 1, (row / 100 + 1) * 100};
+    struct rp_store_request request = {.done = on_page, .context = &listing};
+    ports[disk]->list(ports[disk]->state, &request, rp_view_make(names[row], 2), name_of(row),
+                      PAGE_MAX);
+    run();
+}
+
+static void expect_all(int disk)
+{
+    struct rp_view found[NAME_COUNT];
+    size_t found_count = sim_store_names(stores[disk], rp_view_text(NULL), found, NAME_COUNT);
+    size_t count = 0;
+    for (size_t row = 0; row < NAME_COUNT; row += 1) {
+        bool is_held = held[disk][row] != 0;
+        RP_ASSERT(sim_store_stat(stores[disk], name_of(row)).is_present == is_held);
+        RP_ASSERT(!is_held ||
+                  sim_store_verify(stores[disk], name_of(row), held[disk][row], FILE_BYTES));
+        RP_ASSERT(!is_held || (count < found_count && rp_view_equal(found[count], name_of(row))));
+        count += is_held;
+    }
+    ck_assert_uint_eq(found_count, count);
+    ck_assert_uint_eq(sim_store_count(stores[disk]), count);
+    ck_assert_uint_eq(sim_store_used_bytes(stores[disk]), count * FILE_BYTES);
+}
+
+/* The disk gets the files of another, by an image; or none. */
+static void replace(int disk, int source)
+{
+    struct sim_store_image *image;
+    ck_assert_int_eq(sim_store_image_new(stores[source], &image), 0);
+    sim_store_detach(stores[disk]);
+    if (source == disk) {
+        sim_store_wipe(stores[disk]);
+        memset(held[disk], 0, sizeof held[disk]);
+    } else {
+        sim_store_restore(stores[disk], image);
+        memcpy(held[disk], held[source], sizeof held[disk]);
+    }
+    sim_store_image_free(image);
+    ports[disk] = sim_store_attach(stores[disk], NULL, NULL);
+}
+
+/* ---- Tests -------------------------------------------------------------------------------------- */
+
+/* Few names are held at a time, so that the index is swept often and its numbers are used again. */
+START_TEST(each_disk_shows_what_was_done_to_it)
+{
+    struct sim_rng rng;
+    sim_rng_init(&rng, (uint64_t)_i, "test", rp_view_text("disks"), 0);
+    memset(held, 0, sizeof held);
+    for (int step = 0; step < 10000; step += 1) {
+        int disk = (int)sim_rng_below(&rng, DISK_COUNT);
+        size_t row = sim_rng_below(&rng, NAME_COUNT);
+        uint64_t what = sim_rng_below(&rng, 200);
+        if (what < 10 * ((uint64_t)_i + 1)) {
+            held[disk][row] = 1 + sim_rng_below(&rng, 2);
+            put(disk, row, held[disk][row]);
+        } else if (what < 170) {
+            int error = sim_store_remove(stores[disk], name_of(row));
+            RP_ASSERT(error == (held[disk][row] == 0 ? RP_ERR_NOT_FOUND : 0));
+            held[disk][row] = 0;
+        } else if (what < 197) {
+            expect_page(disk, row);
+        } else if (what < 199) {
+            expect_all(disk);
+        } else {
+            replace(disk, (int)sim_rng_below(&rng, DISK_COUNT));
+        }
+    }
+}
+END_TEST
+
+/* A further disk with the same files needs one block of memory, however many they are. */
+START_TEST(disks_that_are_filled_alike_share_their_memory)
+{
+    for (size_t row = 0; row < NAME_COUNT; row += 1) {
+        put(0, row, 1 + row);
+    }
+    size_t live_count = memory.live_count;
+    for (size_t row = 0; row < NAME_COUNT; row += 1) {
+        put(1, row, 1 + row);
+    }
+    ck_assert_uint_eq(memory.live_count, live_count + 1);
+}
+END_TEST
+
+/* The same name and identity, but another body, length or time; then all the same but the identity. */
+START_TEST(objects_that_differ_are_not_shared)
+{
+    const sim_body_key key = _i == 0 ? 2 : 1;
+    const uint64_t length_bytes = _i == 1 ? 2 * FILE_BYTES : FILE_BYTES;
+    put(0, 0, 1);
+    if (_i == 3) {
+        put(1, 1, 1);
+    }
+    ck_assert_int_eq(sim_store_put(stores[1], name_of(0), key, length_bytes, _i == 2), 0);
+    const struct rp_store_stat stat = sim_store_stat(stores[1], name_of(0));
+    ck_assert(sim_store_verify(stores[1], name_of(0), key, length_bytes));
+    ck_assert_int_eq(stat.mtime_unix_ns, _i == 2);
+    ck_assert_uint_eq(stat.identity, _i == 3 ? 2 : 1);
+}
+END_TEST
+
+/* Damage, emptying, and renaming, which stamps a file and makes it not durable. */
+START_TEST(a_change_stays_on_its_disk)
+{
+    struct rp_store_request request = {.done = on_done};
+    put(0, 0, 1);
+    put(1, 0, 1);
+    if (_i == 0) {
+        ck_assert_int_eq(sim_store_damage(stores[0], name_of(0), SIM_STORE_FLIP), 0);
+    } else if (_i == 1) {
+        ports[0]->file_open(ports[0]->state, &request, name_of(0), RP_STAGE_TRUNCATE);
+    } else {
+        ports[0]->file_rename(ports[0]->state, &request, name_of(0), name_of(1));
+    }
+    run();
+    put(2, 0, 1);
+    ck_assert(!sim_store_verify(stores[0], name_of(0), 1, FILE_BYTES));
+    for (int disk = 1; disk < DISK_COUNT; disk += 1) {
+        ck_assert(sim_store_verify(stores[disk], name_of(0), 1, FILE_BYTES));
+        ck_assert(sim_store_is_all_durable(stores[disk]));
+        ck_assert_uint_eq(sim_store_stat(stores[disk], name_of(0)).identity, 1);
+    }
+}
+END_TEST
+
+START_TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
+{
+    struct rp_store_request requests[2] = {{.done = on_done}, {.done = on_done}};
+    for (int disk = 0; disk < 2; disk += 1) {
+        put(disk, 0, 1);
+        ports[disk]->read_open(ports[disk]->state, &requests[disk], name_of(0));
+    }
+    run();
+    ck_assert_int_eq(sim_store_damage(stores[0], name_of(0), SIM_STORE_TRUNCATE), 0);
+    for (int disk = 0; disk < 2; disk += 1) {
+        ports[disk]->read(ports[disk]->state, &requests[disk], requests[disk].handle, 0,
+                          FILE_BYTES);
+    }
+    run();
+    ck_assert_uint_lt(requests[0].chunk.length_bytes, FILE_BYTES);
+    ck_assert_uint_eq(requests[1].chunk.length_bytes, FILE_BYTES);
+}
+END_TEST
+
+/* Each allocation of a first put fails in turn. */
+START_TEST(a_put_without_memory_leaves_nothing)
+{
+    memory.fail_at = memory.call_count + (size_t)_i;
+    int error = sim_store_put(stores[0], name_of(0), 1, FILE_BYTES, 0);
+    ck_assert_int_eq(error, memory.call_count >= memory.fail_at ? RP_ERR_NOMEM : 0);
+    ck_assert_uint_eq(sim_store_count(stores[0]), error == 0);
+    ck_assert_uint_eq(sim_store_used_bytes(stores[0]), error == 0 ? FILE_BYTES : 0);
+    memory.fail_at = 0;
+    put(0, 0, 1);
+    ck_assert(sim_store_verify(stores[0], name_of(0), 1, FILE_BYTES));
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("store_shared");
+    TCase *cases = tcase_create("store_shared");
+    tcase_set_timeout(cases, 60);
+    tcase_add_checked_fixture(cases, set_up, tear_down);
+    tcase_add_loop_test(cases, each_disk_shows_what_was_done_to_it, 0, 4);
+    tcase_add_test(cases, disks_that_are_filled_alike_share_their_memory);
+    tcase_add_loop_test(cases, objects_that_differ_are_not_shared, 0, 4);
+    tcase_add_loop_test(cases, a_change_stays_on_its_disk, 0, 3);
+    tcase_add_test(cases, an_open_reader_sees_the_damage_of_its_disk_alone);
+    tcase_add_loop_test(cases, a_put_without_memory_leaves_nothing, 1, 9);
+    suite_add_tcase(suite, cases);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}
