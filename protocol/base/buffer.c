@@ -86,10 +86,15 @@ void rp_arena_clear(struct rp_arena *arena)
     arena_free_others(arena, NULL);
     arena->first = NULL;
     arena->used = NULL;
+    arena->has_contents = false;
 }
 
 void rp_arena_reset(struct rp_arena *arena)
 {
+    if (!arena->has_contents) {
+        return;
+    }
+    arena->has_contents = false;
     struct rp_arena_block *kept = NULL;
     for (struct rp_arena_block *block = arena->first; block != NULL; block = block->next) {
         bool is_larger = kept == NULL || block->capacity_bytes > kept->capacity_bytes;
@@ -149,6 +154,7 @@ void *rp_arena_allocate(struct rp_arena *arena, size_t size_bytes)
     }
     void *pointer = (uint8_t *)block->contents + block->length_bytes;
     block->length_bytes += rounded;
+    arena->has_contents = true;
     return pointer;
 }
 

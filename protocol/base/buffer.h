@@ -73,6 +73,7 @@ struct rp_arena {
     const struct rp_alloc *alloc; /* borrowed */
     struct rp_arena_block *first; /* owned */
     struct rp_arena_block *used;
+    bool has_contents; /* since the last reset */
 };
 
 void rp_arena_init(struct rp_arena *arena, const struct rp_alloc *alloc);

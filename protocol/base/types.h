@@ -63,6 +63,17 @@ static inline int rp_view_compare(struct rp_view left, struct rp_view right)
     return (left.length_bytes > right.length_bytes) - (left.length_bytes < right.length_bytes);
 }
 
+/* Copies the bytes to `*at`, which has room and is moved past them. The view is of the copy. */
+static inline struct rp_view rp_view_place(uint8_t **at, struct rp_view view)
+{
+    struct rp_view placed = rp_view_make(*at, view.length_bytes);
+    if (view.length_bytes > 0) {
+        memcpy(*at, view.bytes, view.length_bytes);
+    }
+    *at += view.length_bytes;
+    return placed;
+}
+
 /* Memory of a node. The world's port may count, and may fail. `release` of NULL does nothing. */
 struct rp_alloc {
     void *state;

@@ -22,7 +22,6 @@ enum client_state {
 struct rp_fetch_client {
     const struct rp_alloc *alloc;    /* borrowed */
     struct rp_fetch_request request; /* its texts live in `texts` */
-    uint8_t *texts;                  /* owned */
     enum client_state state;
     bool is_connected;
     rp_time_ns whole_deadline_ns;
@@ -39,8 +38,9 @@ struct rp_fetch_client {
     uint64_t sunk_bytes;
     bool has_ack;
     struct rp_fetch_ack ack;
-    struct rp_fetch_action actions[ACTION_MAX];
     size_t action_first, action_count;
+    struct rp_fetch_action actions[ACTION_MAX]; /* not zeroed at birth */
+    uint8_t texts[];
 };
 
 static const struct {
@@ -112,8 +112,9 @@ bool rp_fetch_client_next(struct rp_fetch_client *client, struct rp_fetch_action
         return false;
     }
     *action_out = client->actions[client->action_first];
-    client->action_first = (client->action_first + 1) % ACTION_MAX;
     client->action_count -= 1;
+    /* An empty queue begins at the front again: the far slots are seldom touched. */
+    client->action_first = client->action_count == 0 ? 0 : (client->action_first + 1) % ACTION_MAX;
     return true;
 }
 
@@ -174,34 +175,23 @@ static enum rp_fetch_class classify_refusal(const struct rp_fetch_client *client
 
 /* ---- Birth and death -------------------------------------------------------------------------- */
 
-static struct rp_view keep_text(uint8_t **cursor, struct rp_view view)
+static size_t texts_bytes(const struct rp_fetch_request *request)
 {
-    if (view.length_bytes > 0) {
-        memcpy(*cursor, view.bytes, view.length_bytes);
-    }
-    struct rp_view kept = rp_view_make(*cursor, view.length_bytes);
-    *cursor += view.length_bytes;
-    return kept;
+    return request->node_id.length_bytes + request->cluster.length_bytes +
+           request->path.length_bytes + request->sha256.length_bytes + request->nonce.length_bytes +
+           request->addressee.length_bytes;
 }
 
-static int keep_texts(struct rp_fetch_client *client)
+static void keep_texts(struct rp_fetch_client *client)
 {
     struct rp_fetch_request *request = &client->request;
-    struct rp_view *const views[] = {&request->node_id, &request->cluster, &request->path,
-                                     &request->sha256,  &request->nonce,   &request->addressee};
-    size_t total = 1;
-    for (size_t i = 0; i < sizeof views / sizeof views[0]; i += 1) {
-        total += views[i]->length_bytes;
-    }
-    client->texts = rp_allocate(client->alloc, total);
-    if (client->texts == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    uint8_t *cursor = client->texts;
-    for (size_t i = 0; i < sizeof views / sizeof views[0]; i += 1) {
-        *views[i] = keep_text(&cursor, *views[i]);
-    }
-    return 0;
+    uint8_t *at = client->texts;
+    request->node_id = rp_view_place(&at, request->node_id);
+    request->cluster = rp_view_place(&at, request->cluster);
+    request->path = rp_view_place(&at, request->path);
+    request->sha256 = rp_view_place(&at, request->sha256);
+    request->nonce = rp_view_place(&at, request->nonce);
+    request->addressee = rp_view_place(&at, request->addressee);
 }
 
 int rp_fetch_client_new(const struct rp_fetch_request *request, const struct rp_alloc *alloc,
@@ -211,19 +201,17 @@ int rp_fetch_client_new(const struct rp_fetch_request *request, const struct rp_
         request->auth == NULL || request->hash == NULL) {
         return RP_ERR_INVALID; /* behaviour.md 6.1 */
     }
-    struct rp_fetch_client *client = rp_allocate_zeroed(alloc, sizeof *client);
+    struct rp_fetch_client *client = rp_allocate(alloc, sizeof *client + texts_bytes(request));
     if (client == NULL) {
         return RP_ERR_NOMEM;
     }
+    memset(client, 0, offsetof(struct rp_fetch_client, actions));
     client->alloc = alloc;
     client->request = *request;
     client->whole_deadline_ns = RP_TIME_NEVER;
     client->phase_deadline_ns = RP_TIME_NEVER;
     rp_frame_reader_init(&client->reader, alloc);
-    if (keep_texts(client) != 0) {
-        rp_fetch_client_free(client);
-        return RP_ERR_NOMEM;
-    }
+    keep_texts(client);
     *client_out = client;
     return 0;
 }
@@ -236,7 +224,6 @@ void rp_fetch_client_free(struct rp_fetch_client *client)
     rp_block_release(client->unsunk.block);
     rp_block_release(client->frame);
     rp_frame_reader_clear(&client->reader);
-    rp_release(client->alloc, client->texts);
     rp_release(client->alloc, client);
 }
 

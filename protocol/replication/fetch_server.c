@@ -39,8 +39,8 @@ struct rp_fetch_server {
     size_t sent_bytes;     /* of `ack` or `body` */
     bool is_send_outstanding;
     uint64_t body_bytes; /* taken by the connection so far */
-    struct rp_serve_action actions[ACTION_MAX];
     size_t action_first, action_count;
+    struct rp_serve_action actions[ACTION_MAX]; /* not zeroed at birth */
 };
 
 static const char *const REFUSALS[RP_SERVE_REFUSAL_COUNT] = {
@@ -84,8 +84,9 @@ bool rp_fetch_server_next(struct rp_fetch_server *server, struct rp_serve_action
         return false;
     }
     *action_out = server->actions[server->action_first];
-    server->action_first = (server->action_first + 1) % ACTION_MAX;
     server->action_count -= 1;
+    /* An empty queue begins at the front again: the far slots are seldom touched. */
+    server->action_first = server->action_count == 0 ? 0 : (server->action_first + 1) % ACTION_MAX;
     return true;
 }
 
@@ -119,10 +120,11 @@ static void finish(struct rp_fetch_server *server, enum rp_serve_outcome outcome
 int rp_fetch_server_new(const struct rp_traits *traits, const struct rp_alloc *alloc,
                         struct rp_fetch_server **server_out)
 {
-    struct rp_fetch_server *server = rp_allocate_zeroed(alloc, sizeof *server);
+    struct rp_fetch_server *server = rp_allocate(alloc, sizeof *server);
     if (server == NULL) {
         return RP_ERR_NOMEM;
     }
+    memset(server, 0, offsetof(struct rp_fetch_server, actions));
     server->traits = traits;
     server->alloc = alloc;
     server->deadline_ns = RP_TIME_NEVER;
@@ -262,35 +264,19 @@ static void refuse_path(struct rp_fetch_server *server, struct rp_view path,
     rp_arena_clear(&arena);
 }
 
-/* Decimal text of any int64. */
-static int append_number(struct rp_buffer *out, int64_t value)
-{
-    uint8_t digits[20];
-    size_t at = sizeof digits;
-    uint64_t rest = value < 0 ? UINT64_C(0) - (uint64_t)value : (uint64_t)value;
-    do {
-        at -= 1;
-        digits[at] = (uint8_t)('0' + rest % 10);
-        rest /= 10;
-    } while (rest != 0);
-    int error = value < 0 ? rp_buffer_append_byte(out, '-') : 0;
-    return error != 0 ? error
-                      : rp_buffer_append(out, rp_view_make(digits + at, sizeof digits - at));
-}
-
 static void refuse_offset(struct rp_fetch_server *server, int64_t offset, rp_time_ns now_ns)
 {
     struct rp_buffer text;
     rp_buffer_init(&text, server->alloc, 256);
     int error = rp_buffer_append_text(&text, "invalid byte offset ");
     if (error == 0) {
-        error = append_number(&text, offset);
+        error = rp_json_append_int(&text, offset);
     }
     if (error == 0) {
         error = rp_buffer_append_text(&text, " for file size ");
     }
     if (error == 0) {
-        error = append_number(&text, server->entry->size_bytes);
+        error = rp_json_append_int(&text, server->entry->size_bytes);
     }
     refuse_with_text(server, RP_SERVE_REFUSED_OFFSET,
                      error == 0 ? rp_buffer_view(&text) : rp_view_text("invalid byte offset"),

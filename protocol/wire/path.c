@@ -163,15 +163,15 @@ static bool is_absolute(struct rp_view path)
     return letter >= 'a' && letter <= 'z';
 }
 
+/* Is ".." a segment? Paths have few dots, so only these are looked at. */
 static bool has_traversal(struct rp_view path)
 {
-    size_t start = 0;
-    for (size_t at = 0; at <= path.length_bytes; at += 1) {
-        if (at == path.length_bytes || is_separator(path.bytes[at])) {
-            if (is_text(rp_view_make(path.bytes + start, at - start), "..")) {
-                return true;
-            }
-            start = at + 1;
+    const uint8_t *end = path.bytes + path.length_bytes;
+    for (const uint8_t *at = path.bytes; (at = memchr(at, '.', (size_t)(end - at))) != NULL;
+         at += 1) {
+        if (end - at >= 2 && at[1] == '.' && (at == path.bytes || is_separator(at[-1])) &&
+            (end - at == 2 || is_separator(at[2]))) {
+            return true;
         }
     }
     return false;
