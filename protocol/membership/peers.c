@@ -1,31 +1,48 @@
 #include "protocol/membership/peers.h"
 
+#include <stdlib.h>
+
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/limits.h"
 
-#define NOT_LISTED            SIZE_MAX
+#define NOT_LISTED            UINT16_MAX
 #define DEAD_THRESHOLD_FACTOR 2
+
+/* Peers that are asked for often are kept on lists, so that nobody has to look at all. */
+enum list_kind {
+    LIST_HEALTHY,   /* healthy others with an address */
+    LIST_STRANGERS, /* see rp_peers_strangers */
+    LIST_COUNT
+};
+_Static_assert(RP_PEER_COUNT_MAX <= NOT_LISTED, "a place on a list fits its type");
 
 struct slot {
     struct rp_peer peer;
-    size_t healthy_index; /* in peers->healthy, or NOT_LISTED */
-    bool has_left;        /* in this life, as it said itself or the node table does */
-    uint8_t texts[];      /* id, role and address */
+    uint16_t places[LIST_COUNT]; /* on each list, or NOT_LISTED */
+    bool has_left;               /* in this life, as it said itself or the node table does */
+    uint8_t texts[];             /* id, address and role */
+};
+
+/* In no meaningful but a repeatable order. */
+struct list {
+    size_t count;
+    struct slot *slots[RP_PEER_COUNT_MAX];
 };
 
 struct rp_peers {
-    const struct rp_alloc *alloc; /* borrowed */
-    struct rp_peer_events events;
-    struct rp_table by_id; /* of struct slot, owned */
-    /* Healthy others with an address, in no meaningful but a repeatable order. */
-    struct slot *healthy[RP_PEER_COUNT_MAX];
-    size_t healthy_count;
-    uint64_t born_count, version;
+    struct rp_table by_id;   /* of struct slot, owned */
     uint64_t accepted_count; /* connections: rp_peers_accepted */
     uint64_t heard_count;    /* heartbeats of peers that were known */
-    struct rp_view self_id;  /* first_id, or borrowed */
+    uint64_t born_count, version;
+    const struct rp_alloc *alloc; /* borrowed */
+    struct rp_peer_events events;
+    /* The last question of rp_peers_get_by_raft_id and its answer, while that holds; else 0 and NULL. */
+    uint64_t asked_raft_id;
+    const struct rp_peer *raft_id_holder;
+    struct rp_view self_id; /* first_id, or borrowed */
+    struct list lists[LIST_COUNT];
     uint8_t first_id[];
 };
 
@@ -102,29 +119,38 @@ static struct slot *slot_of(const struct rp_peers *peers, struct rp_view id)
 
 /* ---- State ----------------------------------------------------------------------------------- */
 
-static void unlist(struct rp_peers *peers, struct slot *slot)
+static void set_listed(struct rp_peers *peers, enum list_kind kind, struct slot *slot,
+                       bool is_listed)
 {
-    if (slot->healthy_index == NOT_LISTED) {
-        return;
+    struct list *list = &peers->lists[kind];
+    uint16_t place = slot->places[kind];
+    if (is_listed && place == NOT_LISTED) {
+        RP_ASSERT(list->count < RP_PEER_COUNT_MAX);
+        slot->places[kind] = (uint16_t)list->count;
+        list->slots[list->count] = slot;
+        list->count += 1;
+    } else if (!is_listed && place != NOT_LISTED) {
+        list->count -= 1;
+        list->slots[place] = list->slots[list->count];
+        list->slots[place]->places[kind] = place;
+        slot->places[kind] = NOT_LISTED;
     }
-    struct slot *last = peers->healthy[peers->healthy_count - 1];
-    peers->healthy[slot->healthy_index] = last;
-    last->healthy_index = slot->healthy_index;
-    slot->healthy_index = NOT_LISTED;
-    peers->healthy_count -= 1;
 }
 
-static void list_if_healthy(struct rp_peers *peers, struct slot *slot)
+static void unlist(struct rp_peers *peers, struct slot *slot)
+{
+    set_listed(peers, LIST_HEALTHY, slot, false);
+    set_listed(peers, LIST_STRANGERS, slot, false);
+}
+
+/* After each change of what is read here. */
+static void update_lists(struct rp_peers *peers, struct slot *slot)
 {
     const struct rp_peer *peer = &slot->peer;
-    if (peer->is_self || peer->state != RP_PEER_HEALTHY || peer->address.length_bytes == 0) {
-        unlist(peers, slot);
-    } else if (slot->healthy_index == NOT_LISTED) {
-        RP_ASSERT(peers->healthy_count < RP_PEER_COUNT_MAX);
-        slot->healthy_index = peers->healthy_count;
-        peers->healthy[peers->healthy_count] = slot;
-        peers->healthy_count += 1;
-    }
+    bool may_be_dialled = !peer->is_self && peer->address.length_bytes != 0;
+    bool is_stranger = !peer->is_reached && !peer->is_greeted && peer->state != RP_PEER_LEAVING;
+    set_listed(peers, LIST_HEALTHY, slot, may_be_dialled && peer->state == RP_PEER_HEALTHY);
+    set_listed(peers, LIST_STRANGERS, slot, may_be_dialled && is_stranger);
 }
 
 static void set_state_text(struct rp_peers *peers, struct slot *slot, struct rp_view text)
@@ -136,7 +162,7 @@ static void set_state_text(struct rp_peers *peers, struct slot *slot, struct rp_
         memcpy(slot->peer.state_text, text.bytes, length);
     }
     slot->peer.state_text[length] = '\0';
-    list_if_healthy(peers, slot);
+    update_lists(peers, slot);
 }
 
 static void set_state(struct rp_peers *peers, struct slot *slot, enum rp_peer_state state)
@@ -157,7 +183,7 @@ static void set_self(struct rp_peers *peers, bool is_self)
     struct slot *slot = slot_of(peers, peers->self_id);
     if (slot != NULL) {
         slot->peer.is_self = is_self;
-        list_if_healthy(peers, slot);
+        update_lists(peers, slot);
     }
 }
 
@@ -191,10 +217,10 @@ static struct slot *make_slot(const struct rp_peers *peers, const struct rp_peer
     if (slot == NULL) {
         return NULL;
     }
-    slot->healthy_index = NOT_LISTED;
+    slot->places[LIST_HEALTHY] = slot->places[LIST_STRANGERS] = NOT_LISTED;
     slot->peer.id = keep_text(slot, &used, record->id);
-    slot->peer.role = keep_text(slot, &used, record->role);
     slot->peer.address = keep_text(slot, &used, record->address);
+    slot->peer.role = keep_text(slot, &used, record->role);
     slot->peer.raft_id = record->raft_id;
     slot->peer.recorded_index = record->recorded_index;
     slot->peer.joined_unix_s = record->joined_unix_s;
@@ -208,6 +234,15 @@ static bool is_same_life(const struct rp_peer *left, const struct rp_peer *right
 {
     return left->joined_unix_s == right->joined_unix_s && left->raft_id == right->raft_id &&
            rp_view_equal(left->address, right->address);
+}
+
+/* The record comes or goes. */
+static void forget_holder(struct rp_peers *peers, const struct slot *slot)
+{
+    if (slot->peer.raft_id == peers->asked_raft_id) {
+        peers->asked_raft_id = 0;
+        peers->raft_id_holder = NULL;
+    }
 }
 
 int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *record)
@@ -229,6 +264,7 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
         return error;
     }
     peers->version += 1;
+    forget_holder(peers, slot);
     enum rp_peer_change change = RP_PEER_ADDED;
     if (former != NULL) {
         bool has_moved = !rp_view_equal(former->peer.address, slot->peer.address);
@@ -247,6 +283,7 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
             slot->has_left = former->has_left;
             slot->peer.stalled_ns = former->peer.stalled_ns;
         }
+        forget_holder(peers, former);
         unlist(peers, former);
     } else {
         peers->born_count += 1;
@@ -268,6 +305,7 @@ bool rp_peers_remove(struct rp_peers *peers, struct rp_view id)
         return false;
     }
     peers->version += 1;
+    forget_holder(peers, slot);
     unlist(peers, slot);
     tell(peers, slot, RP_PEER_REMOVED);
     rp_release(peers->alloc, slot);
@@ -289,6 +327,11 @@ bool rp_peers_heartbeat(struct rp_peers *peers, struct rp_view id, struct rp_vie
     slot->peer.is_reached = true;
     slot->peer.last_heartbeat_ns = now_ns;
     slot->peer.failed_check_count = 0;
+    if (former == RP_PEER_HEALTHY &&
+        rp_view_equal(state, rp_view_text(STATE_NAMES[RP_PEER_HEALTHY]))) {
+        update_lists(peers, slot);
+        return true; /* nearly every heartbeat: no text to keep, nothing to tell */
+    }
     set_state_text(peers, slot, state);
     if (slot->peer.state != former) {
         bool is_healthy = slot->peer.state == RP_PEER_HEALTHY;
@@ -334,6 +377,7 @@ void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view 
     struct slot *slot = slot_of(peers, id);
     if (slot != NULL && rp_view_equal(slot->peer.address, address)) {
         slot->peer.is_reached = is_reached;
+        update_lists(peers, slot);
     }
 }
 
@@ -351,6 +395,7 @@ void rp_peers_greeted(struct rp_peers *peers, struct rp_view id)
     struct slot *slot = slot_of(peers, id);
     if (slot != NULL) {
         slot->peer.is_greeted = true;
+        update_lists(peers, slot);
     }
 }
 
@@ -449,7 +494,7 @@ static bool is_later(const struct rp_peer *left, const struct rp_peer *right)
 
 /* A pod that came back under another name on the same folder has the raft id of its predecessor, which
  * is a member as long as nobody takes it out. Only the last that joined with it runs. */
-const struct rp_peer *rp_peers_get_by_raft_id(const struct rp_peers *peers, uint64_t raft_id)
+static const struct rp_peer *find_by_raft_id(const struct rp_peers *peers, uint64_t raft_id)
 {
     const struct rp_peer *found = NULL;
     size_t cursor = 0;
@@ -461,6 +506,15 @@ const struct rp_peer *rp_peers_get_by_raft_id(const struct rp_peers *peers, uint
     return found;
 }
 
+const struct rp_peer *rp_peers_get_by_raft_id(struct rp_peers *peers, uint64_t raft_id)
+{
+    if (raft_id != peers->asked_raft_id) {
+        peers->asked_raft_id = raft_id;
+        peers->raft_id_holder = find_by_raft_id(peers, raft_id);
+    }
+    return peers->raft_id_holder;
+}
+
 uint64_t rp_peers_version(const struct rp_peers *peers)
 {
     return peers->version;
@@ -470,6 +524,24 @@ const struct rp_peer *rp_peers_next(const struct rp_peers *peers, size_t *cursor
 {
     const struct slot *slot = rp_table_next(&peers->by_id, cursor);
     return slot == NULL ? NULL : &slot->peer;
+}
+
+static int compare_births(const void *left, const void *right)
+{
+    uint64_t left_born = (*(const struct rp_peer *const *)left)->born_sequence;
+    uint64_t right_born = (*(const struct rp_peer *const *)right)->born_sequence;
+    return (left_born > right_born) - (left_born < right_born);
+}
+
+size_t rp_peers_strangers(const struct rp_peers *peers,
+                          const struct rp_peer *strangers_out[RP_PEER_COUNT_MAX])
+{
+    const struct list *list = &peers->lists[LIST_STRANGERS];
+    for (size_t index = 0; index < list->count; index += 1) {
+        strangers_out[index] = &list->slots[index]->peer;
+    }
+    qsort(strangers_out, list->count, sizeof(const struct rp_peer *), compare_births);
+    return list->count;
 }
 
 size_t rp_peers_count(const struct rp_peers *peers)
@@ -498,8 +570,7 @@ size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role)
 /* ---- Candidates ------------------------------------------------------------------------------ */
 
 /* The list in the making, and a set of its addresses, at most half full. */
-#define ADDRESS_SLOTS 2048u
-_Static_assert(ADDRESS_SLOTS >= 2 * RP_PEER_COUNT_MAX, "the set of addresses stays half empty");
+#define ADDRESS_SLOTS_MAX (2 * (RP_PEER_COUNT_MAX + 1))
 
 struct candidate_list {
     const struct rp_candidate_query *query;
@@ -507,7 +578,8 @@ struct candidate_list {
     struct rp_candidate *candidates;
     size_t count;
     size_t max;
-    uint16_t by_address[ADDRESS_SLOTS]; /* 1 + index into candidates, 0 empty */
+    uint16_t *by_address; /* 1 + index into candidates, 0 empty */
+    size_t slot_count;
 };
 
 static bool is_demoted(const struct rp_candidate_query *query, struct rp_view id)
@@ -544,12 +616,12 @@ static rp_time_ns lateness(const struct candidate_list *list, const struct rp_pe
 
 static void add_candidate(struct candidate_list *list, const struct rp_peer *peer, bool is_origin)
 {
-    size_t slot = (size_t)rp_table_hash(peer->address) % ADDRESS_SLOTS;
+    size_t slot = (size_t)((rp_table_hash(peer->address) >> 32) * list->slot_count >> 32);
     while (list->by_address[slot] != 0) {
         if (rp_view_equal(list->candidates[list->by_address[slot] - 1].address, peer->address)) {
             return;
         }
-        slot = (slot + 1) % ADDRESS_SLOTS;
+        slot = slot + 1 == list->slot_count ? 0 : slot + 1;
     }
     if (list->count < list->max) {
         list->candidates[list->count] = (struct rp_candidate){peer->id, peer->address, is_origin};
@@ -627,9 +699,9 @@ static void order_by_zone(const struct rp_peers *peers, bool prefers_near,
                           struct healthy_order *order)
 {
     order->near_count = 0;
-    order->count = peers->healthy_count;
+    order->count = peers->lists[LIST_HEALTHY].count;
     for (size_t index = 0; index < order->count; index += 1) {
-        const struct slot *slot = peers->healthy[index];
+        const struct slot *slot = peers->lists[LIST_HEALTHY].slots[index];
         order->slots[index] = slot;
         if (prefers_near && slot->peer.is_near) {
             order->slots[index] = order->slots[order->near_count];
@@ -691,12 +763,16 @@ size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits 
                            const struct rp_candidate_query *query,
                            struct rp_candidate *candidates_out, size_t max)
 {
+    uint16_t by_address[ADDRESS_SLOTS_MAX];
     struct candidate_list list = {
         .query = query,
         .prefers_responsive = traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY,
         .candidates = candidates_out,
         .max = max,
+        .by_address = by_address,
+        .slot_count = 2 * (peers->lists[LIST_HEALTHY].count + 1), /* and the origin */
     };
+    memset(by_address, 0, list.slot_count * sizeof *by_address);
     const struct rp_peer *origin = askable_origin(peers, traits, query->origin_node_id);
     if (traits->candidates != RP_CANDIDATES_ORIGIN) {
         add_healthy(peers, origin, &list);

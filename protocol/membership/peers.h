@@ -16,6 +16,7 @@
 #define REPLISIM_PROTOCOL_MEMBERSHIP_PEERS_H
 
 #include "protocol/base/types.h"
+#include "protocol/limits.h"
 #include "protocol/release.h"
 
 /* So many intervals without a heartbeat mean something. */
@@ -44,28 +45,30 @@ struct rp_peer_record {
     bool is_bound_fetch;              /* signs fetches and forwards with the second MAC */
 };
 
-/* A known node. Lent: valid until the next change of this node's record. */
+/* A known node. Lent: valid until the next change of this node's record. What each heartbeat needs comes last,
+ * beside the texts. */
 struct rp_peer {
-    struct rp_view id, role, address;
+    struct rp_view role;
     uint64_t raft_id;
     uint64_t former_raft_id; /* that had the name before; 0: none was seen */
     uint64_t recorded_index;
     int64_t joined_unix_s;
-    int64_t left_unix_s; /* its goodbye of this life, as signed; 0: none */
-    bool is_bound_fetch;
-    bool is_self;
-    enum rp_peer_state state;
-    char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
-    bool is_greeted;                             /* this life, at this address (node_health.c) */
-    bool is_reached; /* we talked with it at its present address, and the last dial was answered */
-    bool is_near;    /* in our own zone, as its present address says */
-    /* When a pull last ran into a time-out there; 0: delivered since, or never. */
-    rp_time_ns stalled_ns;
-    bool has_heartbeat;
-    rp_time_ns last_heartbeat_ns; /* monotonic, of the receiving node */
-    uint32_t failed_check_count;
+    int64_t left_unix_s;         /* its goodbye of this life, as signed; 0: none */
     uint64_t born_sequence;      /* order of first registration; never reused */
     uint64_t forward_connection; /* earlier ones bring no command of it any more */
+    /* When a pull last ran into a time-out there; 0: delivered since, or never. */
+    rp_time_ns stalled_ns;
+    char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
+    bool is_bound_fetch;
+    bool is_self;
+    bool is_greeted; /* this life, at this address (node_health.c) */
+    bool is_reached; /* we talked with it at its present address, and the last dial was answered */
+    bool is_near;    /* in our own zone, as its present address says */
+    bool has_heartbeat;
+    enum rp_peer_state state;
+    uint32_t failed_check_count;
+    rp_time_ns last_heartbeat_ns; /* monotonic, of the receiving node */
+    struct rp_view id, address;
 };
 
 enum rp_peer_change {
@@ -165,14 +168,19 @@ void rp_peers_left(struct rp_peers *peers, struct rp_view id, int64_t signed_uni
 
 /* NULL: unknown. */
 const struct rp_peer *rp_peers_get(const struct rp_peers *peers, struct rp_view id);
-/* Of several the last to be recorded: it runs, the others had the folder before. Looks at all of them. */
-const struct rp_peer *rp_peers_get_by_raft_id(const struct rp_peers *peers, uint64_t raft_id);
+/* Of several the last to be recorded: it runs, the others had the folder before. Looks at all of them, unless it
+ * was asked the same before and no record with that raft id has changed. */
+const struct rp_peer *rp_peers_get_by_raft_id(struct rp_peers *peers, uint64_t raft_id);
 /* Another number whenever a record was registered or removed: answers of get_by_raft_id hold as long as it
  * stays the same. */
 uint64_t rp_peers_version(const struct rp_peers *peers);
 /* All records, self included, in birth order: `*cursor` starts at 0; NULL at the end. The registry
  * must not grow meanwhile. */
 const struct rp_peer *rp_peers_next(const struct rp_peers *peers, size_t *cursor);
+/* The others that have an address, are not leaving, and were neither reached nor greeted, in birth order. Returns
+ * how many. Looks at these only. */
+size_t rp_peers_strangers(const struct rp_peers *peers,
+                          const struct rp_peer *strangers_out[RP_PEER_COUNT_MAX]);
 size_t rp_peers_count(const struct rp_peers *peers);
 size_t rp_peers_state_count(const struct rp_peers *peers, enum rp_peer_state state);
 size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role);

@@ -120,7 +120,7 @@ static int init_node(struct rp_node *node, const struct rp_node_options *options
     node->ports = *options->ports;
     node->observer = options->observer;
     node->pool = options->pool;
-    rp_table_init(&node->links, node->ports.alloc);
+    rp_handles_init(&node->links, node->ports.alloc);
     rp_arena_init(&node->scratch, node->ports.alloc);
     rp_buffer_init(&node->frame, node->ports.alloc, RP_FRAME_LENGTH_MAX + 4);
     rp_buffer_init(&node->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
@@ -129,6 +129,9 @@ static int init_node(struct rp_node *node, const struct rp_node_options *options
     node_link_events(node, &node->net_events);
     int error = rp_config_copy(options->config, &node->config);
     if (error == 0) {
+        node->name = rp_view_text(node->config.node_id);
+        node->cluster = rp_view_text(node->config.cluster_name);
+        node->zone = rp_view_text(node->config.zone);
         error = take_role(node);
     }
     if (error == 0) {
@@ -193,7 +196,7 @@ void rp_node_free(struct rp_node *node)
         PARTS[part - 1].clear(node);
     }
     node_stop_clear(node);
-    rp_table_clear(&node->links);
+    rp_handles_clear(&node->links);
     rp_arena_clear(&node->scratch);
     rp_buffer_clear(&node->frame);
     rp_buffer_clear(&node->command);
@@ -349,7 +352,7 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->query_refused_count = node_query_refused_count(node);
     inspection_out->is_missing_any = rp_puller_is_missing_any(node_puller(node));
     inspection_out->is_rescan_due = rp_puller_is_rescan_due(node_puller(node));
-    inspection_out->connection_count = node->link_count;
+    inspection_out->connection_count = node->links.count;
     inspection_out->serve_count = node_serve_count(node);
     inspection_out->request_count = node->call_count;
     inspection_out->kept_count = node_partial_count(node);
@@ -383,7 +386,7 @@ uint64_t rp_node_heard_count(const struct rp_node *node)
 
 size_t rp_node_connection_count(const struct rp_node *node)
 {
-    return node->link_count;
+    return node->links.count;
 }
 
 size_t rp_node_exchange_count(const struct rp_node *node)

@@ -5,11 +5,6 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
 
-static struct rp_view handle_key(const rp_conn *conn)
-{
-    return rp_view_make(conn, sizeof *conn);
-}
-
 void node_link_init(struct node_link *link, struct rp_node *node,
                     const struct node_link_owner *vtable, void *owner)
 {
@@ -22,15 +17,13 @@ void node_link_init(struct node_link *link, struct rp_node *node,
 int node_link_adopt(struct node_link *link, rp_conn conn)
 {
     struct rp_node *node = link->node;
-    link->conn = conn;
-    int error = rp_table_put(&node->links, handle_key(&link->conn), link, NULL);
+    link->conn.number = conn;
+    int error = rp_handles_add(&node->links, &link->conn);
     if (error != 0) {
-        link->conn = 0;
+        link->conn.number = 0;
         node->ports.net.abort(node->ports.net.state, conn);
-        return error;
     }
-    node->link_count += 1;
-    return 0;
+    return error;
 }
 
 int node_link_dial(struct node_link *link, struct rp_view address)
@@ -57,9 +50,8 @@ static void detach(struct node_link *link)
 {
     struct rp_node *node = link->node;
     drop_pieces(link);
-    (void)rp_table_remove(&node->links, handle_key(&link->conn));
-    node->link_count -= 1;
-    link->conn = 0;
+    rp_handles_remove(&node->links, &link->conn);
+    link->conn.number = 0;
 }
 
 static int keep_piece(struct node_link *link, struct rp_chunk chunk)
@@ -88,7 +80,7 @@ int node_link_send(struct node_link *link, struct rp_chunk chunk)
     size_t taken = 0;
     if (node_link_is_drained(link)) {
         const struct rp_net_port *net = &link->node->ports.net;
-        taken = net->send(net->state, link->conn, chunk);
+        taken = net->send(net->state, link->conn.number, chunk);
     }
     if (taken == chunk.length_bytes) {
         return 0;
@@ -102,7 +94,7 @@ size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk)
     if (!node_link_is_open(link)) {
         return chunk.length_bytes;
     }
-    return link->node->ports.net.send(link->node->ports.net.state, link->conn, chunk);
+    return link->node->ports.net.send(link->node->ports.net.state, link->conn.number, chunk);
 }
 
 int node_link_send_view(struct node_link *link, struct rp_view bytes)
@@ -124,14 +116,14 @@ int node_link_send_view(struct node_link *link, struct rp_view bytes)
 void node_link_pause(struct node_link *link, bool is_paused)
 {
     if (node_link_is_open(link) && !link->node->is_dead) {
-        link->node->ports.net.pause(link->node->ports.net.state, link->conn, is_paused);
+        link->node->ports.net.pause(link->node->ports.net.state, link->conn.number, is_paused);
     }
 }
 
 void node_link_close(struct node_link *link)
 {
     if (node_link_is_open(link)) {
-        rp_conn conn = link->conn;
+        rp_conn conn = link->conn.number;
         detach(link);
         if (!link->node->is_dead) {
             link->node->ports.net.close(link->node->ports.net.state, conn);
@@ -142,7 +134,7 @@ void node_link_close(struct node_link *link)
 void node_link_abort(struct node_link *link)
 {
     if (node_link_is_open(link)) {
-        rp_conn conn = link->conn;
+        rp_conn conn = link->conn.number;
         detach(link);
         if (!link->node->is_dead) {
             link->node->ports.net.abort(link->node->ports.net.state, conn);
@@ -154,7 +146,7 @@ void node_link_abort(struct node_link *link)
 
 static struct node_link *find(struct rp_node *node, rp_conn conn)
 {
-    return rp_table_get(&node->links, handle_key(&conn));
+    return (struct node_link *)rp_handles_find(&node->links, conn);
 }
 
 static void on_accepted(void *context, rp_conn conn)
@@ -190,7 +182,7 @@ static bool push_pieces(struct node_link *link)
     const struct rp_net_port *net = &link->node->ports.net;
     while (link->first != NULL) {
         struct node_link_piece *piece = link->first;
-        size_t taken = net->send(net->state, link->conn, piece->chunk);
+        size_t taken = net->send(net->state, link->conn.number, piece->chunk);
         if (taken < piece->chunk.length_bytes) {
             piece->chunk = rp_chunk_slice(piece->chunk, taken, piece->chunk.length_bytes - taken);
             return false;
@@ -243,11 +235,11 @@ void node_link_events(struct rp_node *node, struct rp_net_events *events_out)
 /* ---- Exchanges ------------------------------------------------------------------------------- */
 
 struct node_exchange {
-    struct rp_node *node;
     struct node_link link;
+    struct rp_node *node;
     struct rp_timer timer;
     struct rp_frame_reader reader;
-    struct rp_block *frame; /* owned */
+    struct rp_block *frame; /* owned, until it is sent */
     rp_time_ns reply_timeout_ns;
     bool is_close_awaited;
     int dial_error;
@@ -255,6 +247,7 @@ struct node_exchange {
     void (*let_go)(void *owner);
     void *owner;
     struct node_exchange *previous, *next;
+    max_align_t owner_memory[];
 };
 
 static void destroy(struct node_exchange *exchange)
@@ -290,6 +283,8 @@ static void on_exchange_connected(void *owner, int error)
     struct node_exchange *exchange = owner;
     if (error == 0) {
         error = node_link_send(&exchange->link, rp_chunk_of(exchange->frame));
+        rp_block_release(exchange->frame);
+        exchange->frame = NULL;
     }
     if (error == 0 && exchange->reply_timeout_ns != 0) {
         node_arm_after(exchange->node, &exchange->timer, exchange->reply_timeout_ns);
@@ -341,7 +336,8 @@ static int copy_frame(struct node_exchange *exchange, struct rp_view frame)
 
 int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *spec)
 {
-    struct node_exchange *exchange = rp_allocate_zeroed(node->ports.alloc, sizeof *exchange);
+    struct node_exchange *exchange =
+        rp_allocate_zeroed(node->ports.alloc, sizeof *exchange + spec->owner_bytes);
     if (exchange == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -358,6 +354,9 @@ int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *s
     if (error != 0) {
         rp_release(node->ports.alloc, exchange);
         return error;
+    }
+    if (spec->owner_bytes != 0) {
+        exchange->owner = *spec->owner_out = exchange->owner_memory;
     }
     enlist(exchange);
     exchange->dial_error = node_link_dial(&exchange->link, spec->address);

@@ -4,6 +4,7 @@
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_CONNECTION_H
 #define REPLISIM_PROTOCOL_NODE_NODE_CONNECTION_H
 
+#include "protocol/base/handles.h"
 #include "protocol/ports.h"
 #include "protocol/wire/frame.h"
 
@@ -23,8 +24,8 @@ struct node_link_piece {
 };
 
 struct node_link {
+    struct rp_handle conn; /* first; its number is an rp_conn, 0: closed */
     struct rp_node *node;
-    rp_conn conn; /* 0: closed */
     const struct node_link_owner *vtable;
     void *owner;
     struct node_link_piece *first, *last; /* not yet taken */
@@ -44,7 +45,7 @@ size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk);
 RP_MUST_USE int node_link_send_view(struct node_link *link, struct rp_view bytes);
 static inline bool node_link_is_open(const struct node_link *link)
 {
-    return link->conn != 0;
+    return link->conn.number != 0;
 }
 static inline bool node_link_is_drained(const struct node_link *link)
 {
@@ -71,6 +72,10 @@ struct node_exchange_spec {
     /* Instead of `done`, when it is cancelled: frees what the owner holds. May be NULL. */
     void (*let_go)(void *owner);
     void *owner;
+    /* Not 0: the owner is so many bytes that live and end with the exchange. The caller fills them after the
+     * begin, through `*owner_out`. */
+    size_t owner_bytes;
+    void **owner_out;
 };
 
 /* Errors: RP_ERR_NOMEM; those of a dial come through `done`. */

@@ -70,6 +70,7 @@ struct rp_node {
     struct rp_manifest *manifest;
     struct rp_peers *peers; /* kept by membership */
     bool is_joined;
+    struct rp_view name, cluster, zone; /* borrowed from `config` */
     struct rp_view
         alias; /* empty, or the name that it goes by from now on; borrowed from membership */
     struct rp_presence *presence;                        /* which files are here */
@@ -80,8 +81,7 @@ struct rp_node {
     struct rp_buffer command;                            /* one outgoing command at a time */
     struct rp_buffer part_name;                          /* for one call */
 
-    struct rp_table links; /* rp_conn -> node_link */
-    size_t link_count;
+    struct rp_handles links; /* of struct node_link */
     struct node_exchange *exchanges;
     size_t exchange_count;
     struct node_call *calls; /* store calls in flight */
@@ -172,11 +172,11 @@ static inline struct rp_consensus_status node_consensus_status(const struct rp_n
 
 static inline struct rp_view node_id(const struct rp_node *node)
 {
-    return node->alias.length_bytes != 0 ? node->alias : rp_view_text(node->config.node_id);
+    return node->alias.length_bytes != 0 ? node->alias : node->name;
 }
 static inline struct rp_view node_cluster(const struct rp_node *node)
 {
-    return rp_view_text(node->config.cluster_name);
+    return node->cluster;
 }
 
 static inline void node_see(struct rp_node *node, const struct rp_observation *observation)

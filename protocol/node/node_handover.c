@@ -249,11 +249,10 @@ static void on_let_go(void *owner)
 
 /* In the order in which they became known. The health of a peer that has gone is told late, so one that
  * answered no dial is left out as long as others answer. */
-static const struct rp_peer *next_peer(struct node_handover *handover)
+static const struct rp_peer *next_peer(struct node_handover *handover, size_t *cursor)
 {
-    size_t cursor = 0;
     const struct rp_peer *peer;
-    while ((peer = rp_peers_next(handover->node->peers, &cursor)) != NULL) {
+    while ((peer = rp_peers_next(handover->node->peers, cursor)) != NULL) {
         if (peer->is_self || peer->state != RP_PEER_HEALTHY || peer->address.length_bytes == 0 ||
             peer->born_sequence < handover->born_sequence) {
             continue;
@@ -393,8 +392,10 @@ static void go_on(struct node_handover *handover)
         return;
     }
     bool is_first = handover->asked_count == 0;
+    size_t cursor = 0;
     const struct rp_peer *peer;
-    while (!(is_first && handover->asked_count > 0) && (peer = next_peer(handover)) != NULL) {
+    while (!(is_first && handover->asked_count > 0) &&
+           (peer = next_peer(handover, &cursor)) != NULL) {
         ask(handover, peer);
     }
     if (handover->open_count == 0) {

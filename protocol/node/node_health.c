@@ -11,12 +11,6 @@ struct heartbeat_target {
     uint8_t bytes[]; /* id, then address */
 };
 
-static void let_go_target(void *owner)
-{
-    struct heartbeat_target *target = owner;
-    rp_release(target->node->ports.alloc, target);
-}
-
 /* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
 static void note_refusal(struct rp_node *node, struct rp_view id)
 {
@@ -36,16 +30,15 @@ static void note_refusal(struct rp_node *node, struct rp_view id)
  * more. */
 static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
 {
-    struct rp_view own_zone = rp_view_text(node->config.zone);
     struct rp_message message;
-    if (own_zone.length_bytes == 0) {
+    if (node->zone.length_bytes == 0) {
         return false;
     }
     rp_arena_reset(&node->scratch);
     return rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
                0 &&
            message.type == RP_MSG_HEARTBEAT_ACK &&
-           rp_view_equal(message.as.heartbeat_ack.zone, own_zone);
+           rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
 }
 
 /* wire.md 5.2: any frame shows that the peer can be reached; only the zone is read from it. */
@@ -65,25 +58,20 @@ static void on_heartbeat_done(void *owner, int error, const struct rp_frame *rep
     }
     NODE_SEE(node, .kind = RP_SEE_HEARTBEAT, .error = error, .peer_id = id,
              .peer_address = address);
-    bool is_greeting = target->is_greeting;
-    let_go_target(target);
-    if (is_greeting) {
+    if (target->is_greeting) {
         node_greeting_answered(node);
     }
 }
 
-static struct heartbeat_target *make_target(struct rp_node *node, const struct rp_peer *peer)
+static void fill_target(struct heartbeat_target *target, struct rp_node *node,
+                        const struct rp_peer *peer, bool is_greeting)
 {
-    size_t size = peer->id.length_bytes + peer->address.length_bytes;
-    struct heartbeat_target *target = rp_allocate(node->ports.alloc, sizeof *target + size);
-    if (target != NULL) {
-        target->node = node;
-        target->id_bytes = peer->id.length_bytes;
-        target->address_bytes = peer->address.length_bytes;
-        memcpy(target->bytes, peer->id.bytes, peer->id.length_bytes);
-        memcpy(target->bytes + target->id_bytes, peer->address.bytes, target->address_bytes);
-    }
-    return target;
+    target->node = node;
+    target->id_bytes = peer->id.length_bytes;
+    target->address_bytes = peer->address.length_bytes;
+    target->is_greeting = is_greeting;
+    memcpy(target->bytes, peer->id.bytes, peer->id.length_bytes);
+    memcpy(target->bytes + target->id_bytes, peer->address.bytes, target->address_bytes);
 }
 
 int node_heartbeat_encode(struct rp_node *node, bool is_leaving, struct rp_view *frame_out)
@@ -115,23 +103,22 @@ static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, boo
     if (node_heartbeat_encode(node, false, &frame) != 0) {
         return;
     }
-    struct heartbeat_target *target = make_target(node, peer);
-    if (target == NULL) {
-        return;
-    }
+    void *target;
     struct node_exchange_spec spec = {
         .address = peer->address,
         .frame = frame,
         .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .done = on_heartbeat_done,
-        .let_go = let_go_target,
-        .owner = target,
+        .owner_bytes = offsetof(struct heartbeat_target, bytes) + peer->id.length_bytes +
+                       peer->address.length_bytes,
+        .owner_out = &target,
     };
-    target->is_greeting = is_greeting;
     if (node_exchange_begin(node, &spec) != 0) {
-        rp_release(node->ports.alloc, target);
-    } else if (is_greeting) {
+        return;
+    }
+    fill_target(target, node, peer, is_greeting);
+    if (is_greeting) {
         node_greeting_sent(node);
     }
 }
@@ -151,14 +138,12 @@ static void send_heartbeats(struct rp_node *node)
  * checks: after years of rotations there may be many. */
 void node_health_greet(struct rp_node *node)
 {
+    const struct rp_peer *strangers[RP_PEER_COUNT_MAX];
     node_greetings_begin(node);
-    size_t cursor = 0;
-    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (!peer->is_self && !peer->is_reached && !peer->is_greeted &&
-            peer->state != RP_PEER_LEAVING && peer->address.length_bytes != 0) {
-            rp_peers_greeted(node->peers, peer->id);
-            send_heartbeat(node, peer, true);
-        }
+    size_t count = rp_peers_strangers(node->peers, strangers);
+    for (size_t index = 0; index < count; index += 1) {
+        rp_peers_greeted(node->peers, strangers[index]->id);
+        send_heartbeat(node, strangers[index], true);
     }
 }
 
@@ -276,7 +261,7 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);
-        message.as.heartbeat_ack.zone = rp_view_text(node->config.zone);
+        message.as.heartbeat_ack.zone = node->zone;
         if (heartbeat->is_leaving) {
             node_handover_answer(node, &message.as.heartbeat_ack);
         }

@@ -16,6 +16,7 @@ replisim_add_test(protocol.flush_note SOURCES test_flush_note.c LINK replisim_pr
 replisim_add_test(protocol.forward_client SOURCES test_forward_client.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.forward_server SOURCES test_forward_server.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.frame SOURCES test_frame.c LINK replisim_protocol LABELS unit)
+replisim_add_test(protocol.handles SOURCES test_handles.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.hasher SOURCES test_hasher.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.json SOURCES test_json.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.manifest SOURCES test_manifest.c ../lib/manifest_bench.c LINK replisim_protocol LABELS unit)

@@ -103,6 +103,71 @@ static bool is_found(size_t index, const char *id)
     return rp_view_equal(found[index].node_id, rp_view_text(id));
 }
 
+/* ---- Tests: what is kept agrees with a look at all ------------------------------------------- */
+
+static uint32_t draw(uint64_t *state, uint32_t bound)
+{
+    *state = *state * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return (uint32_t)(*state >> 33) % bound;
+}
+
+/* One of all the calls that change a record. */
+static void change_at_random(uint64_t *state, uint64_t step)
+{
+    static const char *const IDS[] = {"self", "a", "b", "c", "d", "e", "f", "g"};
+    static const char *const ADDRESSES[] = {"", "x:1", "y:1"};
+    static const char *const STATES[] = {"healthy", "healthy", "joining", "leaving", "odd"};
+    struct rp_peer_record record = {.recorded_index = step};
+    record.id = rp_view_text(IDS[draw(state, 8)]);
+    record.address = rp_view_text(ADDRESSES[draw(state, 3)]);
+    record.state = rp_view_text(STATES[draw(state, 5)]);
+    record.raft_id = draw(state, 4);
+    switch (draw(state, 12)) {
+    case 0: (void)rp_peers_remove(peers, record.id); break;
+    case 1: (void)rp_peers_heartbeat(peers, record.id, record.state, step * RP_NS_PER_S); break;
+    case 2: rp_peers_reached(peers, record.id, record.address, true); break;
+    case 3: rp_peers_reached(peers, record.id, record.address, false); break;
+    case 4: rp_peers_greeted(peers, record.id); break;
+    case 5: rp_peers_gone(peers, record.id); break;
+    case 6: rp_peers_left(peers, record.id, 1); break;
+    case 7: rp_peers_rename_self(peers, record.id); break;
+    case 8: tick(step); break;
+    default: ck_assert_int_eq(rp_peers_register(peers, &record), 0);
+    }
+    story[0] = '\0';
+}
+
+START_TEST(strangers_and_holders_agree_with_a_walk)
+{
+    static const struct rp_peer *strangers[RP_PEER_COUNT_MAX];
+    uint64_t state = 1;
+    size_t stranger_total = 0;
+    for (uint64_t step = 1; step < 5000; step += 1) {
+        change_at_random(&state, step);
+        uint64_t raft_id = step / 50 % 4;
+        const struct rp_peer *holder = NULL;
+        size_t count = rp_peers_strangers(peers, strangers), walked_count = 0, cursor = 0;
+        bool is_same = true;
+        for (const struct rp_peer *peer; (peer = rp_peers_next(peers, &cursor)) != NULL;) {
+            if (!peer->is_self && !peer->is_reached && !peer->is_greeted &&
+                peer->state != RP_PEER_LEAVING && peer->address.length_bytes != 0) {
+                is_same = is_same && strangers[walked_count] == peer;
+                walked_count += 1;
+            }
+            if (raft_id != 0 && peer->raft_id == raft_id &&
+                (holder == NULL || peer->recorded_index > holder->recorded_index)) {
+                holder = peer;
+            }
+        }
+        ck_assert_msg(is_same && walked_count == count &&
+                          rp_peers_get_by_raft_id(peers, raft_id) == holder,
+                      "step %d", (int)step);
+        stranger_total += count;
+    }
+    ck_assert_uint_gt(stranger_total, 5000);
+}
+END_TEST
+
 /* ---- Tests: registry ------------------------------------------------------------------------- */
 
 /* TestRegistry: register, get, unregister, counts; in birth order, self included. */
@@ -672,6 +737,7 @@ int main(void)
     Suite *suite = suite_create("protocol.peers");
     TCase *tc = tcase_create("peers");
     tcase_add_checked_fixture(tc, setup, teardown);
+    tcase_add_test(tc, strangers_and_holders_agree_with_a_walk);
     tcase_add_test(tc, registered_nodes_are_found_until_removed);
     tcase_add_test(tc, last_to_join_has_the_raft_id);
     tcase_add_test(tc, last_to_be_recorded_has_the_raft_id);

@@ -1,0 +1,83 @@
+#include "protocol/base/handles.h"
+
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+
+#define CHAIN_COUNT_MIN ((size_t)16)
+#define GOLDEN_RATIO    UINT64_C(0x9e3779b97f4a7c15) /* of 2^64 */
+
+void rp_handles_init(struct rp_handles *handles, const struct rp_alloc *alloc)
+{
+    *handles = (struct rp_handles){.alloc = alloc};
+}
+
+void rp_handles_clear(struct rp_handles *handles)
+{
+    rp_release(handles->alloc, handles->chains);
+    rp_handles_init(handles, handles->alloc);
+}
+
+/* The top bits of the product depend on every bit of the number. */
+static struct rp_handle **chain_of(const struct rp_handles *handles, uint64_t number)
+{
+    return &handles->chains[(number * GOLDEN_RATIO >> 32) * handles->chain_count >> 32];
+}
+
+static void put(struct rp_handles *handles, struct rp_handle *handle)
+{
+    struct rp_handle **chain = chain_of(handles, handle->number);
+    handle->next = *chain;
+    *chain = handle;
+}
+
+static int grow(struct rp_handles *handles)
+{
+    struct rp_handles grown = *handles;
+    grown.chain_count = handles->chain_count == 0 ? CHAIN_COUNT_MIN : 2 * handles->chain_count;
+    grown.chains =
+        rp_allocate_zeroed(handles->alloc, grown.chain_count * sizeof(struct rp_handle *));
+    if (grown.chains == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    for (size_t index = 0; index < handles->chain_count; index += 1) {
+        for (struct rp_handle *handle = handles->chains[index], *next; handle != NULL;
+             handle = next) {
+            next = handle->next;
+            put(&grown, handle);
+        }
+    }
+    rp_release(handles->alloc, handles->chains);
+    *handles = grown;
+    return 0;
+}
+
+/* There are twice as many chains as entries, since every entry that a search passes lies elsewhere in memory. */
+int rp_handles_add(struct rp_handles *handles, struct rp_handle *handle)
+{
+    if (2 * handles->count >= handles->chain_count && grow(handles) != 0) {
+        return RP_ERR_NOMEM;
+    }
+    put(handles, handle);
+    handles->count += 1;
+    return 0;
+}
+
+void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
+{
+    struct rp_handle **place = chain_of(handles, handle->number);
+    while (*place != handle) {
+        RP_ASSERT(*place != NULL);
+        place = &(*place)->next;
+    }
+    *place = handle->next;
+    handles->count -= 1;
+}
+
+struct rp_handle *rp_handles_find(const struct rp_handles *handles, uint64_t number)
+{
+    struct rp_handle *handle = handles->count == 0 ? NULL : *chain_of(handles, number);
+    while (handle != NULL && handle->number != number) {
+        handle = handle->next;
+    }
+    return handle;
+}

@@ -1,0 +1,30 @@
+/* Finds structs by a number, such as the handle of a connection. Each struct embeds its entry, so a search reads
+ * one pointer and then the struct that it wants anyway. There is no order, and so no walk. */
+#ifndef REPLISIM_PROTOCOL_BASE_HANDLES_H
+#define REPLISIM_PROTOCOL_BASE_HANDLES_H
+
+#include "protocol/base/types.h"
+
+struct rp_handle {
+    uint64_t number;        /* unchanged while it is in a table */
+    struct rp_handle *next; /* in its chain */
+};
+
+struct rp_handles {
+    const struct rp_alloc *alloc; /* borrowed */
+    struct rp_handle **chains;    /* owned; the entries are borrowed */
+    size_t chain_count;           /* a power of two, or 0 */
+    size_t count;
+};
+
+void rp_handles_init(struct rp_handles *handles, const struct rp_alloc *alloc);
+void rp_handles_clear(struct rp_handles *handles); /* frees; the table may be used again */
+
+/* Its number is not in the table. Errors: RP_ERR_NOMEM; nothing changed then. */
+RP_MUST_USE int rp_handles_add(struct rp_handles *handles, struct rp_handle *handle);
+/* It is in the table. */
+void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle);
+/* NULL: absent. */
+struct rp_handle *rp_handles_find(const struct rp_handles *handles, uint64_t number);
+
+#endif
