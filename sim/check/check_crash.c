@@ -23,21 +23,30 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
+static bool is_missing(struct check_pod *pod, struct rp_view path)
+{
+    const struct rp_file_entry *entry = check_entry(pod, path);
+    return entry != NULL && !check_store_holds(pod, path, entry->sha256);
+}
+
 /* A record of damage goes when the node judges the path; one from between the lives that is still
- * there at rest was never looked at. */
+ * there at rest was never looked at. The first of them is named. */
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
+    const struct sim_path *first = NULL;
     (void)rest;
-    size_t cursor = 0;
-    const struct check_damage *damage;
-    while (check_has_catchup(pod) && (damage = rp_table_next(&pod->damages, &cursor)) != NULL) {
-        const struct rp_file_entry *entry = check_entry(pod, damage->path);
-        if (damage->is_by_crash && damage->is_earlier && entry != NULL &&
-            !check_store_holds(pod, damage->path, entry->sha256)) {
-            check_violate(pod, SIM_PROP_CRASH_DURABLE, "rest/not-noticed",
-                          "%.*s was lost in the crash, and the restarted node has not noticed",
-                          CHECK_TEXT(damage->path));
+    for (uint32_t number = 0; number < pod->damage_max; number += 1) {
+        const struct check_damage *damage = &pod->damages[number];
+        if (damage->is_by_crash && damage->is_earlier &&
+            (first == NULL || damage->rank < pod->damages[first->number].rank)) {
+            const struct sim_path *path = sim_paths_at(pod->checks->paths, number);
+            first = is_missing(pod, path->text) ? path : first;
         }
+    }
+    if (first != NULL && check_has_catchup(pod)) {
+        check_violate(pod, SIM_PROP_CRASH_DURABLE, "rest/not-noticed",
+                      "%.*s was lost in the crash, and the restarted node has not noticed",
+                      CHECK_TEXT(first->text));
     }
 }
 

@@ -28,7 +28,7 @@ void check_delete_vanished(struct check_pod *pod, struct rp_view path,
 /* Ignore files that the scenario put back by hand after their deletion. */
 static bool is_put_back(const struct check_pod *pod, const struct sim_truth_file *file)
 {
-    const struct check_damage *damage = rp_table_get(&pod->damages, file->path);
+    const struct check_damage *damage = check_store_damage(pod, file->path);
     return damage != NULL && damage->is_put && damage->at_ns >= file->delete_ns;
 }
 

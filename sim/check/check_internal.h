@@ -146,8 +146,9 @@ struct check_path {
 
 /* Content that was changed behind the node's back. */
 struct check_damage {
-    struct rp_view path;
     rp_time_ns at_ns;
+    uint32_t
+        rank; /* among those of the pod, by when each was first noted, from 1; 0: there is none */
     bool is_by_crash; /* between two lives, the first of which was killed */
     bool is_put;      /* a hand put the file there */
     bool is_earlier;  /* before the present life began */
@@ -176,11 +177,13 @@ struct check_pod {
     struct check_life life;
     struct sim_alloc_scope memory; /* of this life */
     void *life_state[CHECKER_COUNT], *state[CHECKER_COUNT];
-    struct rp_table damages; /* check_store.c: -> struct check_damage */
-    bool was_killed;         /* the last life that ended */
-    rp_time_ns ended_ns;     /* when it did */
-    bool was_ready;          /* in this life */
-    bool is_check_resumed;   /* the last one never was */
+    struct check_damage *damages; /* check_store.c: by number of the path */
+    size_t damage_max;
+    uint32_t damage_rank;  /* the last that was given */
+    bool was_killed;       /* the last life that ended */
+    rp_time_ns ended_ns;   /* when it did */
+    bool was_ready;        /* in this life */
+    bool is_check_resumed; /* the last one never was */
 };
 
 struct sim_checks {
@@ -269,6 +272,8 @@ void check_pull_called(struct check_pod *pod, enum sim_store_call call, struct r
 
 void check_store_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                          const struct sim_content *content, bool is_by_node);
+/* NULL: none is noted. Valid until the next one is. */
+struct check_damage *check_store_damage(const struct check_pod *pod, struct rp_view path);
 void check_store_damaged(struct check_pod *pod, struct rp_view path);
 void check_store_restored(struct check_pod *pod);
 /* Damaged on purpose in this life, and not judged by the node since. */

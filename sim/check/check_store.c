@@ -4,10 +4,29 @@
 
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
 
+struct check_damage *check_store_damage(const struct check_pod *pod, struct rp_view path)
+{
+    uint32_t number = check_path_number(pod, path);
+    return number < pod->damage_max && pod->damages[number].rank != 0 ? &pod->damages[number]
+                                                                      : NULL;
+}
+
+static void damage_forget(struct check_damage *damage)
+{
+    if (damage != NULL) {
+        *damage = (struct check_damage){0};
+    }
+}
+
 static struct check_damage *damage_note(struct check_pod *pod, struct rp_view path)
 {
-    struct check_damage *damage =
-        check_record(&pod->damages, pod->checks->alloc, path, sizeof *damage);
+    size_t number = check_path_number(pod, path);
+    pod->damages = sim_dense_reserve(pod->checks->alloc, pod->damages, &pod->damage_max, number + 1,
+                                     sizeof *pod->damages);
+    struct check_damage *damage = &pod->damages[number];
+    if (damage->rank == 0) {
+        damage->rank = ++pod->damage_rank;
+    }
     damage->at_ns = check_now(pod->checks);
     damage->is_by_crash = !pod->life.is_open && pod->was_killed;
     damage->is_put = damage->is_earlier = false;
@@ -22,16 +41,14 @@ void check_store_damaged(struct check_pod *pod, struct rp_view path)
 /* What a snapshot brings back is the node's own, and nothing that a hand has put there. */
 void check_store_restored(struct check_pod *pod)
 {
-    size_t cursor = 0;
-    struct check_damage *damage;
-    while ((damage = rp_table_next(&pod->damages, &cursor)) != NULL) {
-        damage->is_put = false;
+    for (size_t number = 0; number < pod->damage_max; number += 1) {
+        pod->damages[number].is_put = false;
     }
 }
 
 bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path)
 {
-    const struct check_damage *damage = rp_table_get(&pod->damages, path);
+    const struct check_damage *damage = check_store_damage(pod, path);
     return damage != NULL && !damage->is_earlier;
 }
 
@@ -40,14 +57,13 @@ bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path)
  * stay. */
 static void life_begins(struct check_pod *pod)
 {
-    size_t cursor = 0;
-    struct check_damage *damage;
     pod->is_check_resumed = !pod->was_ready;
     pod->was_ready = false;
-    while ((damage = rp_table_next(&pod->damages, &cursor)) != NULL) {
+    for (size_t number = 0; number < pod->damage_max; number += 1) {
+        struct check_damage *damage = &pod->damages[number];
         damage->is_earlier = true;
         if (!damage->is_by_crash && !damage->is_put && !pod->is_check_resumed) {
-            check_forget(&pod->damages, damage->path);
+            damage_forget(damage);
         }
     }
 }
@@ -69,7 +85,7 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
  * also take a file for checked that this one had read, and looks at it once it is ready (behaviour.md 7.3). */
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_damage *damage = rp_table_get(&pod->damages, seen->path);
+    struct check_damage *damage = check_store_damage(pod, seen->path);
     if (damage == NULL) {
         return;
     }
@@ -81,7 +97,7 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     rp_time_ns began_ns =
         record != NULL && record->pulls != NULL ? record->pulls->began_ns : check_now(pod->checks);
     if (damage->at_ns < began_ns) {
-        check_forget(&pod->damages, seen->path);
+        damage_forget(damage);
     }
 }
 
@@ -194,7 +210,7 @@ void check_store_visible(struct check_pod *pod, struct rp_view path, struct rp_v
         damage_note(pod, path)->is_put = true;
         return;
     }
-    check_forget(&pod->damages, path);
+    damage_forget(check_store_damage(pod, path));
     if (sha256.length_bytes ==
         0) { /* a plain file, renamed: the store does not know what it is for */
         sha256 = published_hash(pod, path);

@@ -116,7 +116,8 @@ enum signature {
     SIGNED_WHOLE  /* and it is this one */
 };
 
-/* What is kept for SIGNED. The two functions below make of it what is kept for the others. */
+/* What is kept for SIGNED. The two functions below make of it what is kept for the others. They leave its lower half,
+ * so that all three lie side by side in a set. */
 static uint64_t signed_of(const struct check_pod *pod, const struct rp_observation *seen,
                           struct rp_view signer, uint64_t secret)
 {
@@ -127,13 +128,13 @@ static uint64_t signed_of(const struct check_pod *pod, const struct rp_observati
 
 static uint64_t bound_of(uint64_t hash)
 {
-    return ~hash;
+    return hash ^ (UINT64_C(1) << 32);
 }
 
 static uint64_t whole_of(uint64_t hash, const struct rp_observation *seen, struct rp_view addressee)
 {
     uint64_t numbers[2] = {mix(addressee, 0), seen->value2};
-    return mix(rp_view_make(numbers, sizeof numbers), hash);
+    return hash ^ ((mix(rp_view_make(numbers, sizeof numbers), hash) | 2) << 32);
 }
 
 /* Heartbeats of a large cluster are too many to be kept; it is never smaller again. */

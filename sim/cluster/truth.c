@@ -31,6 +31,7 @@ struct sim_truth {
     struct sim_dense versions; /* version_record, owned: in the order in which they were made */
     struct sim_dense files;    /* file_record, owned: in the order of first commit */
     size_t version_count, file_count;
+    bool has_sources;                    /* some version was made from others */
     struct sim_dense latest_of, file_of; /* the same by number of the path; borrowed */
     struct sim_alloc_scope rows;         /* all of them, and who holds them */
     struct rp_view command;              /* that is being applied; empty: none */
@@ -139,6 +140,7 @@ static void give_rows(struct sim_truth *truth, struct version_record *record,
         sources[count] = source;
         count += source != NULL;
     }
+    truth->has_sources = truth->has_sources || count != 0;
     sim_rows_begin(alloc, &record->version, sources, count);
     rp_release(alloc, (void *)sources);
 }
@@ -196,7 +198,7 @@ bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
 
 bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
 {
-    const struct version_record *record = latest_of(truth, path);
+    const struct version_record *record = truth->has_sources ? latest_of(truth, path) : NULL;
     while (record != NULL && !sim_rows_are_shared(&record->version)) {
         record = record->former;
     }

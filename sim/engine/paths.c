@@ -4,16 +4,13 @@
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc)
 {
+    *paths = (struct sim_paths){0};
     rp_table_init(&paths->table, alloc);
-    paths->last = NULL;
 }
 
 void sim_paths_clear(struct sim_paths *paths)
 {
-    size_t cursor = 0;
-    for (void *path; (path = rp_table_next(&paths->table, &cursor)) != NULL;) {
-        rp_release(paths->table.alloc, path);
-    }
+    sim_dense_release_all(paths->table.alloc, &paths->by_number);
     rp_table_clear(&paths->table);
     paths->last = NULL;
 }
@@ -28,7 +25,15 @@ static const struct sim_path *add(struct sim_paths *paths, struct rp_view text)
     path->text = rp_view_make(path + 1, text.length_bytes);
     path->number = (uint32_t)rp_table_count(&paths->table);
     RP_ASSERT(rp_table_put(&paths->table, path->text, path, NULL) == 0);
+    sim_dense_put(paths->table.alloc, &paths->by_number, path->number, path);
     return path;
+}
+
+const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
+{
+    paths->last = sim_dense_get(&paths->by_number, number);
+    RP_ASSERT(paths->last != NULL);
+    return paths->last;
 }
 
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)

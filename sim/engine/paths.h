@@ -7,6 +7,7 @@
 #define REPLISIM_SIM_ENGINE_PATHS_H
 
 #include "protocol/base/table.h"
+#include "sim/engine/dense.h"
 
 /* Lives as long as all paths. */
 struct sim_path {
@@ -16,11 +17,15 @@ struct sim_path {
 
 struct sim_paths {
     struct rp_table table;       /* text -> struct sim_path, owned */
+    struct sim_dense by_number;  /* the same */
     const struct sim_path *last; /* that was asked for; NULL: none yet */
 };
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc);
 void sim_paths_clear(struct sim_paths *paths);
+
+/* The path that has this number; there must be one. */
+const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number);
 
 /* For sim_paths_get. */
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text);

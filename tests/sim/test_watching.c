@@ -51,7 +51,8 @@ START_TEST(a_path_keeps_the_number_that_it_got_first)
             known[key] = path;
         }
         ck_assert(path == known[key] && rp_view_equal(path->text, rp_view_text(text)) &&
-                  sim_paths_get(&paths, path->text) == path);
+                  sim_paths_get(&paths, path->text) == path &&
+                  sim_paths_at(&paths, path->number) == path);
     }
     sim_paths_clear(&paths);
     ck_assert_ptr_null(memory.blocks);
