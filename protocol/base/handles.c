@@ -4,7 +4,6 @@
 #include "protocol/base/panic.h"
 
 #define CHAIN_COUNT_MIN ((size_t)16)
-#define GOLDEN_RATIO    UINT64_C(0x9e3779b97f4a7c15) /* of 2^64 */
 
 void rp_handles_init(struct rp_handles *handles, const struct rp_alloc *alloc)
 {
@@ -17,10 +16,11 @@ void rp_handles_clear(struct rp_handles *handles)
     rp_handles_init(handles, handles->alloc);
 }
 
-/* The top bits of the product depend on every bit of the number. */
+/* Ports keep their connections in arrays, and the lower bits of a handle are its place there. So these bits seldom
+ * collide, and the few places that are used again and again stay in the cache. */
 static struct rp_handle **chain_of(const struct rp_handles *handles, uint64_t number)
 {
-    return &handles->chains[(number * GOLDEN_RATIO >> 32) * handles->chain_count >> 32];
+    return &handles->chains[number & (handles->chain_count - 1)];
 }
 
 static void put(struct rp_handles *handles, struct rp_handle *handle)
