@@ -6,9 +6,6 @@
 
 /* State for a life of a pod. */
 struct budget {
-    uint64_t received_bytes;
-    rp_time_ns window_end_ns;
-    uint64_t step_count, piece_count; /* in this window; pieces: from the network */
     uint64_t walk_entries, walk_offered, walk_registered;
     rp_time_ns walk_began_ns;
 };
@@ -19,20 +16,18 @@ struct budget {
  * grow), or what has truly come in, or is known by the log. */
 static uint64_t allocation_bound(struct check_pod *pod)
 {
-    const struct budget *budget = pod->life_state[CHECK_BUDGET];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
-    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * budget->received_bytes + 64 * files;
+    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * pod->life.received_bytes + 64 * files;
 }
 
 void check_budget_allocated(struct check_pod *pod, size_t size_bytes)
 {
-    const struct budget *budget = pod->life_state[CHECK_BUDGET];
     sim_reach_checked(pod->checks->reach, SIM_PROP_BOUNDED_ALLOCATION);
     if (size_bytes > 2 * (size_t)RP_FRAME_LENGTH_MAX && size_bytes > allocation_bound(pod)) {
         check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
                       "the node allocates %zu bytes, and its peer has sent %llu", size_bytes,
-                      (unsigned long long)budget->received_bytes);
+                      (unsigned long long)pod->life.received_bytes);
     }
 }
 
@@ -46,32 +41,29 @@ void check_budget_allocated(struct check_pod *pod, size_t size_bytes)
 
 static void check_window(struct check_pod *pod)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
-    uint64_t bound = STEPS_PER_SECOND + STEPS_PER_PIECE * budget->piece_count;
+    uint64_t bound = STEPS_PER_SECOND + STEPS_PER_PIECE * pod->life.piece_count;
     sim_reach_checked(pod->checks->reach, SIM_PROP_STEP_BUDGET);
-    if (budget->step_count > bound) {
+    if (pod->life.step_count > bound) {
         check_violate(pod, SIM_PROP_STEP_BUDGET, "second",
                       "%llu steps of work in one virtual second; the limit is %llu",
-                      (unsigned long long)budget->step_count, (unsigned long long)bound);
+                      (unsigned long long)pod->life.step_count, (unsigned long long)bound);
     }
-    budget->step_count = budget->piece_count = 0;
+    pod->life.step_count = pod->life.piece_count = 0;
 }
 
 void check_budget_received(struct check_pod *pod, size_t length_bytes)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
-    budget->received_bytes += length_bytes;
-    budget->piece_count += 1;
+    pod->life.received_bytes += length_bytes;
+    pod->life.piece_count += 1;
 }
 
 void check_budget_step(struct check_pod *pod, rp_time_ns now_ns)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
-    if (now_ns >= budget->window_end_ns) {
+    if (now_ns >= pod->life.window_end_ns) {
         check_window(pod);
-        budget->window_end_ns = now_ns + RP_NS_PER_S;
+        pod->life.window_end_ns = now_ns + RP_NS_PER_S;
     }
-    budget->step_count += 1;
+    pod->life.step_count += 1;
 }
 
 /* Each entry is offered once by the walk. A full queue takes an entry later: then it is offered again

@@ -156,6 +156,11 @@ struct check_damage {
 
 /* Facts of the present life. All but is_stopped are forgotten at its end. */
 struct check_life {
+    /* Each step of the node looks at these, so they share a line of the cache. check_budget.c: */
+    rp_time_ns window_end_ns;
+    uint64_t step_count, piece_count; /* in this window; pieces: from the network */
+    uint64_t received_bytes;
+    bool is_owed_changed; /* check_owed.c: since the node's numbers were looked at */
     bool is_open;
     bool is_stop_asked, is_stopping, is_stopped; /* check_end.c */
     bool is_handing_over;                        /* likewise: it stops, and still serves others */
@@ -166,16 +171,18 @@ struct check_life {
     /* check_pull.c */
     struct sim_dense paths; /* by their numbers: struct check_path */
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
+    rp_time_ns
+        idle_ns; /* check_queue.c, by check_clock: since then a worker idles in vain; 0: none does */
     rp_time_ns taken_ns; /* by check_clock: until then no worker was there for a retry */
 };
 
 struct check_pod {
-    struct check_pod *next;
     struct sim_checks *checks;
     struct sim_pod *pod;
-    const struct rp_config *config; /* of the present or last life; borrowed */
     struct check_life life;
-    struct sim_alloc_scope memory; /* of this life */
+    struct check_pod *next;
+    const struct rp_config *config; /* of the present or last life; borrowed */
+    struct sim_alloc_scope memory;  /* of this life */
     void *life_state[CHECKER_COUNT], *state[CHECKER_COUNT];
     struct check_damage *damages; /* check_store.c: by number of the path */
     size_t damage_max;

@@ -66,7 +66,7 @@ void check_message_opened(struct check_pod *pod, uint64_t number, bool is_inboun
     struct messages *messages = pod->life_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
     if (conn != NULL) { /* a handle that is used again */
-        check_numbered_remove(&messages->conns, &pod->memory.alloc, &conn->link);
+        check_numbered_remove(&messages->conns, &conn->link);
     }
     conn = check_numbered_add(&messages->conns, &pod->memory.alloc, number, sizeof *conn);
     conn->is_inbound = is_inbound;
@@ -361,7 +361,7 @@ void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_nod
     struct conn *conn = conn_find(pod, number);
     if (conn != NULL) {
         check_age(pod, conn, "connection");
-        check_numbered_remove(&messages->conns, &pod->memory.alloc, &conn->link);
+        check_numbered_remove(&messages->conns, &conn->link);
     }
 }
 

@@ -14,7 +14,7 @@ enum owed_mark { OWED_AWAITED, OWED_FAILED, OWED_DROPPED, OWED_MARK_COUNT };
 struct account {
     struct check_marks paths; /* a bit for each mark */
     uint64_t counts[OWED_MARK_COUNT];
-    bool is_pulling, is_changed;
+    bool is_pulling;
 };
 
 /* ---- The account ------------------------------------------------------------------------------ */
@@ -39,7 +39,7 @@ static void set(struct check_pod *pod, struct rp_view path, enum owed_mark mark,
         account->counts[mark] = value ? account->counts[mark] + 1 : account->counts[mark] - 1;
         check_marks_set(pod, &account->paths, path, marks ^ (uint8_t)(1u << mark));
     }
-    account->is_changed = true;
+    pod->life.is_owed_changed = true;
 }
 
 /* Nothing is owed for the path any more, whatever came of it. */
@@ -140,9 +140,8 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct account *account = pod->life_state[CHECK_OWED];
     (void)seen;
-    account->is_changed = true;
+    pod->life.is_owed_changed = true;
 }
 
 /* ---- Against the node's ----------------------------------------------------------------------- */
@@ -160,14 +159,13 @@ static void compare(struct check_pod *pod, const char *name, int64_t told, enum 
 
 void check_owed_step(struct check_pod *pod)
 {
-    struct account *account = pod->life_state[CHECK_OWED];
-    struct rp_node *node = account->is_changed ? sim_pod_node(pod->pod) : NULL;
+    struct rp_node *node = pod->life.is_owed_changed ? sim_pod_node(pod->pod) : NULL;
     if (node == NULL || !is_judged(pod)) {
         return;
     }
     struct rp_catchup_status status;
     rp_node_catchup_status(node, &status);
-    account->is_changed = false;
+    pod->life.is_owed_changed = false;
     check_reached(pod, SIM_PROP_OUTCOME_ACCOUNTING);
     compare(pod, "catchup_inflight", status.catchup_inflight, OWED_AWAITED);
     compare(pod, "catchup_failed", status.catchup_failed, OWED_FAILED);

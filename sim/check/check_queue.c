@@ -3,9 +3,8 @@
 #include "sim/check/check_internal.h"
 
 /* State for a life of a pod. */
-struct idling {
-    rp_time_ns since_ns;     /* by check_clock; 0: no worker idles in vain */
-    uint64_t accepted_count; /* requests */
+struct requests {
+    uint64_t accepted_count;
 };
 
 /* A tick of the node's own making: work is handed out by an event due at once. */
@@ -58,18 +57,17 @@ void check_queue_begins(struct check_pod *pod, struct check_path *record)
 /* Before the first pull the workers may not have been started. */
 static void check_workers(struct check_pod *pod)
 {
-    struct idling *idling = pod->life_state[CHECK_QUEUE];
-    const struct check_life *life = &pod->life;
+    struct check_life *life = &pod->life;
     bool is_idle_in_vain = life->waiting_count > 0 && life->active_count < worker_count(pod) &&
                            life->begun_count > 0 && !life->is_stopping;
     rp_time_ns now_ns = is_idle_in_vain ? check_clock(pod) : 0;
     if (life->waiting_count > 0) {
         check_reached(pod, SIM_PROP_USES_WORKERS);
     }
-    if (!is_idle_in_vain || idling->since_ns == 0) {
-        idling->since_ns = now_ns;
-    } else if (now_ns > idling->since_ns + TICK_NS) {
-        idling->since_ns = now_ns;
+    if (!is_idle_in_vain || life->idle_ns == 0) {
+        life->idle_ns = now_ns;
+    } else if (now_ns > life->idle_ns + TICK_NS) {
+        life->idle_ns = now_ns;
         check_violate(
             pod, SIM_PROP_USES_WORKERS, "backlog", "%llu files wait and %llu workers are busy",
             (unsigned long long)life->waiting_count, (unsigned long long)life->active_count);
@@ -91,27 +89,36 @@ static void check_owed(struct check_pod *pod)
 
 static void on_any(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct idling *idling = pod->life_state[CHECK_QUEUE];
-    idling->accepted_count += seen->kind == RP_SEE_REQUEST_ACCEPTED;
+    (void)seen;
     check_workers(pod);
-    if (seen->kind == RP_SEE_PULL_BEGIN) {
-        check_owed(pod);
-    }
+}
+
+static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    on_any(pod, seen);
+    check_owed(pod);
+}
+
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct requests *requests = pod->life_state[CHECK_QUEUE];
+    requests->accepted_count += 1;
+    on_any(pod, seen);
 }
 
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
-    const struct idling *idling = pod->life_state[CHECK_QUEUE];
+    const struct requests *requests = pod->life_state[CHECK_QUEUE];
     const struct rp_node_inspection *inspection = &rest->inspection;
     if (!inspection->is_idle) {
         return;
     }
-    uint64_t nonce_max =
-        idling->accepted_count < RP_NONCE_COUNT_MAX ? idling->accepted_count : RP_NONCE_COUNT_MAX;
+    uint64_t nonce_max = requests->accepted_count < RP_NONCE_COUNT_MAX ? requests->accepted_count
+                                                                       : RP_NONCE_COUNT_MAX;
     if (inspection->nonce_count > nonce_max) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces",
                       "%zu nonces are kept of %llu accepted requests", inspection->nonce_count,
-                      (unsigned long long)idling->accepted_count);
+                      (unsigned long long)requests->accepted_count);
     }
     if (inspection->peer_count > RP_PEER_COUNT_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers", "%zu peers are registered",
@@ -120,4 +127,12 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_queue = {
-    .life_bytes = sizeof(struct idling), .on_any = on_any, .rest = rest};
+    .life_bytes = sizeof(struct requests),
+    .on =
+        {
+            [RP_SEE_PULL_BEGIN] = on_pull_begin,
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+        },
+    .on_any = on_any,
+    .rest = rest,
+};

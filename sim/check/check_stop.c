@@ -43,7 +43,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    if (pod->life.active_count != 0 || pod->life.serves.count != 0) {
+    if (pod->life.active_count != 0 || pod->life.serves.first != NULL) {
         check_reached(pod, SIM_PROP_CANCEL_STOPS_WORK);
     }
 }

@@ -162,7 +162,7 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns whole_ns = with_frozen(pod, took_ns, serve->began_frozen_ns);
     uint64_t tail_bytes = serve->tail_bytes;
     check_reached(pod, SIM_PROP_EXACT_STREAM);
-    check_numbered_remove(&pod->life.serves, &pod->memory.alloc, &serve->link);
+    check_numbered_remove(&pod->life.serves, &serve->link);
     if (seen->value > tail_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-end/beyond",
                       "%llu bytes of %.*s were sent, announced were %llu",

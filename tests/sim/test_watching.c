@@ -114,12 +114,12 @@ START_TEST(numbered_records_are_found_and_keep_their_order)
             plain[key]->step = step;
             count += 1;
         } else {
-            check_numbered_remove(&table, &memory.alloc, &plain[key]->link);
+            check_numbered_remove(&table, &plain[key]->link);
             plain[key] = NULL;
             count -= 1;
         }
     }
-    ck_assert_uint_eq(table.count, count);
+    ck_assert_uint_eq(table.handles.count, count);
     uint32_t step = 0;
     for (const struct check_link *link = table.first; link != NULL; link = link->next) {
         ck_assert_uint_gt(((const struct record *)link)->step, step);
