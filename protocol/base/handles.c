@@ -71,6 +71,10 @@ void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
     }
     *place = handle->next;
     handles->count -= 1;
+    /* After a burst, single entries would each fall on another cold part of a large table. */
+    if (handles->count == 0 && handles->chain_count > CHAIN_COUNT_MIN) {
+        rp_handles_clear(handles);
+    }
 }
 
 struct rp_handle *rp_handles_find(const struct rp_handles *handles, uint64_t number)

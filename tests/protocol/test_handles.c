@@ -42,6 +42,15 @@ START_TEST(finds_what_a_plain_list_has)
     }
     ck_assert_uint_gt(refused_count, 0);
     ck_assert_uint_gt(handles.count, ENTRY_COUNT / 3);
+    for (size_t index = 0; index < ENTRY_COUNT; index += 1) {
+        if (is_in[index]) {
+            rp_handles_remove(&handles, &entries[index]);
+        }
+    }
+    ck_assert_uint_eq(memory.live_count, 0); /* a large table goes with its last entry */
+    memory.fail_at = 0;
+    ck_assert_int_eq(rp_handles_add(&handles, &entries[0]), 0);
+    ck_assert_ptr_eq(rp_handles_find(&handles, entries[0].number), &entries[0]);
     rp_handles_clear(&handles);
     ck_assert_ptr_null(rp_handles_find(&handles, entries[0].number));
     ck_assert_uint_eq(memory.live_count, 0);
