@@ -26,6 +26,7 @@ int sim_net_new(const struct sim_net_spec *spec, struct sim_net **net_out)
         return RP_ERR_NOMEM;
     }
     net->spec = *spec;
+    net->segment_place = sim_reach_fault_place("segment");
     *net_out = net;
     return 0;
 }

@@ -221,6 +221,7 @@ struct sim_net {
     uint64_t serial_next, session_last;
     size_t conn_count;
     rp_time_ns redial_pause_ns;
+    size_t segment_place; /* of that fault in struct sim_reach */
 };
 
 /* net_stream.c */

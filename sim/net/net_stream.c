@@ -688,8 +688,9 @@ static struct rp_chunk take_bytes(struct net_conn *conn, unsigned sender)
     size_t size = fault_segment_read(&link->trouble->segment, stream->size_next);
     size_t part = head->chunk.length_bytes < size ? head->chunk.length_bytes : size;
     stream->size_next += link->trouble->segment.size_count > 0;
-    if (link->trouble->segment.size_count > 0 || link->trouble->segment.is_coalesced) {
-        sim_reach_fault(net->spec.reach, "segment");
+    if (net->spec.reach != NULL &&
+        (link->trouble->segment.size_count > 0 || link->trouble->segment.is_coalesced)) {
+        net->spec.reach->faults[net->segment_place] += 1;
     }
     struct rp_chunk chunk = rp_chunk_slice(head->chunk, 0, part);
     rp_block_retain(chunk.block);
