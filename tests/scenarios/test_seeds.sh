@@ -40,7 +40,10 @@ seeds 2 '^seeds.sh: usage' "no numbers" one 2 good.lua
 seeds 2 '^seeds.sh: usage' "the wrong way round" 2 1 good.lua
 
 # Of fifty seeds one is run with --check-hashes: this program fails just then.
-printf '#!/bin/sh\n[ "${5:-}" != --check-hashes ]\n' >picky
+cat >picky <<'SH'
+#!/bin/sh
+[ "${5:-}" != --check-hashes ]
+SH
 chmod +x picky
 REPLISIM_PROGRAM=./picky
 seeds 1 '^49 runs passed, 1 failed$' "one in fifty" 1 50 good.lua

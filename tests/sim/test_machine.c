@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "sim/cluster/world_state.h"
 #include "sim/script/script.h"
 #include "sim/store/hasher.h"
 #include "tests/lib/hash_contract.h"
@@ -113,6 +114,21 @@ START_TEST(two_runs_are_alike)
 }
 END_TEST
 
+/* Flush, fetch, the check after a kill and the scrub, with all checkers watching. */
+START_TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
+{
+    struct script_outcome outcome;
+    run("{}",
+        "c:flush{ files = 5, bytes = 300000 } c:settle()"
+        " n:kill() n:start() c:settle() n:scrub() c:sleep('30s')",
+        &outcome);
+    ck_assert_uint_ge(outcome.result->bytes_hashed, UINT64_C(4) * 5 * 300000);
+    ck_assert_uint_eq(sim_bodies_made_bytes(outcome.world->bodies), 0);
+    ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies), UINT64_C(5) * 300000);
+    script_outcome_clear(&outcome);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("machine");
@@ -121,6 +137,7 @@ int main(void)
     tcase_add_test(cases, port_keeps_its_contract_and_tells_each_byte);
     tcase_add_loop_test(cases, takes_the_time_that_the_figures_demand, 0, ROWS(costs));
     tcase_add_test(cases, two_runs_are_alike);
+    tcase_add_test(cases, an_ordinary_run_makes_no_bytes_and_hashes_each_file_once);
     suite_add_tcase(suite, cases);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
