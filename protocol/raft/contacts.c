@@ -1,5 +1,7 @@
 #include "protocol/raft/contacts.h"
 
+#include "protocol/raft/id_rows.h"
+
 void rp_contacts_clear(struct rp_contacts *contacts)
 {
     rp_release(contacts->alloc, contacts->rows);
@@ -10,17 +12,8 @@ void rp_contacts_clear(struct rp_contacts *contacts)
 
 static size_t place_of(const struct rp_contacts *contacts, uint64_t raft_id)
 {
-    size_t low = 0;
-    size_t high = contacts->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (contacts->rows[middle].raft_id < raft_id) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return rp_id_rows_place(contacts->rows, sizeof *contacts->rows, contacts->count, raft_id,
+                            contacts->latest);
 }
 
 struct rp_contact *rp_contacts_find(const struct rp_contacts *contacts, uint64_t raft_id)
@@ -48,11 +41,11 @@ static bool has_room(struct rp_contacts *contacts)
 
 struct rp_contact *rp_contacts_obtain(struct rp_contacts *contacts, uint64_t raft_id)
 {
+    const size_t place = contacts->latest = place_of(contacts, raft_id);
     struct rp_contact *found = rp_contacts_find(contacts, raft_id);
     if (found != NULL || !has_room(contacts)) {
         return found;
     }
-    size_t place = place_of(contacts, raft_id);
     memmove(contacts->rows + place + 1, contacts->rows + place,
             (contacts->count - place) * sizeof *contacts->rows);
     contacts->count += 1;

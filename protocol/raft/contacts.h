@@ -20,6 +20,7 @@ struct rp_contacts {
     const struct rp_alloc *alloc;
     struct rp_contact *rows;
     size_t count, capacity;
+    size_t latest; /* where the row was that was obtained last */
 };
 
 void rp_contacts_clear(struct rp_contacts *contacts); /* frees */

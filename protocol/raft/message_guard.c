@@ -1,20 +1,11 @@
 #include "protocol/raft/message_guard.h"
 
+#include "protocol/raft/id_rows.h"
 #include "protocol/raft/message.h"
 
 static size_t place_of(const struct rp_raft_guard *guard, uint64_t raft_id)
 {
-    size_t low = 0;
-    size_t high = guard->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (guard->rows[middle].raft_id < raft_id) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return rp_id_rows_place(guard->rows, sizeof *guard->rows, guard->count, raft_id, guard->latest);
 }
 
 static bool has_room(struct rp_raft_guard *guard)
@@ -34,7 +25,7 @@ static bool has_room(struct rp_raft_guard *guard)
 
 static struct rp_raft_guard_peer *peer_of(struct rp_raft_guard *guard, uint64_t raft_id)
 {
-    size_t place = place_of(guard, raft_id);
+    const size_t place = guard->latest = place_of(guard, raft_id);
     if (place < guard->count && guard->rows[place].raft_id == raft_id) {
         return guard->rows[place].peer;
     }

@@ -36,6 +36,7 @@ struct rp_raft_guard {
     struct rp_view cluster_name;
     struct rp_raft_guard_row *rows; /* owned; sorted by raft id */
     size_t count, capacity;
+    size_t latest; /* where the row was that was used last */
 };
 
 /* The number for the next message to that member; 0: no memory. */

@@ -1,5 +1,7 @@
 #include "protocol/raft/routes.h"
 
+#include "protocol/raft/id_rows.h"
+
 char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view)
 {
     char *text = rp_allocate(alloc, view.length_bytes + 1);
@@ -14,17 +16,8 @@ char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view)
 
 static size_t place_of(const struct rp_raft_routes *routes, uint64_t raft_id)
 {
-    size_t low = 0;
-    size_t high = routes->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (routes->rows[middle].raft_id < raft_id) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    return rp_id_rows_place(routes->rows, sizeof *routes->rows, routes->count, raft_id,
+                            routes->latest);
 }
 
 static bool is_at(const struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
@@ -53,7 +46,7 @@ static bool insert(struct rp_raft_routes *routes, size_t place, uint64_t raft_id
 
 void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct rp_view address)
 {
-    size_t place = place_of(routes, raft_id);
+    const size_t place = routes->latest = place_of(routes, raft_id);
     bool is_same = is_at(routes, place, raft_id) &&
                    rp_view_equal(rp_view_text(routes->rows[place].address), address);
     if (is_same || address.length_bytes == 0) {

@@ -14,6 +14,7 @@ struct rp_raft_routes {
     const struct rp_alloc *alloc;
     struct rp_raft_route *rows;
     size_t count, capacity;
+    size_t latest; /* where the row was that was set last */
 };
 
 /* A hint: an empty address, and one for which memory is short, change nothing. */

@@ -64,7 +64,7 @@ struct sim_raft_end {
 struct sim_raft_end sim_raft_folder_end(const struct sim_raft_folder *folder);
 /* Raft ids of the voters in the latest configuration that the folder has, committed or not. Returns
  * the whole count, of which at most `max` are written; 0: it has none. */
-size_t sim_raft_folder_voters(const struct sim_raft_folder *folder, uint64_t *ids_out, size_t max);
+size_t sim_raft_folder_voters(struct sim_raft_folder *folder, uint64_t *ids_out, size_t max);
 
 /* ---- Messages and their transport ------------------------------------------------------------ */
 

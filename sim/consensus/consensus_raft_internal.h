@@ -38,6 +38,9 @@ struct sim_raft_folder {
     struct raft_shared_entry *cut;
     size_t cut_count;
     struct raft_stored_snapshot snapshot;
+    /* The change of the members that was decoded last, which takes the square of their number. */
+    struct rp_block *decoded_block; /* owned reference, or NULL */
+    struct raft_configuration decoded;
 };
 
 struct sim_raft_message {

@@ -51,6 +51,8 @@ void sim_raft_folder_free(struct sim_raft_folder *folder)
     forget_cut(folder);
     raft_shared_entries_free(folder->alloc, folder->entries, folder->entry_count);
     raft_stored_snapshot_clear(&folder->snapshot);
+    rp_block_release(folder->decoded_block);
+    raft_configuration_close(&folder->decoded);
     rp_release(folder->alloc, folder);
 }
 

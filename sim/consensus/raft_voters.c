@@ -25,13 +25,17 @@ static void add_voters(const struct raft_configuration *configuration, struct vo
 }
 
 /* Our own log, so it is well-formed. */
-static void read_configuration(const struct rp_block *block, struct voter_list *list)
+static const struct raft_configuration *decode(struct sim_raft_folder *folder,
+                                               struct rp_block *block)
 {
-    const struct raft_buffer buffer = {(void *)(uintptr_t)block->bytes, block->length_bytes};
-    struct raft_configuration configuration;
-    RP_ASSERT(raft_configuration_decode(&buffer, &configuration) == 0);
-    add_voters(&configuration, list);
-    raft_configuration_close(&configuration);
+    if (block != folder->decoded_block) {
+        const struct raft_buffer buffer = {(void *)(uintptr_t)block->bytes, block->length_bytes};
+        raft_configuration_close(&folder->decoded);
+        RP_ASSERT(raft_configuration_decode(&buffer, &folder->decoded) == 0);
+        rp_block_release(folder->decoded_block);
+        folder->decoded_block = rp_block_retain(block);
+    }
+    return &folder->decoded;
 }
 
 /* The entries up to the latest change of the members, and with it; 0: the log has none. */
@@ -42,7 +46,7 @@ static size_t count_until_change(const struct sim_raft_folder *folder)
     return distance < count ? count - distance : 0;
 }
 
-size_t sim_raft_folder_voters(const struct sim_raft_folder *folder, uint64_t *ids_out, size_t max)
+size_t sim_raft_folder_voters(struct sim_raft_folder *folder, uint64_t *ids_out, size_t max)
 {
     struct voter_list list = {ids_out, max, 0};
     size_t count = count_until_change(folder);
@@ -52,7 +56,7 @@ size_t sim_raft_folder_voters(const struct sim_raft_folder *folder, uint64_t *id
         (!has_entry || folder->snapshot.configuration_index > index)) {
         add_voters(&folder->snapshot.configuration, &list);
     } else if (has_entry) {
-        read_configuration(folder->entries[count - 1].block, &list);
+        add_voters(decode(folder, folder->entries[count - 1].block), &list);
     }
     return list.count;
 }

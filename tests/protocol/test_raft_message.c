@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "protocol/raft/id_rows.h"
 #include "protocol/raft/message_guard.h"
 #include "tests/lib/test_alloc.h"
 
@@ -193,6 +194,25 @@ START_TEST(message_for_others_is_not_meant)
 }
 END_TEST
 
+/* No guess changes the answer, not even one beyond the rows. */
+START_TEST(row_is_found_whatever_the_guess)
+{
+    static const uint64_t ROWS[][2] = {{2, 4}, {4, 8}, {6, 2}, {8, 6}, {10, 1}};
+    for (size_t count = 0; count <= 5; count += 1) {
+        for (uint64_t raft_id = 1; raft_id <= 11; raft_id += 1) {
+            size_t place = 0;
+            while (place < count && ROWS[place][0] < raft_id) {
+                place += 1;
+            }
+            for (size_t guess = 0; guess <= 6; guess += 1) {
+                ck_assert_uint_eq(rp_id_rows_place(ROWS, sizeof ROWS[0], count, raft_id, guess),
+                                  place);
+            }
+        }
+    }
+}
+END_TEST
+
 int main(void)
 {
     TCase *messages = tcase_create("messages");
@@ -203,6 +223,7 @@ int main(void)
     tcase_add_test(messages, number_is_taken_once);
     tcase_add_test(messages, snapshot_may_be_overtaken);
     tcase_add_test(messages, message_for_others_is_not_meant);
+    tcase_add_test(messages, row_is_found_whatever_the_guess);
     Suite *suite = suite_create("raft_message");
     suite_add_tcase(suite, messages);
     SRunner *runner = srunner_create(suite);

@@ -514,7 +514,7 @@ static struct raft_shared_entry change_of(struct cluster *cluster, uint64_t term
     return entry;
 }
 
-static void expect_voter_of_latest_change(const struct sim_raft_folder *folder)
+static void expect_voter_of_latest_change(struct sim_raft_folder *folder)
 {
     uint64_t expected = 0, found = 0;
     for (size_t row = 0; row < folder->entry_count; row += 1) {

@@ -1,0 +1,35 @@
+/* Rows that are sorted by raft id, each of which begins with it. */
+#ifndef REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
+#define REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
+
+#include "protocol/base/types.h"
+
+static inline uint64_t rp_id_rows_id(const void *rows, size_t row_bytes, size_t place)
+{
+    uint64_t raft_id;
+    memcpy(&raft_id, (const char *)rows + place * row_bytes, sizeof raft_id);
+    return raft_id;
+}
+
+/* The place of that id, or where it belongs. `guess` is looked at first, and may be any number: a follower hears
+ * from its leader and hardly from anybody else. */
+static inline size_t rp_id_rows_place(const void *rows, size_t row_bytes, size_t count,
+                                      uint64_t raft_id, size_t guess)
+{
+    if (guess < count && rp_id_rows_id(rows, row_bytes, guess) == raft_id) {
+        return guess;
+    }
+    size_t low = 0;
+    size_t high = count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (rp_id_rows_id(rows, row_bytes, middle) < raft_id) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+#endif
