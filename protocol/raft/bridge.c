@@ -9,8 +9,7 @@
 #include "protocol/raft/generation.h"
 
 /* A configured address: host:port, '#', 16 hex digits, NUL. */
-#define ADDRESS_BYTES 320
-#define ID_HEX        16
+#define ID_HEX 16
 
 /* Port handles: a request in flight is odd; when finished it is a link of the delivery list. */
 #define HANDLE_IN_FLIGHT UINT64_C(1)
@@ -278,8 +277,10 @@ static int start_between(struct raft_io *io, unsigned msecs, raft_io_tick_cb tic
 
 /* ---- Start and stop -------------------------------------------------------------------------- */
 
-static int configure_address(char *text_out, size_t text_bytes, struct rp_view host, uint64_t id)
+int rp_bridge_address_make(struct rp_view host, uint64_t raft_id,
+                           char text_out[RP_BRIDGE_ADDRESS_BYTES])
 {
+    const size_t text_bytes = RP_BRIDGE_ADDRESS_BYTES;
     if (host.length_bytes + 1 + ID_HEX + 1 > text_bytes ||
         (host.length_bytes > 0 && (memchr(host.bytes, '#', host.length_bytes) != NULL ||
                                    memchr(host.bytes, 0, host.length_bytes) != NULL))) {
@@ -289,7 +290,7 @@ static int configure_address(char *text_out, size_t text_bytes, struct rp_view h
         memcpy(text_out, host.bytes, host.length_bytes);
     }
     snprintf(text_out + host.length_bytes, text_bytes - host.length_bytes, "#%016llx",
-             (unsigned long long)id);
+             (unsigned long long)raft_id);
     return 0;
 }
 
@@ -670,8 +671,8 @@ static int create_helpers(struct rp_bridge *bridge)
 static int create_library(struct rp_bridge *bridge)
 {
     const struct rp_bridge_params *params = &bridge->params;
-    char address[ADDRESS_BYTES];
-    int error = configure_address(address, sizeof address, params->raft_address, params->raft_id);
+    char address[RP_BRIDGE_ADDRESS_BYTES];
+    int error = rp_bridge_address_make(params->raft_address, params->raft_id, address);
     if (error != 0) {
         return error;
     }

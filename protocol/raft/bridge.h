@@ -93,6 +93,10 @@ void rp_bridge_free(struct rp_bridge *bridge);
 /* Addresses in libraft's configuration end in '#' and the raft id in hex, because libraft wants
  * each once while pods reuse theirs. This is the host:port part. */
 struct rp_view rp_bridge_address_host(const char *configured_address);
+#define RP_BRIDGE_ADDRESS_BYTES 320 /* of the whole, with its NUL */
+/* Errors: RP_ERR_INVALID (too long, or with a '#' or a NUL). */
+RP_MUST_USE int rp_bridge_address_make(struct rp_view host, uint64_t raft_id,
+                                       char text_out[RP_BRIDGE_ADDRESS_BYTES]);
 
 /* ---- Looking in, for checkers, status and tests ---------------------------------------------- */
 

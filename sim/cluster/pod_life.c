@@ -166,6 +166,8 @@ static int make_raft(struct sim_pod *pod)
         .disk_sync_ns = world->spec.storage.sync_ns,
         .forced_generation = sim_history_take_order(pod),
         .traits = rp_release_traits(pod->release),
+        .founders = world->founders,
+        .founder_count = pod->is_bootstrap ? world->founder_count : 0,
         .log = pod->ports.log,
         .transport = {pod, sim_pod_send_message},
         .note = note_raft,

@@ -35,27 +35,69 @@ int sim_world_make_nodes(struct sim_world *world, char note_out[160])
     return 0;
 }
 
-/* The first leader bootstraps; the others join it by the ordinary handshake, one after another. */
-void sim_world_boot_all(struct sim_world *world)
+/* ---- Booting ------------------------------------------------------------------------------------- */
+
+/* From the first leader to the next node; then between two nodes, with and without a change of the members. */
+#define HEAD_START_NS (2 * RP_NS_PER_S)
+#define CHANGE_GAP_NS (250 * RP_NS_PER_MS)
+#define JOIN_GAP_NS   (10 * RP_NS_PER_MS)
+
+static struct sim_pod *first_leader(struct sim_world *world)
 {
     const char *wanted = world->spec.cluster.leader;
-    struct sim_pod *first = world->pods[0];
-    if (wanted != NULL && sim_world_pod(world, rp_view_text(wanted)) != NULL) {
-        first = sim_world_pod(world, rp_view_text(wanted));
-    }
-    rp_time_ns now_ns = sim_world_true_now(world);
+    struct sim_pod *named = wanted == NULL ? NULL : sim_world_pod(world, rp_view_text(wanted));
+    return named != NULL ? named : world->pods[0];
+}
+
+/* The first leader bootstraps; the others join it by the ordinary handshake, one after another. So many of them
+ * change the members of consensus. */
+static void boot_in_turn(struct sim_world *world, size_t changing_count)
+{
+    struct sim_pod *first = first_leader(world);
+    rp_time_ns at_ns = sim_world_true_now(world);
+    size_t booted_count = 0;
     first->is_bootstrap = true;
-    sim_pod_boot_at(first, now_ns);
-    rp_time_ns gap_ns = world->spec.cluster.consensus == SIM_CONSENSUS_RAFT ? 250 * RP_NS_PER_MS
-                                                                            : 10 * RP_NS_PER_MS;
-    rp_time_ns at_ns = now_ns + 2 * RP_NS_PER_S;
+    sim_pod_boot_at(first, at_ns);
+    at_ns += HEAD_START_NS;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (world->pods[index] != first) {
             sim_pod_boot_at(world->pods[index], at_ns);
-            at_ns += gap_ns;
+            at_ns += booted_count++ < changing_count ? CHANGE_GAP_NS : JOIN_GAP_NS;
         }
     }
 }
+
+void sim_world_boot_all(struct sim_world *world)
+{
+    boot_in_turn(world, world->spec.cluster.consensus == SIM_CONSENSUS_RAFT ? world->pod_count : 0);
+}
+
+/* Whoever comes in by itself takes two entries that list all members, and libraft compares each pair of members in
+ * each entry on each node. Founders take none, unless they get a vote. */
+void sim_world_found(struct sim_world *world)
+{
+    const struct sim_pod *first = first_leader(world);
+    world->founders = sim_world_hold(world, world->pod_count * sizeof *world->founders);
+    RP_ASSERT(world->founders != NULL);
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (pod != first) {
+            world->founders[world->founder_count++] = (struct sim_raft_founder){
+                sim_raft_folder_raft_id(pod->folder), rp_view_text(pod->raft_address)};
+        }
+    }
+    boot_in_turn(world, world->spec.cluster.voter_max);
+}
+
+rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster)
+{
+    const uint64_t node_count =
+        (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+    const uint64_t voter_count = cluster->voter_max < node_count ? cluster->voter_max : node_count;
+    return HEAD_START_NS + voter_count * CHANGE_GAP_NS + (node_count - voter_count) * JOIN_GAP_NS;
+}
+
+/* ---- What is not ready --------------------------------------------------------------------------- */
 
 /* What a node that does not run, or has not caught up, waits for. */
 static void say_state(const struct sim_pod *pod, char *text_out, size_t text_bytes)

@@ -214,7 +214,9 @@ struct sim_world {
     bool has_namesakes;        /* a pod has a twin or an alias, or had one */
     struct sim_pod **pods;     /* owned, in order of birth */
     size_t pod_count, pod_max;
-    struct rp_table pods_by_id; /* of twins the first */
+    struct rp_table pods_by_id;        /* of twins the first */
+    struct sim_raft_founder *founders; /* held; NULL: all come in one by one */
+    size_t founder_count;
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
     struct sim_alloc_scope held; /* sim_world_hold */
@@ -233,6 +235,10 @@ void sim_world_let_go(struct sim_world *world, void *block);
  * RP_ERR_NOMEM, RP_ERR_INVALID (no nodes). */
 RP_MUST_USE int sim_world_make_nodes(struct sim_world *world, char note_out[160]);
 void sim_world_boot_all(struct sim_world *world);
+/* In its place: all are members of consensus from the log's first entry on, and join in quick succession. */
+void sim_world_found(struct sim_world *world);
+/* From sim_world_found until the last node has booted. */
+rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster);
 
 /* A cluster that borrows all parts of the run, and is the run's. Its nodes are to be made. Errors:
  * RP_ERR_NOMEM. */

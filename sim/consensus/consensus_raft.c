@@ -32,6 +32,8 @@ struct sim_consensus_raft {
     void *note_context;
     char *address, *cluster_name; /* owned */
     struct sim_secrets secrets;
+    const struct sim_raft_founder *founders; /* borrowed */
+    size_t founder_count;
     struct sim_rng election_random, tick_random;
 
     struct raft_io io;
@@ -412,6 +414,34 @@ static int io_set_vote(struct raft_io *io, raft_id server_id)
     return 0;
 }
 
+static int add_founder(struct raft_configuration *members, const struct sim_raft_founder *founder)
+{
+    char address[RP_BRIDGE_ADDRESS_BYTES];
+    if (rp_bridge_address_make(founder->raft_address, founder->raft_id, address) != 0) {
+        return RAFT_INVALID;
+    }
+    return raft_configuration_add(members, founder->raft_id, address, RAFT_STANDBY);
+}
+
+static int encode_with_founders(const struct sim_consensus_raft *member,
+                                const struct raft_configuration *configuration,
+                                struct raft_buffer *encoded_out)
+{
+    struct raft_configuration members;
+    int status = raft_configuration_copy(configuration, &members);
+    if (status != 0) {
+        return status;
+    }
+    for (size_t row = 0; status == 0 && row < member->founder_count; row += 1) {
+        status = add_founder(&members, &member->founders[row]);
+    }
+    if (status == 0) {
+        status = raft_configuration_encode(&members, encoded_out);
+    }
+    raft_configuration_close(&members);
+    return status;
+}
+
 static int io_bootstrap(struct raft_io *io, const struct raft_configuration *configuration)
 {
     struct sim_consensus_raft *member = member_of(io);
@@ -420,7 +450,7 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
         return RAFT_CANTBOOTSTRAP;
     }
     struct raft_buffer encoded;
-    int status = raft_configuration_encode(configuration, &encoded);
+    int status = encode_with_founders(member, configuration, &encoded);
     if (status != 0) {
         return status;
     }
@@ -666,6 +696,8 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->note = params->note;
     member->note_context = params->note_context;
     member->secrets = params->secrets;
+    member->founders = params->founders;
+    member->founder_count = params->founder_count;
     member->tick_timer = (struct rp_timer){on_tick, member, 0};
     member->disk = (struct raft_disk){.alloc = params->alloc,
                                       .clock = params->clock,

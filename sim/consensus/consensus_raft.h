@@ -111,6 +111,12 @@ enum sim_raft_note {
     SIM_RAFT_NOTE_SNAPSHOT  /* index, term, size */
 };
 
+/* A standby that a new cluster has from its first entry on. */
+struct sim_raft_founder {
+    uint64_t raft_id;
+    struct rp_view raft_address;
+};
+
 struct sim_consensus_raft_params {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;     /* the node's own */
@@ -129,6 +135,9 @@ struct sim_consensus_raft_params {
     struct sim_range disk_sync_ns;    /* what it takes more to make it durable */
     uint32_t forced_generation;       /* with `traits`: struct rp_bridge_force */
     const struct rp_traits *traits;
+    /* Besides this member, if it begins a new cluster. Borrowed for life. */
+    const struct sim_raft_founder *founders;
+    size_t founder_count;
     struct rp_log_port log;
     struct sim_consensus_transport transport;
     /* May be NULL. */

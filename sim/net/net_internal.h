@@ -39,6 +39,8 @@ struct net_channel {
 
 /* How a link differs from a healthy one, cuts apart. */
 struct net_trouble {
+    struct net_trouble *next; /* of the network */
+    struct net_link *link;
     struct sim_line *line; /* owned; NULL: never had a bandwidth of its own */
     rp_time_ns stalled_until_ns;
     struct sim_link_faults faults;
@@ -47,13 +49,16 @@ struct net_trouble {
 
 /* A thousand nodes have a million of these, so what few of them need lies apart. */
 struct net_link {
-    struct net_link *chained;
     sim_site from, to;
     uint32_t cut_count;
-    struct net_trouble *trouble; /* the network's `no_trouble`, or owned */
+    struct net_trouble
+        *trouble; /* the network's `no_trouble` until one is set; NULL: not made yet */
     struct net_channel *channel; /* NULL: it has carried no datagram */
     struct sim_rng rng;
 };
+
+/* The links from a site to so many others lie side by side, and never move. */
+#define NET_PAGE_LINKS 16u
 
 struct net_site {
     char *id, *zone; /* owned, one block */
@@ -207,9 +212,8 @@ struct sim_net {
     struct sim_net_spec spec;
     struct net_site *sites; /* owned */
     size_t site_count, site_max;
-    struct net_link **links; /* owned: buckets */
-    size_t link_buckets, link_count;
     struct net_trouble no_trouble; /* stays zeroed */
+    struct net_trouble *troubles;  /* owned, the latest first */
     struct net_channel *channels;  /* owned */
     struct net_host *hosts[1024];
     struct net_conn *first, *last;

@@ -3,59 +3,39 @@
 #include "protocol/base/panic.h"
 #include "sim/net/net_internal.h"
 
-static uint64_t key_of(sim_site from, sim_site to)
+static void page_make(const struct sim_net *net, struct net_site *site, size_t page)
 {
-    return (uint64_t)from << 32 | to;
-}
-
-static size_t bucket_of(const struct sim_net *net, uint64_t key)
-{
-    return (size_t)((key * UINT64_C(0x9e3779b97f4a7c15)) >> 32) & (net->link_buckets - 1);
-}
-
-static void links_grow(struct sim_net *net)
-{
-    size_t old_count = net->link_buckets;
-    struct net_link **old = net->links;
-    net->link_buckets = old_count == 0 ? 64 : old_count * 2;
-    net->links = net_allocate(net, net->link_buckets * sizeof(struct net_link *));
-    for (size_t bucket = 0; bucket < old_count; bucket += 1) {
-        while (old[bucket] != NULL) {
-            struct net_link *link = old[bucket];
-            old[bucket] = link->chained;
-            size_t place = bucket_of(net, key_of(link->from, link->to));
-            link->chained = net->links[place];
-            net->links[place] = link;
+    if (page >= site->page_count) {
+        size_t count = net->site_max / NET_PAGE_LINKS + 1;
+        site->pages = rp_resize(net->spec.alloc, site->pages, count * sizeof(struct net_link *));
+        RP_ASSERT(site->pages != NULL);
+        while (site->page_count < count) {
+            site->pages[site->page_count++] = NULL;
         }
     }
-    rp_release(net->spec.alloc, old);
+    site->pages[page] = net_allocate(net, NET_PAGE_LINKS * sizeof(struct net_link));
 }
 
-static struct net_link *link_new(struct sim_net *net, sim_site from, sim_site to)
+static void link_init(struct sim_net *net, struct net_link *link, sim_site from, sim_site to)
 {
-    if (net->link_count >= net->link_buckets) {
-        links_grow(net);
-    }
-    struct net_link **bucket = &net->links[bucket_of(net, key_of(from, to))];
-    struct net_link *link = net_allocate(net, sizeof *link);
     uint64_t seed = net->spec.seed ^ (uint64_t)from * UINT64_C(0xd6e8feb86659fd93);
-    *link =
-        (struct net_link){.chained = *bucket, .from = from, .to = to, .trouble = &net->no_trouble};
+    *link = (struct net_link){.from = from, .to = to, .trouble = &net->no_trouble};
     sim_rng_init(&link->rng, seed, "link", sim_net_site_id(net, to), from);
-    *bucket = link;
-    net->link_count += 1;
-    return link;
 }
 
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to)
 {
     RP_ASSERT(from < net->site_count && to < net->site_count);
-    struct net_link *link =
-        net->link_buckets == 0 ? NULL : net->links[bucket_of(net, key_of(from, to))];
-    while (link != NULL && (link->from != from || link->to != to)) {
-        link = link->chained;
+    struct net_site *site = &net->sites[from];
+    const size_t page = to / NET_PAGE_LINKS;
+    if (page >= site->page_count || site->pages[page] == NULL) {
+        page_make(net, site, page);
     }
-    return link != NULL ? link : link_new(net, from, to);
+    struct net_link *link = &site->pages[page][to % NET_PAGE_LINKS];
+    if (link->trouble == NULL) {
+        link_init(net, link, from, to);
+    }
+    return link;
 }
 
 struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link)
@@ -81,6 +61,9 @@ static struct net_link *troubled_link(struct sim_net *net, sim_site from, sim_si
     struct net_link *link = net_link(net, from, to);
     if (!is_troubled(net, link)) {
         link->trouble = net_allocate(net, sizeof *link->trouble);
+        link->trouble->link = link;
+        link->trouble->next = net->troubles;
+        net->troubles = link->trouble;
     }
     return link;
 }
@@ -94,18 +77,18 @@ void net_links_free(struct sim_net *net)
         rp_release(alloc, channel->flows);
         rp_release(alloc, channel);
     }
-    for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
-        while (net->links[bucket] != NULL) {
-            struct net_link *link = net->links[bucket];
-            net->links[bucket] = link->chained;
-            if (is_troubled(net, link)) {
-                net_line_free(net, link->trouble->line);
-                rp_release(alloc, link->trouble);
-            }
-            rp_release(alloc, link);
-        }
+    while (net->troubles != NULL) {
+        struct net_trouble *trouble = net->troubles;
+        net->troubles = trouble->next;
+        net_line_free(net, trouble->line);
+        rp_release(alloc, trouble);
     }
-    rp_release(alloc, net->links);
+    for (size_t site = 0; site < net->site_count; site += 1) {
+        for (size_t page = 0; page < net->sites[site].page_count; page += 1) {
+            rp_release(alloc, net->sites[site].pages[page]);
+        }
+        rp_release(alloc, net->sites[site].pages);
+    }
 }
 
 /* ---- A stall that ends early: what waits for its end goes on ------------------------------------- */
@@ -446,12 +429,8 @@ void sim_net_heal(struct sim_net *net)
     net_mark(net, "heal", SIM_SITE_NONE, rp_view_text(""));
     net_partitions_free(net);
     net_firewalls_free(net);
-    for (size_t bucket = 0; bucket < net->link_buckets; bucket += 1) {
-        for (struct net_link *link = net->links[bucket]; link != NULL; link = link->chained) {
-            if (is_troubled(net, link)) {
-                heal_link(net, link);
-            }
-        }
+    for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
+        heal_link(net, trouble->link);
     }
     for (size_t site = 0; site < net->site_count; site += 1) {
         net->sites[site].inbound = SIM_NET_ANSWERS;

@@ -13,6 +13,7 @@
 /* T_conv grows with the square of what can go wrong in a big cluster; nobody waits for days. */
 #define REST_BOUND_NS (2 * 60 * 60 * RP_NS_PER_S)
 #define GRACE_NS      (30 * RP_NS_PER_S)
+#define STOP_GAP_NS   RP_NS_PER_MS
 
 /* ---- Weak heal ------------------------------------------------------------------------------- */
 
@@ -315,8 +316,28 @@ static void restart_rolling(struct sim_world *world)
 
 /* ---- The end --------------------------------------------------------------------------------- */
 
+/* Nodes that stop in one moment each ask all others to take their files, and tell all that they go: a thousand of them
+ * would have a million connections open. So of many the youngest go first, one after the other. */
+static void thin_out(struct sim_run *run)
+{
+    size_t left_count = 0;
+    for (size_t row = 0; row < run->world_count; row += 1) {
+        left_count += up_count(run->worlds[row]);
+    }
+    for (size_t index = run->pod_count; index > 0 && left_count > SIM_SMALL_NODE_COUNT_MAX;
+         index -= 1) {
+        struct sim_pod *pod = run->pods[index - 1];
+        if (pod->state == SIM_POD_UP) {
+            sim_pod_stop(pod, GRACE_NS, NULL);
+            left_count -= 1;
+            (void)sim_run_until(run, now_of(run) + STOP_GAP_NS);
+        }
+    }
+}
+
 static void stop_all(struct sim_run *run)
 {
+    thin_out(run);
     for (size_t index = 0; index < run->pod_count; index += 1) {
         sim_pod_stop(run->pods[index], GRACE_NS, NULL);
     }

@@ -4,6 +4,9 @@
 
 #include "sim/cluster/world_state.h"
 
+/* A cluster of more nodes is large: it has a shorter way through set-up and the final stop. */
+#define SIM_SMALL_NODE_COUNT_MAX 32u
+
 void sim_run_sum_up(struct sim_run *run); /* run_totals.c */
 
 /* run_lost.c: fills `lost` of the result, when the run is over. */

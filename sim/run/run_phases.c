@@ -70,17 +70,51 @@ bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
 #define QUICK_ANSWER_NS            (50 * RP_NS_PER_MS)
 #define QUICK_BYTES_PER_S_AND_NODE UINT64_C(100000)
 
+static uint64_t node_count_of(const struct sim_cluster_spec *cluster)
+{
+    return (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+}
+
 static bool is_quick(const struct sim_world_spec *spec)
 {
-    const struct sim_cluster_spec *cluster = &spec->cluster;
-    uint64_t node_count =
-        (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+    uint64_t node_count = node_count_of(&spec->cluster);
     struct sim_converge converge;
     sim_converge_begin(&converge, spec);
     rp_time_ns disk_ns = spec->storage.latency_ns.high + spec->storage.sync_ns.high;
     return spec->network.latency_ns.high + disk_ns <= QUICK_ANSWER_NS &&
            (converge.slowest_bytes_per_s == 0 ||
             converge.slowest_bytes_per_s >= node_count * QUICK_BYTES_PER_S_AND_NODE);
+}
+
+/* From the boot of the last founder: it joins, and all have had a round of heartbeats. */
+#define FOUNDERS_SETTLE_S 8u
+/* The leader has had two health checks, and has given out the roles. */
+#define FOUNDED_MIN_S 12u
+
+static rp_time_ns founded_length(const struct sim_cluster_spec *cluster)
+{
+    const uint64_t length_s = sim_world_founding_ns(cluster) / RP_NS_PER_S + FOUNDERS_SETTLE_S;
+    return (length_s > FOUNDED_MIN_S ? length_s : FOUNDED_MIN_S) * RP_NS_PER_S;
+}
+
+static bool are_all_current_and_alike(const struct sim_cluster_spec *cluster)
+{
+    bool are_alike = cluster->release == RP_RELEASE_CURRENT;
+    for (size_t row = 0; are_alike && row < cluster->exception_count; row += 1) {
+        const struct sim_node_spec *exception = &cluster->exceptions[row];
+        are_alike = !exception->has_release && exception->config == NULL;
+    }
+    return are_alike;
+}
+
+/* Only where it is certain that each node would be let in, and soon, and that the first voters would keep their
+ * votes. Older releases may take the word of a leader for a sign that they have joined. */
+static bool is_founded(const struct sim_world_spec *spec)
+{
+    return spec->cluster.consensus == SIM_CONSENSUS_RAFT &&
+           node_count_of(&spec->cluster) > SIM_SMALL_NODE_COUNT_MAX &&
+           spec->cluster.leader == NULL && are_all_current_and_alike(&spec->cluster) &&
+           spec->network.loss == 0 && is_quick(spec);
 }
 
 /* How long the parts of set-up take. */
@@ -155,7 +189,9 @@ static int set_up(struct sim_run *run, char note_out[160])
     struct sim_world *world = run->worlds[0];
     struct setup length = {run->zero_ns, sim_fill_length(&world->spec.cluster)};
     int error = 0;
-    if (!is_quick(&world->spec)) {
+    if (is_founded(&world->spec)) {
+        length.up_ns = founded_length(&world->spec.cluster);
+    } else if (!is_quick(&world->spec)) {
         struct setup took = {0, 0};
         error = rehearse(run, &took, note_out);
         took.up_ns += SETUP_SPARE_NS;
@@ -170,7 +206,11 @@ static int set_up(struct sim_run *run, char note_out[160])
     if (error != 0) {
         return error;
     }
-    sim_world_boot_all(world);
+    if (is_founded(&world->spec)) {
+        sim_world_found(world);
+    } else {
+        sim_world_boot_all(world);
+    }
     if (!sim_run_until(run, length.up_ns)) {
         return RP_ERR_CANCELLED;
     }

@@ -18,6 +18,7 @@ replisim_add_test(sim.handover SOURCES test_handover.c LINK replisim_script LABE
 replisim_add_test(sim.import SOURCES test_import.c LINK replisim_import PkgConfig::LUA LABELS unit)
 replisim_add_test(sim.judgement SOURCES test_judgement.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.lag SOURCES test_lag.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.large SOURCES test_large.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.literal SOURCES test_literal.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.hasher SOURCES test_hasher.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.machine SOURCES test_machine.c LINK replisim_script LABELS sim TIMEOUT 120)

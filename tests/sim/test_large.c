@@ -1,0 +1,178 @@
+/* Large clusters have a shorter way through set-up and through the final stop (docs/architecture.md, A run). */
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "protocol/raft/bridge.h"
+#include "sim/cluster/world_state.h"
+#include "sim/script/script.h"
+
+#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#define NODES_MAX   64
+
+/* An exception that changes nothing, but makes the nodes come in one by one. */
+#define ONE_BY_ONE "releases = { ['reader-1'] = 'current' }"
+
+/* ---- Helpers ------------------------------------------------------------------------------------ */
+
+/* What a run leaves. */
+struct seen {
+    char *state; /* owned: of each node that runs */
+    size_t founder_count, stopped_count;
+};
+
+/* -1: no member. */
+static int rank_at(struct sim_pod *pod, const struct sim_pod *other)
+{
+    struct rp_member_view members[NODES_MAX];
+    size_t count = rp_bridge_members(sim_consensus_raft_bridge(pod->raft), members, NODES_MAX);
+    ck_assert_uint_eq(count, pod->world->pod_count);
+    for (size_t row = 0; row < count; row += 1) {
+        if (members[row].raft_id == sim_raft_folder_raft_id(other->folder)) {
+            return (int)members[row].rank;
+        }
+    }
+    return -1;
+}
+
+static void tell_view(FILE *stream, struct sim_pod *pod, const struct sim_pod *other)
+{
+    const struct rp_node_record *record =
+        rp_manifest_node(rp_node_manifest(pod->node), sim_pod_id(other));
+    ck_assert_ptr_nonnull(record);
+    ck_assert(rp_view_equal(record->address, sim_pod_address(other)));
+    ck_assert_uint_eq(record->raft_id, sim_raft_folder_raft_id(other->folder));
+    (void)fprintf(stream, " %d", rank_at(pod, other));
+}
+
+static void tell_roles(FILE *stream, const struct rp_manifest *manifest)
+{
+    const struct rp_node_record *holders[] = {rp_manifest_primary_writer(manifest),
+                                              rp_manifest_active_compactor(manifest)};
+    for (size_t row = 0; row < 2; row += 1) {
+        const struct rp_view id = holders[row] == NULL ? rp_view_text("nobody") : holders[row]->id;
+        (void)fprintf(stream, " %.*s,", (int)id.length_bytes, (const char *)id.bytes);
+    }
+}
+
+static void tell_peers(FILE *stream, struct sim_pod *pod)
+{
+    size_t cursor = 0, healthy_count = 0, reached_count = 0;
+    for (const struct rp_peer *peer; (peer = rp_node_next_listed(pod->node, &cursor)) != NULL;) {
+        healthy_count += peer->state == RP_PEER_HEALTHY;
+        reached_count += peer->is_reached;
+    }
+    (void)fprintf(stream, " healthy %zu, reached %zu, ranks", healthy_count, reached_count);
+}
+
+static void tell_node(FILE *stream, struct sim_pod *pod)
+{
+    const struct rp_consensus_status status =
+        pod->ports.consensus.status(pod->ports.consensus.state);
+    struct rp_node_inspection inspection;
+    rp_node_inspect(pod->node, &inspection);
+    (void)fprintf(stream, "\n%s: ready %d, joined %d, term %llu, leader %llu, all applied %d,",
+                  pod->id, sim_pod_is_ready(pod), inspection.is_joined,
+                  (unsigned long long)status.term, (unsigned long long)status.leader_raft_id,
+                  status.applied_index == sim_raft_folder_last_index(pod->folder));
+    tell_roles(stream, rp_node_manifest(pod->node));
+    tell_peers(stream, pod);
+    for (size_t index = 0; index < pod->world->pod_count; index += 1) {
+        tell_view(stream, pod, pod->world->pods[index]);
+    }
+}
+
+static void world_ends(void *context, struct sim_world *world)
+{
+    struct seen *seen = context;
+    size_t state_bytes = 0;
+    FILE *stream = open_memstream(&seen->state, &state_bytes);
+    ck_assert_ptr_nonnull(stream);
+    seen->founder_count = world->founder_count;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_up(pod)) {
+            tell_node(stream, pod);
+        } else {
+            seen->stopped_count += pod->was_stopped;
+        }
+    }
+    ck_assert_int_eq(fclose(stream), 0);
+}
+
+static struct seen run(const char *keys, const char *cluster, const char *more, const char *story,
+                       enum script_end end)
+{
+    char text[1024];
+    struct seen seen = {0};
+    struct script_outcome outcome;
+    (void)snprintf(text, sizeof text,
+                   "return { name = 'x', %s cluster = { %s, %s }, run = function(c) %s end }", keys,
+                   cluster, more, story);
+    const struct script_options options = {.path = "case.lua",
+                                           .text = text,
+                                           .seed = 5,
+                                           .watch_context = &seen,
+                                           .world_ends = world_ends};
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    bool has_any = outcome.result != NULL && outcome.result->violation_count > 0;
+    ck_assert_msg(outcome.end == end && !has_any, "%s",
+                  has_any ? outcome.result->violations[0].detail : outcome.error);
+    script_outcome_clear(&outcome);
+    return seen;
+}
+
+/* A story that fails has no closing, so the nodes stay as set-up left them. */
+static struct seen set_up(const char *keys, const char *cluster, const char *more)
+{
+    return run(keys, cluster, more, "error('enough')", SCRIPT_END_ERROR);
+}
+
+/* ---- Tests -------------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *keys, *cluster;
+} founded[] = {
+    {"", "readers = 32"},
+    {"", "writers = 2, compactors = 2, readers = 29, voters = 3"},
+    {"network = { latency = '10ms' },", "readers = 32, files = { count = 3 }, voters = 1"},
+};
+
+START_TEST(founders_begin_as_if_they_had_come_one_by_one)
+{
+    struct seen at_once = set_up(founded[_i].keys, founded[_i].cluster, "");
+    struct seen one_by_one = set_up(founded[_i].keys, founded[_i].cluster, ONE_BY_ONE);
+    ck_assert_uint_eq(at_once.founder_count, 32);
+    ck_assert_uint_eq(one_by_one.founder_count, 0);
+    ck_assert_ptr_nonnull(strstr(at_once.state, "reader-29: ready 1"));
+    ck_assert_msg(strcmp(at_once.state, one_by_one.state) == 0, "%.400s\n%.400s", at_once.state,
+                  one_by_one.state);
+    free(at_once.state);
+    free(one_by_one.state);
+}
+END_TEST
+
+/* Through the rolling restart and the final stop, with all checks: no node is killed, and none is left running. */
+START_TEST(large_cluster_closes_in_good_order)
+{
+    struct seen seen =
+        run("", "readers = 39", "", "c:flush{ files = 2 } c:settle()", SCRIPT_END_PASS);
+    ck_assert_uint_eq(seen.stopped_count, 40);
+    free(seen.state);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("large");
+    TCase *cases = tcase_create("large");
+    tcase_set_timeout(cases, 120);
+    tcase_add_loop_test(cases, founders_begin_as_if_they_had_come_one_by_one, 0, ROWS(founded));
+    tcase_add_test(cases, large_cluster_closes_in_good_order);
+    suite_add_tcase(suite, cases);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
