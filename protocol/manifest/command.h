@@ -82,6 +82,10 @@ struct rp_file_record {
     uint64_t read_index;
 };
 
+/* Copies the record; one reference, the caller's. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record *file,
+                                  uint64_t lsn, const struct rp_file_entry **entry_out);
+
 /* Same path, hash, origin and created_at: the identity of a registration (behaviour.md 2). */
 bool rp_file_entry_same_registration(const struct rp_file_entry *left,
                                      const struct rp_file_entry *right);

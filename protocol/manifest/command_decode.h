@@ -8,9 +8,6 @@
 #include "protocol/manifest/command.h"
 #include "protocol/manifest/manifest.h"
 
-/* Copies the record; one reference, the caller's. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record *file,
-                                  uint64_t lsn, const struct rp_file_entry **entry_out);
 struct rp_digest rp_file_entry_digest(const struct rp_file_entry *entry); /* made at birth */
 bool rp_file_entry_equal(const struct rp_file_entry *left, const struct rp_file_entry *right);
 bool rp_file_entry_same_but_lsn(const struct rp_file_entry *left,

@@ -111,8 +111,8 @@ void rp_node_compact(struct rp_node *node, struct rp_compact_request *request);
 bool rp_node_can_compact(const struct rp_node *node);
 
 /* For a host that puts a file on the disk itself: from now on the node holds the object of `stat` for one that it has
- * stored and verified. */
-void rp_node_has_stored(struct rp_node *node, const struct rp_file_record *file,
+ * stored and verified. The entry is retained, so many nodes can share one. */
+void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
                         const struct rp_store_stat *stat);
 
 /* ---- Proposals -------------------------------------------------------------------------------- */

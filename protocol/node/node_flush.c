@@ -1,5 +1,4 @@
 #include "protocol/base/list.h"
-#include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
@@ -185,12 +184,12 @@ static void write_note(struct node_flush *flush)
     }
 }
 
-/* The body was hashed before it was stored. Out of memory: it is hashed again when it is next checked. */
+/* The body was hashed before it was stored. */
 static void note_presence(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_file_record record = record_of(flush);
-    rp_node_has_stored(node, &record, &flush->call.request.stat);
+    node_presence_stored(node, &record, &flush->call.request.stat);
 }
 
 static void on_published(void *owner, int error)
@@ -420,9 +419,10 @@ static bool is_pending(const struct rp_node *node, struct rp_view path)
 
 static bool is_newer(const struct rp_node *node, struct rp_view path)
 {
-    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
     const struct rp_file_record *file = rp_registrar_pending(node->flushes->registrar, path);
-    return entry != NULL && file != NULL && !rp_view_equal(file->sha256, entry->sha256);
+    const struct rp_file_entry *entry =
+        file == NULL ? NULL : rp_manifest_file(node->manifest, path);
+    return entry != NULL && !rp_view_equal(file->sha256, entry->sha256);
 }
 
 /* ---- Making and freeing -------------------------------------------------------------------- */

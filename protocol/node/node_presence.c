@@ -1,6 +1,5 @@
 #include "protocol/node/node_presence.h"
 
-#include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
@@ -478,14 +477,20 @@ void node_presence_published(struct rp_node *node, const struct rp_file_entry *e
     }
 }
 
-void rp_node_has_stored(struct rp_node *node, const struct rp_file_record *file,
-                        const struct rp_store_stat *stat)
+void node_presence_stored(struct rp_node *node, const struct rp_file_record *file,
+                          const struct rp_store_stat *stat)
 {
     const struct rp_file_entry *entry = NULL;
     if (rp_file_entry_new(node->ports.alloc, file, 0, &entry) == 0) {
         node_presence_published(node, entry, stat);
         rp_file_entry_release(entry);
     }
+}
+
+void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
+                        const struct rp_store_stat *stat)
+{
+    node_presence_published(node, entry, stat);
 }
 
 /* ---- The beginning of a file ---------------------------------------------------------------------- */

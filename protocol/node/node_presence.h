@@ -48,6 +48,9 @@ void node_check_clear(struct node_check *check);
  * file. */
 void node_presence_published(struct rp_node *node, const struct rp_file_entry *entry,
                              const struct rp_store_stat *stat);
+/* The same for a file that has no entry yet. Out of memory: it is hashed when it is next checked. */
+void node_presence_stored(struct rp_node *node, const struct rp_file_record *file,
+                          const struct rp_store_stat *stat);
 
 /* Hashes the beginning of a file that an older release left under the final name or in the part
  * file, so that a fetch can go on from there with the same hash (behaviour.md 7.6). */

@@ -1,4 +1,3 @@
-#include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
 #include "protocol/node/node_note.h"
@@ -127,11 +126,7 @@ static int register_file(struct node_recovery *recovery)
         .tier = rp_view_text("hot"),
         .created_at = node_wall_time_of(recovery->stat.mtime_unix_ns),
     };
-    const struct rp_file_entry *entry = NULL;
-    if (rp_file_entry_new(node->ports.alloc, &record, 0, &entry) == 0) {
-        node_presence_published(node, entry, &recovery->stat);
-        rp_file_entry_release(entry);
-    }
+    node_presence_stored(node, &record, &recovery->stat);
     return node_registrar_queue(node, &record, false);
 }
 

@@ -1,7 +1,6 @@
 #include "protocol/replication/progress.h"
 
 #include "protocol/base/error.h"
-#include "protocol/manifest/command_decode.h"
 #include "protocol/replication/presence.h"
 #include "protocol/wire/json.h"
 

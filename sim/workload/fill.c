@@ -89,16 +89,13 @@ static struct rp_file_record record_of(const struct sim_fill *fill, uint64_t row
 }
 
 /* Errors: RP_ERR_NO_SPACE. */
-static int put_file(struct sim_fill *fill, uint64_t row, struct sim_pod *pod)
+static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, const struct body *body)
 {
-    char path[PATH_BYTES];
-    const struct body *body = &fill->bodies[row % fill->body_count];
-    const struct rp_file_record record = record_of(fill, row, path);
-    int error = sim_store_put(pod->store, record.path, body->key, body->size_bytes,
+    int error = sim_store_put(pod->store, entry->path, body->key, body->size_bytes,
                               SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S);
     if (error == 0) {
-        const struct rp_store_stat stat = sim_store_stat(pod->store, record.path);
-        rp_node_has_stored(pod->node, &record, &stat);
+        const struct rp_store_stat stat = sim_store_stat(pod->store, entry->path);
+        rp_node_has_stored(pod->node, entry, &stat);
     }
     return error;
 }
@@ -115,12 +112,15 @@ static int put_files(struct sim_fill *fill, char note_out[160])
                                             .key = body->key,
                                             .length_bytes = body->size_bytes,
                                             .pod = fill->origin};
+        const struct rp_file_entry *entry = NULL; /* one for all nodes */
+        RP_ASSERT(rp_file_entry_new(&world->alloc, &record, 0, &entry) == 0);
         int error = sim_truth_flushed(world->truth, &flushed);
         for (size_t index = 0; index < world->pod_count && error == 0; index += 1) {
             struct sim_pod *pod = world->pods[index];
             bool is_member = pod->node != NULL && !sim_world_is_outside(world, pod);
-            error = is_member ? put_file(fill, row, pod) : 0;
+            error = is_member ? put_file(pod, entry, body) : 0;
         }
+        rp_file_entry_release(entry);
         if (error != 0) {
             (void)snprintf(note_out, 160, "cluster.files: %s",
                            error == RP_ERR_NO_SPACE ? "the disks are too small for them"
