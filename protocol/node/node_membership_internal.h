@@ -55,6 +55,7 @@ struct node_membership {
     /* aliases: node_registry.c */
     char alias_text[RP_ALIAS_BYTES_MAX];
     uint64_t held_raft_id; /* our own, once this life has seen it recorded under our name; else 0 */
+    bool is_name_held;     /* it was at the last look, and no record has come since */
     /* node_leave.c */
     size_t leave_count; /* notices on their way */
 };

@@ -106,6 +106,7 @@ static bool is_departure(const struct rp_node *node, const struct rp_node_record
  * not known yet: the next work looks again. */
 void node_registry_take(struct rp_node *node, const struct rp_node_record *record)
 {
+    node->membership->is_name_held = false;
     if (is_departure(node, record)) {
         rp_peers_gone(node->peers, record->id);
         return;
@@ -328,14 +329,17 @@ static bool may_take_alias(const struct rp_node *node)
 
 void node_alias_check(struct rp_node *node)
 {
-    const struct rp_node_record *holder =
-        may_take_alias(node) ? rp_manifest_node(node->manifest, node_id(node)) : NULL;
+    if (node->membership->is_name_held || !may_take_alias(node)) {
+        return;
+    }
+    const struct rp_node_record *holder = rp_manifest_node(node->manifest, node_id(node));
     if (holder == NULL) {
         return;
     }
     uint64_t raft_id = node_consensus_status(node).raft_id;
     if (holder->raft_id == raft_id) {
         node->membership->held_raft_id = raft_id;
+        node->membership->is_name_held = true;
     } else if (is_name_lost(node, node_id(node), raft_id)) {
         take_alias(node);
     }

@@ -201,7 +201,8 @@ static void close_reader(struct node_serve *serve)
 /* behaviour.md 5.1: the WAL stream begins when the node has joined and there is a leader. */
 void node_serve_check_stream(struct rp_node *node)
 {
-    node->serving->has_stream |= node->is_joined && node_consensus_status(node).has_leader;
+    node->serving->has_stream =
+        node->serving->has_stream || (node->is_joined && node_consensus_status(node).has_leader);
 }
 
 static bool has_context(const struct rp_node *node)
