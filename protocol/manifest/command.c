@@ -34,16 +34,6 @@ bool rp_file_entry_same_registration(const struct rp_file_entry *left,
     return rp_file_entry_is_of(left, &file);
 }
 
-static struct rp_view place_text(uint8_t **at, struct rp_view text)
-{
-    struct rp_view placed = rp_view_make(*at, text.length_bytes);
-    if (text.length_bytes > 0) {
-        memcpy(*at, text.bytes, text.length_bytes);
-    }
-    *at += text.length_bytes;
-    return placed;
-}
-
 static void mix_time(struct rp_mixer *mixer, struct rp_wall_time time)
 {
     rp_mixer_number(mixer, (uint64_t)time.unix_s);
@@ -101,14 +91,14 @@ int rp_file_entry_new(const struct rp_alloc *alloc, const struct rp_file_record 
     struct rp_file_entry *entry = &box->entry;
     entry->reference_count = 1;
     entry->alloc = alloc;
-    entry->path = place_text(&at, file->path);
-    entry->sha256 = place_text(&at, file->sha256);
+    entry->path = rp_view_place(&at, file->path);
+    entry->sha256 = rp_view_place(&at, file->sha256);
     entry->size_bytes = file->size_bytes;
-    entry->database = place_text(&at, file->database);
-    entry->measurement = place_text(&at, file->measurement);
+    entry->database = rp_view_place(&at, file->database);
+    entry->measurement = rp_view_place(&at, file->measurement);
     entry->partition_time = file->partition_time;
-    entry->origin_node_id = place_text(&at, file->origin_node_id);
-    entry->tier = place_text(&at, file->tier);
+    entry->origin_node_id = rp_view_place(&at, file->origin_node_id);
+    entry->tier = rp_view_place(&at, file->tier);
     entry->created_at = file->created_at;
     entry->lsn = lsn;
     box->digest = compute_entry_digest(entry);
@@ -246,7 +236,7 @@ int rp_node_record_new(const struct rp_alloc *alloc, const struct rp_node_record
     record->alloc = alloc;
     uint8_t *at = box->texts;
     for (size_t i = 0; i < NODE_TEXT_COUNT; i++) {
-        struct rp_view text = place_text(&at, node_text(source, i));
+        struct rp_view text = rp_view_place(&at, node_text(source, i));
         memcpy((uint8_t *)record + NODE_TEXT_OFFSETS[i], &text, sizeof text);
     }
     box->digest = compute_record_digest(record);

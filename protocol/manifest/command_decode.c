@@ -149,16 +149,6 @@ static void forget_contents(struct draft *draft, int error)
     draft->command.error = error;
 }
 
-static struct rp_view place(uint8_t **at, struct rp_view text)
-{
-    struct rp_view placed = rp_view_make(*at, text.length_bytes);
-    if (text.length_bytes > 0) {
-        memcpy(*at, text.bytes, text.length_bytes);
-    }
-    *at += text.length_bytes;
-    return placed;
-}
-
 static size_t text_bytes(const struct rp_command *command)
 {
     size_t bytes = command->node_id.length_bytes + command->other_id.length_bytes +
@@ -188,18 +178,18 @@ static int freeze(const struct draft *draft, const struct rp_command **command_o
     command->index = draft->index;
     command->operations = (struct rp_command_operation *)(void *)(command + 1);
     uint8_t *at = (uint8_t *)command->operations + operation_bytes;
-    command->node_id = place(&at, source->node_id);
-    command->other_id = place(&at, source->other_id);
-    command->new_state = place(&at, source->new_state);
-    command->token = place(&at, source->token);
+    command->node_id = rp_view_place(&at, source->node_id);
+    command->other_id = rp_view_place(&at, source->other_id);
+    command->new_state = rp_view_place(&at, source->new_state);
+    command->token = rp_view_place(&at, source->token);
     for (size_t i = 0; i < source->operation_count; i++) {
         command->operations[i] = source->operations[i];
-        command->operations[i].path = place(&at, source->operations[i].path);
-        command->operations[i].reason = place(&at, source->operations[i].reason);
-        command->operations[i].sha256 = place(&at, source->operations[i].sha256);
-        command->operations[i].replaced_by = place(&at, source->operations[i].replaced_by);
+        command->operations[i].path = rp_view_place(&at, source->operations[i].path);
+        command->operations[i].reason = rp_view_place(&at, source->operations[i].reason);
+        command->operations[i].sha256 = rp_view_place(&at, source->operations[i].sha256);
+        command->operations[i].replaced_by = rp_view_place(&at, source->operations[i].replaced_by);
         command->operations[i].replaced_by_sha256 =
-            place(&at, source->operations[i].replaced_by_sha256);
+            rp_view_place(&at, source->operations[i].replaced_by_sha256);
     }
     *command_out = command;
     return 0;

@@ -624,7 +624,8 @@ static void add_candidate(struct candidate_list *list, const struct rp_peer *pee
         slot = slot + 1 == list->slot_count ? 0 : slot + 1;
     }
     if (list->count < list->max) {
-        list->candidates[list->count] = (struct rp_candidate){peer->id, peer->address, is_origin};
+        list->candidates[list->count] =
+            (struct rp_candidate){peer->id, peer->address, is_origin, peer};
         list->count += 1;
         list->by_address[slot] = (uint16_t)list->count;
     }

@@ -200,6 +200,7 @@ enum rp_peer_state rp_peer_state_parse(struct rp_view text);
 struct rp_candidate {
     struct rp_view node_id, address;
     bool is_origin;
+    const struct rp_peer *peer; /* lent as long */
 };
 
 struct rp_candidate_query {

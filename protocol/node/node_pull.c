@@ -41,12 +41,10 @@ static void begin_check(struct node_worker *worker, const struct rp_pull_action 
 }
 
 /* The peer is known to answer, and has not stalled a pull lately. */
-static bool is_responsive(const struct rp_node *node, struct rp_view peer_id)
+static bool is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
 {
-    const struct rp_peer *peer = rp_peers_get(node->peers, peer_id);
-    bool has_stalled =
-        peer != NULL && peer->stalled_ns != 0 && node_now(node) - peer->stalled_ns < RP_STALLED_NS;
-    return peer != NULL && peer->is_reached && !has_stalled;
+    bool has_stalled = peer->stalled_ns != 0 && now_ns - peer->stalled_ns < RP_STALLED_NS;
+    return peer->is_reached && !has_stalled;
 }
 
 /* The peer sent a part of the file, and is worth waiting for. */
@@ -67,23 +65,11 @@ bool node_pull_minds_peers(const struct rp_node *node)
  * time-out each. So unresponsive peers are asked in the last attempt only, if there are others.
  * A peer that is sending a large body over a slow link may miss heartbeats, and is asked all the
  * same. */
-static size_t drop_unresponsive(const struct node_worker *worker, bool is_any_responsive,
-                                size_t count)
+static bool drops_unresponsive(const struct node_worker *worker, bool is_any_responsive)
 {
-    struct rp_node *node = worker->node;
+    const struct rp_node *node = worker->node;
     bool is_last = worker->attempt >= node->config.replication_retry_max_attempts;
-    if (!node_pull_minds_peers(node) || !is_any_responsive || is_last) {
-        return count;
-    }
-    size_t kept = 0;
-    for (size_t row = 0; row < count; row += 1) {
-        struct rp_view peer_id = node->pulls->peers[row].node_id;
-        if (is_responsive(node, peer_id) || is_promising(worker, peer_id)) {
-            node->pulls->candidates[kept] = node->pulls->candidates[row];
-            kept += 1;
-        }
-    }
-    return kept;
+    return node_pull_minds_peers(node) && is_any_responsive && !is_last;
 }
 
 /* By the clocks of two nodes: when they differ, some peers are asked in vain, or some files come from far
@@ -107,18 +93,22 @@ static size_t list_candidates(struct node_worker *worker, bool *is_any_responsiv
         .now_ns = node_now(node),
         .is_fresh = is_fresh(node, entry),
     };
-    size_t count = rp_peers_candidates(node->peers, node->traits, &query, node->pulls->peers,
-                                       RP_PEER_COUNT_MAX);
+    struct rp_candidate *peers = node->pulls->peers;
+    size_t count = rp_peers_candidates(node->peers, node->traits, &query, peers, RP_PEER_COUNT_MAX);
     *is_any_responsive_out = false;
-    for (size_t row = 0; row < count; row += 1) {
-        *is_any_responsive_out =
-            *is_any_responsive_out || is_responsive(node, node->pulls->peers[row].node_id);
-        node->pulls->candidates[row] = (struct rp_pull_candidate){
-            .node_id = node->pulls->peers[row].node_id,
-            .address = node->pulls->peers[row].address,
-        };
+    for (size_t row = 0; row < count && !*is_any_responsive_out; row += 1) {
+        *is_any_responsive_out = is_responsive(peers[row].peer, query.now_ns);
     }
-    return drop_unresponsive(worker, *is_any_responsive_out, count);
+    bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
+    size_t kept = 0;
+    for (size_t row = 0; row < count; row += 1) {
+        if (!is_choosy || is_responsive(peers[row].peer, query.now_ns) ||
+            is_promising(worker, peers[row].node_id)) {
+            node->pulls->candidates[kept++] =
+                (struct rp_pull_candidate){peers[row].node_id, peers[row].address};
+        }
+    }
+    return kept;
 }
 
 /* Lines pause, and who is behind one counts as unhealthy meanwhile. The peer that sent the beginning of
@@ -149,7 +139,9 @@ static size_t put_promising_first(const struct node_worker *worker, size_t count
 static void answer_resolve(struct node_worker *worker, size_t count)
 {
     struct rp_node *node = worker->node;
-    count = put_promising_first(worker, count);
+    if (worker->progress.kept_bytes > 0) {
+        count = put_promising_first(worker, count);
+    }
     node_see_entry(node, RP_SEE_ATTEMPT_BEGIN, worker->entry, worker->attempt, count, 0);
     rp_file_entry_release(worker->entry);
     worker->entry = NULL;

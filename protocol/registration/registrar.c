@@ -267,16 +267,6 @@ static bool is_final_refusal(int error)
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static struct rp_view place_text(uint8_t **at, struct rp_view text)
-{
-    struct rp_view placed = rp_view_make(*at, text.length_bytes);
-    if (text.length_bytes > 0) {
-        memcpy(*at, text.bytes, text.length_bytes);
-    }
-    *at += text.length_bytes;
-    return placed;
-}
-
 static struct item *copy_record(const struct rp_registrar *registrar,
                                 const struct rp_file_record *file)
 {
@@ -289,12 +279,12 @@ static struct item *copy_record(const struct rp_registrar *registrar,
     }
     uint8_t *at = item->texts;
     item->file = *file;
-    item->file.path = place_text(&at, file->path);
-    item->file.sha256 = place_text(&at, file->sha256);
-    item->file.database = place_text(&at, file->database);
-    item->file.measurement = place_text(&at, file->measurement);
-    item->file.origin_node_id = place_text(&at, file->origin_node_id);
-    item->file.tier = place_text(&at, file->tier);
+    item->file.path = rp_view_place(&at, file->path);
+    item->file.sha256 = rp_view_place(&at, file->sha256);
+    item->file.database = rp_view_place(&at, file->database);
+    item->file.measurement = rp_view_place(&at, file->measurement);
+    item->file.origin_node_id = rp_view_place(&at, file->origin_node_id);
+    item->file.tier = rp_view_place(&at, file->tier);
     return item;
 }
 

@@ -464,22 +464,23 @@ static void found_no_peers(struct rp_puller *puller, struct worker *worker, rp_t
 static int keep_candidates(struct worker *worker, const struct rp_pull_candidate *candidates,
                            size_t count)
 {
+    size_t size_bytes = count * sizeof *candidates;
+    for (size_t i = 0; i < count; i += 1) {
+        size_bytes += candidates[i].node_id.length_bytes + candidates[i].address.length_bytes;
+    }
     rp_arena_reset(&worker->arena);
-    worker->candidates = rp_arena_allocate(&worker->arena, count * sizeof *candidates + 1);
+    worker->candidates = rp_arena_allocate(&worker->arena, size_bytes);
     worker->candidate_count = 0;
     worker->candidate_index = 0;
     if (worker->candidates == NULL) {
         return RP_ERR_NOMEM;
     }
+    uint8_t *at = (uint8_t *)(worker->candidates + count);
     for (size_t i = 0; i < count; i += 1) {
-        struct rp_pull_candidate *kept = &worker->candidates[i];
-        *kept = candidates[i];
-        if (rp_arena_copy(&worker->arena, candidates[i].node_id, &kept->node_id) != 0 ||
-            rp_arena_copy(&worker->arena, candidates[i].address, &kept->address) != 0) {
-            return RP_ERR_NOMEM;
-        }
-        worker->candidate_count += 1;
+        worker->candidates[i].node_id = rp_view_place(&at, candidates[i].node_id);
+        worker->candidates[i].address = rp_view_place(&at, candidates[i].address);
     }
+    worker->candidate_count = count;
     return 0;
 }
 
