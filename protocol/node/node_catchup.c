@@ -404,6 +404,10 @@ void node_walk_start(struct rp_node *node)
 
 /* ---- Rescans ----------------------------------------------------------------------------------- */
 
+/* Small, since what the queue has no room for is read again after the pause. */
+#define RESCAN_PAGE_MAX 64
+_Static_assert(RESCAN_PAGE_MAX <= RP_WALK_PAGE_MAX, "a page fits the scratch array");
+
 static void end_rescan(struct rp_node *node)
 {
     node->catchup->is_rescanning = false;
@@ -419,7 +423,7 @@ static void end_rescan(struct rp_node *node)
 static bool rescan_page(struct rp_node *node)
 {
     size_t count = rp_manifest_page(node->manifest, rp_buffer_view(&node->catchup->rescan_cursor),
-                                    node->catchup->page, RP_WALK_PAGE_MAX);
+                                    node->catchup->page, RESCAN_PAGE_MAX);
     size_t taken = 0;
     for (; taken < count; taken += 1) {
         if (!may_be_missing(node, node->catchup->page[taken])) {
@@ -438,7 +442,7 @@ static bool rescan_page(struct rp_node *node)
             taken = 0; /* out of memory: this page again, later */
         }
     }
-    bool is_last = taken == count && count < RP_WALK_PAGE_MAX;
+    bool is_last = taken == count && count < RESCAN_PAGE_MAX;
     bool is_held_up = taken < count;
     for (size_t row = 0; row < count; row += 1) {
         rp_file_entry_release(node->catchup->page[row]);
