@@ -11,7 +11,7 @@
 /* States that came from snapshots; every member that restores the same one finds it here. */
 #define RESTORED_MAX 16
 /* Enough for the files that are being registered, queued and pulled at one time. */
-#define HINT_COUNT 8192
+#define HINT_COUNT 4096
 
 /* What a command did to a state. */
 struct memo {
@@ -39,7 +39,7 @@ struct rp_entry_pool {
     struct rp_state *restored[RESTORED_MAX]; /* owned */
     size_t restored_next;
     struct memo *buckets[BUCKET_COUNT];
-    rp_tree_hint hints[HINT_COUNT];
+    struct rp_path_hints hints[HINT_COUNT];
 };
 
 /* What is being applied. */
@@ -121,9 +121,14 @@ struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool)
     return pool->empty;
 }
 
-rp_tree_hint *rp_entry_pool_hint(struct rp_entry_pool *pool, struct rp_view path)
+struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path)
 {
-    return &pool->hints[rp_table_hash(path) % HINT_COUNT];
+    uint64_t hash = rp_table_hash(path);
+    struct rp_path_hints *hints = &pool->hints[hash % HINT_COUNT];
+    if (hints->owner != (uint32_t)(hash >> 32)) {
+        *hints = (struct rp_path_hints){.owner = (uint32_t)(hash >> 32)};
+    }
+    return hints;
 }
 
 static bool is_same_state(const struct rp_state *left, const struct rp_state *right)

@@ -148,8 +148,8 @@ struct rp_digest rp_manifest_digest(const struct rp_manifest *manifest)
 const struct rp_file_entry *rp_manifest_file(const struct rp_manifest *manifest,
                                              struct rp_view path)
 {
-    return rp_tree_find_path(manifest->state->files, path,
-                             rp_entry_pool_hint(manifest->pool, path));
+    struct rp_path_hints *hints = rp_entry_pool_hints(manifest->pool, path);
+    return rp_tree_find_path(manifest->state->files, path, &hints->files);
 }
 
 const struct rp_node_record *rp_manifest_node(const struct rp_manifest *manifest,
@@ -184,9 +184,11 @@ const struct rp_node_record *rp_manifest_active_compactor(const struct rp_manife
 static const struct rp_file_entry *find_deletion(const struct rp_manifest *manifest,
                                                  struct rp_view path)
 {
-    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {rp_view_make(NULL, 0), path, 0};
-    return rp_tree_find(&tree, manifest->state->deleted, key);
+    if (manifest->state->deleted == NULL) {
+        return NULL;
+    }
+    struct rp_path_hints *hints = rp_entry_pool_hints(manifest->pool, path);
+    return rp_tree_find_path(manifest->state->deleted, path, &hints->deleted);
 }
 
 uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view path)
@@ -256,7 +258,7 @@ struct rp_view rp_manifest_stands_in_for(const struct rp_manifest *manifest, str
 {
     struct rp_view nothing = rp_view_make(NULL, 0);
     const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, path);
-    bool is_deleted = rp_manifest_file(manifest, path) == NULL;
+    bool is_deleted = replaced != NULL && rp_manifest_file(manifest, path) == NULL;
     while (is_deleted && replaced != NULL) {
         struct rp_view next = replaced->origin_node_id;
         const struct rp_file_entry *entry = rp_manifest_file(manifest, next);

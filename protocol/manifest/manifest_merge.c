@@ -9,9 +9,12 @@ bool rp_merge_is_known(const struct rp_traits *traits)
 
 static const struct rp_file_entry *find(const struct rp_state *state, struct rp_view path)
 {
+    if (state->merging == NULL) {
+        return NULL;
+    }
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
     struct rp_tree_key key = {.path = path};
-    return state->merging == NULL ? NULL : rp_tree_find(&tree, state->merging, key);
+    return rp_tree_find(&tree, state->merging, key);
 }
 
 static bool is_output(const struct rp_file_entry *entry)

@@ -144,8 +144,13 @@ RP_MUST_USE int rp_entry_pool_apply(struct rp_entry_pool *pool, const struct rp_
 /* An equal state that others hold already, or `state` itself; takes over the reference given and
  * returns one. */
 struct rp_state *rp_entry_pool_adopt(struct rp_entry_pool *pool, struct rp_state *state);
-/* The hint for this path, and for others by chance. Manifests that share their trees share these. */
-rp_tree_hint *rp_entry_pool_hint(struct rp_entry_pool *pool, struct rp_view path);
+/* Where a path was last looked for in two trees of a state. Manifests that share their trees share
+ * these. Lent until the next call. */
+struct rp_path_hints {
+    uint32_t owner; /* part of the path's hash: another's hints would lead into cold memory */
+    rp_tree_hint files, deleted;
+};
+struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path);
 struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool); /* borrowed */
 const struct rp_alloc *rp_entry_pool_alloc(const struct rp_entry_pool *pool);
 

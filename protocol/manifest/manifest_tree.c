@@ -212,16 +212,17 @@ static struct rp_tree_key key_of(const struct rp_file_entry *entry)
 _Static_assert(RP_TREE_FANOUT == 1u << HINT_BITS, "a digit names any slot");
 _Static_assert((HINT_LEVEL_MAX + 1) * HINT_BITS <= 8 * sizeof(rp_tree_hint), "the digits fit");
 
+/* `hint_out` leads to the last entry at or before the key; if there is none, to the first. */
 static const struct rp_file_entry *search(const struct rp_tree *tree,
                                           const struct rp_tree_node *node,
                                           const struct rp_tree_key *key, rp_tree_hint *hint_out)
 {
-    for (rp_tree_hint hint = 0; node != NULL;) {
+    *hint_out = 0;
+    while (node != NULL) {
         struct place place = place_in(tree, node, key);
         const struct slot *slot = &node->slots[slot_at(place)];
-        hint = hint << HINT_BITS | (rp_tree_hint)slot_at(place);
+        *hint_out = *hint_out << HINT_BITS | (rp_tree_hint)slot_at(place);
         if (node->level == 0 && place.is_equal) {
-            *hint_out = hint;
             return slot->first;
         }
         node = slot->child;
@@ -236,27 +237,37 @@ const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
     return search(tree, root, &key, &ignored);
 }
 
-/* Whatever entry is there; NULL: the tree has no such place. */
-static const struct rp_file_entry *follow(const struct rp_tree_node *node, rp_tree_hint hint)
+/* Whatever entry is there, and the next one. None: the tree has no such place. */
+static struct rp_tree_neighbours follow(const struct rp_tree_node *node, rp_tree_hint hint)
 {
-    const struct rp_file_entry *entry = NULL;
+    struct rp_tree_neighbours there = {NULL, NULL};
     while (node != NULL && node->level <= HINT_LEVEL_MAX) {
         size_t slot = (hint >> (HINT_BITS * node->level)) % RP_TREE_FANOUT;
         if (slot >= node->slot_count) {
-            return NULL;
+            return (struct rp_tree_neighbours){NULL, NULL};
         }
-        entry = node->slots[slot].first;
+        there.before = node->slots[slot].first;
+        there.after = slot + 1 < node->slot_count ? node->slots[slot + 1].first : there.after;
         node = node->slots[slot].child;
     }
-    return entry;
+    return there;
 }
 
 const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, struct rp_view path,
                                               rp_tree_hint *hint)
 {
-    const struct rp_file_entry *entry = follow(root, *hint);
-    if (entry != NULL && rp_view_equal(entry->path, path)) {
-        return entry;
+    struct rp_tree_neighbours there = follow(root, *hint);
+    if (there.before != NULL) {
+        int order = rp_view_compare(there.before->path, path);
+        if (order == 0) {
+            return there.before;
+        }
+        bool is_absent = order > 0
+                             ? there.before == root->slots[0].first
+                             : there.after == NULL || rp_view_compare(path, there.after->path) < 0;
+        if (is_absent) {
+            return NULL;
+        }
     }
     struct rp_tree tree = {.order = RP_TREE_BY_PATH};
     struct rp_tree_key key = {.path = path};

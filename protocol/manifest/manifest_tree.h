@@ -41,10 +41,10 @@ struct rp_digest rp_tree_digest(const struct rp_tree_node *root);
 const struct rp_file_entry *rp_tree_find(const struct rp_tree *tree,
                                          const struct rp_tree_node *root, struct rp_tree_key key);
 
-/* Where in a tree an entry was found once. It is tried before a search and never trusted, so any
+/* Where in a tree a path was, or belonged. It is tried before a search and never trusted, so any
  * value will do for any tree. */
 typedef uint32_t rp_tree_hint;
-/* As rp_tree_find in a tree by path. A search that finds the entry renews `hint`. */
+/* As rp_tree_find in a tree by path. A search renews `hint`. */
 const struct rp_file_entry *rp_tree_find_path(const struct rp_tree_node *root, struct rp_view path,
                                               rp_tree_hint *hint);
 

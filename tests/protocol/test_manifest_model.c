@@ -209,7 +209,8 @@ static const struct rp_tree_node *put_number(const struct rp_tree *tree,
 }
 
 /* Two trees of three levels, one grown at its end and one all over, with different entries. Each is
- * asked with the hints that the other left, with its own, and with nonsense. */
+ * asked with the hints that the other left, with its own, with those of the path
+ * before, and with nonsense. */
 START_TEST(any_hint_gives_the_answer_of_a_search)
 {
     enum { COUNT = 1500 };
@@ -220,10 +221,17 @@ START_TEST(any_hint_gives_the_answer_of_a_search)
         roots[1] = put_number(&tree, roots[1], 3 * (step * 7 % COUNT));
     }
     ck_assert(rp_tree_is_sound(&tree, roots[0]));
-    for (int number = 0; number <= 3 * COUNT; number++) {
+    rp_tree_hint neighbours[2] = {0};
+    for (int number = -1; number <= 3 * COUNT; number++) {
         char path[16];
         model_path(number, path);
         struct rp_tree_key key = {.path = rp_view_text(path)};
+        for (int i = 0; i < 2; i++) {
+            if (rp_tree_find_path(roots[i], key.path, &neighbours[i]) !=
+                rp_tree_find(&tree, roots[i], key)) {
+                ck_abort_msg("%s with the hint of the path before it", path);
+            }
+        }
         rp_tree_hint hint = (rp_tree_hint)number * 2654435761U;
         for (int turn = 0; turn < 6; turn++) {
             const struct rp_tree_node *root = roots[turn / 2];
