@@ -1,6 +1,7 @@
 #include "protocol/node/node_delete.h"
 
 #include "protocol/base/list.h"
+#include "protocol/base/multimap.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_files.h"
 
@@ -31,7 +32,8 @@ struct stand_ins {
 
 struct node_deletes {
     struct node_delete *first;
-    struct rp_table stand_ins; /* path -> owned struct stand_ins, none of them empty */
+    struct rp_multimap by_path; /* the same */
+    struct rp_table stand_ins;  /* path -> owned struct stand_ins, none of them empty */
     size_t count, standing_count;
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
@@ -49,6 +51,7 @@ struct node_delete {
     const struct rp_file_entry *entry;
     bool is_replaced; /* a newer version took the place of the copy */
     struct node_delete *previous, *next;
+    struct rp_multimap_link by_path;
     struct stand_ins *standing; /* NULL: it stands in for nothing, as far as is known */
     struct node_delete *previous_standing, *next_standing;
 };
@@ -125,6 +128,7 @@ void node_delete_arrived(struct rp_node *node, struct rp_view path)
 static void destroy(struct node_delete *deletion)
 {
     struct rp_node *node = deletion->node;
+    rp_multimap_remove(&node->deletes->by_path, &deletion->by_path);
     stand_down(deletion);
     node->deletes->count -= 1;
     node_disarm(node, &deletion->timer);
@@ -171,7 +175,9 @@ static void on_grace(void *context)
 static void take_with_grace(struct rp_node *node, const struct rp_file_entry *entry)
 {
     struct node_delete *deletion = rp_allocate_zeroed(node->ports.alloc, sizeof *deletion);
-    if (deletion == NULL) {
+    if (deletion == NULL ||
+        rp_multimap_add(&node->deletes->by_path, &deletion->by_path, entry->path, deletion) != 0) {
+        rp_release(node->ports.alloc, deletion);
         return;
     }
     deletion->node = node;
@@ -186,11 +192,9 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
 /* Deletions in their grace need nothing: they ask when it is over. */
 void node_delete_cancel(struct rp_node *node, struct rp_view path)
 {
-    for (struct node_delete *deletion = node->deletes->first; deletion != NULL;
-         deletion = deletion->next) {
-        if (rp_view_equal(deletion->entry->path, path)) {
-            node_call_cancel(&deletion->call);
-        }
+    for (struct node_delete *deletion = rp_multimap_latest(&node->deletes->by_path, path);
+         deletion != NULL; deletion = rp_multimap_older(&deletion->by_path)) {
+        node_call_cancel(&deletion->call);
     }
 }
 
@@ -379,9 +383,9 @@ void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry)
 
 void node_delete_replaced(struct rp_node *node, struct rp_view path)
 {
-    for (struct node_delete *deletion = node->deletes->first; deletion != NULL;
-         deletion = deletion->next) {
-        deletion->is_replaced = deletion->is_replaced || rp_view_equal(deletion->entry->path, path);
+    for (struct node_delete *deletion = rp_multimap_latest(&node->deletes->by_path, path);
+         deletion != NULL; deletion = rp_multimap_older(&deletion->by_path)) {
+        deletion->is_replaced = true;
     }
 }
 
@@ -417,6 +421,7 @@ int node_delete_init(struct rp_node *node)
         return RP_ERR_NOMEM;
     }
     node->deletes->queue_end = &node->deletes->queue;
+    rp_multimap_init(&node->deletes->by_path, node->ports.alloc);
     rp_table_init(&node->deletes->stand_ins, node->ports.alloc);
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         struct delete_worker *worker = &node->deletes->workers[index];
@@ -436,6 +441,7 @@ void node_delete_clear(struct rp_node *node)
         destroy(node->deletes->first);
     }
     drop_queue(node);
+    rp_multimap_clear(&node->deletes->by_path);
     rp_table_clear(&node->deletes->stand_ins);
     rp_release(node->ports.alloc, node->deletes);
 }

@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
+#include "protocol/base/multimap.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/wire/json.h"
@@ -36,6 +37,7 @@ enum state {
 
 struct item {
     struct item *previous, *next;
+    struct rp_multimap_link by_path;
     enum state state;
     enum rp_command_type command_type;
     struct rp_file_record file; /* views into `texts` */
@@ -66,6 +68,7 @@ struct rp_registrar {
     const struct rp_traits *traits;
     const struct rp_alloc *alloc;
     struct list lists[STATE_COUNT];
+    struct rp_multimap by_path; /* the items that are not finished */
     struct rp_buffer command;
     struct item *told; /* owned: the record of the last action, freed at the next call */
     uint64_t last_sequence, last_ticket;
@@ -129,6 +132,11 @@ static size_t waiting_count(const struct rp_registrar *registrar)
            count_of(registrar, HELD);
 }
 
+static bool is_under_way(const struct item *item)
+{
+    return item->state == PROPOSED || item->state == ANSWERED;
+}
+
 static size_t under_way_count(const struct rp_registrar *registrar)
 {
     return count_of(registrar, PROPOSED) + count_of(registrar, ANSWERED);
@@ -139,17 +147,27 @@ bool rp_registrar_is_idle(const struct rp_registrar *registrar)
     return waiting_count(registrar) + under_way_count(registrar) == 0;
 }
 
-static struct item *find_pending(const struct rp_registrar *registrar, struct rp_view path)
+static struct item *latest_of(const struct rp_registrar *registrar, struct rp_view path)
 {
-    for (int state = 0; state < FINISHED; state += 1) {
-        struct item *item = registrar->lists[state].first;
-        for (; item != NULL; item = item->next) {
-            if (!item->is_superseded && rp_view_equal(item->file.path, path)) {
-                return item;
-            }
+    return rp_multimap_latest(&registrar->by_path, path);
+}
+
+static struct item *older_than(const struct item *item)
+{
+    return rp_multimap_older(&item->by_path);
+}
+
+/* Older releases supersede nothing. Of several there, the oldest in the earliest state counts. */
+static const struct item *find_pending(const struct rp_registrar *registrar, struct rp_view path)
+{
+    const struct item *found = NULL;
+    for (const struct item *item = latest_of(registrar, path); item != NULL;
+         item = older_than(item)) {
+        if (!item->is_superseded && (found == NULL || item->state <= found->state)) {
+            found = item;
         }
     }
-    return NULL;
+    return found;
 }
 
 const struct rp_file_record *rp_registrar_pending(const struct rp_registrar *registrar,
@@ -183,6 +201,7 @@ int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *allo
     registrar->wake_ns = RP_TIME_NEVER;
     registrar->drain_ns = RP_TIME_NEVER;
     registrar->window = keeps_until_seen(registrar) ? WINDOW_MAX : 1;
+    rp_multimap_init(&registrar->by_path, alloc);
     rp_buffer_init(&registrar->command, alloc, COMMAND_BYTES_MAX);
     *registrar_out = registrar;
     return 0;
@@ -201,6 +220,7 @@ void rp_registrar_free(struct rp_registrar *registrar)
         }
     }
     rp_release(registrar->alloc, registrar->told);
+    rp_multimap_clear(&registrar->by_path);
     rp_buffer_clear(&registrar->command);
     rp_release(registrar->alloc, registrar);
 }
@@ -220,6 +240,7 @@ static void finish(struct rp_registrar *registrar, struct item *item,
     if (outcome == RP_REGISTER_DONE) {
         registrar->counters.applied += 1;
     }
+    rp_multimap_remove(&registrar->by_path, &item->by_path);
     move_item(registrar, item, FINISHED);
 }
 
@@ -267,8 +288,8 @@ static bool is_final_refusal(int error)
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static struct item *copy_record(const struct rp_registrar *registrar,
-                                const struct rp_file_record *file)
+/* The latest of its path from here on; add_item follows. NULL: out of memory. */
+static struct item *new_item(struct rp_registrar *registrar, const struct rp_file_record *file)
 {
     size_t text_bytes = file->path.length_bytes + file->sha256.length_bytes +
                         file->database.length_bytes + file->measurement.length_bytes +
@@ -285,26 +306,23 @@ static struct item *copy_record(const struct rp_registrar *registrar,
     item->file.measurement = rp_view_place(&at, file->measurement);
     item->file.origin_node_id = rp_view_place(&at, file->origin_node_id);
     item->file.tier = rp_view_place(&at, file->tier);
+    if (rp_multimap_add(&registrar->by_path, &item->by_path, item->file.path, item) != 0) {
+        rp_release(registrar->alloc, item);
+        return NULL;
+    }
     return item;
 }
 
 /* What has not been proposed, or rests, ends at once; what is under way ends with its answer, and
  * the newer one waits for that. True: there was any. */
-static bool supersede(struct rp_registrar *registrar, struct rp_view path)
+static bool supersede(struct rp_registrar *registrar, const struct item *newer)
 {
-    bool was_any = false;
-    for (size_t state = 0; state < FINISHED; state++) {
-        struct item *next;
-        for (struct item *item = registrar->lists[state].first; item != NULL; item = next) {
-            next = item->next;
-            if (!rp_view_equal(item->file.path, path)) {
-                continue;
-            }
-            was_any = true;
-            item->is_superseded = true;
-            if (state != PROPOSED && state != ANSWERED) {
-                finish(registrar, item, RP_REGISTER_SUPERSEDED);
-            }
+    bool was_any = older_than(newer) != NULL;
+    for (struct item *item = older_than(newer), *older; item != NULL; item = older) {
+        older = older_than(item);
+        item->is_superseded = true;
+        if (!is_under_way(item)) {
+            finish(registrar, item, RP_REGISTER_SUPERSEDED);
         }
     }
     return was_any;
@@ -340,11 +358,11 @@ static int take_flushed(struct rp_registrar *registrar, const struct rp_registra
         registrar->counters.dropped += 1;
         return RP_ERR_FULL;
     }
-    struct item *item = copy_record(registrar, event->file);
+    struct item *item = new_item(registrar, event->file);
     if (item == NULL) {
         return RP_ERR_NOMEM;
     }
-    bool was_pending = keeps_until_seen(registrar) && supersede(registrar, item->file.path);
+    bool was_pending = keeps_until_seen(registrar) && supersede(registrar, item);
     item->is_rewrite = event->is_rewrite || was_pending;
     item->deletable_after = NEVER;
     item->command_type = event->command_type;
@@ -360,7 +378,7 @@ static int take_recovered(struct rp_registrar *registrar, const struct rp_regist
     if (find_pending(registrar, event->file->path) != NULL) {
         return 0; /* what was flushed in this life under the same path is newer */
     }
-    struct item *item = copy_record(registrar, event->file);
+    struct item *item = new_item(registrar, event->file);
     if (item == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -408,18 +426,15 @@ static void take_answer(struct rp_registrar *registrar, const struct rp_registra
 
 static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry *entry)
 {
-    static const enum state STATES[] = {PROPOSED, ANSWERED, RESTING, DUE, HELD, QUEUED};
     if (!keeps_until_seen(registrar)) {
         return;
     }
-    for (size_t i = 0; i < sizeof STATES / sizeof STATES[0]; i++) {
-        struct item *next;
-        for (struct item *item = registrar->lists[STATES[i]].first; item != NULL; item = next) {
-            next = item->next;
-            if (rp_file_entry_is_of(entry, &item->file)) {
-                registrar->quiet_ns = 0; /* somebody leads */
-                finish(registrar, item, RP_REGISTER_DONE);
-            }
+    for (struct item *item = latest_of(registrar, entry->path), *older; item != NULL;
+         item = older) {
+        older = older_than(item);
+        if (rp_file_entry_is_of(entry, &item->file)) {
+            registrar->quiet_ns = 0; /* somebody leads */
+            finish(registrar, item, RP_REGISTER_DONE);
         }
     }
 }
@@ -605,16 +620,14 @@ int rp_registrar_step(struct rp_registrar *registrar, const struct rp_registrar_
 /* An older proposal of the same path is still under way: the newer one must come after it. */
 static bool must_wait(const struct rp_registrar *registrar, const struct item *item)
 {
-    static const enum state STATES[] = {PROPOSED, ANSWERED};
-    for (size_t i = 0; keeps_until_seen(registrar) && i < 2; i++) {
-        const struct item *other = registrar->lists[STATES[i]].first;
-        for (; other != NULL; other = other->next) {
-            if (rp_view_equal(other->file.path, item->file.path)) {
-                return true;
-            }
-        }
+    if (!keeps_until_seen(registrar)) {
+        return false;
     }
-    return false;
+    const struct item *other = latest_of(registrar, item->file.path);
+    while (other != NULL && !is_under_way(other)) {
+        other = older_than(other);
+    }
+    return other != NULL;
 }
 
 static struct item *first_proposable(const struct rp_registrar *registrar)

@@ -24,6 +24,7 @@ replisim_add_test(protocol.manifest_memory SOURCES test_manifest_memory.c LINK r
 replisim_add_test(protocol.manifest_merge SOURCES test_manifest_merge.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.manifest_model SOURCES test_manifest_model.c ../lib/manifest_bench.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.message SOURCES test_message.c LINK replisim_protocol LABELS unit)
+replisim_add_test(protocol.multimap SOURCES test_multimap.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.node SOURCES test_node.c ../lib/node_bench.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.node_health SOURCES test_node_health.c ../lib/node_bench.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.node_join SOURCES test_node_join.c ../lib/node_bench.c LINK replisim_protocol LABELS unit)
