@@ -12,7 +12,7 @@ void sim_paths_clear(struct sim_paths *paths)
 {
     sim_dense_release_all(paths->table.alloc, &paths->by_number);
     rp_table_clear(&paths->table);
-    paths->last = NULL;
+    sim_paths_init(paths, paths->table.alloc);
 }
 
 static const struct sim_path *add(struct sim_paths *paths, struct rp_view text)
@@ -36,11 +36,15 @@ const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
     return paths->last;
 }
 
+/* A node keeps a path in one place while it works on it, and a comparison costs less than a search. */
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)
 {
-    if (paths->last == NULL || !rp_view_equal(paths->last->text, text)) {
+    uint64_t mixed = (uintptr_t)text.bytes * UINT64_C(0x9e3779b97f4a7c15);
+    const struct sim_path **guess = &paths->guesses[(mixed >> 32) % SIM_PATHS_GUESS_COUNT];
+    if (*guess == NULL || !rp_view_equal((*guess)->text, text)) {
         const struct sim_path *known = rp_table_get(&paths->table, text);
-        paths->last = known != NULL ? known : add(paths, text);
+        *guess = known != NULL ? known : add(paths, text);
     }
+    paths->last = *guess;
     return paths->last;
 }

@@ -15,10 +15,14 @@ struct sim_path {
     uint32_t number;
 };
 
+#define SIM_PATHS_GUESS_COUNT 1024u
+
 struct sim_paths {
     struct rp_table table;       /* text -> struct sim_path, owned */
     struct sim_dense by_number;  /* the same */
     const struct sim_path *last; /* that was asked for; NULL: none yet */
+    /* By the address of a text: the path that lay there before. It is compared, so addresses decide nothing. */
+    const struct sim_path *guesses[SIM_PATHS_GUESS_COUNT];
 };
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc);
