@@ -24,6 +24,7 @@ struct rp_presence {
     const struct rp_traits *traits;
     struct record *records; /* owned; room for record_max(slot_count) */
     size_t record_count;
+    size_t next_judged; /* the row after the one that was judged last; any value will do */
     struct slot *slots; /* owned */
     size_t slot_count;  /* a power of two, or 0 */
 };
@@ -91,6 +92,20 @@ static const struct record *lookup(const struct rp_presence *presence, struct rp
 {
     return presence->record_count == 0 ? NULL
                                        : record_at(presence, find(presence, path, hash_of(path)));
+}
+
+/* Files are mostly judged in the order in which they came. The next record is at hand then, while a
+ * slot lies anywhere in memory. */
+static const struct record *lookup_next(struct rp_presence *presence, struct rp_view path)
+{
+    size_t row = presence->next_judged;
+    bool is_next =
+        row < presence->record_count && rp_view_equal(presence->records[row].entry->path, path);
+    const struct record *record = is_next ? &presence->records[row] : lookup(presence, path);
+    if (record != NULL) {
+        presence->next_judged = (size_t)(record - presence->records) + 1;
+    }
+    return record;
 }
 
 static size_t record_max(size_t slot_count)
@@ -221,7 +236,7 @@ static enum rp_presence_verdict judge_content(struct rp_presence *presence,
         rp_presence_forget(presence, entry->path);
         return RP_PRESENCE_ABSENT;
     }
-    const struct record *record = lookup(presence, entry->path);
+    const struct record *record = lookup_next(presence, entry->path);
     bool is_known =
         record != NULL && is_same_version(record->entry, entry) && is_of_object(record, stat);
     return is_known ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED;

@@ -172,7 +172,7 @@ START_TEST(many_paths_survive_removals)
 }
 END_TEST
 
-/* Paths come and go at random, each with an object of its own: a plain array agrees throughout. */
+/* Paths come and go, in turn and then at random, each with an object of its own: a plain array agrees throughout. */
 START_TEST(records_stay_with_their_paths)
 {
     enum { COUNT = 200 };
@@ -187,7 +187,7 @@ START_TEST(records_stay_with_their_paths)
     }
     for (uint64_t step = 1; step <= 4000; step++) {
         random = random * 1664525U + 1013904223U;
-        size_t i = (random >> 16) % COUNT;
+        size_t i = (step <= 800 ? step : random >> 16) % COUNT;
         struct rp_store_stat stat = make_stat(10, identities[i], 1);
         ck_assert_int_eq(rp_presence_judge(presence, &entries[i], &stat),
                          identities[i] != 0 ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED);
