@@ -51,8 +51,7 @@ struct net_trouble {
 struct net_link {
     sim_site from, to;
     uint32_t cut_count;
-    struct net_trouble
-        *trouble; /* the network's `no_trouble` until one is set; NULL: not made yet */
+    struct net_trouble *trouble; /* its own or the network's `no_trouble`; NULL: not made yet */
     struct net_channel *channel; /* NULL: it has carried no datagram */
     struct sim_rng rng;
 };
@@ -63,8 +62,7 @@ struct net_link {
 struct net_site {
     char *id, *zone; /* owned, one block */
     size_t id_bytes, zone_bytes;
-    struct net_link *
-        *pages; /* owned: by the site that they lead to; each NULL until it is needed */
+    struct net_link **pages; /* owned: by the site that they lead to; NULL until needed */
     size_t page_count;
     struct sim_line *out, *in;                  /* owned; NULL: too fast to be shared */
     rp_time_ns egress_free_ns, ingress_free_ns; /* without them */

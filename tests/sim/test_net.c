@@ -1,4 +1,5 @@
 #include <check.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
@@ -863,6 +864,31 @@ START_TEST(fault_stays_with_its_link)
 }
 END_TEST
 
+/* Sites come one by one, so that the rows of links grow while some are in use. */
+START_TEST(each_pair_of_sites_has_its_own_link)
+{
+    enum { SITE_COUNT = 70 };
+    struct world world;
+    world_make(&world);
+    for (sim_site site = 0; site + 1 < SITE_COUNT;) {
+        char id[16];
+        (void)snprintf(id, sizeof id, "site-%u", (unsigned)site);
+        ck_assert_int_eq(sim_net_site(world.net, rp_view_text(id), rp_view_text(""), &site), 0);
+        for (sim_site from = 0; from < site; from += 1) {
+            const struct sim_link_faults faults = {.late_ns = from * SITE_COUNT + site};
+            sim_net_set_link(world.net, from, site, &faults);
+        }
+    }
+    for (sim_site from = 0; from < SITE_COUNT; from += 1) {
+        for (sim_site to = 2; to < SITE_COUNT; to += 1) {
+            const rp_time_ns late_ns = from < to ? from * SITE_COUNT + to : 0;
+            ck_assert_uint_eq(sim_net_link(world.net, from, to)->late_ns, late_ns);
+        }
+    }
+    world_clear(&world);
+}
+END_TEST
+
 /* ---- Shared lines -------------------------------------------------------------------------------- */
 
 #define LOAD_MAX 64
@@ -1096,6 +1122,7 @@ int main(void)
     tcase_add_test(tcase, lowest_free_handle_comes_first);
     tcase_add_test(tcase, dial_finds_a_host_that_comes_later);
     tcase_add_test(tcase, fault_stays_with_its_link);
+    tcase_add_test(tcase, each_pair_of_sites_has_its_own_link);
     tcase_add_loop_test(tcase, firewall_forgets_an_idle_connection, 0, 2);
     tcase_add_loop_test(tcase, firewall_lets_new_connections_pass, 0, 2);
     tcase_add_loop_test(tcase, firewall_forgets_during_a_partition, 0, 2);
