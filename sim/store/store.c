@@ -114,6 +114,11 @@ uint64_t store_free_bytes(const struct sim_store *store)
     return store->used_bytes < capacity ? capacity - store->used_bytes : 0;
 }
 
+void sim_store_set_instant(struct sim_store *store, bool is_instant)
+{
+    store->is_instant = is_instant;
+}
+
 void sim_store_set_capacity(struct sim_store *store, uint64_t capacity_bytes)
 {
     /* The fault `free` goes on allowing as many bytes as before. */

@@ -89,6 +89,8 @@ void sim_store_free(struct sim_store *store); /* detaches */
 void *sim_store_owner(const struct sim_store *store);
 void sim_store_set_owner(struct sim_store *store, void *owner); /* the volume moves to another */
 
+/* Calls have no latency while this is set. It is drawn all the same, so later calls take what they would have. */
+void sim_store_set_instant(struct sim_store *store, bool is_instant);
 /* The size of the volume, which a wipe leaves as it is. Below what is used it is full, and loses nothing. */
 void sim_store_set_capacity(struct sim_store *store, uint64_t capacity_bytes);
 uint64_t sim_store_capacity(const struct sim_store *store);

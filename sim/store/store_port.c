@@ -185,8 +185,8 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
     }
     rp_time_ns busy_ns = store->busy_until_ns < now_ns ? now_ns : store->busy_until_ns;
     store->busy_until_ns = busy_ns + cost_ns;
-    rp_time_ns finish_ns =
-        store->busy_until_ns + sim_rng_range(&store->rng, store->spec.latency_ns);
+    rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
+    rp_time_ns finish_ns = store->busy_until_ns + (store->is_instant ? 0 : latency_ns);
     if (finish_ns < store->last_finish_ns) {
         finish_ns = store->last_finish_ns;
     }

@@ -100,27 +100,50 @@ static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, cons
     return error;
 }
 
-static int put_files(struct sim_fill *fill, char note_out[160])
+/* The truth learns of the file. The entry is one for all nodes. */
+static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t row)
+{
+    char path[PATH_BYTES];
+    const struct body *body = &fill->bodies[row % fill->body_count];
+    const struct rp_file_record record = record_of(fill, row, path);
+    const struct sim_flushed flushed = {.path = record.path,
+                                        .sha256 = record.sha256,
+                                        .key = body->key,
+                                        .length_bytes = body->size_bytes,
+                                        .pod = fill->origin};
+    const struct rp_file_entry *entry = NULL;
+    RP_ASSERT(rp_file_entry_new(&fill->world->alloc, &record, 0, &entry) == 0);
+    RP_ASSERT(sim_truth_flushed(fill->world->truth, &flushed) == 0);
+    return entry;
+}
+
+/* Node by node, so that the files of the batch and the node both stay in the processor's cache. */
+static int put_batch(struct sim_fill *fill, uint64_t first, uint64_t count)
 {
     struct sim_world *world = fill->world;
-    for (uint64_t row = 0; row < fill->file_count; row += 1) {
-        char path[PATH_BYTES];
-        const struct body *body = &fill->bodies[row % fill->body_count];
-        const struct rp_file_record record = record_of(fill, row, path);
-        const struct sim_flushed flushed = {.path = record.path,
-                                            .sha256 = record.sha256,
-                                            .key = body->key,
-                                            .length_bytes = body->size_bytes,
-                                            .pod = fill->origin};
-        const struct rp_file_entry *entry = NULL; /* one for all nodes */
-        RP_ASSERT(rp_file_entry_new(&world->alloc, &record, 0, &entry) == 0);
-        int error = sim_truth_flushed(world->truth, &flushed);
-        for (size_t index = 0; index < world->pod_count && error == 0; index += 1) {
-            struct sim_pod *pod = world->pods[index];
-            bool is_member = pod->node != NULL && !sim_world_is_outside(world, pod);
-            error = is_member ? put_file(pod, entry, body) : 0;
+    const struct rp_file_entry *entries[BATCH_FILES];
+    int error = 0;
+    for (uint64_t row = 0; row < count; row += 1) {
+        entries[row] = make_entry(fill, first + row);
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *pod = world->pods[index];
+        bool is_member = pod->node != NULL && !sim_world_is_outside(world, pod);
+        for (uint64_t row = 0; row < count && is_member && error == 0; row += 1) {
+            error = put_file(pod, entries[row], &fill->bodies[(first + row) % fill->body_count]);
         }
-        rp_file_entry_release(entry);
+    }
+    for (uint64_t row = 0; row < count; row += 1) {
+        rp_file_entry_release(entries[row]);
+    }
+    return error;
+}
+
+static int put_files(struct sim_fill *fill, char note_out[160])
+{
+    for (uint64_t first = 0; first < fill->file_count; first += BATCH_FILES) {
+        uint64_t left_count = fill->file_count - first;
+        int error = put_batch(fill, first, left_count < BATCH_FILES ? left_count : BATCH_FILES);
         if (error != 0) {
             (void)snprintf(note_out, 160, "cluster.files: %s",
                            error == RP_ERR_NO_SPACE ? "the disks are too small for them"
@@ -129,6 +152,15 @@ static int put_files(struct sim_fill *fill, char note_out[160])
         }
     }
     return 0;
+}
+
+/* A node looks at each file that is registered. When its disk answers at once it does so for a whole batch, before the
+ * next node pushes it out of the processor's cache. */
+static void set_disks_instant(struct sim_world *world, bool is_instant)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        sim_store_set_instant(world->pods[index]->store, is_instant);
+    }
 }
 
 /* ---- The log ------------------------------------------------------------------------------------ */
@@ -176,6 +208,7 @@ static void register_batch(void *context, uint64_t argument)
         register_file(fill, first + row);
     }
     if (left_count == 0) {
+        set_disks_instant(fill->world, false);
         sim_world_let_go(fill->world, fill->bodies);
     }
 }
@@ -202,6 +235,7 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
     make_bodies(fill);
     int error = put_files(fill, note_out);
     if (error == 0) {
+        set_disks_instant(world, true);
         register_batch(fill, 0);
     }
     return error;
