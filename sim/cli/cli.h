@@ -28,6 +28,7 @@ struct cli_command {
     const char *about; /* one line, beginning with a verb: "runs ..." */
     const char *help;  /* all of `COMMAND --help` */
     int (*run)(int argc, char **argv);
+    bool is_simulation; /* it makes runs, and no real node */
 };
 size_t cli_command_count(void);
 const struct cli_command *cli_command_at(size_t index);

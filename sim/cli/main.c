@@ -8,37 +8,41 @@
 
 #include "sim/cli/version.h"
 #include "protocol/base/nearest.h"
+#include "sim/run/process.h"
 
 static const struct cli_command commands[] = {
-    {"run", "runs one scenario with one seed and checks every property", cli_help_run, cli_run},
+    {"run", "runs one scenario with one seed and checks every property", cli_help_run, cli_run,
+     true},
     {"sweep", "runs scenarios with many seeds and groups the failures by cause", cli_help_sweep,
-     cli_sweep},
+     cli_sweep, true},
     {"report", "sums up the replication lag of many runs, and says whether it changed",
-     cli_help_report, cli_report},
+     cli_help_report, cli_report, false},
     {"explain", "finds out which faults a failing run needs, and shows its last events",
-     cli_help_explain, cli_explain},
+     cli_help_explain, cli_explain, true},
     {"shrink", "turns a failing run into the smallest scenario that still fails", cli_help_shrink,
-     cli_shrink},
+     cli_shrink, true},
     {"import-k8s", "writes a scenario from the events or the manifests of Kubernetes",
-     cli_help_import_k8s, cli_import_k8s},
+     cli_help_import_k8s, cli_import_k8s, false},
     {"list", "lists scenarios, faults, properties, configuration keys, releases, codes",
-     cli_help_list, cli_list},
+     cli_help_list, cli_list, false},
     {"describe", "explains one of them: replisim describe converges", cli_help_describe,
-     cli_describe},
+     cli_describe, false},
     {"matrix", "checks which properties older releases break, scenario by scenario",
-     cli_help_matrix, cli_matrix},
-    {"diff", "finds the first event in which two runs differ", cli_help_diff, cli_diff},
+     cli_help_matrix, cli_matrix, true},
+    {"diff", "finds the first event in which two runs differ", cli_help_diff, cli_diff, true},
     {"merge", "joins the result databases of a sweep that ran on several machines", cli_help_merge,
-     cli_merge},
+     cli_merge, false},
     {"fuzz", "feeds random input to one part of the protocol (needs clang and the sources)",
-     cli_help_fuzz, cli_fuzz},
-    {"node", "runs a node as a real process, over TCP and TLS", cli_help_node, cli_node},
-    {"flush", "gives files to a running node, as a database does", cli_help_flush, cli_flush},
-    {"status", "shows what a running node knows: files, peers, lag", cli_help_status, cli_status},
+     cli_help_fuzz, cli_fuzz, false},
+    {"node", "runs a node as a real process, over TCP and TLS", cli_help_node, cli_node, false},
+    {"flush", "gives files to a running node, as a database does", cli_help_flush, cli_flush,
+     false},
+    {"status", "shows what a running node knows: files, peers, lag", cli_help_status, cli_status,
+     false},
     {"conform", "checks whether a running node keeps to the protocol", cli_help_conform,
-     cli_conform},
+     cli_conform, false},
     {"calibrate", "measures this machine, so that simulations run with its figures",
-     cli_help_calibrate, cli_calibrate},
+     cli_help_calibrate, cli_calibrate, false},
 };
 
 size_t cli_command_count(void)
@@ -193,6 +197,9 @@ int main(int argc, char **argv)
     if (asks_for_help(argc - 1, argv + 1)) {
         fputs(command->help, stdout);
         return finish(CLI_EXIT_PASS);
+    }
+    if (command->is_simulation) {
+        sim_process_prepare();
     }
     return finish(command->run(argc - 1, argv + 1));
 }

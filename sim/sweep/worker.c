@@ -7,7 +7,6 @@
 
 #if defined(__GLIBC__) && defined(__linux__) && !defined(__SANITIZE_ADDRESS__)
 #define HAS_HEAP_TO_TUNE
-#include <malloc.h>
 #include <sys/mman.h>
 #endif
 
@@ -22,22 +21,12 @@
 
 /* ---- In the parent ---------------------------------------------------------------------------------- */
 
-/* A worker lives for one run: memory that it gave back to the system it would only ask for again. */
-static void set_memory(void)
-{
-#ifdef HAS_HEAP_TO_TUNE
-    mallopt(M_MMAP_THRESHOLD, 32 << 20);
-    mallopt(M_TRIM_THRESHOLD, 512 << 20);
-#endif
-}
-
 /* libcrypto finds its algorithms at their first use. */
 int sweep_worker_warm(void)
 {
     struct rp_auth *auth = NULL;
     struct rp_sha256 *hash = NULL;
     char hex[RP_SHA256_HEX];
-    set_memory();
     if (rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), rp_view_text("warm"), sim_libc_alloc(),
                     &auth) != 0 ||
         rp_sha256_new(sim_libc_alloc(), &hash) != 0) {

@@ -6,10 +6,17 @@
 
 #include "protocol/base/panic.h"
 #include "protocol/wire/auth.h"
+#include "sim/run/process.h"
 #include "tests/lib/test_alloc.h"
 
 #define HASHED_BYTES_MAX (UINT64_C(32) << 20)
 #define BLOCK_BYTES      65536
+
+/* As the program does it. */
+__attribute__((constructor)) static void prepare(void)
+{
+    sim_process_prepare();
+}
 
 double bench_seconds(void)
 {
