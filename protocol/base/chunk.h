@@ -59,11 +59,11 @@ static inline struct rp_chunk rp_chunk_slice(struct rp_chunk chunk, size_t offse
 static inline struct rp_view rp_chunk_view(struct rp_chunk chunk)
 {
     struct rp_block *block = chunk.block;
-    if (block != NULL && block->bytes != NULL) {
-        return rp_view_make(block->bytes + chunk.offset_bytes, chunk.length_bytes);
+    if (chunk.length_bytes == 0) {
+        return rp_view_make("", 0);
     }
-    if (block == NULL || chunk.length_bytes == 0) {
-        return rp_view_make(NULL, 0);
+    if (block->bytes != NULL) {
+        return rp_view_make(block->bytes + chunk.offset_bytes, chunk.length_bytes);
     }
     return rp_view_make(block->kind->make(block, chunk.offset_bytes, chunk.length_bytes),
                         chunk.length_bytes);
