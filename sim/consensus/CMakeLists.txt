@@ -3,6 +3,7 @@ target_sources(replisim_sim PRIVATE
     consensus_raft.c
     raft_disk.c
     raft_folder.c
+    raft_heap.c
     raft_message.c
     raft_voters.c
     raft_wire.c

@@ -2,8 +2,8 @@
 #ifndef REPLISIM_SIM_RUN_PROCESS_H
 #define REPLISIM_SIM_RUN_PROCESS_H
 
-/* Gives libraft a heap (heap.h) for the rest of the process, and has libc keep what runs release. libraft's allocator is
- * one for all threads and the heap is for one, so a process with a real node must not call this. */
+/* Gives libraft a faster allocator, and has libc keep what runs release. Not for a process with a real node, which has
+ * threads. */
 void sim_process_prepare(void);
 
 #endif
