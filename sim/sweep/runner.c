@@ -299,9 +299,6 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
                            drive.seen == NULL || process_pool_new(&pool, &drive.pool) != 0
                        ? SWEEP_ERR_NOMEM
                        : SWEEP_OK;
-    if (drive.status == SWEEP_OK) {
-        drive.status = sweep_worker_warm();
-    }
     if (drive.status == SWEEP_OK && spec->explore != NULL && spec->is_resumed) {
         drive.status = remember_all(&drive);
     }

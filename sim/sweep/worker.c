@@ -11,37 +11,11 @@
 #endif
 
 #include "protocol/base/error.h"
-#include "protocol/release.h"
-#include "protocol/wire/auth.h"
 #include "sim/cluster/world.h"
 #include "sim/engine/alloc.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/novelty.h"
 #include "sim/sweep/worker_report.h"
-
-/* ---- In the parent ---------------------------------------------------------------------------------- */
-
-/* libcrypto finds its algorithms at their first use. */
-int sweep_worker_warm(void)
-{
-    struct rp_auth *auth = NULL;
-    struct rp_sha256 *hash = NULL;
-    char hex[RP_SHA256_HEX];
-    if (rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), rp_view_text("warm"), sim_libc_alloc(),
-                    &auth) != 0 ||
-        rp_sha256_new(sim_libc_alloc(), &hash) != 0) {
-        rp_auth_free(auth);
-        return SWEEP_ERR_NOMEM;
-    }
-    rp_sha256_begin(hash);
-    rp_sha256_update(hash, rp_view_text("warm"));
-    rp_sha256_hex(hash, hex);
-    rp_sha256_free(hash);
-    rp_auth_free(auth);
-    return SWEEP_OK;
-}
-
-/* ---- In the child ----------------------------------------------------------------------------------- */
 
 #define HEAP_BYTES      ((size_t)16 << 20)
 #define HUGE_PAGE_BYTES ((uintptr_t)2 << 20)

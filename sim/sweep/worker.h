@@ -32,9 +32,6 @@ struct sweep_clockwork {
  * process ends with (sanitizers, exit() of a library) is not taken for one. */
 #define SWEEP_EXIT_BASE 64
 
-/* In the parent, before the first worker: loads and sets up what every run needs, so that it is done
- * once. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_worker_warm(void);
 /* In the child; gives its exit code. */
 int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork *clockwork,
                      int result_file);
