@@ -55,8 +55,8 @@ static int append_body(struct serving *serving, size_t from, size_t to, bool is_
 {
     uint8_t *bytes;
     int error = rp_buffer_extend(&serving->text, to - from, &bytes);
-    for (size_t at = from; at < to && error == 0; at++) {
-        bytes[at - from] = (uint8_t)(listen_probe_byte(serving->probe, at) ^ (is_wrong ? 1 : 0));
+    for (size_t at = 0; at < to - from && error == 0; at++) {
+        bytes[at] = (uint8_t)(listen_probe_byte(serving->probe, from + at) ^ (is_wrong ? 1 : 0));
     }
     return error;
 }
