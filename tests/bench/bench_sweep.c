@@ -2,6 +2,7 @@
  * CPU seconds of both, on one and the same processor; and what a second worker brings, in wall seconds, on all. */
 #define _GNU_SOURCE /* sched_setaffinity */
 
+#include <math.h>
 #include <sched.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,10 +19,10 @@
 #include "sim/sweep/worker_report.h"
 #include "tests/bench/bench.h"
 
-#define RUNS         (BENCH_IS_JUDGED ? 20 : 4)
-#define ROUNDS       9
-#define OVERHEAD_MAX 1.10
-#define SPEED_UP_MIN 1.85
+#define RUNS             (BENCH_IS_JUDGED ? 60 : 4)
+#define ROUNDS           9
+#define OVERHEAD_MAX_MIB 10 /* a run costs a sweep no more than SHA-256 of so much */
+#define SPEED_UP_MIN     1.85
 
 static const char path[] = REPLISIM_SOURCE_DIR "/scenarios/rotation/rolling.lua";
 
@@ -148,6 +149,7 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
         .plan = &plan,
         .sources = source,
         .jobs = jobs,
+        .budget_s = INFINITY,
         .clockwork = &clockwork,
         .is_interrupted = never,
         .ran = ran,
@@ -168,7 +170,7 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
 int main(void)
 {
     struct sweep_source source;
-    double overheads[ROUNDS], speed_ups[ROUNDS], bare_s[ROUNDS];
+    double overheads[ROUNDS], speed_ups[ROUNDS], bare_s[ROUNDS], rates[ROUNDS];
     cpu_set_t all;
     RP_ASSERT(sched_getaffinity(0, sizeof all, &all) == 0);
     RP_ASSERT(sweep_source_read(path, &source) == SWEEP_OK && source.text != NULL);
@@ -177,15 +179,19 @@ int main(void)
         struct times loop = bare(&source), isolated = swept(&source, 1);
         RP_ASSERT(sched_setaffinity(0, sizeof all, &all) == 0);
         struct times one = swept(&source, 1), two = swept(&source, 2);
-        overheads[round] = isolated.cpu_s / loop.cpu_s;
+        overheads[round] = (isolated.cpu_s - loop.cpu_s) / RUNS;
+        rates[round] = bench_sha256_rate();
         speed_ups[round] = one.wall_s / two.wall_s;
         bare_s[round] = loop.cpu_s / RUNS;
     }
     double overhead = bench_median(overheads, ROUNDS), speed_up = bench_median(speed_ups, ROUNDS);
-    printf("sweep: %.1f ms a bare run; isolation and storage: ratio %.3f (below %.2f); "
+    double overhead_mib = overhead * bench_median(rates, ROUNDS) / (1 << 20);
+    printf("sweep: %.1f ms a bare run; isolation and storage add %.1f ms, as SHA-256 of %.1f MiB "
+           "(below %d); "
            "2 workers: %.2f times as fast as 1 (at least %.2f)\n",
-           bench_median(bare_s, ROUNDS) * 1e3, overhead, OVERHEAD_MAX, speed_up, SPEED_UP_MIN);
+           bench_median(bare_s, ROUNDS) * 1e3, overhead * 1e3, overhead_mib, OVERHEAD_MAX_MIB,
+           speed_up, SPEED_UP_MIN);
     sweep_source_clear(&source);
-    bool is_good = overhead < OVERHEAD_MAX && speed_up >= SPEED_UP_MIN;
+    bool is_good = overhead_mib < OVERHEAD_MAX_MIB && speed_up >= SPEED_UP_MIN;
     return is_good || !BENCH_IS_JUDGED ? EXIT_SUCCESS : EXIT_FAILURE;
 }
