@@ -344,12 +344,25 @@ static void run_split(struct sim_event_queue *queue)
     }
 }
 
+/* A run with a far event in it is never used up, so what is done gives its room to what comes. */
+static void run_make_room(struct sim_event_queue *queue)
+{
+    struct entries *run = &queue->run;
+    if (queue->run_first <= run->count / 2) {
+        entries_grow(queue, run);
+        return;
+    }
+    run->count -= queue->run_first;
+    memmove(run->items, &run->items[queue->run_first], run->count * sizeof *run->items);
+    queue->run_first = 0;
+}
+
 /* `is_first`: before the others of its time, else after them. */
 static void run_insert(struct sim_event_queue *queue, struct entry entry, bool is_first)
 {
     struct entries *run = &queue->run;
     if (run->count == run->max) {
-        entries_grow(queue, run);
+        run_make_room(queue);
     }
     uint32_t low = queue->run_first;
     uint32_t high = run->count;

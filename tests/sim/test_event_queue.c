@@ -149,6 +149,33 @@ START_TEST(nearer_events_after_a_look_ahead_stay_in_order)
 }
 END_TEST
 
+static void tick_again(void *context, uint64_t argument)
+{
+    struct sim_event_queue *queue = context;
+    (void)sim_event_queue_add(queue, sim_event_queue_now(queue) + 10, SIM_EVENT_TEST, tick_again,
+                              queue, argument);
+}
+
+/* A far event was looked at, and near ones come one after the other: the queue does not grow with them. */
+START_TEST(memory_is_bounded_by_what_is_pending)
+{
+    struct test_alloc test;
+    struct sim_event_queue *queue;
+    test_alloc_init(&test);
+    ck_assert_int_eq(sim_event_queue_new(&test.alloc, &queue), 0);
+    (void)sim_event_queue_add(queue, 60 * RP_NS_PER_S, SIM_EVENT_TEST, tick_again, queue, 0);
+    ck_assert_uint_eq(sim_event_queue_next_time(queue), 60 * RP_NS_PER_S);
+    tick_again(queue, 0);
+    const size_t call_count = test.call_count;
+    for (int count = 0; count < 10000; count += 1) {
+        (void)sim_event_queue_step(queue);
+    }
+    ck_assert_uint_eq(sim_event_queue_now(queue), 100000);
+    ck_assert_uint_eq(test.call_count, call_count);
+    sim_event_queue_free(queue);
+}
+END_TEST
+
 /* A permutation key gives another order of one instant, the same each time, and loses nothing. */
 START_TEST(permutation_reorders_an_instant_repeatably)
 {
@@ -174,6 +201,7 @@ int main(void)
     tcase_set_timeout(tcase, 60);
     tcase_add_loop_test(tcase, random_operations_agree_with_the_naive_model, 0, 3);
     tcase_add_test(tcase, nearer_events_after_a_look_ahead_stay_in_order);
+    tcase_add_test(tcase, memory_is_bounded_by_what_is_pending);
     tcase_add_test(tcase, permutation_reorders_an_instant_repeatably);
     suite_add_tcase(suite, tcase);
     SRunner *runner = srunner_create(suite);
