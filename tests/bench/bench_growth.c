@@ -7,16 +7,24 @@
 #define ROUND_COUNT 3
 #define SIZE_COUNT  3
 #define FILE_BYTES  100
+#define SECONDS_MIN 5.0
 #define RATIO_MAX   1.3
 
+/* A shared machine changes its speed within seconds, so short runs are repeated for a while. */
 static double seconds_a_copy(unsigned file_count)
 {
     char files[32], bytes[32];
     const char *sets[] = {files, bytes};
+    double seconds = 0;
+    uint64_t replicated_bytes = 0;
     (void)snprintf(files, sizeof files, "files=%u", file_count);
     (void)snprintf(bytes, sizeof bytes, "bytes=%u", FILE_BYTES);
-    struct bench_cost cost = bench_run_apart("rotation.lua", sets, 2);
-    return cost.seconds * FILE_BYTES / (double)cost.bytes_replicated;
+    do {
+        struct bench_cost cost = bench_run_apart("rotation.lua", sets, 2);
+        seconds += cost.seconds;
+        replicated_bytes += cost.bytes_replicated;
+    } while (BENCH_IS_JUDGED && seconds < SECONDS_MIN);
+    return seconds * FILE_BYTES / (double)replicated_bytes;
 }
 
 int main(void)
