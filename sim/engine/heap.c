@@ -128,6 +128,7 @@ static void *allocate(void *state, size_t size_bytes)
         return small_cut(heap, size_class);
     }
     heap->released[size_class] = block->next;
+    __builtin_prefetch(block->next, 1); /* it may have been released long ago */
     return block;
 }
 
