@@ -1,12 +1,11 @@
 /* What random trouble costs: three virtual minutes of five nodes under load with every kind of it,
- * set-up and closing included, in units of hashing 2 GiB in the same process at the same time. The
- * target is one second where SHA-256 does 2 GiB in one. */
+ * set-up and closing included, in units of hashing 2 GiB in the same process at the same time. */
 #include <inttypes.h>
 
 #include "tests/bench/bench.h"
 
 #define SEED_COUNT 9
-#define RATIO_MAX  1.0
+#define RATIO_MAX  0.3
 
 int main(void)
 {

@@ -15,8 +15,8 @@ struct row {
 };
 
 static const struct row ROWS[] = {
-    {"200 idle readers", "readers.lua", "readers=200", "readers=5", 10, 1024 * MIB},
-    {"1,000 nodes with 10,000 files, one replaced", "thousand.lua", "nodes=1000", "nodes=3", 100,
+    {"200 idle readers", "readers.lua", "readers=200", "readers=5", 20, 512 * MIB},
+    {"1,000 nodes with 10,000 files, one replaced", "thousand.lua", "nodes=1000", "nodes=3", 300,
      4096 * MIB},
 };
 

@@ -1,6 +1,6 @@
 /* Pulls of 1 KiB: a fresh reader joins a cluster of two and catches up 10000 files. The same run
  * without that reader is taken off, so what is left is one pull: two messages each way and their
- * MACs, one hash, one file stored, and the checkers that look on. Prints pulls a second and, for
+ * MACs, one file stored, and the checkers that look on. Prints pulls a second and, for
  * machines to be compared, how many bare hashes of 1 KiB one pull costs. */
 #include <inttypes.h>
 

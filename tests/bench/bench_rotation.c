@@ -1,13 +1,13 @@
 /* The incident that file replication exists for, timed: 5 nodes, 1000 files of 64 KiB, the writer
- * lost and replaced by a fresh pod. What cannot be saved is the hashing of every byte by whoever
- * stores it; so the time of the whole run, set-up and closing included, is compared with that of
- * SHA-256 over as many bytes, measured in turns in the same process. Fails above twice that. */
+ * lost and replaced by a fresh pod. The time of the whole run, set-up and closing included, is compared
+ * with that of SHA-256 over every copy, which real nodes cannot save, measured in turns in the same
+ * process. */
 #include <inttypes.h>
 
 #include "tests/bench/bench.h"
 
 #define ROUND_COUNT 5
-#define RATIO_MAX   2.0
+#define RATIO_MAX   1.2
 
 struct row {
     const char *title;
