@@ -2,6 +2,9 @@
 #ifndef REPLISIM_PROTOCOL_BASE_PANIC_H
 #define REPLISIM_PROTOCOL_BASE_PANIC_H
 
+/* Ends the message when the system's latest refusal was of memory. */
+#define RP_PANIC_NO_MEMORY " (the system had no more memory)"
+
 /* Prints the place and the fact to standard error and aborts. */
 _Noreturn void rp_panic(const char *file, int line, const char *fact);
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/base/panic.h"
+
 #define ERROR_BYTES (2 * PROCESS_NOISE_BYTES)
 
 /* ---- Why ------------------------------------------------------------------------------------------- */
@@ -30,11 +32,11 @@ static bool is_sanitizer_report(const char *noise, char line_out[SWEEP_NOTE_BYTE
            find_line(noise, "Sanitizer:", line_out);
 }
 
-/* With a limit of memory, an assertion that something was to be had is that limit's doing. */
+/* With a limit of memory, an assertion that follows a refusal of memory is that limit's doing. */
 static bool is_refused_memory(const struct process_ended *ended, const struct sweep_task *task)
 {
     return task->memory_bytes > 0 && ended->signal == SIGABRT &&
-           strstr(ended->noise, "!= NULL") != NULL;
+           strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL;
 }
 
 static enum sweep_end explain_signal(const struct process_ended *ended,

@@ -148,7 +148,7 @@ static int put_files(struct sim_fill *fill, char note_out[160])
             (void)snprintf(note_out, 160, "cluster.files: %s",
                            error == RP_ERR_NO_SPACE ? "the disks are too small for them"
                                                     : rp_strerror(error));
-            return RP_ERR_INVALID;
+            return error == RP_ERR_NOMEM ? error : RP_ERR_INVALID;
         }
     }
     return 0;

@@ -242,6 +242,14 @@ if ! is_sanitized; then
     run sweep greedy.lua good/a.lua --seeds 1..1 --memory 96 --timeout 60 --json
     expect 3 '' "a run that wants more memory than there is"
     tail -n 1 out.txt | grep -q '"pass":1,.*"memory":1' || fail "ends: $(tail -n 1 out.txt)$(cut -c 1-300 out.txt)"
+    # Wherever the simulator meets the limit, it is that limit and no crash.
+    echo 'return { name = "full", about = "x", run = function() end,
+      cluster = { readers = 20, files = { count = 100000, bytes = 1 } } }' >full.lua
+    for limit in 64 72 80 88 96 104 112 120; do
+        run sweep full.lua --seeds 1..1 --memory $limit --json
+        expect 3 '' "a cluster that wants more than $limit MiB"
+        tail -n 1 out.txt | grep -q '"memory":1' || fail "with $limit MiB: $(cut -c 1-300 out.txt)"
+    done
 fi
 
 # ---- Cut short, and gone on with ----------------------------------------------------------------------
