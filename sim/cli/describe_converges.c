@@ -54,8 +54,7 @@ static void print_figures(const struct sim_world_spec *spec)
         const char *text;
     } loads[] = {{0, 0, "no files yet"}, {1000, 1 << 20, "1000 files of 1 MiB"}};
     const struct sim_cluster_spec *cluster = &spec->cluster;
-    uint64_t node_count =
-        (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+    uint64_t node_count = sim_cluster_node_count(cluster);
     for (size_t i = 0; i < sizeof loads / sizeof loads[0]; i++) {
         struct sim_converge bound;
         sim_converge_begin(&bound, spec);

@@ -68,6 +68,11 @@ struct sim_cluster_spec {
     bool has_clustering_license;
 };
 
+static inline uint64_t sim_cluster_node_count(const struct sim_cluster_spec *cluster)
+{
+    return (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+}
+
 struct sim_world_spec {
     uint64_t seed;
     struct sim_cluster_spec cluster;

@@ -91,8 +91,7 @@ void sim_world_found(struct sim_world *world)
 
 rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster)
 {
-    const uint64_t node_count =
-        (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+    const uint64_t node_count = sim_cluster_node_count(cluster);
     const uint64_t voter_count = cluster->voter_max < node_count ? cluster->voter_max : node_count;
     return HEAD_START_NS + voter_count * CHANGE_GAP_NS + (node_count - voter_count) * JOIN_GAP_NS;
 }

@@ -243,8 +243,7 @@ static int make_net_and_disks(struct sim_run *run, const struct sim_network_spec
  * a length that depends on the size of the cluster only. */
 static rp_time_ns setup_length(const struct sim_cluster_spec *cluster)
 {
-    uint64_t nodes =
-        (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
+    uint64_t nodes = sim_cluster_node_count(cluster);
     uint64_t per_node_ms = cluster->consensus == SIM_CONSENSUS_RAFT ? 600 : 20;
     return (10 + nodes * per_node_ms / 1000) * RP_NS_PER_S;
 }

@@ -70,14 +70,9 @@ bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
 #define QUICK_ANSWER_NS            (50 * RP_NS_PER_MS)
 #define QUICK_BYTES_PER_S_AND_NODE UINT64_C(100000)
 
-static uint64_t node_count_of(const struct sim_cluster_spec *cluster)
-{
-    return (uint64_t)cluster->writer_count + cluster->reader_count + cluster->compactor_count;
-}
-
 static bool is_quick(const struct sim_world_spec *spec)
 {
-    uint64_t node_count = node_count_of(&spec->cluster);
+    uint64_t node_count = sim_cluster_node_count(&spec->cluster);
     struct sim_converge converge;
     sim_converge_begin(&converge, spec);
     rp_time_ns disk_ns = spec->storage.latency_ns.high + spec->storage.sync_ns.high;
@@ -112,7 +107,7 @@ static bool are_all_current_and_alike(const struct sim_cluster_spec *cluster)
 static bool is_founded(const struct sim_world_spec *spec)
 {
     return spec->cluster.consensus == SIM_CONSENSUS_RAFT &&
-           node_count_of(&spec->cluster) > SIM_SMALL_NODE_COUNT_MAX &&
+           sim_cluster_node_count(&spec->cluster) > SIM_SMALL_NODE_COUNT_MAX &&
            spec->cluster.leader == NULL && are_all_current_and_alike(&spec->cluster) &&
            spec->network.loss == 0 && is_quick(spec);
 }
