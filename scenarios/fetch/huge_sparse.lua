@@ -1,4 +1,4 @@
--- One huge file among small ones (`--set bytes=100GiB` works too, if you have an hour: every byte is hashed). It
+-- One huge file among small ones (`--set bytes=4GiB` takes a few seconds: the file is hashed once). It
 -- takes its time on the links, one worker, and nothing else: the body goes through in pieces of one size, small
 -- files overtake it, and it is the operator's fetch time-out that has to fit, not a constant of the program.
 return {
