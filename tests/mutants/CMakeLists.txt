@@ -5,7 +5,7 @@ set_tests_properties(rules.mutants rules.mutants_fires PROPERTIES LABELS unit TI
     SKIP_RETURN_CODE 77)
 
 # A build for each defect. Without a defect no item fails, and that is told where one should.
-add_test(NAME mutants.all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --all)
+add_test(NAME mutants.all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --named --no-build)
 set_tests_properties(mutants.all PROPERTIES LABELS long TIMEOUT 3600)
 foreach(kind conform listen)
     set(check sh ${CMAKE_CURRENT_SOURCE_DIR}/${kind}.sh $<TARGET_FILE:replisim> $<TARGET_FILE:replisim>)

@@ -14,8 +14,8 @@ found=$(
     done
     awk '
         function judge() {
-            if (patch != "" && !(defect && by && by == told && is_known)) {
-                print patch ": its head is not defect, invariant (docs/invariants.md, or a section of wire.md), found by"
+            if (patch != "" && !(defect && (by || is_rated) && by == told && is_known)) {
+                print patch ": its head is not defect, invariant (docs/invariants.md, or a section of wire.md), difficulty or found by"
             }
         }
         FILENAME == "docs/invariants.md" { if (/^\| `/) { properties[$2] = 1 } next }
@@ -24,12 +24,14 @@ found=$(
             if (match($0, /\.name = "[^"]+"/)) { items[kind " " substr($0, RSTART + 9, RLENGTH - 10)] = 1 }
             next
         }
-        FNR == 1 { judge(); patch = FILENAME; defect = told = by = is_known = is_code = 0 }
+        FNR == 1 { judge(); patch = FILENAME; defect = told = by = is_rated = is_known = is_code = 0 }
         /^--- / { is_code = 1 }
         is_code { next }
         /^defect: ./ { defect = 1 }
         /^invariant: / { is_known = ("`" $2 "`") in properties || /: wire\.md [1-9][.0-9]*$/ }
+        /^difficulty: [1-4]$/ { is_rated = 1 }
         /^found by: / { told++ }
+        /^found by: (scenario|sanitized) ./ { by++ }
         /^found by: (conform|listen) ./ {
             by++
             for (at = 4; at <= NF; at++) {

@@ -1,0 +1,178 @@
+"""The bench of planted defects: what each option of run.sh does."""
+import json
+import shutil
+import signal
+import sys
+import tempfile
+from argparse import Namespace
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from dataclasses import asdict
+from functools import cache
+from pathlib import Path
+from typing import Callable, Iterator, TypeVar
+
+import claims
+import process
+import score
+from defect import CLAIM_KINDS, ROOT, Defect, Refusal, every_name, read_defect
+from files import hash_of, write_whole
+from options import read_options
+from planting import apply
+from search import Library, Notice, Plan, look, search
+from trial import Builds, Run, Trial
+
+CANARY_SECONDS = 60
+Result = TypeVar("Result")
+
+
+def each_trial(defects: list[Defect], builds: Builds, jobs: int, work: Callable[[Trial], Result]) -> Iterator[Result]:
+    """Does the work for each defect in a scratch folder of its own, and gives the results as they come."""
+    def in_scratch(defect: Defect) -> Result:
+        with tempfile.TemporaryDirectory(prefix="planted-") as scratch:
+            return work(Trial(defect, builds, Path(scratch)))
+
+    # A patch that does not apply is told before anything is built.
+    for defect in defects:
+        with tempfile.TemporaryDirectory(prefix="planted-") as scratch:
+            apply(defect, Path(scratch))
+    builds.plain.make()
+    with ThreadPoolExecutor(jobs) as pool:
+        try:
+            for done in as_completed([pool.submit(in_scratch, defect) for defect in defects]):
+                yield done.result()
+        except BaseException:
+            process.interrupted.set()
+            pool.shutdown(cancel_futures=True)
+            raise
+
+
+def check_claims(defects: list[Defect], options: Namespace) -> bool:
+    kinds = list(CLAIM_KINDS) if options.named == "all" else [options.named]
+    defects = [defect for defect in defects if any(kind in kinds for kind, _ in defect.claims)]
+    if not defects:
+        raise Refusal(f'no patch of these has a line "found by: {" or ".join(kinds)}"')
+    missed = 0
+    for name, verdicts in each_trial(defects, Builds(False, options.no_build), options.jobs,
+                                     lambda trial: (trial.defect.name, list(claims.judge(trial, kinds)))):
+        missed += not all(is_true for is_true, _ in verdicts)
+        for is_true, claim in verdicts:
+            print(f"{name}: {'found' if is_true else 'NOT found'} by {claim}", flush=True)
+    print(f"{len(defects) - missed} found as their patches say, {missed} not")
+    return missed == 0
+
+
+def build_programs(defects: list[Defect], options: Namespace) -> bool:
+    def keep(trial: Trial) -> Path:
+        kept: Path = options.out / (trial.defect.name + (".sanitized" if options.sanitize else "")) / "replisim"
+        kept.parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy((trial.sanitized if options.sanitize else trial.plain).program(), kept)
+        return kept
+
+    for program in each_trial(defects, Builds(False, options.no_build), options.jobs, keep):
+        print(program)
+    return True
+
+
+def try_canary(options: Namespace) -> bool:
+    rows = [row for row in score.read_table(score.SCORE)
+            if row.stage in ("library", "random") and float(row.seconds) <= CANARY_SECONDS]
+    if not rows:
+        raise Refusal(f"{score.SCORE} lists no defect that is found within a minute")
+    row = rows[int(hash_of(ROOT / name for name in ("fault", "protocol", "scenarios", "sim")), 16) % len(rows)]
+    builds = Builds(False, options.no_build)
+
+    def work(trial: Trial) -> score.Row:
+        # The run that found it last time mostly does so again, which saves the search.
+        notices = look(trial, [Run(row.stage, row.run, int(row.seed))], CANARY_SECONDS) or search(
+            trial, Library(builds.plain, options.out / "costs.json"), Plan("never", False, CANARY_SECONDS))
+        return score.row_of(trial.defect, notices, trial.count, trial.seconds)
+
+    [found] = each_trial([read_defect(row.defect)], builds, 1, work)
+    print("canary " + score.describe(found))
+    if found.stage == "survived":
+        print(f"A check or scenario has gone blind; the score says: {score.describe(row)}\n"
+              f"next: sh tests/mutants/run.sh --build {row.defect}")
+    return found.stage != "survived"
+
+
+def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str,
+                     options: Namespace) -> tuple[score.Row, list[Notice]]:
+    """A kept result counts if the patch and `setting` are the same."""
+    file = options.out / f"{trial.defect.name}.json"
+    key = f"{setting} {hash_of([trial.defect.patch])}"
+    kept = json.loads(file.read_text()) if file.exists() and not options.fresh else {}
+    if kept.get("key") != key:
+        notices = search(trial, library, plan)
+        kept = {"key": key, "runs": trial.count, "seconds": trial.seconds, "notices": [asdict(one) for one in notices]}
+        write_whole(file, json.dumps(kept))
+    notices = [Notice(**one) for one in kept["notices"]]
+    return score.row_of(trial.defect, notices, kept["runs"], kept["seconds"]), notices
+
+
+def search_all(defects: list[Defect], options: Namespace) -> bool:
+    plan = Plan("never" if options.no_unit else "last" if options.record else "by cost", options.all or options.record,
+                options.budget)
+    builds = Builds(not options.no_unit, options.no_build)
+    library = Library(builds.plain, options.out / "costs.json")
+
+    @cache
+    def setting() -> str:
+        tests = [] if options.no_unit else [builds.plain.folder / test.output for test in builds.unit_tests.values()]
+        return f"{plan} {hash_of([builds.plain.make(), ROOT / 'scenarios', *tests])}"
+
+    rows = []
+    for row, notices in each_trial(defects, builds, options.jobs,
+                                   lambda trial: search_or_recall(trial, library, plan, setting(), options)):
+        rows.append(row)
+        print(f"[{len(rows)}/{len(defects)}] {score.describe(row)}", flush=True)
+        for notice in notices if options.all else []:
+            print(f"    {notice.name}" + (f", seed {notice.seed}: {' '.join(notice.causes)}" if notice.seed else ""))
+    tell_results(rows, options)
+    return all(row.stage != "survived" for row in rows)
+
+
+def tell_results(rows: list[score.Row], options: Namespace) -> None:
+    table = score.SCORE if options.record else options.out / "score.tsv"
+    if options.record:
+        names = set(every_name())
+        rows = list({row.defect: row for row in score.read_table(table) + rows if row.defect in names}.values())
+    score.write_table(table, rows)
+    curve = score.draw_survival(rows, options.out / "survival.svg")
+    print(f"\n{score.sums(rows)}\n\ntable: {table}\nsurvival curve: {curve or 'none; it needs gnuplot'}")
+
+
+def run(options: Namespace) -> bool:
+    if options.canary:
+        return try_canary(options)
+    if options.build and not options.defects:
+        raise Refusal("--build needs the ID of a defect; --list shows them")
+    usual = every_name() if options.list or options.named else [row.defect for row in score.read_table(score.SCORE)]
+    defects = [read_defect(word) for word in dict.fromkeys(options.defects or usual)]
+    if options.list:
+        for defect in defects:
+            print(f"{defect.name}: {defect.about}")
+        return True
+    if options.named:
+        return check_claims(defects, options)
+    return build_programs(defects, options) if options.build else search_all(defects, options)
+
+
+def main() -> int:
+    def interrupt(*_: object) -> None:
+        process.interrupted.set()
+        raise KeyboardInterrupt
+
+    signal.signal(signal.SIGINT, interrupt)
+    signal.signal(signal.SIGTERM, interrupt)
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)
+    try:
+        return 0 if run(read_options(sys.argv[1:])) else 1
+    except (Refusal, OSError) as cause:
+        print(f"run.sh: {cause}", file=sys.stderr)
+        return 2
+    except KeyboardInterrupt:
+        print("run.sh: interrupted; the same command goes on from here", file=sys.stderr)
+        return 130
+
+
+sys.exit(main())

@@ -1,0 +1,68 @@
+"""The command line of run.sh."""
+import argparse
+import os
+from pathlib import Path
+
+from defect import CLAIM_KINDS, ROOT
+
+HELP = """usage: sh tests/mutants/run.sh [OPTION...] [ID | FILE.patch]...
+
+Plants defects, one at a time, and looks whether the tests notice them:
+
+  sh tests/mutants/run.sh hmac-replay-accepted
+
+ID names a patch in tests/mutants; without any, those of tests/mutants/score.tsv are taken. A
+defect of your own is a file that `git diff` wrote; take the change back before you try it.
+Unit tests, the scenario library, random faults and the library under sanitizers run in the order
+of their cost until one fails. The same command goes on where it was interrupted.
+
+  --no-unit      leaves the unit tests out
+  --all          goes on to the end of the first round, and lists all that notice the defect
+  --budget S     gives up after S seconds of processor time for a defect; default 600
+  --jobs N       tries N defects at a time; default: one for each processor
+  --fresh        does not use the results of earlier calls
+  --out DIR      for results, table and survival curve; default build/mutants
+  --no-build     takes build/check as it is
+
+instead:
+  --list         lists the patches
+  --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
+                 without IDs all patches. KIND: scenario, sanitized, conform or listen
+  --build        prints the path of a program with the defect, to run by hand; --sanitize with
+                 sanitizers
+  --canary       tries one defect that is known to be found within a minute, chosen by the hash
+                 of the sources
+  --record       searches as with --all, but with unit tests last, and writes the results into
+                 tests/mutants/score.tsv
+
+exit codes: 0 each defect was found; 1 one was not; 2 the command or a patch is wrong;
+130 interrupted
+"""
+
+
+def positive(text: str) -> int:
+    if not text.isdecimal() or int(text) == 0:
+        raise argparse.ArgumentTypeError(f"'{text}' is no whole number above 0")
+    return int(text)
+
+
+class Parser(argparse.ArgumentParser):
+    def format_help(self) -> str:
+        return HELP
+
+
+def read_options(words: list[str]) -> argparse.Namespace:
+    parser = Parser(prog="run.sh", usage="sh tests/mutants/run.sh [OPTION...] [ID | FILE.patch]...; see --help",
+                    allow_abbrev=False)
+    parser.add_argument("defects", nargs="*")
+    for flag in ("--no-unit", "--all", "--fresh", "--no-build", "--sanitize"):
+        parser.add_argument(flag, action="store_true")
+    parser.add_argument("--budget", type=positive, default=600)
+    parser.add_argument("--jobs", "-j", type=positive, default=len(os.sched_getaffinity(0)))
+    parser.add_argument("--out", type=lambda text: Path(text).resolve(), default=ROOT / "build" / "mutants")
+    modes = parser.add_mutually_exclusive_group()
+    for flag in ("--list", "--build", "--canary", "--record"):
+        modes.add_argument(flag, action="store_true")
+    modes.add_argument("--named", choices=("all", *CLAIM_KINDS))
+    # An ID behind a bare --named is not its value.
+    return parser.parse_intermixed_args(["--named=all" if word == "--named" else word for word in words])

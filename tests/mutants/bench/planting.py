@@ -1,0 +1,133 @@
+"""Builds programs that have a defect, without touching the sources or their build.
+
+The files that a patch changes are copied to a scratch folder. Then those commands of the build are repeated there that
+depend on them: mostly one compilation, one archive and one link."""
+import json
+import os
+import shlex
+import shutil
+import sys
+import threading
+from collections import defaultdict
+from functools import cached_property
+from itertools import groupby
+from pathlib import Path
+
+from defect import ROOT, Defect, Refusal
+from process import call
+
+PROGRAM = "sim/cli/replisim"
+
+
+def must(command: list[str], folder: Path, failure: str) -> str:
+    ended = call(command, folder)
+    if ended.code != 0:
+        raise Refusal(failure + ":\n" + "\n".join((ended.out + ended.err).splitlines()[-20:]))
+    return ended.out
+
+
+class Build:
+    """The build of the honest sources by a preset. It is brought up to date when it is first needed."""
+
+    def __init__(self, preset: str, targets: list[str]) -> None:
+        self.preset = preset
+        self.folder = ROOT / "build" / preset
+        self._targets = targets
+        self._lock = threading.Lock()
+
+    def make(self) -> Path:
+        """Returns the honest program."""
+        with self._lock:
+            if self._targets:
+                print(f"building build/{self.preset} without defects", file=sys.stderr, flush=True)
+                failure = "the sources do not build without defects"
+                if not (self.folder / "build.ninja").exists():
+                    must(["cmake", "--preset", self.preset], ROOT, failure)
+                must(["ninja", *self._targets], self.folder, failure)
+                self._targets = []
+        return self.folder / PROGRAM
+
+    def _ask_ninja(self, tool: str) -> str:
+        self.make()
+        return must(["ninja", "-t", tool], self.folder, f"{self.folder} is not built")
+
+    @cached_property
+    def commands(self) -> dict[str, str]:
+        """By the file that each makes."""
+        return {row["output"]: row["command"] for row in json.loads(self._ask_ninja("compdb")) if row["command"]}
+
+    @cached_property
+    def objects(self) -> dict[str, set[str]]:
+        """By the source or header that goes into them."""
+        found = defaultdict(set)
+        made = ""
+        for line in self._ask_ninja("deps").splitlines():
+            if not line.startswith(" "):
+                made = line.partition(": #deps")[0]
+            elif not line.startswith("    /usr/include/"):
+                found[os.path.normpath(self.folder / line.strip())].add(made)
+        return dict(found)
+
+
+class Planted:
+    """One defect in one build."""
+
+    def __init__(self, defect: Defect, build: Build, scratch: Path) -> None:
+        self._defect = defect
+        self._build = build
+        self._scratch = scratch
+        self._sources = scratch / "sources"
+        # What stands for a word of a command: patched sources now, and each output once it is made.
+        self._instead = {str(ROOT / file): str(self._sources / file) for file in defect.files}
+        self._stale = {made for source in self._instead for made in build.objects.get(source, ())}
+        self._seen: set[str] = set()
+        apply(defect, self._sources)
+
+    def made(self, output: str) -> Path:
+        """This output of the build with the defect; the honest one where the defect is no part of it."""
+        if output not in self._seen:
+            self._seen.add(output)
+            self._make(output)
+        return self._build.folder / self._instead.get(output, output)
+
+    def has_defect(self, output: str) -> bool:
+        return self.made(output) != self._build.folder / output
+
+    def program(self) -> Path:
+        if not self.has_defect(PROGRAM):
+            raise Refusal(f"{self._defect.patch}: changes nothing that goes into the program")
+        return self.made(PROGRAM)
+
+    def _make(self, output: str) -> None:
+        is_object = output.endswith(".o")
+        if is_object and output not in self._stale:
+            return
+        words = shlex.split(self._build.commands[output])
+        if is_object:
+            words = self._for_patched_sources(words, output)
+        elif not [word for word in words if word != output and word in self._build.commands and self.has_defect(word)]:
+            return
+        target = self._scratch / output
+        target.parent.mkdir(parents=True, exist_ok=True)
+        self._instead[output] = str(target)
+        for is_joint, part in groupby((self._instead.get(word, word) for word in words), lambda word: word == "&&"):
+            command = list(part)
+            if not is_joint and command != [":"]:
+                must(command, self._build.folder, f"{self._defect.patch} does not build")
+
+    def _for_patched_sources(self, words: list[str], output: str) -> list[str]:
+        """Patched headers hide honest ones, and a defect may leave something unused."""
+        self._instead[output + ".d"] = str(self._scratch / "unused.d")
+        at = next(at for at, word in enumerate(words) if word.startswith("-I"))
+        return [*words[:at], f"-I{self._sources}", *words[at:], "-w", f"-ffile-prefix-map={self._sources}=."]
+
+
+def apply(defect: Defect, sources: Path) -> None:
+    """Copies the files that the patch changes to `sources`, and changes them there."""
+    for file in defect.files:
+        (sources / file).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(ROOT / file, sources / file)
+    # Whether the scratch folder lies in a repository must make no difference.
+    ended = call(["git", "apply", defect.patch], sources, {"GIT_DIR": "/dev/null/none"})
+    if ended.code != 0:
+        raise Refusal(f"{defect.patch} does not apply to the sources:\n{ended.err.strip()}")

@@ -1,0 +1,126 @@
+"""The runs that one defect is put to: unit tests and scenarios, in the ordinary build or under sanitizers."""
+import json
+import signal
+from dataclasses import dataclass
+from functools import cache, cached_property
+from pathlib import Path
+
+from defect import ROOT, Defect
+from planting import Build, Planted, must
+from process import Ended, call
+
+MEMORY_MIB = 4096
+SANITIZER_SLOWDOWN = 10
+
+
+@dataclass(frozen=True)
+class Run:
+    stage: str  # unit, library, random or sanitized
+    name: str  # of the test, or of the scenario as in fetch/coalesced
+    seed: int = 0
+    usual_seconds: float = 5.0  # without a defect
+
+
+@dataclass(frozen=True)
+class UnitTest:
+    output: str  # of the build
+    arguments: list[str]
+    folder: Path
+    variables: dict[str, str]
+
+
+class Builds:
+    """The honest builds that defects are planted in."""
+
+    def __init__(self, has_unit_tests: bool, is_made: bool) -> None:
+        self.plain = Build("check", [] if is_made else ["all" if has_unit_tests else "replisim"])
+        self.sanitized = Build("asan", ["replisim"])
+
+    @cached_property
+    def unit_tests(self) -> dict[str, UnitTest]:
+        """Those that are programs of the build. The others look at the text of the sources."""
+        self.plain.make()
+        listed = must(["ctest", "--show-only=json-v1", "-L", "unit"], self.plain.folder, "ctest lists no tests")
+        tests = {}
+        for test in json.loads(listed)["tests"]:
+            program, *arguments = test.get("command", [""])
+            has = {row["name"]: row["value"] for row in test["properties"]}
+            if Path(program).is_relative_to(self.plain.folder):
+                tests[test["name"]] = UnitTest(str(Path(program).relative_to(self.plain.folder)), arguments,
+                                               Path(has["WORKING_DIRECTORY"]),
+                                               dict(pair.split("=", 1) for pair in has.get("ENVIRONMENT", [])))
+        return tests
+
+
+def run_scenario(program: Path, run: Run) -> Ended:
+    """A defect may loop or allocate without end, so there are limits."""
+    seconds = 5 + 10 * run.usual_seconds
+    if run.stage == "sanitized":  # which reserves terabytes of addresses
+        limits = [f"--cpu={int(seconds * SANITIZER_SLOWDOWN)}:"]
+    else:
+        limits = [f"--cpu={int(seconds)}:", f"--as={MEMORY_MIB << 20}"]
+    return call(["prlimit", "--core=0", *limits, program, "run", f"scenarios/{run.name}.lua", "--seed", run.seed,
+                 "--json"], ROOT,
+                {"ASAN_OPTIONS": f"quarantine_size_mb=8:malloc_context_size=2:symbolize=0:hard_rss_limit_mb={MEMORY_MIB}"})
+
+
+def run_unit_test(program: Path, test: UnitTest) -> Ended:
+    return call(["prlimit", "--core=0", f"--as={MEMORY_MIB << 20}", "timeout", "--foreground", "120", program,
+                 *test.arguments], test.folder, test.variables)
+
+
+def causes(ended: Ended) -> list[str]:
+    """Why a scenario failed: the properties in the order of their violations, or else how the program ended."""
+    if ended.code == -signal.SIGXCPU:
+        return ["(hang)"]
+    if "Sanitizer" in ended.err:
+        return ["(sanitizer)"]
+    if ended.code in (1, 2) and ended.out.startswith("{"):
+        violated = [row["property"] for row in json.loads(ended.out)["violations"] if not row["tolerated"]]
+        return list(dict.fromkeys(violated)) or ["(error)"]
+    return ["(assertion)" if "assert" in ended.err.lower() else "(crash)"]
+
+
+class Trial:
+    def __init__(self, defect: Defect, builds: Builds, scratch: Path) -> None:
+        self.defect = defect
+        self.builds = builds
+        self.scratch = scratch
+        self.seconds = 0.0  # of the processor, for runs with the defect
+        self.count = 0  # of those runs
+
+    @cached_property
+    def plain(self) -> Planted:
+        return Planted(self.defect, self.builds.plain, self.scratch / "plain")
+
+    @cached_property
+    def sanitized(self) -> Planted:
+        return Planted(self.defect, self.builds.sanitized, self.scratch / "sanitized")
+
+    def notice(self, run: Run) -> list[str]:
+        """What notices the defect in this run. A run that fails without the defect too notices nothing."""
+        if run.stage == "unit":
+            return self._by_unit_test(self.builds.unit_tests[run.name])
+        if run.stage == "sanitized":
+            planted, honest = self.sanitized, self.builds.sanitized
+        else:
+            planted, honest = self.plain, self.builds.plain
+        ended = self._counted(run_scenario(planted.program(), run))
+        return causes(ended) if ended.code != 0 and honest_passes(honest.make(), run) else []
+
+    def _by_unit_test(self, test: UnitTest) -> list[str]:
+        if not self.plain.has_defect(test.output):
+            return []
+        program = self.plain.made(test.output)
+        has_failed = self._counted(run_unit_test(program, test)).code != 0
+        return ["(test)"] if has_failed and run_unit_test(self.builds.plain.folder / test.output, test).code == 0 else []
+
+    def _counted(self, ended: Ended) -> Ended:
+        self.seconds += ended.seconds
+        self.count += 1
+        return ended
+
+
+@cache
+def honest_passes(program: Path, run: Run) -> bool:
+    return run_scenario(program, run).code == 0
