@@ -6,6 +6,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
+#include "protocol/limits.h"
 #include "protocol/role.h"
 
 #define NOTE_BYTES      160
@@ -196,6 +197,8 @@ static const struct row ROWS[] = {
      AT(flush_leader_timeout_ns),
      RP_NS_PER_S,
      0},
+    ROW_COUNT("nonce_memory_size", nonce_count_max, "1000000", RP_NONCE_COUNT_MAX,
+              "how many nonces the node remembers; with so many it refuses further requests"),
     ROW_TEXT("zone", zone, "", "empty: none",
              "where the node is; it fetches files from nodes of its own zone if they have them"),
     ROW_TEXT("shared_secret_file", shared_secret_file, "", "shared_secret stands above it",

@@ -56,7 +56,8 @@ static int init_auth(struct rp_node *node)
             rp_auth_accept_second(node->auth, rp_config_second_secret(&node->config, node->traits));
     }
     return error != 0 ? error
-                      : rp_nonce_cache_new(node->traits, alloc, RP_NONCE_COUNT_MAX, &node->nonces);
+                      : rp_nonce_cache_new(node->traits, alloc, node->config.nonce_count_max,
+                                           &node->nonces);
 }
 
 static void clear_auth(struct rp_node *node)

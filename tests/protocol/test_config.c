@@ -92,6 +92,7 @@ START_TEST(defaults_are_the_documented_ones)
     ck_assert_uint_eq(config.reconciliation_rechecks, 8);
     ck_assert(!config.is_reconciliation_of_strays);
     ck_assert_uint_eq(config.voter_max, 5);
+    ck_assert_uint_eq(config.nonce_count_max, 1000000);
     ck_assert_str_eq(config.zone, "");
 }
 END_TEST
