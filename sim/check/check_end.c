@@ -24,12 +24,18 @@ void check_end_stop_asked(struct check_pod *pod)
     }
 }
 
-static void check_stop_time(struct check_pod *pod, const char *what)
+static rp_time_ns stop_time(struct check_pod *pod)
 {
     const struct stop *stop = pod->life_state[CHECK_END];
     rp_time_ns passed_ns = check_now(pod->checks) - stop->asked_ns;
     rp_time_ns frozen_ns = sim_pod_frozen_ns(pod->pod) - stop->frozen_ns;
-    rp_time_ns took_ns = passed_ns > frozen_ns ? passed_ns - frozen_ns : 0;
+    return passed_ns > frozen_ns ? passed_ns - frozen_ns : 0;
+}
+
+static void check_stop_time(struct check_pod *pod, const char *what)
+{
+    const struct stop *stop = pod->life_state[CHECK_END];
+    rp_time_ns took_ns = stop_time(pod);
     if (pod->life.is_stop_asked) {
         check_reached(pod, SIM_PROP_STOPS_IN_TIME);
     }
@@ -67,10 +73,14 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
     stop->handover_ns = seen->value;
 }
 
+/* What the handing over has left of its time is not for the later steps. */
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
+    struct stop *stop = pod->life_state[CHECK_END];
+    rp_time_ns took_ns = stop_time(pod);
     pod->life.is_handing_over = false;
+    stop->handover_ns = took_ns < stop->handover_ns ? took_ns : stop->handover_ns;
 }
 
 static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)

@@ -156,6 +156,19 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path)
     return flush != NULL && !flush->is_waived;
 }
 
+/* The version is nowhere else. Its registration would be refused as that of a file which somebody removed. */
+static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct flush *flush = own_flush(pod, seen->path);
+    if (flush != NULL && !flush->is_waived && !flush->is_registered && !is_version(flush, seen) &&
+        rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
+        check_flush_is_here(pod, seen->path)) {
+        check_violate(pod, SIM_PROP_REGISTERS_ALL, "overwritten",
+                      "a pull replaces %.*s, which was flushed here and is not registered yet",
+                      CHECK_TEXT(seen->path));
+    }
+}
+
 /* ---- Lives and disks that end ------------------------------------------------------------------- */
 
 /* What the disk still has is left to the next life. */
@@ -255,6 +268,7 @@ const struct checker checker_flush = {
         {
             [RP_SEE_FILE_REGISTERED] = on_seen_registered,
             [RP_SEE_FLUSH_QUEUED] = on_flush_queued,
+            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
             [RP_SEE_REGISTER_DONE] = on_register_done,
         },
     .life_ends = life_ends,

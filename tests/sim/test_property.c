@@ -435,6 +435,27 @@ static void flush_dropped_by_the_stop(struct sim_world *world)
     story_rest(world);
 }
 
+static void flush_replaced_by_a_pull(struct sim_world *world)
+{
+    const struct fake_file *former = story_flushed(world, "db/cpu/a");
+    (void)story_flush(world, "db/cpu/a");
+    story_announce(world, WRITER, former);
+    story_pull_begin(world, WRITER, former);
+    story_attempt(world, WRITER, former, 1);
+    story_try_peer(world, WRITER, former, "reader-1", 1, RP_FETCH_OK);
+    fake_see_file(world, WRITER, RP_SEE_PUBLISH_BEGIN, former, 0, 0);
+}
+
+static void stop_too_long_after_the_handover(struct sim_world *world)
+{
+    SIM_CHECK_PORT.stop_begins(world->pods[READER].checked);
+    fake_see_value(world, READER, RP_SEE_HANDOVER_BEGIN, 60 * RP_NS_PER_S, 0);
+    fake_pass(world, RP_NS_PER_S);
+    fake_see_value(world, READER, RP_SEE_HANDOVER_END, 0, 0);
+    fake_pass(world, RP_STOP_TOTAL_NS + 1);
+    sim_checks_end(world->checks);
+}
+
 static void stop_too_long(struct sim_world *world)
 {
     story_stop(world, READER, RP_STOP_TOTAL_NS + 1);
@@ -553,6 +574,8 @@ static const struct bad_story bad_of_pulls[] = {
     {"readiness lost", SIM_PROP_STAYS_READY, readiness_lost},
     {"flush not registered", SIM_PROP_REGISTERS_ALL, flush_not_registered},
     {"flush dropped by the stop", SIM_PROP_REGISTERS_ALL, flush_dropped_by_the_stop},
+    {"flush replaced by a pull", SIM_PROP_REGISTERS_ALL, flush_replaced_by_a_pull},
+    {"stop too long after the handover", SIM_PROP_STOPS_IN_TIME, stop_too_long_after_the_handover},
     {"stop too long", SIM_PROP_STOPS_IN_TIME, stop_too_long},
     {"stop that never ends", SIM_PROP_STOPS_IN_TIME, stop_that_never_ends},
     {"connections at rest", SIM_PROP_NO_LEAKS, connections_at_rest},
