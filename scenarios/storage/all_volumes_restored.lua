@@ -1,6 +1,6 @@
 -- A disaster recovery: all nodes are stopped, and get their snapshots of one moment. No disk remembers anything later,
 -- so the cluster goes on from there, and uses terms and indexes a second time. What came after the snapshots is lost,
--- and the run must say so.
+-- and nothing else may be.
 return {
   name = "storage-all-volumes-restored",
   about = "A cluster whose volumes are all restored goes on from the snapshots; the newer files are counted as lost.",

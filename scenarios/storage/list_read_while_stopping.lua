@@ -1,5 +1,6 @@
 -- A writer cannot read the notes of its last life until its own stop is nearly over. The next life then finds notes of
--- two versions of the same file, and must take the one that is on the disk.
+-- two versions of the same file, and must take the one that is on the disk. There are several such files, since notes
+-- are read in the order of their hashes.
 return {
   name = "storage-list-read-while-stopping",
   about = "When two earlier processes of a writer left versions of one file unregistered, the later one is "
@@ -10,17 +11,18 @@ return {
 
   run = function(c)
     local writer = c:node("writer-1")
-    local path = "db/cpu/2026/04/11/16/twice.parquet"
-    c:flush{ files = 3, bytes = "10KiB" }
+    local paths = {}
+    for number = 1, 10 do paths[number] = "db/cpu/2026/04/11/16/twice-" .. number .. ".parquet" end
+    for _, path in ipairs(paths) do writer:flush{ path = path, bytes = "10KiB" } end -- only a known path gets notes
     c:settle("1m")
     for _, reader in ipairs(c:readers()) do reader:kill{} end
     c:sleep("3s")
-    writer:flush{ path = path, bytes = "32KiB" }
+    for _, path in ipairs(paths) do writer:flush{ path = path, bytes = "32KiB" } end
     writer:stop{ grace = "30s" }
     writer:disk{ read_error = 1 }
     writer:start()
     c:sleep("3s")
-    writer:flush{ path = path, bytes = "16KiB" }
+    for _, path in ipairs(paths) do writer:flush{ path = path, bytes = "16KiB" } end
     c:sleep("1s")
     c:go(function() writer:stop{ grace = "30s" } end)
     c:sleep(c.params.drained)
@@ -29,6 +31,8 @@ return {
     for _, reader in ipairs(c:readers()) do reader:start() end
     writer:start()
     c:settle("5m")
-    c:check(c:node("reader-1"):sha256(path) == writer:sha256(path), "the later version did not arrive")
+    for _, path in ipairs(paths) do
+      c:check(c:node("reader-1"):sha256(path) == writer:sha256(path), "the later version of " .. path .. " did not arrive")
+    end
   end,
 }

@@ -1,6 +1,6 @@
--- A writer leaves two files unregistered. The next life writes one of them anew, and crashes before anybody leads: a
--- note still names bytes that are nowhere any more. Registered, they would be a file that every new reader waits
--- for, for good.
+-- A writer writes files anew while nobody leads, and stops. The next life cannot read the notes of that, writes most of
+-- the files once more, and crashes: notes still name bytes that are nowhere any more. Registered, they would be files that
+-- every new reader waits for, for good.
 return {
   name = "storage-older-list-after-a-crash",
   about = "A version that an earlier process left unregistered is not registered when the file was rewritten "
@@ -10,19 +10,21 @@ return {
 
   run = function(c)
     local writer = c:node("writer-1")
-    local over, kept = "db/cpu/2026/04/11/16/over.parquet", "db/cpu/2026/04/11/16/kept.parquet"
-    c:flush{ files = 3, bytes = "10KiB" }
+    local kept = "db/cpu/2026/04/11/16/kept.parquet"
+    local paths = c:flush{ files = 10, bytes = "10KiB" }
     c:settle("1m")
     for _, reader in ipairs(c:readers()) do reader:kill{} end
     c:sleep("3s")
-    writer:flush{ path = over, bytes = "32KiB" }
+    for _, path in ipairs(paths) do writer:flush{ path = path, bytes = "32KiB" } end
     writer:flush{ path = kept, bytes = "32KiB" }
     writer:stop{ grace = "30s" }
+    writer:disk{ read_error = 1 }
     writer:start()
     c:sleep("3s")
-    writer:flush{ path = over, bytes = "16KiB" }
+    for _, path in ipairs(paths) do writer:flush{ path = path, bytes = "16KiB" } end
     c:sleep("3s")
     writer:kill{}
+    writer:disk{}
     for _, reader in ipairs(c:readers()) do reader:start() end
     writer:start()
     c:sleep("1m")

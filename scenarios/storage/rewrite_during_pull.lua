@@ -12,17 +12,23 @@ return {
 
   run = function(c)
     local first, second = c:node("writer-1"), c:node("writer-2")
+    local leader = c:node("reader-1")
+    c:transfer_leader(leader)
     for round = 1, c.params.rounds do
       local path = first:flush{ files = 1, bytes = "4MiB" }[1]
       c:wait(function() return #c:manifest() == round end, "20s", "the file is registered")
       c:sleep("100ms..1s")
-      c.net:partition(second, first, { oneway = true }) -- the pull gets its bytes, the registration does not get out
+      c.net:partition(second, leader) -- the pull gets its bytes, the registration does not get out
       second:rewrite(path, { bytes = "1KiB" })
-      c:sleep("3s")
+      local new, before = second:sha256(path), second:stats()
+      c:wait(function()
+        local now = second:stats()
+        return now.obsolete + now.pulled > before.obsolete + before.pulled
+      end, "20s", "the pull comes to its end")
       c.net:heal()
       c:settle("5m")
       for _, node in ipairs(c:nodes{}) do
-        c:check(node:sha256(path) == second:sha256(path), node.id .. " has other bytes in round " .. round)
+        c:check(node:sha256(path) == new, node.id .. " has other bytes in round " .. round)
       end
     end
   end,

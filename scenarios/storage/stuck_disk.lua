@@ -36,5 +36,14 @@ return {
     other:disk{}
     other:start{}
     c:settle("10m")
+
+    c:transfer_leader(writer)
+    reader:disk{ stuck = "5m" }
+    local waiting = c:flush{ files = 1 }[1]
+    c:wait(function() return other:has(waiting) end, "10s", "the other reader pulls")
+    reader:stop{ grace = "30s" } -- with a call that its disk has not answered
+    reader:disk{}
+    reader:start{}
+    c:settle("10m")
   end,
 }

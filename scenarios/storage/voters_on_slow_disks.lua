@@ -16,10 +16,10 @@ return {
     local old = c:leader()
     old:kill{}
     c:wait(function() return c:leader() and c:leader() ~= old end, "20s", "slow disks keep a leader from being elected")
-    local began_s = c:now()
     c:nodes{ role = "writer", up = true }[1]:flush{ path = "db/slow.parquet", bytes = "1KiB" }
+    local began_s = c:now() -- the file is stored; what follows is the log's time
     c:wait(function() return #c:manifest() == 6 end, "1m", "nothing is committed on slow disks")
-    c:check(c:now() - began_s > 0.6, "committed after " .. c:now() - began_s .. " s: the log did not wait for its disk")
+    c:check(c:now() - began_s >= 0.3, "committed after " .. c:now() - began_s .. " s: the log did not wait for its disk")
     old:start()
     c:settle("5m")
   end,

@@ -18,8 +18,11 @@ return {
     c:delete(path)
     c:sleep("5s")
     c:truncate_log()
+    c.net:isolate(writer) -- the snapshot must not come first
     writer:start()
     writer:flush{ path = path, bytes = "32KiB" }
+    c:sleep("1s")
+    c.net:heal()
     c:settle("3m")
     c:sleep("1m") -- more than the grace of the deletion
     c:check(writer:has(path), "the writer removed what it wrote after the deletion")
