@@ -362,6 +362,24 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->nonce_count = rp_nonce_cache_count(node->nonces);
 }
 
+bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out)
+{
+    if (node->manifest == NULL) {
+        return false;
+    }
+    *tally_out = (struct rp_node_tally){
+        .connection_count = node->links.count,
+        .inbound_count = node->inbound_count,
+        .serve_count = node_serve_count(node),
+        .exchange_count = node->exchange_count,
+        .greeting_count = node_greeting_count(node),
+        .request_count = node->call_count,
+        .kept_count = node_partial_count(node),
+        .freeing_count = node->freeing_count,
+    };
+    return true;
+}
+
 const struct rp_manifest *rp_node_manifest(const struct rp_node *node)
 {
     return node->manifest;

@@ -194,6 +194,20 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
 /* `is_idle` alone: cheap enough to be asked at every instant. */
 bool rp_node_is_idle(const struct rp_node *node);
 
+/* The counts by which a node admits work and waits for its end. */
+struct rp_node_tally {
+    size_t connection_count; /* both directions */
+    size_t inbound_count;    /* of RP_INBOUND_COUNT_MAX */
+    size_t serve_count;      /* fetches that it answers, or whose store call has not come back */
+    size_t exchange_count;   /* one-shot requests of its own */
+    size_t greeting_count;   /* those of them that pulls wait for */
+    size_t request_count;    /* store and consensus calls in flight */
+    size_t kept_count;       /* partial downloads, of RP_KEPT_COUNT_MAX */
+    size_t freeing_count;    /* partial downloads that are being removed */
+};
+/* False: a standalone node keeps none. */
+bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out);
+
 /* Parts of the inspection for watchers that ask often. NULL and 0 on a standalone node. */
 const struct rp_manifest *rp_node_manifest(const struct rp_node *node);
 size_t rp_node_connection_count(const struct rp_node *node);

@@ -207,6 +207,11 @@ void node_greeting_answered(struct rp_node *node)
     }
 }
 
+size_t node_greeting_count(const struct rp_node *node)
+{
+    return node->pulls->greeting_count;
+}
+
 static void cancel(struct node_worker *worker)
 {
     switch (worker->state) {

@@ -37,6 +37,7 @@ void node_pull_hope(struct rp_node *node);
 void node_greetings_begin(struct rp_node *node);
 void node_greeting_sent(struct rp_node *node);
 void node_greeting_answered(struct rp_node *node);
+size_t node_greeting_count(const struct rp_node *node); /* without an answer so far */
 
 size_t node_partial_count(const struct rp_node *node);
 

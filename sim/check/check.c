@@ -384,6 +384,32 @@ static void turns_hostile(struct check_pod *pod)
     pod->checks->has_hostile = true;
 }
 
+static void conn_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
+{
+    check_message_opened(pod, conn, is_inbound);
+    check_intake_opened(pod, conn, is_inbound);
+}
+
+static void call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+{
+    check_message_begins(pod, conn, bytes);
+    check_intake_received(pod, conn, bytes);
+    check_answer_received(pod, conn);
+}
+
+static void conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+{
+    check_message_sent(pod, conn, bytes);
+    check_answer_sent(pod, conn, bytes);
+}
+
+static void conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
+{
+    check_message_closed(pod, conn, is_by_node);
+    check_intake_closed(pod, conn);
+    check_answer_closed(pod, conn);
+}
+
 static void call_ends(struct check_pod *pod)
 {
     check_role_call_ends(pod);
@@ -407,11 +433,11 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .disk_moved = disk_moved,
     .disk_restored = disk_restored,
     .history_changed = history_changed,
-    .conn_opened = check_message_opened,
-    .call_begins = check_message_begins,
+    .conn_opened = conn_opened,
+    .call_begins = call_begins,
     .call_ends = call_ends,
-    .conn_sent = check_message_sent,
-    .conn_closed = check_message_closed,
+    .conn_sent = conn_sent,
+    .conn_closed = conn_closed,
     .effect = check_message_effect,
     .proposes = check_role_proposes,
     .allocated = check_budget_allocated,

@@ -41,6 +41,8 @@
     X(CRASH, crash)         /* what crashes take */                                                \
     X(WAIT, wait)           /* limits of waits */                                                  \
     X(TRANSFER, transfer)   /* bytes and codes of fetches */                                       \
+    X(INTAKE, intake)       /* what comes in on the connections of pulls */                        \
+    X(ANSWER, answer)       /* what goes out on the connections of served fetches */               \
     X(MESSAGE, message)     /* what messages cause before they are accepted */                     \
     X(ENTRY, entry)         /* entries, callbacks, refusals, snapshots */                          \
     X(CONVERGE, converge)   /* that all nodes get everything, and get ready */                     \
@@ -49,6 +51,7 @@
     X(PULL, pull)           /* announcements, pulls, attempts, dials */                            \
     X(QUEUE, queue)         /* the queue of pulls and its workers */                               \
     X(LEAKS, leaks)         /* what idle and stopped nodes keep */                                 \
+    X(TALLY, tally)         /* the node's counts of connections and slots */                       \
     X(WIRE, wire)           /* signatures and times of accepted requests */                        \
     X(RECONCILE, reconcile) /* what anti-entropy deletes */                                        \
     X(ACCESS, access)       /* what the node asks of its disk */                                   \
@@ -101,6 +104,15 @@ CHECKERS(CHECKER_DECLARE)
 
 /* ---- What several checkers ask for -------------------------------------------------------------- */
 
+/* What an ack says, as it was read from the connection. */
+enum check_ack_says {
+    CHECK_ACK_UNREAD,
+    CHECK_ACK_AS_ASKED,  /* ok, with the offset, size and hash that were asked for */
+    CHECK_ACK_OTHERWISE, /* ok, with others */
+    CHECK_ACK_ABSENT,    /* a refusal whose text is one of the two that mean "not on this peer" */
+    CHECK_ACK_REFUSED    /* any other refusal */
+};
+
 /* A pull that has begun; under RP_DEDUP_NONE a path may have several. */
 struct check_pull {
     struct check_pull *next;
@@ -117,9 +129,13 @@ struct check_pull {
     rp_time_ns look_took_ns;
     rp_time_ns dialed_ns; /* of the try under way, by check_clock */
     rp_time_ns dialed_frozen_ns;
+    rp_time_ns
+        asked_ns; /* check_wait.c, by check_clock: its ack is awaited since then; 0: none is */
     /* check_transfer.c: of the try under way, and where the last one left off */
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
+    bool is_offset_refused;
+    enum check_ack_says ack_says; /* check_intake.c */
     uint64_t ack_bytes;
     uint32_t ack_code;                  /* enum rp_ack_code */
     bool is_published;                  /* check_crash.c: the rename was reported as done */
@@ -369,6 +385,24 @@ void check_message_called(struct check_pod *pod, enum sim_store_call call);
 void check_message_late_goodbye(struct check_pod *pod);
 /* Of an idle node. */
 void check_message_idle(struct check_pod *pod);
+/* The connections that are open at the node's port. */
+struct check_census {
+    size_t open_count, inbound_count;
+    size_t fetch_count;    /* inbound, with a fetch request that was judged */
+    size_t exchange_count; /* outbound, with a join, heartbeat or leave notice */
+    size_t silent_count;   /* outbound, without a first frame so far */
+};
+struct check_census check_message_census(const struct check_pod *pod);
+/* The node closes a handle that is not open. */
+void check_tally_stale_close(struct check_pod *pod);
+
+void check_intake_opened(struct check_pod *pod, uint64_t conn, bool is_inbound);
+void check_intake_received(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
+void check_intake_closed(struct check_pod *pod, uint64_t conn);
+
+void check_answer_received(struct check_pod *pod, uint64_t conn);
+void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
+void check_answer_closed(struct check_pod *pod, uint64_t conn);
 
 /* Consensus is given a command; a call into the node has ended. */
 void check_role_proposes(struct check_pod *pod, struct rp_view command);

@@ -171,6 +171,25 @@ void check_message_idle(struct check_pod *pod)
     }
 }
 
+struct check_census check_message_census(const struct check_pod *pod)
+{
+    const struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct check_census census = {0};
+    for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
+        const struct conn *conn = (const struct conn *)link;
+        census.open_count += 1;
+        if (conn->is_inbound) {
+            census.inbound_count += 1;
+            census.fetch_count += conn->has_request && conn->head[4] == RP_MSG_FETCH_FILE;
+        } else if (conn->head_count < sizeof conn->head) {
+            census.silent_count += 1;
+        } else {
+            census.exchange_count += conn->head[4] != RP_MSG_FETCH_FILE && !is_own_session(conn);
+        }
+    }
+    return census;
+}
+
 /* ---- What the node works on ------------------------------------------------------------------- */
 
 static void note_head(struct conn *conn, struct rp_view bytes)
@@ -362,6 +381,8 @@ void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_nod
     if (conn != NULL) {
         check_age(pod, conn, "connection");
         check_numbered_remove(&messages->conns, &conn->link);
+    } else if (is_by_node) {
+        check_tally_stale_close(pod);
     }
 }
 

@@ -1,4 +1,5 @@
-/* Fetches, the puller's side: transfer-budget, exact-stream, ack-code-fixed.
+/* Fetches, the puller's side: transfer-budget, exact-stream, ack-code-fixed; of resumed tries also retry-budget and
+ * staging-discipline, of mismatches outcome-accounting.
  *
  * Under RP_DEDUP_NONE several pulls of a path may be under way; then nothing tells whose try it is,
  * and nothing is said. */
@@ -56,6 +57,28 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+/* NULL: nothing is staged for the pull's version, or the release stages in plain files. */
+static const struct sim_content *staged_for(struct check_pod *pod, const struct check_pull *pull,
+                                            struct rp_view path)
+{
+    return sim_store_staged(sim_pod_store(pod->pod), path,
+                            rp_view_make(pull->sha256, RP_SHA256_HEX));
+}
+
+/* behaviour.md 7.6. check_access.c says whether the path has a partial file at all. */
+static void check_resumable(struct check_pod *pod, const struct check_pull *pull,
+                            struct rp_view path)
+{
+    if (pull->is_offset_refused) {
+        check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/refused-offset",
+                      "%.*s is resumed again after its offset was refused", CHECK_TEXT(path));
+    }
+    if (staged_for(pod, pull, path) == NULL && sim_store_is_staged(sim_pod_store(pod->pod), path)) {
+        check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/other-version",
+                      "%.*s is resumed from the partial file of another version", CHECK_TEXT(path));
+    }
+}
+
 /* A resumed try goes on where the last one of this pull broke off. */
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -69,7 +92,12 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
                       CHECK_TEXT(seen->path), (unsigned long long)seen->value2,
                       (unsigned long long)pull->end_bytes);
     }
+    if (seen->value2 != 0 && check_traits(pod)->resume == RP_RESUME_SAME_PEER) {
+        check_resumable(pod, pull, seen->path);
+    }
     pull->offset_bytes = seen->value2;
+    pull->is_offset_refused = false;
+    pull->ack_says = CHECK_ACK_UNREAD;
     pull->has_ack = false;
     pull->has_tried = true;
 }
@@ -99,7 +127,9 @@ static bool is_meant(const struct check_pull *pull, enum rp_fetch_outcome outcom
         return true;
     }
     switch ((enum rp_ack_code)pull->ack_code) {
-    case RP_ACK_CODE_NONE: return outcome == RP_FETCH_NOT_ON_PEER || outcome == RP_FETCH_FAILED;
+    case RP_ACK_CODE_NONE:
+        return (outcome == RP_FETCH_NOT_ON_PEER && pull->ack_says != CHECK_ACK_REFUSED) ||
+               (outcome == RP_FETCH_FAILED && pull->ack_says != CHECK_ACK_ABSENT);
     case RP_ACK_CODE_MANIFEST:
     case RP_ACK_CODE_NOT_FOUND: return outcome == RP_FETCH_NOT_ON_PEER;
     case RP_ACK_CODE_BAD_OFFSET:
@@ -143,6 +173,35 @@ static void check_bytes(struct check_pod *pod, const struct check_pull *pull,
     }
 }
 
+/* behaviour.md 6.2: an ack that is not about what was asked for ends the fetch. */
+static void check_announced(struct check_pod *pod, const struct check_pull *pull,
+                            const struct rp_observation *seen)
+{
+    bool is_believed = seen->value2 != 0 || seen->value == RP_FETCH_OK;
+    if (is_believed && pull->ack_says == CHECK_ACK_OTHERWISE) {
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "fetch-end/other-ack",
+                      "bytes of %.*s are taken after an ack with another offset, size or hash",
+                      CHECK_TEXT(seen->path));
+    }
+}
+
+/* A false mismatch costs the whole file once more, and an honest peer its place among the candidates. */
+static void check_mismatch(struct check_pod *pod, const struct check_pull *pull,
+                           const struct rp_observation *seen)
+{
+    if (seen->value != RP_FETCH_CHECKSUM_MISMATCH || seen->value2 == 0) {
+        return;
+    }
+    const struct sim_content *staged = staged_for(pod, pull, seen->path);
+    const struct sim_version *version = sim_truth_version(
+        sim_world_truth(pod->checks->world), seen->path, rp_view_make(pull->sha256, RP_SHA256_HEX));
+    if (staged != NULL && version != NULL && version->is_known &&
+        sim_content_is(staged, version->key, version->length_bytes)) {
+        check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "fetch-end/false-mismatch",
+                      "%.*s came intact, and counts as a wrong checksum", CHECK_TEXT(seen->path));
+    }
+}
+
 static void check_try(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
@@ -151,6 +210,9 @@ static void check_try(struct check_pod *pod, const struct rp_observation *seen)
     }
     check_meaning(pod, pull, seen);
     check_bytes(pod, pull, seen);
+    check_announced(pod, pull, seen);
+    check_mismatch(pod, pull, seen);
+    pull->is_offset_refused = seen->value == RP_FETCH_BAD_OFFSET && pull->offset_bytes != 0;
     bool is_kept = seen->value == RP_FETCH_FAILED || seen->value == RP_FETCH_NOT_ON_PEER;
     pull->end_bytes = is_kept ? pull->offset_bytes + seen->value2 : 0;
     pull->has_ack = false;

@@ -31,6 +31,10 @@ struct waits {
 /* A timer fires when it is due; this is for what a few events at one instant may add. */
 #define SLACK_NS (20 * RP_NS_PER_MS)
 
+/* wire.md 6. They are not taken from the code that is judged. */
+#define DIAL_TIMEOUT_NS  (10 * RP_NS_PER_S)
+#define SEND_TIMEOUT_NS  (10 * RP_NS_PER_S)
+#define ACK_TIMEOUT_NS   (15 * RP_NS_PER_S)
 #define FETCH_TIMEOUT_NS (60 * RP_NS_PER_S)
 #define SERVE_TIMEOUT_NS (120 * RP_NS_PER_S)
 #define JOIN_LIMIT_NS    (2 * RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS)
@@ -88,20 +92,46 @@ static rp_time_ns fetch_timeout(struct check_pod *pod)
 static rp_time_ns phase_timeout(struct rp_view class_name)
 {
     if (rp_view_equal(class_name, rp_view_text("dial"))) {
-        return RP_FETCH_DIAL_TIMEOUT_NS;
+        return DIAL_TIMEOUT_NS;
     }
     if (rp_view_equal(class_name, rp_view_text("send"))) {
-        return RP_FETCH_SEND_TIMEOUT_NS;
+        return SEND_TIMEOUT_NS;
     }
     if (rp_view_equal(class_name, rp_view_text("receive_header"))) {
-        return RP_FETCH_ACK_TIMEOUT_NS;
+        return ACK_TIMEOUT_NS;
     }
     return RP_TIME_NEVER; /* the body has none of its own */
+}
+
+/* A request is signed when its connection stands, and fits into the empty send buffer. Questions that belong to no pull
+ * name no peer. */
+static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    bool is_of_pull = seen->path.length_bytes != 0 && seen->peer_id.length_bytes != 0;
+    struct check_pull *pull = is_of_pull ? check_pull_of(pod, seen->path) : NULL;
+    if (pull != NULL && check_traits(pod)->ack_wait == RP_ACK_WAIT_LIMITED) {
+        pull->asked_ns = check_clock(pod);
+    }
+}
+
+static void end_ack_wait(struct check_pod *pod, struct check_pull *pull)
+{
+    if (pull != NULL && pull->asked_ns != 0) {
+        check_not_longer(pod, "ack", "the wait for an ack", since(pod, pull->asked_ns),
+                         ACK_TIMEOUT_NS);
+        pull->asked_ns = 0;
+    }
+}
+
+static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
+{
+    end_ack_wait(pod, check_pull_of(pod, seen->path));
 }
 
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
+    end_ack_wait(pod, pull);
     if (pull == NULL || pull->dialed_ns == 0) {
         return;
     }
@@ -119,6 +149,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
+        pull->asked_ns = 0;
         pull->dialed_ns = check_clock(pod);
         pull->dialed_frozen_ns = sim_pod_frozen_ns(pod->pod);
     }
@@ -288,6 +319,8 @@ const struct checker checker_wait = {
     .on =
         {
             [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_SIGNED] = on_signed,
+            [RP_SEE_ACK] = on_ack,
             [RP_SEE_FETCH_END] = on_fetch_end,
             [RP_SEE_SERVE_BEGIN] = on_serve_begin,
             [RP_SEE_SERVE_END] = on_serve_end,

@@ -468,6 +468,28 @@ bool sim_store_is_staged_up_to(const struct sim_store *store, struct rp_view pat
     return false;
 }
 
+const struct sim_content *sim_store_staged(const struct sim_store *store, struct rp_view path,
+                                           struct rp_view sha256)
+{
+    for (const struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
+        struct rp_view staged = rp_view_make(stage->text + stage->path_bytes, stage->sha256_bytes);
+        if (rp_view_equal(rp_view_make(stage->text, stage->path_bytes), path) &&
+            rp_view_equal(staged, sha256)) {
+            return &stage->content;
+        }
+    }
+    return NULL;
+}
+
+size_t sim_store_handle_count(const struct sim_store *store)
+{
+    size_t count = 0;
+    for (uint32_t index = 0; index < store->handle_max; index += 1) {
+        count += store->handles[index].stage != NULL || store->handles[index].object != NULL;
+    }
+    return count;
+}
+
 struct rp_store_stat store_object_stat(const struct store_object *object)
 {
     if (object == NULL) {

@@ -183,6 +183,11 @@ bool sim_store_is_staged(const struct sim_store *store, struct rp_view path);
 /* And hold exactly so many bytes? */
 bool sim_store_is_staged_up_to(const struct sim_store *store, struct rp_view path,
                                uint64_t size_bytes);
+/* The content of the staging object of that version. Borrowed until the next change; NULL: there is none. */
+const struct sim_content *sim_store_staged(const struct sim_store *store, struct rp_view path,
+                                           struct rp_view sha256);
+/* Readers and writers that are open. */
+size_t sim_store_handle_count(const struct sim_store *store);
 
 /* Puts or replaces a final object, durable. Errors: RP_ERR_NOMEM, RP_ERR_NO_SPACE. */
 RP_MUST_USE int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key,

@@ -32,6 +32,9 @@ extern const size_t bad_of_work_count;
 /* bad_transfer.c: single fetches, the queue, requests. */
 extern const struct bad_story bad_of_transfers[];
 extern const size_t bad_of_transfers_count;
+/* bad_connection.c: the bytes of fetches, counts of connections and slots. */
+extern const struct bad_story bad_of_connections[];
+extern const size_t bad_of_connections_count;
 /* bad_state.c: the manifest, the walk, crashes. */
 extern const struct bad_story bad_of_state[];
 extern const size_t bad_of_state_count;

@@ -290,7 +290,7 @@ static void resumed_from_nothing(struct sim_world *world)
 static void resumed_beyond_what_is_staged(struct sim_world *world)
 {
     const struct fake_file *file = begin_attempt(world);
-    story_stage(world, READER, file->version.path, 900);
+    story_stage(world, READER, file, 900);
     resume_at_1000(world, file);
 }
 

@@ -285,6 +285,12 @@ size_t rp_node_connection_count(const struct rp_node *node)
     return node->inspection.connection_count;
 }
 
+bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out)
+{
+    *tally_out = node->tally;
+    return node->has_tally;
+}
+
 size_t rp_node_nonce_count(const struct rp_node *node)
 {
     return node->inspection.nonce_count;

@@ -29,6 +29,8 @@ enum { WRITER, READER, OTHER };
 struct rp_node {
     struct rp_manifest *manifest;
     struct rp_node_inspection inspection;
+    bool has_tally; /* the story keeps `tally` in step */
+    struct rp_node_tally tally;
     const char *odd_id; /* whom its registry does not hold healthy; NULL: nobody */
     enum rp_peer_state odd_state;
     uint64_t heard_count;      /* heartbeats that its registry took */

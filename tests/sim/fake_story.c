@@ -273,32 +273,30 @@ static void step_all(struct sim_world *world)
     }
 }
 
-static void write_zeros(const struct rp_store_port *port, struct sim_world *world,
-                        rp_store_handle writer, size_t size_bytes)
-{
-    struct rp_block *block = NULL;
-    uint8_t *bytes = NULL;
-    ck_assert_int_eq(rp_block_new(&world->memory.alloc, size_bytes, &block, &bytes), 0);
-    memset(bytes, 0, size_bytes);
-    struct rp_store_request request = {.done = on_staged};
-    port->stage_write(port->state, &request, writer, rp_chunk_of(block));
-    step_all(world);
-    ck_assert_uint_eq(request.taken_bytes, size_bytes);
-    rp_block_release(block);
-}
-
-void story_stage(struct sim_world *world, int number, struct rp_view path, size_t size_bytes)
+static void stage(struct sim_world *world, int number, const struct sim_version *version,
+                  size_t size_bytes)
 {
     struct sim_store *store = world->pods[number].store;
     const struct rp_store_port *port = sim_store_attach(store, NULL, NULL);
     struct rp_store_request request = {.done = on_staged};
-    port->stage_open(port->state, &request, path, rp_view_text("00"), RP_STAGE_TRUNCATE);
+    port->stage_open(port->state, &request, version->path, version->sha256, RP_STAGE_TRUNCATE);
     step_all(world);
     if (size_bytes > 0) {
-        write_zeros(port, world, request.handle, size_bytes);
+        struct rp_chunk chunk;
+        ck_assert_int_eq(sim_body_chunk(world->bodies, version->key, 0, size_bytes, &chunk), 0);
+        port->stage_write(port->state, &request, request.handle, chunk);
+        step_all(world);
+        ck_assert_uint_eq(request.taken_bytes, size_bytes);
+        rp_block_release(chunk.block);
     }
     sim_store_detach(store);
     ck_assert_uint_eq(sim_store_staged_count(store), 1);
+}
+
+void story_stage(struct sim_world *world, int number, const struct fake_file *file,
+                 size_t size_bytes)
+{
+    stage(world, number, &file->version, size_bytes);
 }
 
 void story_staged(struct sim_world *world, int pod, const struct fake_file *file, sim_body_key key,
@@ -314,5 +312,7 @@ void story_staged(struct sim_world *world, int pod, const struct fake_file *file
 
 void story_stage_one(struct sim_world *world, int number)
 {
-    story_stage(world, number, rp_view_text("db/cpu/staged"), 0);
+    const struct sim_version version = {.path = rp_view_text("db/cpu/staged"),
+                                        .sha256 = rp_view_text("00")};
+    stage(world, number, &version, 0);
 }

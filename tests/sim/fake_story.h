@@ -68,6 +68,7 @@ void story_staged(struct sim_world *world, int pod, const struct fake_file *file
                   uint64_t length_bytes);
 void story_stage_one(struct sim_world *world, int number);
 /* And of that file, with so many bytes written to it. */
-void story_stage(struct sim_world *world, int number, struct rp_view path, size_t size_bytes);
+void story_stage(struct sim_world *world, int number, const struct fake_file *file,
+                 size_t size_bytes);
 
 #endif

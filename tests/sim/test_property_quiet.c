@@ -391,7 +391,7 @@ static void resumed_where_it_was_staged(struct sim_world *world)
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     story_ack(world, READER, file, "", true);
     story_fetch_end(world, READER, file, RP_FETCH_FAILED, 2000);
-    story_stage(world, READER, file->version.path, 2000);
+    story_stage(world, READER, file, 2000);
     fake_pass(world, RP_NS_PER_S);
     story_attempt(world, READER, file, 2);
     struct rp_observation seen = {

@@ -1,0 +1,243 @@
+/* What a node sends on the connection of a fetch request that it has accepted, as its port sees it: ack-code-fixed,
+ * exact-stream, every-wait-bounded.
+ *
+ * Only releases that send exactly what they announce are judged. The others send whatever lies on their disk. */
+#include "protocol/replication/fetch_server.h"
+#include "sim/check/ack.h"
+#include "sim/check/check_internal.h"
+
+/* behaviour.md 5.1, wire.md 6: 5 s for a registration that is on its way, 5 s for the disk, and as in check_wait.c what a
+ * few events at one instant may add. */
+#define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
+
+/* What may follow an ack; all zero after a refusal. */
+struct body {
+    uint64_t next_bytes, end_bytes;    /* places in the file */
+    const struct sim_version *version; /* NULL: its bytes are not known */
+    uint64_t identity;                 /* of the object that the disk showed */
+};
+
+struct answer {
+    struct check_link link;
+    rp_time_ns accepted_ns; /* by check_clock */
+    bool has_begun;         /* something was sent */
+    size_t ack_left_bytes;
+    struct body body;
+};
+
+/* State for a life of a pod. */
+struct answers {
+    struct check_numbered conns; /* struct answer */
+    uint64_t receiving;          /* the connection whose bytes came last */
+    /* What the node has decided last; its ack is sent next. */
+    enum rp_serve_refusal refusal;
+    struct body granted;
+};
+
+static bool is_judged(const struct check_pod *pod)
+{
+    return check_traits(pod)->serve_length == RP_SERVE_ANNOUNCED;
+}
+
+static bool is_fetch(const struct rp_observation *seen)
+{
+    return rp_view_equal(seen->code, rp_view_text("fetch"));
+}
+
+/* ---- What the node decides -------------------------------------------------------------------- */
+
+void check_answer_received(struct check_pod *pod, uint64_t conn)
+{
+    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    answers->receiving = conn;
+}
+
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    if (is_fetch(seen) && is_judged(pod) &&
+        check_numbered_find(&answers->conns, answers->receiving) == NULL) {
+        struct answer *answer = check_numbered_add(&answers->conns, &pod->memory.alloc,
+                                                   answers->receiving, sizeof *answer);
+        answer->accepted_ns = check_clock(pod);
+    }
+}
+
+static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    if (is_fetch(seen)) {
+        answers->refusal = (enum rp_serve_refusal)seen->value;
+    }
+}
+
+/* behaviour.md 5.1, check 9. A negative offset is seen as a huge one. */
+static void check_offset(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->value != 0 && seen->value >= (uint64_t)seen->size_bytes) {
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-begin/offset",
+                      "%.*s has %lld bytes, and is offered from byte %lld on",
+                      CHECK_TEXT(seen->path), (long long)seen->size_bytes, (long long)seen->value);
+    }
+}
+
+static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    if (!is_judged(pod)) {
+        return;
+    }
+    check_offset(pod, seen);
+    const struct sim_version *version =
+        sim_truth_version(sim_world_truth(pod->checks->world), seen->path, seen->sha256);
+    answers->refusal = RP_SERVE_REFUSED_NOT;
+    answers->granted = (struct body){
+        .next_bytes = seen->value,
+        .end_bytes = (uint64_t)seen->size_bytes,
+        .version = version != NULL && version->is_known ? version : NULL,
+        .identity = sim_store_stat(sim_pod_store(pod->pod), seen->path).identity,
+    };
+}
+
+/* ---- The ack ---------------------------------------------------------------------------------- */
+
+/* wire.md 7 */
+static const char *code_of(enum rp_serve_refusal refusal)
+{
+    switch (refusal) {
+    case RP_SERVE_REFUSED_PATH: return "invalid_path";
+    case RP_SERVE_REFUSED_NO_RAFT:
+    case RP_SERVE_REFUSED_NO_FSM: return "raft";
+    case RP_SERVE_REFUSED_MANIFEST: return "manifest";
+    case RP_SERVE_REFUSED_NO_BACKEND:
+    case RP_SERVE_REFUSED_BACKEND_ERROR: return "backend";
+    case RP_SERVE_REFUSED_NOT_FOUND: return "not_found";
+    case RP_SERVE_REFUSED_OFFSET: return "bad_offset";
+    default: return "auth";
+    }
+}
+
+static void check_code(struct check_pod *pod, enum rp_serve_refusal refusal, struct rp_view bytes)
+{
+    struct rp_arena arena;
+    struct rp_fetch_file_ack ack;
+    rp_arena_init(&arena, &pod->memory.alloc);
+    check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
+    if (check_ack_read(bytes, &arena, &ack) &&
+        !rp_view_equal(ack.code, rp_view_text(code_of(refusal)))) {
+        check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
+                      "a fetch is refused with another code than %s", code_of(refusal));
+    }
+    rp_arena_clear(&arena);
+}
+
+static void check_in_time(struct check_pod *pod, const struct answer *answer)
+{
+    rp_time_ns now_ns = check_clock(pod);
+    check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
+    if (now_ns > answer->accepted_ns + ACK_LIMIT_NS) {
+        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "serve/ack",
+                      "a fetch request had no answer for %llu ms",
+                      (unsigned long long)((now_ns - answer->accepted_ns) / RP_NS_PER_MS));
+    }
+}
+
+static void begin_answer(struct check_pod *pod, struct answer *answer, struct rp_chunk bytes)
+{
+    const struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct rp_view ack = rp_chunk_view(bytes);
+    check_in_time(pod, answer);
+    answer->has_begun = true;
+    answer->ack_left_bytes = check_ack_frame_bytes(ack);
+    if (answers->refusal != RP_SERVE_REFUSED_NOT) {
+        check_code(pod, answers->refusal, ack);
+    } else {
+        answer->body = answers->granted;
+    }
+}
+
+/* ---- The body --------------------------------------------------------------------------------- */
+
+/* `stored` only lends the bodies of the run. */
+static bool is_next_piece(const struct body *body, const struct sim_content *stored,
+                          struct rp_chunk bytes)
+{
+    struct sim_content sent;
+    sim_content_init(&sent, stored->bodies);
+    sim_content_set_body(&sent, body->version->key, body->next_bytes);
+    RP_ASSERT(sim_content_append(&sent, bytes) == 0);
+    bool is_next = sim_content_goes_on_as(&sent, body->version->key, body->next_bytes);
+    sim_content_clear(&sent);
+    return is_next;
+}
+
+/* A node cannot know of damage, and goes on reading an object that has lost its name. So only what is sent from an
+ * object that is still there, and intact, has to be the file's. */
+static void check_piece(struct check_pod *pod, const struct body *body, struct rp_chunk bytes)
+{
+    const struct sim_version *version = body->version;
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    const struct sim_content *stored = sim_store_content(store, version->path);
+    if (stored != NULL && !is_next_piece(body, stored, bytes) &&
+        sim_store_stat(store, version->path).identity == body->identity &&
+        sim_content_is(stored, version->key, version->length_bytes)) {
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/other-bytes",
+                      "after byte %llu of %.*s other bytes are sent than the disk holds",
+                      (unsigned long long)body->next_bytes, CHECK_TEXT(version->path));
+    }
+}
+
+static void check_body(struct check_pod *pod, struct body *body, struct rp_chunk bytes)
+{
+    if (body->next_bytes + bytes.length_bytes > body->end_bytes) {
+        check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/beyond",
+                      "more bytes follow an ack than it announced");
+    } else if (body->version != NULL) {
+        check_piece(pod, body, bytes);
+    }
+    body->next_bytes += bytes.length_bytes;
+}
+
+/* ---- The connection --------------------------------------------------------------------------- */
+
+void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+{
+    const struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct answer *answer = check_numbered_find(&answers->conns, conn);
+    if (answer == NULL) {
+        return;
+    }
+    if (!answer->has_begun) {
+        begin_answer(pod, answer, bytes);
+    }
+    size_t ack_bytes =
+        bytes.length_bytes < answer->ack_left_bytes ? bytes.length_bytes : answer->ack_left_bytes;
+    answer->ack_left_bytes -= ack_bytes;
+    if (ack_bytes < bytes.length_bytes) {
+        check_body(pod, &answer->body,
+                   rp_chunk_slice(bytes, ack_bytes, bytes.length_bytes - ack_bytes));
+    }
+}
+
+void check_answer_closed(struct check_pod *pod, uint64_t conn)
+{
+    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct answer *answer = check_numbered_find(&answers->conns, conn);
+    if (answer == NULL) {
+        return;
+    }
+    if (!answer->has_begun) {
+        check_in_time(pod, answer);
+    }
+    check_numbered_remove(&answers->conns, &answer->link);
+}
+
+const struct checker checker_answer = {
+    .life_bytes = sizeof(struct answers),
+    .on =
+        {
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+            [RP_SEE_REQUEST_REFUSED] = on_refused,
+            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
+        },
+};

@@ -1,0 +1,175 @@
+/* What comes in on the connection of a pull, as the node's port sees it: what the ack really says, for
+ * check_transfer.c, and how much of the body the node holds in memory (bounded-state). */
+#include "protocol/limits.h"
+#include "sim/check/ack.h"
+#include "sim/check/check_internal.h"
+
+/* A longer ack is not read. An honest one has less than half of it. */
+#define ACK_BYTES_MAX ((size_t)384)
+/* Received and not staged: an ack, and what waits for one write. */
+#define UNSTAGED_BYTES_MAX (UINT64_C(2) * RP_FRAME_LENGTH_MAX)
+
+/* The connection of one try. */
+struct intake {
+    struct check_link link;
+    struct rp_view path; /* borrowed from the paths of the run */
+    uint64_t received_bytes;
+    uint8_t first[ACK_BYTES_MAX]; /* bytes that came */
+};
+
+/* State for a life of a pod. */
+struct intakes {
+    struct check_numbered conns;    /* struct intake */
+    struct rp_view dialed_path;     /* of the try whose connection is opened next; empty: none */
+    const struct intake *receiving; /* whose bytes came last; NULL: no try's */
+};
+
+/* ---- Connections ------------------------------------------------------------------------------ */
+
+static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    intakes->dialed_path = sim_paths_get(pod->checks->paths, seen->path)->text;
+}
+
+/* A dial that fails at once opens no connection. */
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    (void)seen;
+    intakes->dialed_path = rp_view_make(NULL, 0);
+}
+
+void check_intake_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
+{
+    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    if (!is_inbound && intakes->dialed_path.length_bytes != 0) {
+        struct intake *intake =
+            check_numbered_add(&intakes->conns, &pod->memory.alloc, conn, sizeof *intake);
+        intake->path = intakes->dialed_path;
+        intakes->dialed_path = rp_view_make(NULL, 0);
+    }
+}
+
+void check_intake_closed(struct check_pod *pod, uint64_t conn)
+{
+    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intake *intake = check_numbered_find(&intakes->conns, conn);
+    if (intake != NULL) {
+        intakes->receiving = intakes->receiving == intake ? NULL : intakes->receiving;
+        check_numbered_remove(&intakes->conns, &intake->link);
+    }
+}
+
+/* ---- The body --------------------------------------------------------------------------------- */
+
+/* invariants.md, bounded-state: a body goes to the disk as it comes. */
+static void check_unstaged(struct check_pod *pod, const struct intake *intake)
+{
+    const struct check_pull *pull = check_pull_of(pod, intake->path);
+    if (pull == NULL || check_traits(pod)->staging != RP_STAGING_PRIVATE) {
+        return;
+    }
+    const struct sim_content *staged = sim_store_staged(sim_pod_store(pod->pod), intake->path,
+                                                        rp_view_make(pull->sha256, RP_SHA256_HEX));
+    uint64_t staged_bytes = staged == NULL ? 0 : staged->length_bytes;
+    uint64_t came_bytes = pull->offset_bytes + intake->received_bytes;
+    check_reached(pod, SIM_PROP_BOUNDED_STATE);
+    if (came_bytes > staged_bytes + UNSTAGED_BYTES_MAX) {
+        check_violate(pod, SIM_PROP_BOUNDED_STATE, "received/not-staged",
+                      "%llu bytes of %.*s were received and are not on the disk",
+                      (unsigned long long)(came_bytes - staged_bytes), CHECK_TEXT(intake->path));
+    }
+}
+
+/* ---- The ack ---------------------------------------------------------------------------------- */
+
+static struct rp_view first_bytes(const struct intake *intake)
+{
+    bool is_full = intake->received_bytes >= ACK_BYTES_MAX;
+    return rp_view_make(intake->first, is_full ? ACK_BYTES_MAX : (size_t)intake->received_bytes);
+}
+
+/* The bytes of a body are made only when somebody looks at them, so nothing is kept once the ack is whole. */
+static void keep_first(struct intake *intake, struct rp_chunk bytes)
+{
+    struct rp_view kept = first_bytes(intake);
+    size_t room_bytes = ACK_BYTES_MAX - kept.length_bytes;
+    size_t part_bytes = bytes.length_bytes < room_bytes ? bytes.length_bytes : room_bytes;
+    if (part_bytes > 0 && kept.length_bytes < check_ack_frame_bytes(kept)) {
+        struct rp_view part = rp_chunk_view(rp_chunk_slice(bytes, 0, part_bytes));
+        memcpy(intake->first + kept.length_bytes, part.bytes, part_bytes);
+    }
+}
+
+void check_intake_received(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+{
+    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intake *intake = check_numbered_find(&intakes->conns, conn);
+    intakes->receiving = intake;
+    if (intake == NULL) {
+        return;
+    }
+    if (intake->received_bytes > UNSTAGED_BYTES_MAX) {
+        check_unstaged(pod, intake);
+    }
+    keep_first(intake, bytes);
+    intake->received_bytes += bytes.length_bytes;
+}
+
+/* wire.md 7 */
+static enum check_ack_says refusal_says(const struct rp_fetch_file_ack *ack)
+{
+    bool is_absent = rp_view_equal(ack->error, rp_view_text("file not in manifest")) ||
+                     rp_view_equal(ack->error, rp_view_text("file not found on local backend"));
+    return is_absent ? CHECK_ACK_ABSENT : CHECK_ACK_REFUSED;
+}
+
+/* behaviour.md 6.2 */
+static enum check_ack_says ack_says(const struct check_pull *pull,
+                                    const struct rp_fetch_file_ack *ack)
+{
+    if (!rp_view_equal(ack->status, rp_view_text("ok"))) {
+        return refusal_says(ack);
+    }
+    bool is_as_asked = (uint64_t)ack->byte_offset == pull->offset_bytes &&
+                       (uint64_t)ack->size_bytes == pull->size_bytes - pull->offset_bytes &&
+                       rp_view_equal(ack->sha256, rp_view_make(pull->sha256, RP_SHA256_HEX));
+    return is_as_asked ? CHECK_ACK_AS_ASKED : CHECK_ACK_OTHERWISE;
+}
+
+/* Nearly all acks grant a whole file among honest nodes, or refuse with a code. Reading these would slow every run. */
+static bool is_ordinary(const struct check_pod *pod, const struct check_pull *pull,
+                        const struct rp_observation *seen)
+{
+    bool is_ok = seen->value2 != 0;
+    return is_ok ? pull->offset_bytes == 0 && !pod->checks->has_hostile
+                 : seen->code.length_bytes != 0;
+}
+
+static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct check_pull *pull = check_pull_of(pod, seen->path);
+    if (pull == NULL || intakes->receiving == NULL || is_ordinary(pod, pull, seen) ||
+        check_traits(pod)->wire_fields != RP_WIRE_ACK_CODES_AND_OFFSETS) {
+        return;
+    }
+    struct rp_arena arena;
+    struct rp_fetch_file_ack ack;
+    rp_arena_init(&arena, &pod->memory.alloc);
+    if (check_ack_read(first_bytes(intakes->receiving), &arena, &ack)) {
+        pull->ack_says = ack_says(pull, &ack);
+    }
+    rp_arena_clear(&arena);
+}
+
+const struct checker checker_intake = {
+    .life_bytes = sizeof(struct intakes),
+    .on =
+        {
+            [RP_SEE_DIAL] = on_dial,
+            [RP_SEE_ACK] = on_ack,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+        },
+};

@@ -1,0 +1,81 @@
+/* The counts that a node keeps of connections and slots, each against the things that it counts: no-leaks.
+ *
+ * The things are counted at the node's ports. A count that has drifted stays wrong, so it is enough to compare at rest
+ * and after a stop. */
+#include "sim/check/check_internal.h"
+
+static void compare(struct check_pod *pod, const char *place, const char *things, size_t count,
+                    size_t count_min, size_t count_max)
+{
+    if (count < count_min || count > count_max) {
+        check_violate(pod, SIM_PROP_NO_LEAKS, place, "the node counts %zu %s, and there are %s %zu",
+                      count, things, count < count_min ? "at least" : "at most",
+                      count < count_min ? count_min : count_max);
+    }
+}
+
+/* A fetch whose connection is gone may still wait for its store call. A one-shot request whose dial failed at once has
+ * no connection, but it does not outlast a stop. */
+static void compare_connections(struct check_pod *pod, const struct rp_node_tally *tally)
+{
+    const struct check_census census = check_message_census(pod);
+    compare(pod, "count/connections", "connections", tally->connection_count, census.open_count,
+            census.open_count);
+    compare(pod, "count/inbound", "inbound connections", tally->inbound_count, census.inbound_count,
+            census.inbound_count);
+    compare(pod, "count/serves", "fetches that it answers", tally->serve_count, census.fetch_count,
+            census.fetch_count + tally->request_count);
+    compare(pod, "count/exchanges", "one-shot requests", tally->exchange_count,
+            census.exchange_count,
+            pod->life.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
+}
+
+/* Between two calls of the store a file is open for a transfer, for a pull, or as a kept partial download. */
+static void compare_files(struct check_pod *pod, const struct rp_node_tally *tally)
+{
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    compare(pod, "count/freeing", "partial files that are being removed", tally->freeing_count, 0,
+            tally->request_count);
+    if (tally->request_count == 0 && tally->serve_count == 0 && pod->life.active_count == 0) {
+        size_t open_count = sim_store_handle_count(store);
+        compare(pod, "count/files", "open files", tally->kept_count, open_count, open_count);
+    }
+}
+
+static void rest(struct check_pod *pod, struct check_rest *rest)
+{
+    struct rp_node_tally tally;
+    if (!rp_node_tally(sim_pod_node(pod->pod), &tally)) {
+        return;
+    }
+    check_reached(pod, SIM_PROP_NO_LEAKS);
+    compare_connections(pod, &tally);
+    compare(pod, "count/greetings", "greetings without an answer", tally.greeting_count, 0,
+            tally.exchange_count);
+    if (rest->inspection.is_idle) {
+        compare_files(pod, &tally);
+    }
+}
+
+static void life_ends(struct check_pod *pod, bool is_crash)
+{
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    struct rp_node_tally tally;
+    if (pod->life.is_open && !is_crash && pod->life.is_stopped && node != NULL &&
+        rp_node_tally(node, &tally)) {
+        compare_connections(pod, &tally);
+        compare_files(pod, &tally);
+    }
+}
+
+/* Where handles are used again, that is another connection's end. */
+void check_tally_stale_close(struct check_pod *pod)
+{
+    check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",
+                  "the node closes a connection that it does not have any more");
+}
+
+const struct checker checker_tally = {
+    .life_ends = life_ends,
+    .rest = rest,
+};
