@@ -12,16 +12,26 @@ return {
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
-    c.net:reuse_handles(true)
+    local a = c:attacker{ on_path = { writer, reader } }
     for _ = 1, c.params.rounds do
+      reader:restart{ down = "1s" } -- it forgets that the writer has let it wait, and asks there first again
+      c:settle("1m")
+      c.net:reuse_handles(true)
       c.net:late(writer, reader, "2500ms")
-      local paths = c:flush{ files = 6, bytes = "50KiB..500KiB", every = "300ms" }
-      c:check(not reader:has(paths[#paths]), "nothing was late")
-      c:sleep("10s")
-      for _, path in ipairs(reader:files()) do c:check(reader:has(path), "foreign bytes in " .. path) end
+      -- The others are slow, so that the reader's four workers have a second's work with each file.
+      c.net:link({ "reader-2", "reader-3" }, reader, { bandwidth = "50kB/s", oneway = true })
+      local paths
+      c:go(function() paths = c:flush{ files = 32, bytes = "20kB" } end)
+      a:capture{ type = "FetchFileAck", from = writer }
+      local before = reader:stats()
+      c:sleep("2500ms") -- now that ack arrives, and its body
+      local stats = reader:stats()
+      c:check(stats.queue_depth > 0 and stats.pulled > before.pulled, "the workers are not busy with other files")
+      c:sleep("5s")
       c:check(reader:has(paths[1]), "no other peer was asked after the time-out")
       c.net:heal()
       c:settle("2m")
+      c:check(reader:stats().checksum_mismatch == 0, "late bytes got into another file")
     end
   end,
 }

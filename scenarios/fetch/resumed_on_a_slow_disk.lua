@@ -1,0 +1,19 @@
+-- The reader's disk is so slow that each try runs out of time while a write is under way. The next try goes on behind the
+-- last staged byte, so that write must have ended, one way or the other, before anybody counts the bytes.
+return {
+  name = "fetch-resumed-on-a-slow-disk",
+  about = "A fetch that times out during a write is resumed exactly behind the bytes that reached the disk.",
+  cluster = { writers = 1, readers = 1, config = { replication_fetch_timeout_ms = 2000 } },
+  closing = "short",
+
+  run = function(c)
+    local reader, size = c:node("reader-1"), 3 * 1024 * 1024
+    reader:disk{ slow = "300ms" }
+    local path = c:flush{ bytes = size }[1]
+    c:wait(function() return reader:has(path) end, "2m", "the reader has the file")
+    c:settle("1m")
+    local stats = reader:stats()
+    c:check(stats.resumed > 0, "one try was enough: nothing is shown")
+    c:check(stats.checksum_mismatch == 0 and stats.body_bytes == size, "bytes were staged twice, or not counted")
+  end,
+}

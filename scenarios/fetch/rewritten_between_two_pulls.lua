@@ -1,0 +1,23 @@
+-- A pull fails after a part of its file has come, and keeps that part for the next one. Before that begins, the file is
+-- written anew, and larger. The peer is the same, and so is the name; the bytes are not.
+return {
+  name = "fetch-rewritten-between-two-pulls",
+  about = "The partial download of one version is never the beginning of the next one.",
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    writer:hostile{ kind = "short-body", after_bytes = "100KiB" }
+    local path = writer:flush{ bytes = "1MiB" }[1]
+    c:wait(function() return reader:stats().failed > 0 end, "30s", "the pull uses up its attempts")
+    local before = reader:stats()
+    c:check(before.resumed > 0, "no part was kept: nothing is shown")
+    writer:hostile(nil)
+    writer:rewrite(path, { bytes = "2MiB" })
+    c:settle("1m")
+    local after = reader:stats()
+    c:check(after.resumed == before.resumed, "the new version went on behind bytes of the old one")
+    c:check(after.checksum_mismatch == 0, "an honest peer was taken for a liar")
+  end,
+}

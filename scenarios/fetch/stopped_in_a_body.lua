@@ -1,0 +1,19 @@
+-- A writer stops while it sends a large file over a slow link. Another node has the file, so there is nothing to hand
+-- over: the transfer is cut, and its reader goes there. A body that went on would keep a connection open beyond the stop.
+return {
+  name = "fetch-stopped-in-a-body",
+  about = "A node that stops cuts the transfers that it serves, and their readers ask another peer at once.",
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+
+  run = function(c)
+    local writer, slow, quick = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    c.net:link(writer, slow, { bandwidth = "100kB/s" })
+    local path = writer:flush{ bytes = "4MiB" }[1]
+    c:sleep("2s")
+    c:check(quick:has(path) and not slow:has(path), "no body is on its way: nothing is shown")
+    writer:stop{}
+    c:wait(function() return slow:has(path) end, "5s", "the reader has the file from the other one")
+    writer:start()
+  end,
+}
