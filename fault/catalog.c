@@ -81,6 +81,10 @@ static const struct fault_kind kinds[] = {
      "one of the node's slots for ten seconds.",
      "a:flood(n, { connections = 200, rate = 100, kind = \"slow-frame\" })"},
     FAULT_HOSTILE_TABLE(HOSTILE_ROW) /* each with its comma */
+    {"corrupt_snapshot", "the snapshot of the manifest that a node stores or receives is damaged",
+     "A node ends when it cannot read a snapshot, and leaves out entries that are not valid. A "
+     "leader sends no damaged one.",
+     "c:snapshot(n) n:corrupt_snapshot{ kind = \"bad_path\" }"},
 };
 
 size_t fault_catalog_count(void)

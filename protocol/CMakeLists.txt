@@ -6,6 +6,7 @@ replisim_room(replisim_raft
     DEPENDS replisim_protocol PkgConfig::RAFT
     SOURCES
         raft/bridge.c
+        raft/bridge_damage.c
         raft/bridge_force.c
         raft/bridge_fsm.c
         raft/bridge_propose.c

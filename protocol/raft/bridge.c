@@ -38,6 +38,14 @@ void rp_bridge_tell(const struct rp_bridge *bridge, enum rp_log_level level, con
     }
 }
 
+void rp_bridge_fail(struct rp_bridge *bridge, const char *reason)
+{
+    if (!bridge->is_failed) {
+        bridge->is_failed = true;
+        bridge->params.world.failed(bridge->params.world.context, reason);
+    }
+}
+
 int rp_bridge_error_of(const struct rp_bridge *bridge, int status)
 {
     if (bridge->is_stopping) {
@@ -153,7 +161,7 @@ static bool awaits_vote(const struct rp_bridge *bridge)
 /* After anything that may have moved the library on. */
 static void look_around(struct rp_bridge *bridge)
 {
-    if (bridge->is_stopping || bridge->is_abandoned) {
+    if (bridge->is_stopping || bridge->is_abandoned || bridge->is_failed) {
         return;
     }
     uint64_t leader = leader_of(bridge);
@@ -263,7 +271,12 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
 static int send_between(struct raft_io *io, struct raft_io_send *request,
                         const struct raft_message *message, raft_io_send_cb done)
 {
-    return rp_guards_send(&bridge_of(io)->guards, request, message, done);
+    struct rp_bridge *bridge = bridge_of(io);
+    if (message->type == RAFT_INSTALL_SNAPSHOT &&
+        !rp_bridge_may_send_snapshot(bridge, &message->install_snapshot.data)) {
+        return RAFT_CORRUPT;
+    }
+    return rp_guards_send(&bridge->guards, request, message, done);
 }
 
 static int start_between(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick,
@@ -340,18 +353,19 @@ static void start_library(struct rp_bridge *bridge)
     bridge->snapshot_last_ns = rp_bridge_now(bridge);
     raft_set_snapshot_threshold(&bridge->raft, UINT_MAX); /* until the first command */
     bridge->is_started = true;
-    if (raft_start(&bridge->raft) != 0 || rp_guards_started(&bridge->guards) != 0) {
+    bridge->is_starting = true;
+    const int status = raft_start(&bridge->raft);
+    bridge->is_starting = false;
+    if (status != 0 || rp_guards_started(&bridge->guards) != 0) {
         bridge->is_started = false;
-        bridge->start_error = RP_ERR_IO;
+        rp_bridge_fail(bridge, "consensus cannot start from this log");
+    } else if (bridge->restored_index != bridge->raft.trail.snapshot.index) {
+        bridge->is_started = false;
+        rp_bridge_fail(bridge, "the snapshot of the manifest is not that of its log entry");
     } else if (rp_bridge_is_leader(bridge) && is_superseded(&bridge->raft)) {
         rp_guards_step_down(&bridge->guards); /* an only voter leads without an election */
     }
     look_around(bridge);
-}
-
-int rp_bridge_start_error(const struct rp_bridge *bridge)
-{
-    return bridge->start_error;
 }
 
 static void on_closed(struct raft *raft)
@@ -425,6 +439,7 @@ static void on_drain(void *context)
         close_library(bridge);
     } else {
         rp_bridge_submit_deferred(bridge);
+        rp_bridge_renew_snapshot(bridge);
         rp_bridge_stepped(bridge);
     }
     if (bridge->is_leader_news && !bridge->is_stopping) {

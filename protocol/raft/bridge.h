@@ -33,6 +33,9 @@ struct rp_bridge_world {
     void (*send_aux)(void *context, uint64_t target_raft_id, struct rp_view bytes);
     /* Where a member is from now on. Views borrowed. */
     void (*route)(void *context, uint64_t raft_id, struct rp_view raft_address);
+    /* The member cannot go on: its folder cannot be read, or a snapshot not restored. It applies nothing more, and the
+     * process must end. Once, maybe from within the library. */
+    void (*failed)(void *context, const char *reason);
 };
 
 /* A new cluster from this member's log, at its start (behaviour.md 15.5). The port's `start` then gives
@@ -70,12 +73,8 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
 RP_MUST_USE int rp_bridge_new(const struct rp_bridge_params *params, struct rp_bridge **bridge_out);
 /* Before start. Copied; the context is borrowed for life. */
 void rp_bridge_bind(struct rp_bridge *bridge, const struct rp_consensus_events *events);
-/* Valid until free. */
+/* Valid until free. The library starts after the port's `start` returned, so that nothing comes from inside that call. */
 struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge);
-
-/* The library starts after the port's `start` returned, so that nothing comes from inside that call.
- * 0: it did, or has not been asked to; RP_ERR_IO: its folder cannot be used, no member runs. */
-int rp_bridge_start_error(const struct rp_bridge *bridge);
 
 /* For the transport: bytes that a member gave to its `send_aux`, authenticated. Borrowed. */
 void rp_bridge_aux_received(struct rp_bridge *bridge, uint64_t source_raft_id,

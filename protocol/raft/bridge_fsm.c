@@ -25,12 +25,18 @@ void rp_bridge_plan_snapshot(struct rp_bridge *bridge)
                                                   : params->snapshot_trailing);
 }
 
+/* The node hears nothing more of the log. */
+static bool is_over(const struct rp_bridge *bridge)
+{
+    return bridge->is_stopping || bridge->is_abandoned || bridge->is_failed;
+}
+
 static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, void **result)
 {
     struct rp_bridge *bridge = fsm->data;
     *result = &bridge->apply_error;
     bridge->apply_error = 0;
-    if (bridge->is_stopping || bridge->is_abandoned) {
+    if (is_over(bridge)) {
         return 0;
     }
     uint64_t index = raft_last_applied(&bridge->raft) + 1;
@@ -51,7 +57,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *buffers_out[],
                         unsigned *count_out)
 {
     struct rp_bridge *bridge = fsm->data;
-    if (bridge->is_stopping || bridge->is_abandoned || !rp_guards_may_snapshot(&bridge->guards)) {
+    if (is_over(bridge) || !rp_guards_may_snapshot(&bridge->guards)) {
         return RAFT_BUSY; /* libraft tries again some time later */
     }
     struct raft_buffer *buffers = raft_malloc(sizeof *buffers);
@@ -69,6 +75,7 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *buffers_out[],
         raft_free(buffers);
         return status;
     }
+    rp_bridge_remember_snapshot(bridge, buffers);
     bridge->snapshot_last_ns = rp_bridge_now(bridge);
     bridge->is_snapshot_forced = false;
     raft_set_snapshot_threshold(&bridge->raft, UINT_MAX); /* until the next command */
@@ -77,26 +84,40 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *buffers_out[],
     return 0;
 }
 
+static int restore(struct rp_bridge *bridge, const struct raft_buffer *buffer)
+{
+    const uint64_t before = bridge->restored_index;
+    uint64_t index = 0;
+    struct rp_view state;
+    if (!rp_snapshot_unwrap(rp_view_make(buffer->base, buffer->len), &index, &state)) {
+        return RP_ERR_SYNTAX;
+    }
+    bridge->restored_index = index;
+    bridge->is_in_event = true;
+    int error = bridge->events.restore(bridge->events.context, state);
+    bridge->is_in_event = false;
+    if (error != 0) {
+        bridge->restored_index = before;
+        return error;
+    }
+    bridge->command_index = index;
+    rp_bridge_remember_snapshot(bridge, buffer);
+    rp_bridge_drain_soon(bridge);
+    return 0;
+}
+
+/* The bytes are ours unless we fail. Only a start may fail: later the library has given up its log already, and neither
+ * frees them nor stops. */
 static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buffer)
 {
     struct rp_bridge *bridge = fsm->data;
-    uint64_t index = 0;
-    struct rp_view state;
-    if (!rp_snapshot_unwrap(buffer, &index, &state)) {
-        return RAFT_MALFORMED;
+    int error = is_over(bridge) ? 0 : restore(bridge, buffer);
+    if (error != 0) {
+        rp_bridge_fail(bridge, error == RP_ERR_NOMEM ? "no memory for the snapshot of the manifest"
+                                                     : "the snapshot of the manifest is damaged");
     }
-    if (!bridge->is_stopping && !bridge->is_abandoned) {
-        uint64_t before = bridge->restored_index;
-        bridge->restored_index = index;
-        bridge->is_in_event = true;
-        int error = bridge->events.restore(bridge->events.context, state);
-        bridge->is_in_event = false;
-        if (error != 0) {
-            bridge->restored_index = before;
-            return error == RP_ERR_NOMEM ? RAFT_NOMEM : RAFT_MALFORMED;
-        }
-        bridge->command_index = index;
-        rp_bridge_drain_soon(bridge);
+    if (error != 0 && bridge->is_starting) {
+        return RAFT_MALFORMED;
     }
     raft_free(buffer->base);
     return 0;

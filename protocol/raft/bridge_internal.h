@@ -32,6 +32,14 @@ struct bridge_setback {
     bool has_handed_over; /* it was tried */
 };
 
+/* What the io's snapshot must read as. The former one is read until the io has stored the latest. */
+struct bridge_stored {
+    uint64_t digest, former_digest;
+    bool is_damaged, is_renewal_due;
+    struct raft_barrier entry; /* at which a new one is taken */
+    bool is_entry_pending;
+};
+
 struct rp_bridge {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
@@ -46,6 +54,7 @@ struct rp_bridge {
     struct rp_guards guards;
     struct bridge_forcing forcing;
     struct bridge_setback setback;
+    struct bridge_stored stored;
 
     struct rp_timer drain;
     struct rp_consensus_request *finished_first, *finished_last;
@@ -54,7 +63,9 @@ struct rp_bridge {
 
     bool has_events;
     bool is_start_due;
+    bool is_starting; /* inside raft_start */
     bool is_started;
+    bool is_failed;
     bool is_stopping;
     bool is_close_called;
     bool is_closed;
@@ -62,7 +73,6 @@ struct rp_bridge {
     bool is_in_event; /* inside apply, restore or snapshot: the library is on the stack */
     bool is_leader_news, is_vote_news;
     bool is_contradiction_told;
-    int start_error;
 
     bool was_leader, has_said_awaits_vote;
     uint64_t known_leader;
@@ -82,11 +92,21 @@ rp_time_ns rp_bridge_now(const struct rp_bridge *bridge);
 void rp_bridge_drain_soon(struct rp_bridge *bridge);
 void rp_bridge_start_soon(struct rp_bridge *bridge);
 void rp_bridge_tell(const struct rp_bridge *bridge, enum rp_log_level level, const char *text);
+void rp_bridge_fail(struct rp_bridge *bridge, const char *reason);
 int rp_bridge_error_of(const struct rp_bridge *bridge, int status);
 bool rp_bridge_is_leader(const struct rp_bridge *bridge);
 /* A request of the node begins, and its completion is queued. */
 void rp_bridge_begin(struct rp_consensus_request *request);
 void rp_bridge_finish(struct rp_bridge *bridge, struct rp_consensus_request *request, int error);
+
+/* ---- bridge_damage.c ------------------------------------------------------------------------- */
+
+/* A snapshot was taken or restored: the io has these bytes, or is about to. */
+void rp_bridge_remember_snapshot(struct rp_bridge *bridge, const struct raft_buffer *snapshot);
+/* Are these, which the io has read, still the same? */
+bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buffer *snapshot);
+/* Has a new one taken if they were not. Not from within the library. */
+void rp_bridge_renew_snapshot(struct rp_bridge *bridge);
 
 /* ---- bridge_force.c -------------------------------------------------------------------------- */
 

@@ -26,11 +26,10 @@ int rp_snapshot_wrap(uint64_t index, const struct rp_block *state, struct raft_b
     return 0;
 }
 
-bool rp_snapshot_unwrap(const struct raft_buffer *buffer, uint64_t *index_out,
-                        struct rp_view *state_out)
+bool rp_snapshot_unwrap(struct rp_view snapshot, uint64_t *index_out, struct rp_view *state_out)
 {
-    const uint8_t *bytes = buffer->base;
-    if (buffer->len < SNAPSHOT_HEADER_BYTES ||
+    const uint8_t *bytes = snapshot.bytes;
+    if (snapshot.length_bytes < SNAPSHOT_HEADER_BYTES ||
         memcmp(bytes, SNAPSHOT_MAGIC, sizeof SNAPSHOT_MAGIC) != 0) {
         return false;
     }
@@ -38,7 +37,8 @@ bool rp_snapshot_unwrap(const struct raft_buffer *buffer, uint64_t *index_out,
     for (unsigned at = 0; at < INDEX_BYTES; at += 1) {
         *index_out |= (uint64_t)bytes[sizeof SNAPSHOT_MAGIC + at] << (8 * at);
     }
-    *state_out = rp_view_make(bytes + SNAPSHOT_HEADER_BYTES, buffer->len - SNAPSHOT_HEADER_BYTES);
+    *state_out =
+        rp_view_make(bytes + SNAPSHOT_HEADER_BYTES, snapshot.length_bytes - SNAPSHOT_HEADER_BYTES);
     return true;
 }
 
@@ -75,9 +75,12 @@ int rp_stored_log_replay(const struct rp_stored_log *log, struct rp_manifest *ma
     struct rp_view state;
     int error = 0;
     if (log->snapshot != NULL) {
-        error = rp_snapshot_unwrap(&log->snapshot->bufs[0], &snapshot_index, &state)
-                    ? rp_manifest_restore(manifest, state, snapshot_index)
-                    : RP_ERR_SYNTAX;
+        const struct raft_buffer *buffer = &log->snapshot->bufs[0];
+        error =
+            rp_snapshot_unwrap(rp_view_make(buffer->base, buffer->len), &snapshot_index, &state) &&
+                    snapshot_index == log->snapshot->index
+                ? rp_manifest_restore(manifest, state, snapshot_index)
+                : RP_ERR_SYNTAX;
     }
     for (size_t at = 0; error == 0 && at < log->count; at += 1) {
         const struct raft_entry *entry = &log->entries[at];

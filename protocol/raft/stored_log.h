@@ -24,8 +24,7 @@ RP_MUST_USE int rp_stored_log_replay(const struct rp_stored_log *log, struct rp_
 /* A snapshot of the library is the node's own bytes behind a version and the index that it was taken at, since libraft
  * restores before it moves its own. Errors: RAFT_NOMEM. */
 int rp_snapshot_wrap(uint64_t index, const struct rp_block *state, struct raft_buffer *buffer_out);
-/* `*state_out` is borrowed from the buffer. False: it is no snapshot of ours. */
-bool rp_snapshot_unwrap(const struct raft_buffer *buffer, uint64_t *index_out,
-                        struct rp_view *state_out);
+/* `*state_out` is borrowed from `snapshot`. False: it is no snapshot of ours. */
+bool rp_snapshot_unwrap(struct rp_view snapshot, uint64_t *index_out, struct rp_view *state_out);
 
 #endif

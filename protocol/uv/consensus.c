@@ -260,6 +260,12 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     consensus->close_disk(io, done);
 }
 
+static void on_bridge_failed(void *context, const char *reason)
+{
+    struct real_consensus *consensus = context;
+    real_raft_disk_reject(&consensus->disk, reason);
+}
+
 static void tell_failure(struct real_consensus *consensus)
 {
     consensus->is_failure_told = true;
@@ -403,7 +409,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .alloc = consensus->alloc,
         .clock = real_clock_port(consensus->clock),
         .io = &consensus->disk.io,
-        .world = {consensus, send_aux, route_set},
+        .world = {consensus, send_aux, route_set, on_bridge_failed},
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),
         .snapshot_timeout_ms = SNAPSHOT_TIMEOUT_MS,

@@ -65,6 +65,15 @@ static void explain_damage(struct real_raft_disk *disk)
         disk->folder.path, disk->io.errmsg);
 }
 
+void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason)
+{
+    if (!disk->is_failed) {
+        (void)snprintf(disk->io.errmsg, sizeof disk->io.errmsg, "%s", reason);
+        explain_damage(disk);
+        fail(disk, "", NULL);
+    }
+}
+
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
 static struct disk_call *call_new(struct real_raft_disk *disk, enum call_kind kind)

@@ -41,6 +41,8 @@ struct real_raft_disk {
 RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc,
                                     uv_loop_t *loop, const char *path,
                                     struct rp_random_port random);
+/* What the disk gave is of no use: it fails, as if it had found that itself. */
+void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason);
 /* A snapshot is being read, to be sent. */
 bool real_raft_disk_is_reading(const struct real_raft_disk *disk);
 /* Once `closed` was called, or when no bridge was made. */

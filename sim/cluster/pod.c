@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -533,6 +534,7 @@ void sim_pod_heal(struct sim_pod *pod)
     if (!sim_store_is_healthy(pod->store)) {
         sim_pod_set_disk(pod, &HEALTHY);
     }
+    sim_pod_mend_snapshot(pod);
     sim_pod_set_hostile(pod, NULL, 0);
     set_wall(pod, furthest_wall(pod->world->run));
     pod->stop_at_event = 0;

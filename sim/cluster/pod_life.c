@@ -9,6 +9,8 @@
 /* From the death of a process to its next start, where no keeper decides. */
 #define CRASH_RESTART_NS RP_NS_PER_S
 
+static void end_life(struct sim_pod *pod, bool is_kill, bool is_host);
+
 /* After whatever may change it. Who is frozen answers nobody. */
 static void note_state(const struct sim_pod *pod)
 {
@@ -146,6 +148,27 @@ static void note_raft(void *context, enum sim_raft_note note, const uint64_t det
     }
 }
 
+static void end_failed(void *context, uint64_t argument)
+{
+    struct sim_pod *pod = context;
+    (void)argument;
+    pod->crash_event = 0;
+    end_life(pod, true, false);
+}
+
+/* The process ends with an error. It would do so again, so nobody but a keeper starts it. */
+static void on_consensus_failed(void *context, const char *reason)
+{
+    struct sim_pod *pod = context;
+    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", reason);
+    sim_world_log(pod->world, sim_pod_label(pod), reason);
+    if (pod->crash_event == 0) {
+        pod->is_frozen = true; /* no event reaches a process that is gone */
+        pod->crash_event =
+            sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD, end_failed, pod, pod->number);
+    }
+}
+
 static int make_raft(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
@@ -171,6 +194,7 @@ static int make_raft(struct sim_pod *pod)
         .log = pod->ports.log,
         .transport = {pod, sim_pod_send_message},
         .note = note_raft,
+        .failed = on_consensus_failed,
         .note_context = pod,
     };
     int error = sim_consensus_raft_new(&params, &pod->raft);

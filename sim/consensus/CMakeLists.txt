@@ -7,4 +7,5 @@ target_sources(replisim_sim PRIVATE
     raft_message.c
     raft_voters.c
     raft_wire.c
-    secrets.c)
+    secrets.c
+    snapshot_damage.c)

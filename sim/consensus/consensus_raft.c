@@ -29,6 +29,7 @@ struct sim_consensus_raft {
     struct sim_raft_folder *folder;
     struct sim_consensus_transport transport;
     void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
+    void (*failed)(void *context, const char *reason);
     void *note_context;
     char *address, *cluster_name; /* owned */
     struct sim_secrets secrets;
@@ -607,6 +608,9 @@ static void hear(struct sim_consensus_raft *member, struct sim_raft_message *mes
     }
     struct raft_message copy;
     if (raft_message_copy_out(message, &copy) == 0) {
+        if (message->wire.kind == RP_RAFT_SNAPSHOT) {
+            raft_folder_damage_incoming(member->folder, &copy.install_snapshot.data);
+        }
         member->receiving = message;
         member->receive(&member->io, &copy);
         member->receiving = NULL;
@@ -654,6 +658,14 @@ static void discard(struct sim_consensus_raft *member)
     rp_release(member->alloc, member);
 }
 
+static void on_failed(void *context, const char *reason)
+{
+    const struct sim_consensus_raft *member = context;
+    if (member->failed != NULL) {
+        member->failed(member->note_context, reason);
+    }
+}
+
 static int create_bridge(struct sim_consensus_raft *member,
                          const struct sim_consensus_raft_params *params)
 {
@@ -661,7 +673,7 @@ static int create_bridge(struct sim_consensus_raft *member,
         .alloc = params->alloc,
         .clock = params->clock,
         .io = &member->io,
-        .world = {member, send_aux, route_set},
+        .world = {member, send_aux, route_set, on_failed},
         .raft_id = params->folder->raft_id,
         .raft_address = params->raft_address,
         .is_candidate_at_once = params->is_candidate_at_once,
@@ -694,6 +706,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->folder = params->folder;
     member->transport = params->transport;
     member->note = params->note;
+    member->failed = params->failed;
     member->note_context = params->note_context;
     member->secrets = params->secrets;
     member->founders = params->founders;

@@ -33,6 +33,7 @@
 
 struct rp_bridge;
 struct rp_manifest;
+struct sim_snapshot_damage;
 struct sim_store;
 
 /* ---- The folder ------------------------------------------------------------------------------ */
@@ -46,7 +47,7 @@ void sim_raft_folder_free(struct sim_raft_folder *folder); /* no member lives on
 /* With the same raft id; bytes are shared. `is_in_use`: only what a loss of power would leave. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
                                      struct sim_raft_folder **copy_out);
-/* As rp_stored_log_replay. */
+/* As rp_stored_log_replay, of what was written: damage is not seen. */
 RP_MUST_USE int sim_raft_folder_replay(const struct sim_raft_folder *folder,
                                        struct rp_manifest *manifest);
 uint64_t sim_raft_folder_raft_id(const struct sim_raft_folder *folder);
@@ -56,6 +57,15 @@ uint64_t sim_raft_folder_first_index(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_last_index(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_snapshot_index(const struct sim_raft_folder *folder); /* 0: none */
 uint64_t sim_raft_folder_synced_index(const struct sim_raft_folder *folder);
+
+/* The snapshot reads as a damaged copy, until another one replaces it. Errors: RP_ERR_NOT_FOUND, and those of
+ * sim_snapshot_damage. */
+RP_MUST_USE int sim_raft_folder_damage(struct sim_raft_folder *folder,
+                                       const struct sim_snapshot_damage *damage);
+/* The next snapshot from a leader is stored as it came, and given to the library damaged. */
+void sim_raft_folder_damage_next(struct sim_raft_folder *folder,
+                                 const struct sim_snapshot_damage *damage);
+void sim_raft_folder_mend(struct sim_raft_folder *folder); /* ends both */
 
 /* The term and index of the last entry or snapshot: which of two logs is fresher. */
 struct sim_raft_end {
@@ -142,6 +152,8 @@ struct sim_consensus_raft_params {
     struct sim_consensus_transport transport;
     /* May be NULL. */
     void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
+    /* As rp_bridge_world has it, with `note_context`. May be NULL. */
+    void (*failed)(void *context, const char *reason);
     void *note_context;
 };
 

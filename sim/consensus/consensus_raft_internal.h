@@ -8,6 +8,7 @@
 #include "protocol/raft/message_guard.h"
 #include "protocol/raft/routes.h"
 #include "sim/consensus/consensus_raft.h"
+#include "sim/consensus/snapshot_damage.h"
 #include "sim/store/store.h"
 
 /* An entry whose bytes are shared by every folder and message that has it. */
@@ -22,7 +23,8 @@ struct raft_shared_entry {
 struct raft_stored_snapshot {
     uint64_t index, term, configuration_index;
     struct raft_configuration configuration;
-    struct rp_block *block; /* NULL: there is no snapshot */
+    struct rp_block *block;   /* NULL: there is no snapshot */
+    struct rp_block *damaged; /* what is read in its place, or NULL */
 };
 
 /* What the volume has taken: SIGKILL leaves it as it is, power loss what is synced of it. */
@@ -38,6 +40,8 @@ struct sim_raft_folder {
     struct raft_shared_entry *cut;
     size_t cut_count;
     struct raft_stored_snapshot snapshot;
+    bool is_next_damaged;
+    struct sim_snapshot_damage next_damage;
     /* The change of the members that was decoded last, which takes the square of their number. */
     struct rp_block *decoded_block; /* owned reference, or NULL */
     struct raft_configuration decoded;
@@ -80,6 +84,10 @@ void raft_folder_lose_unsynced(struct sim_raft_folder *folder);
 int raft_folder_load(const struct sim_raft_folder *folder, struct raft_snapshot **snapshot_out,
                      raft_index *start_index_out, struct raft_entry **entries_out,
                      size_t *count_out);
+/* What a read of the snapshot gives. */
+struct rp_block *raft_snapshot_bytes(const struct raft_stored_snapshot *stored);
+/* Of a snapshot that has come; the bytes are the library's. Without memory they stay sound. */
+void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buffer *snapshot);
 int raft_snapshot_copy_out(const struct raft_stored_snapshot *stored,
                            struct raft_snapshot **snapshot_out);
 void raft_stored_snapshot_clear(struct raft_stored_snapshot *snapshot);

@@ -22,6 +22,7 @@ void raft_stored_snapshot_clear(struct raft_stored_snapshot *snapshot)
 {
     if (snapshot->block != NULL) {
         rp_block_release(snapshot->block);
+        rp_block_release(snapshot->damaged);
         raft_configuration_close(&snapshot->configuration);
     }
     memset(snapshot, 0, sizeof *snapshot);
@@ -235,6 +236,61 @@ void raft_folder_lose_unsynced(struct sim_raft_folder *folder)
     forget_cut(folder);
 }
 
+/* ---- Damage ---------------------------------------------------------------------------------- */
+
+struct rp_block *raft_snapshot_bytes(const struct raft_stored_snapshot *stored)
+{
+    return stored->damaged != NULL ? stored->damaged : stored->block;
+}
+
+int sim_raft_folder_damage(struct sim_raft_folder *folder, const struct sim_snapshot_damage *damage)
+{
+    const struct rp_block *sound = folder->snapshot.block;
+    struct rp_block *damaged = NULL;
+    if (sound == NULL) {
+        return RP_ERR_NOT_FOUND;
+    }
+    int error = sim_snapshot_damage(folder->alloc, rp_view_make(sound->bytes, sound->length_bytes),
+                                    damage, &damaged);
+    if (error == 0) {
+        rp_block_release(folder->snapshot.damaged);
+        folder->snapshot.damaged = damaged;
+    }
+    return error;
+}
+
+void sim_raft_folder_damage_next(struct sim_raft_folder *folder,
+                                 const struct sim_snapshot_damage *damage)
+{
+    folder->is_next_damaged = true;
+    folder->next_damage = *damage;
+}
+
+void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buffer *snapshot)
+{
+    struct rp_block *damaged = NULL;
+    if (!folder->is_next_damaged ||
+        sim_snapshot_damage(folder->alloc, rp_view_make(snapshot->base, snapshot->len),
+                            &folder->next_damage, &damaged) != 0) {
+        return;
+    }
+    void *bytes = raft_malloc(damaged->length_bytes == 0 ? 1 : damaged->length_bytes);
+    if (bytes != NULL) {
+        memcpy(bytes, damaged->bytes, damaged->length_bytes);
+        raft_free(snapshot->base);
+        *snapshot = (struct raft_buffer){bytes, damaged->length_bytes};
+        folder->is_next_damaged = false;
+    }
+    rp_block_release(damaged);
+}
+
+void sim_raft_folder_mend(struct sim_raft_folder *folder)
+{
+    rp_block_release(folder->snapshot.damaged);
+    folder->snapshot.damaged = NULL;
+    folder->is_next_damaged = false;
+}
+
 /* ---- A copy of the folder -------------------------------------------------------------------- */
 
 static void add_shared(struct sim_raft_folder *copy, const struct raft_shared_entry *entries,
@@ -257,6 +313,7 @@ static int copy_snapshot(const struct raft_stored_snapshot *source,
         return RP_ERR_NOMEM;
     }
     rp_block_retain(copy.block);
+    rp_block_retain(copy.damaged);
     *target = copy;
     return 0;
 }
@@ -345,7 +402,8 @@ int raft_snapshot_copy_out(const struct raft_stored_snapshot *stored,
 {
     struct raft_snapshot *snapshot = raft_calloc(1, sizeof *snapshot);
     struct raft_buffer *buffers = raft_malloc(sizeof *buffers);
-    size_t length_bytes = stored->block->length_bytes;
+    const struct rp_block *block = raft_snapshot_bytes(stored);
+    size_t length_bytes = block->length_bytes;
     void *bytes = raft_malloc(length_bytes == 0 ? 1 : length_bytes);
     if (snapshot == NULL || buffers == NULL || bytes == NULL ||
         raft_configuration_copy(&stored->configuration, &snapshot->configuration) != 0) {
@@ -354,7 +412,7 @@ int raft_snapshot_copy_out(const struct raft_stored_snapshot *stored,
         raft_free(bytes);
         return RAFT_NOMEM;
     }
-    memcpy(bytes, stored->block->bytes, length_bytes);
+    memcpy(bytes, block->bytes, length_bytes);
     buffers[0] = (struct raft_buffer){bytes, length_bytes};
     snapshot->index = stored->index;
     snapshot->term = stored->term;
@@ -399,7 +457,9 @@ int raft_folder_load(const struct sim_raft_folder *folder, struct raft_snapshot 
 int sim_raft_folder_replay(const struct sim_raft_folder *folder, struct rp_manifest *manifest)
 {
     struct rp_stored_log log;
-    if (raft_folder_load(folder, &log.snapshot, &log.start_index, &log.entries, &log.count) != 0) {
+    struct sim_raft_folder sound = *folder;
+    sound.snapshot.damaged = NULL;
+    if (raft_folder_load(&sound, &log.snapshot, &log.start_index, &log.entries, &log.count) != 0) {
         return RP_ERR_NOMEM;
     }
     int error = rp_stored_log_replay(&log, manifest);

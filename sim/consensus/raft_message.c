@@ -136,7 +136,7 @@ static int fill_snapshot(struct sim_raft_message *message, const struct raft_mes
     const struct raft_stored_snapshot *stored = folder == NULL ? NULL : &folder->snapshot;
     if (stored != NULL && stored->block != NULL && stored->index == install->last_index &&
         stored->term == install->last_term) {
-        message->block = rp_block_retain(stored->block);
+        message->block = rp_block_retain(raft_snapshot_bytes(stored));
         return 0;
     }
     return block_of(message->alloc, install->data.base, install->data.len, &message->block);

@@ -73,6 +73,7 @@ static const struct {
     {"n", "resize", SCRIPT_CALL_FAULT},
     {"n", "hostile", SCRIPT_CALL_FAULT},
     {"n", "corrupt", SCRIPT_CALL_FAULT},
+    {"n", "corrupt_snapshot", SCRIPT_CALL_FAULT},
     {"n", "remove", SCRIPT_CALL_FAULT},
     {"n", "stop_at", SCRIPT_CALL_FAULT},
     {"n", "kill_at", SCRIPT_CALL_FAULT},

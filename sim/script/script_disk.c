@@ -1,5 +1,6 @@
 /* Calls about a node's disk: faults, size, scrub and snapshots (docs/scenario-api.md). */
 #include "protocol/base/error.h"
+#include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/script_story.h"
 #include "sim/store/store.h"
@@ -151,4 +152,35 @@ int script_node_restore_volume(lua_State *lua)
                           call, label_of(lua, pod));
     }
     return error == 0 ? 0 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
+}
+
+/* ---- Snapshots of the manifest ---- */
+
+#define KIND_TEXT(name, text) text,
+
+int script_node_corrupt_snapshot(lua_State *lua)
+{
+    static const char call[] = "n:corrupt_snapshot";
+    static const char *const keys[] = {"kind", "incoming", NULL};
+    static const char *const kinds[] = {FAULT_SNAPSHOT_TABLE(KIND_TEXT) NULL};
+    struct sim_pod *pod = take_pod(lua, call);
+    enum fault_snapshot_kind kind = FAULT_SNAPSHOT_FLIP;
+    if (lua_isboolean(lua, 2) && !lua_toboolean(lua, 2)) {
+        sim_pod_mend_snapshot(pod);
+        return 0;
+    }
+    if (!lua_isnil(lua, 2)) {
+        script_check_keys(lua, 2, call, keys);
+    }
+    if (script_get(lua, 2, "kind")) {
+        kind =
+            (enum fault_snapshot_kind)script_take_word(lua, -1, "n:corrupt_snapshot: kind", kinds);
+    }
+    if (script_get(lua, 2, "incoming") &&
+        script_take_bool(lua, -1, "n:corrupt_snapshot: incoming")) {
+        sim_pod_corrupt_next_snapshot(pod, kind);
+        return 0;
+    }
+    lua_pushboolean(lua, sim_pod_corrupt_snapshot(pod, kind));
+    return 1;
 }

@@ -721,6 +721,7 @@ const luaL_Reg script_node_methods[] = {
     {"scrub", script_node_scrub},
     {"hostile", script_node_hostile},
     {"corrupt", node_corrupt},
+    {"corrupt_snapshot", script_node_corrupt_snapshot},
     {"remove", node_remove},
     {"put", node_put},
     {"flush", node_flush},

@@ -115,6 +115,7 @@ int script_node_hostile(lua_State *lua);
 int script_node_disk(lua_State *lua);
 int script_node_snapshot_volume(lua_State *lua);
 int script_node_restore_volume(lua_State *lua);
+int script_node_corrupt_snapshot(lua_State *lua);
 int script_node_resize(lua_State *lua);
 int script_node_scrub(lua_State *lua);
 /* An error of the script when the node is one whose files nobody registers. */

@@ -339,6 +339,7 @@ static const struct {
     {"n", "restore_volume", "t"},
     {"n", "hostile", "{kind:h p:% for_:d paths:m after_bytes:s}"},
     {"n", "corrupt", "p{kind:w}"},
+    {"n", "corrupt_snapshot", "{kind:w incoming:b}"},
     {"n", "remove", "p"},
     {"n", "put", "ps"},
     {"n", "flush", "{files:c bytes:s every:d database:t measurement:t path:p sparse:b}"},

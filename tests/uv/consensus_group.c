@@ -52,6 +52,9 @@ static int on_snapshot(void *context, struct rp_block **block_out)
 static int on_restore(void *context, struct rp_view snapshot)
 {
     struct peer *peer = context;
+    if (peer->restore_error != 0) {
+        return peer->restore_error;
+    }
     ck_assert_uint_ge(snapshot.length_bytes, sizeof peer->state);
     memcpy(&peer->state, snapshot.bytes, sizeof peer->state);
     peer->restore_count += 1;

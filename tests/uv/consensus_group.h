@@ -26,6 +26,7 @@ struct peer {
     struct rp_consensus_port port;
     struct peer_state state;
     size_t ballast_bytes; /* that its snapshots carry besides */
+    int restore_error;    /* with which it refuses snapshots; 0: it takes them */
     uint64_t restore_count;
     struct rp_consensus_request admit, add, stop;
     bool is_stopped;

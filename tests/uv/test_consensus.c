@@ -340,6 +340,39 @@ START_TEST(damaged_log_is_refused)
 }
 END_TEST
 
+static bool has_stored_snapshot(struct group *all)
+{
+    char path[256];
+    glob_t found;
+    (void)snprintf(path, sizeof path, "%s/snapshot-*", all->peers[0].folder);
+    const bool has_both = glob(path, 0, NULL, &found) == 0 && found.gl_pathc == 2; /* and .meta */
+    globfree(&found);
+    return has_both;
+}
+
+/* The state machine refuses the stored snapshot. The member does not run on without its state. */
+START_TEST(snapshot_that_cannot_be_restored_ends_the_member)
+{
+    group_open(&group, 1, "127.0.0.1:0");
+    struct peer *peer = &group.peers[0];
+    ck_assert(peer_start(peer));
+    group_await(&group, group_is_level, LIMIT_MS);
+    rp_bridge_snapshot_soon(real_consensus_bridge(peer->consensus), 1);
+    group_commit(&group, 10);
+    group_await(&group, has_stored_snapshot, LIMIT_MS);
+    peer_stop(peer);
+    peer->restore_error = RP_ERR_SYNTAX;
+    ck_assert(peer_start(peer));
+    group_await(&group, has_failed, LIMIT_MS);
+    ck_assert_msg(strstr(group.errors, "snapshot of the manifest is damaged") != NULL &&
+                      strstr(group.errors, "emove the folder") != NULL,
+                  "%s", group.errors);
+    ck_assert_uint_eq(peer->state.count, 0);
+    peer_kill(peer);
+    group_close(&group);
+}
+END_TEST
+
 /* Without damage, what a kill leaves is read to the end. */
 START_TEST(killed_log_is_read)
 {
@@ -403,6 +436,7 @@ int main(void)
                         (int)(sizeof strangers / sizeof strangers[0]));
     tcase_add_test(members, crowd_of_strangers_is_bounded);
     tcase_add_test(members, failed_write_ends_the_member);
+    tcase_add_test(members, snapshot_that_cannot_be_restored_ends_the_member);
     tcase_add_loop_test(members, damaged_log_is_refused, 0,
                         (int)(sizeof damages / sizeof damages[0]));
     tcase_add_test(members, killed_log_is_read);

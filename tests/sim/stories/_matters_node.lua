@@ -89,6 +89,16 @@ local function life(row)
       return reader:has(paths[1])
     end)
   end
+  for _, name in ipairs{ "n:corrupt_snapshot", "corrupt_snapshot" } do
+    row(name, false, true, function(c, with)
+      local reader = c:node("reader-1")
+      c:snapshot(reader)
+      if with then reader:corrupt_snapshot{ kind = "truncate" } end
+      reader:restart()
+      c:sleep("1s")
+      return reader:up()
+    end)
+  end
   row("n:start release", "arc", "current", function(c, with)
     local reader = c:node("reader-1")
     reader:kill()

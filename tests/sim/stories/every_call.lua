@@ -49,6 +49,8 @@ return {
     c:node("reader-2"):remove(more[1])
     r:scrub()
     c:node("reader-2"):scrub()
+    r:corrupt_snapshot{ kind = "bad_path" }
+    r:corrupt_snapshot(false)
     local snapshot = r:snapshot_volume()
     r:restart{ down = "1s..2s", grace = "3s" }
     r:stop{ grace = 5 }

@@ -1,0 +1,24 @@
+/* The ways in which a snapshot of the manifest can be damaged. The simulator carries them out
+ * (sim/consensus/snapshot_damage.h); scenarios, random faults and their records go by this table. */
+#ifndef REPLISIM_FAULT_SNAPSHOT_H
+#define REPLISIM_FAULT_SNAPSHOT_H
+
+/* X(name, text). Append only: random draws hold the numbers.
+ *
+ *   flip, truncate   one bit is wrong, or the end is missing
+ *   unfinished       the end is missing, and the checksum is right for what is left
+ *   the others       it is well-formed, and has entries among the good ones that no command could have made: with bad
+ *                    paths, with nothing in them, or without a valid hash, size or creation time */
+#define FAULT_SNAPSHOT_TABLE(X)                                                                    \
+    X(FLIP, "flip")                                                                                \
+    X(TRUNCATE, "truncate")                                                                        \
+    X(UNFINISHED, "unfinished")                                                                    \
+    X(BAD_PATH, "bad_path")                                                                        \
+    X(NULL_ENTRY, "null_entry")                                                                    \
+    X(BAD_FIELD, "bad_field")
+
+#define FAULT_SNAPSHOT_ENUM(name, text) FAULT_SNAPSHOT_##name,
+enum fault_snapshot_kind { FAULT_SNAPSHOT_TABLE(FAULT_SNAPSHOT_ENUM) FAULT_SNAPSHOT_COUNT };
+#undef FAULT_SNAPSHOT_ENUM
+
+#endif

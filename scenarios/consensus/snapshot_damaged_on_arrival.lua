@@ -1,0 +1,27 @@
+-- A node that runs, with a manifest of its own, is sent a snapshot and cannot restore it. By then consensus has given
+-- up the log. The node must leave its manifest as it was, apply none of the entries behind the snapshot to it, and
+-- end. Its next start finds the snapshot sound on the disk.
+local snapshot = require "_snapshot"
+
+return {
+  name = "consensus-snapshot-damaged-on-arrival",
+  about = "A running node that cannot restore its leader's snapshot changes nothing, and ends.",
+  phase = 3,
+  cluster = { writers = 2, readers = 1 },
+
+  run = function(c)
+    local late = c:node("reader-1")
+    snapshot.fill(c)
+    for _, kind in ipairs{ "truncate", "unfinished" } do
+      late:kill()
+      snapshot.fill(c)
+      c:flush{ files = 2 } -- the log goes on behind the snapshot
+      late:corrupt_snapshot{ kind = kind, incoming = true }
+      late:start()
+      c:sleep("1s")
+      c:wait(function() return not late:up() end, "30s", "the node ends after the damage " .. kind)
+      late:start()
+      c:wait(function() return late:ready() end, "1m", "the node is ready")
+    end
+  end,
+}

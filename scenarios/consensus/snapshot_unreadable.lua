@@ -1,0 +1,32 @@
+-- A node starts from a snapshot that has a wrong bit, lacks its end, or was never finished. The log before the
+-- snapshot is gone, so the node cannot know the manifest. It must end, and not run on with half a manifest or an
+-- empty one, by which its files would be nobody's. With the sound snapshot back it starts as ever.
+local snapshot = require "_snapshot"
+
+return {
+  name = "consensus-snapshot-unreadable",
+  about = "A node whose stored snapshot cannot be read ends at its start, and changes nothing.",
+  phase = 3,
+  params = { rounds = 4 },
+  cluster = { writers = 2, readers = 1 },
+
+  run = function(c)
+    snapshot.fill(c)
+    local node = c:node("writer-2")
+    node:stop()
+    local files = #node:files()
+    for _ = 1, c.params.rounds do
+      for _, kind in ipairs(snapshot.unreadable) do
+        c:check(node:corrupt_snapshot{ kind = kind }, "the node has no snapshot")
+        node:start()
+        c:sleep("1s")
+        c:check(not node:up(), "the node runs on after a snapshot with the damage " .. kind)
+        c:check(#node:files() == files, "its files have changed")
+      end
+    end
+    node:corrupt_snapshot(false)
+    node:start()
+    c:flush{ files = 2 }
+    c:settle("1m")
+  end,
+}

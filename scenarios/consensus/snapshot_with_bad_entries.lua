@@ -1,0 +1,24 @@
+-- A snapshot is well-formed, and has entries among the good ones that no command could have made: paths that lead
+-- out of the store, entries with nothing in them, entries without a hash. An older release may have written it.
+-- The node must leave exactly those out, keep all others, and become ready with the manifest of the rest.
+local snapshot = require "_snapshot"
+
+return {
+  name = "consensus-snapshot-with-bad-entries",
+  about = "A node that starts from a snapshot with bad entries leaves them out, and keeps the good ones.",
+  phase = 3,
+  cluster = { writers = 2, readers = 1 },
+
+  run = function(c)
+    snapshot.fill(c)
+    local node = c:node("reader-1")
+    for _, kind in ipairs(snapshot.readable) do
+      c:check(node:corrupt_snapshot{ kind = kind }, "the node has no snapshot")
+      node:restart{ down = "1s" }
+      c:wait(function() return node:ready() end, "1m", "the node is ready after " .. kind)
+      c:flush{ bytes = "2KiB" }
+      c:settle("1m")
+      c:check(node:holds_all(), "a good entry went with the bad ones")
+    end
+  end,
+}

@@ -1,0 +1,23 @@
+/* Damaged copies of a snapshot, as libraft keeps and sends it (protocol/raft/stored_log.h).
+ *
+ * Not modelled: damage to what libraft keeps beside a snapshot (index, term and members), which has a checksum of the
+ * library's own. */
+#ifndef REPLISIM_SIM_CONSENSUS_SNAPSHOT_DAMAGE_H
+#define REPLISIM_SIM_CONSENSUS_SNAPSHOT_DAMAGE_H
+
+#include "fault/snapshot.h"
+#include "protocol/base/chunk.h"
+#include "protocol/release.h"
+
+struct sim_snapshot_damage {
+    enum fault_snapshot_kind kind;
+    uint64_t drawn;                 /* a random number, which chooses the place */
+    const struct rp_traits *traits; /* of the release that reads the snapshot; borrowed */
+};
+
+/* One reference, the caller's. Errors: RP_ERR_NOMEM; others: `sound` is no snapshot of a manifest. */
+RP_MUST_USE int sim_snapshot_damage(const struct rp_alloc *alloc, struct rp_view sound,
+                                    const struct sim_snapshot_damage *damage,
+                                    struct rp_block **damaged_out);
+
+#endif
