@@ -63,18 +63,22 @@ static void op_end(struct disk_op *op, int error)
     outer->done(outer, error);
 }
 
-/* A reader that the node is not told of is nobody's. */
+/* A call that failed tells nothing, or whoever overlooks its error would still learn the truth. A reader that the node is
+ * not told of is nobody's. */
 static void hide_result(struct disk_op *op, int error)
 {
     const struct rp_store_port *store = &op->disk->params.store;
     if (op->kind == OP_READ_OPEN && error == 0) {
         store->read_close(store->state, op->inner.handle);
     }
+    op->inner.stat = (struct rp_store_stat){0};
     op->inner.handle = 0;
+    op->inner.size_bytes = 0;
     op->inner.taken_bytes = 0;
     op->inner.chunk = (struct rp_chunk){0};
     op->inner.items = NULL;
     op->inner.item_count = 0;
+    op->inner.has_more = false;
 }
 
 static void on_passed_done(struct rp_store_request *request, int error)

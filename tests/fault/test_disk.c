@@ -455,6 +455,7 @@ START_TEST(fault_changes_the_outcome_and_ends)
     ck_assert_int_eq(store.calls[0].kind, failing[_i].asked);
     run();
     ck_assert_msg(call.error == failing[_i].error, "%s: %d", failing[_i].name, call.error);
+    ck_assert(!call.request.stat.is_present);
     ck_assert_uint_eq(call.request.handle, 0);
     ck_assert_uint_eq(call.request.taken_bytes, 0);
     ck_assert_uint_eq(call.request.item_count, 0);

@@ -1,0 +1,21 @@
+-- The only node that has some files cannot tell whether it has them, just when a reader starts and asks for them.
+-- "I do not know" is not "I do not have it": the reader must go on waiting, and not be ready without them.
+return {
+  name = "storage-stat-errors-at-the-origin",
+  about = "A reader waits for files whose only holder fails to look them up.",
+  phase = 3,
+  cluster = { writers = 1, readers = 1, voters = 1 },
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    reader:stop()
+    writer:flush{ files = 3, bytes = "4KiB" }
+    c:wait(function() return #c:manifest() == 3 end, "10s", "the files are registered")
+    writer:disk{ stat_error = 1 }
+    reader:start()
+    c:sleep("90s")
+    c:check(not reader:ready(), "the reader is ready without the files")
+    writer:disk{}
+    c:settle("5m")
+  end,
+}

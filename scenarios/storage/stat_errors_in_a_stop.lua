@@ -1,0 +1,24 @@
+-- A writer stops, and its volume goes with it. Before it hands over the files that only it has, it looks whether they
+-- are still there, and the disk fails to say. It must wait for their copies all the same.
+return {
+  name = "storage-stat-errors-in-a-stop",
+  about = "A node that stops hands over files that its disk fails to look up for a moment.",
+  phase = 3,
+  cluster = { writers = 2, readers = 1 },
+  expect = { lost = 0 },
+
+  run = function(c)
+    local writer = c:node("writer-2")
+    writer:disk{ stat_error = 1 }
+    local paths = writer:flush{ files = 3, bytes = "4KiB" }
+    c:wait(function() return #c:manifest() == #paths end, "10s", "the files are registered")
+    c:go(function()
+      c:sleep("1s")
+      writer:disk{}
+    end)
+    writer:stop{ grace = "30s", volume = "lost" }
+    for _, path in ipairs(paths) do
+      c:check(c:node("writer-1"):has(path) or c:node("reader-1"):has(path), path .. " went with the volume")
+    end
+  end,
+}

@@ -1,0 +1,33 @@
+-- A reader's disk cannot say whether it has a file, always or now and then, while files come and are rewritten, and
+-- while it checks those that it has. Nothing follows from such an error. Taken for "it is here", the file is never
+-- fetched. Taken for "it is damaged", a sound copy goes, although no other may be within reach.
+return {
+  name = "storage-stat-errors-while-pulling",
+  about = "A disk that fails to tell whether it has a file makes the node neither skip that file nor remove it.",
+  phase = 3,
+  params = { files = 6 },
+  cluster = { writers = 2, readers = 1 },
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local paths = writer:flush{ files = c.params.files, bytes = "4KiB" }
+    c:settle("1m")
+    for round, chance in ipairs{ 1, 0.5 } do
+      reader:disk{ stat_error = chance }
+      writer:rewrite(paths[round])
+      writer:flush{ files = c.params.files, bytes = "4KiB" }
+      c:wait(function() return #c:manifest() == (round + 1) * c.params.files and reader:holds_all() end, "1m",
+        "the reader has all files")
+      reader:restart{ down = "1s" }
+      c:wait(function() return reader:ready() end, "1m", "the reader is ready")
+    end
+
+    c.net:isolate(reader)
+    reader:scrub()
+    c:sleep("10s")
+    c:check(reader:holds_all(), "a file went that could not be looked at")
+    c.net:heal()
+    reader:disk{}
+    c:settle("3m")
+  end,
+}
