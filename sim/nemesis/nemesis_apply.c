@@ -1,5 +1,6 @@
 /* Carrying decisions out, and undoing them: each as the call of the scenario API does that
  * sim_decision_lua writes for it. */
+#include "sim/cluster/pod_snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/consensus_control.h"
 
@@ -191,6 +192,12 @@ static bool set_killed(const struct change *change)
     return true;
 }
 
+static void restart_at_once(struct sim_pod *pod)
+{
+    sim_pod_kill(pod, false);
+    sim_pod_start(pod);
+}
+
 static bool set_replaced(const struct change *change)
 {
     const struct sim_decision *decision = change->decision;
@@ -258,6 +265,23 @@ static bool set_disk(const struct change *change)
     return true;
 }
 
+static bool set_stat_errors(const struct change *change)
+{
+    struct fault_disk_spec faults = sim_store_faults(change->pod->store);
+    fault_disk_change(&faults, FAULT_DISK_STAT_ERROR, !change->is_over,
+                      chance_of(change->decision));
+    sim_pod_set_disk(change->pod, &faults);
+    if (change->is_over) {
+        return true;
+    }
+    if (change->decision->variant == SIM_STAT_SCRUB) {
+        sim_pod_scrub(change->pod);
+    } else {
+        restart_at_once(change->pod);
+    }
+    return true;
+}
+
 static bool set_damaged(const struct change *change)
 {
     const struct sim_decision *decision = change->decision;
@@ -320,6 +344,25 @@ static bool set_snapshot(const struct change *change)
                 : sim_chosen_truncate(change->world, &mark)) == 0;
 }
 
+static bool set_bad_snapshot(const struct change *change)
+{
+    const uint32_t variant = change->decision->variant;
+    const bool is_restarted = variant < FAULT_SNAPSHOT_COUNT;
+    if (change->is_over) {
+        sim_pod_mend_snapshot(change->pod);
+        sim_pod_start(change->pod);
+        return true;
+    }
+    if (!sim_pod_corrupt_snapshot(change->pod, is_restarted ? (enum fault_snapshot_kind)variant
+                                                            : FAULT_SNAPSHOT_FLIP)) {
+        return false;
+    }
+    if (is_restarted) {
+        restart_at_once(change->pod);
+    }
+    return true;
+}
+
 static bool set_leader(const struct change *change)
 {
     uint64_t mark = 0;
@@ -365,7 +408,8 @@ static struct sim_pod *pod_with(struct sim_world *world, uint64_t volume)
 void nemesis_undo(struct sim_world *world, const struct nemesis_trouble *trouble)
 {
     const struct sim_decision *decision = &trouble->decision;
-    bool is_of_volume = decision->kind == SIM_TROUBLE_DISK;
+    bool is_of_volume =
+        decision->kind == SIM_TROUBLE_DISK || decision->kind == SIM_TROUBLE_STAT_ERROR;
     const struct change change = {
         world, decision, is_of_volume ? pod_with(world, trouble->volume) : pod_of(world, decision),
         true};

@@ -51,13 +51,20 @@ static bool has_troubled_life(const struct sim_world *world, const struct sim_po
     return nemesis_is_troubled(world, SIM_TROUBLE_KILL, pod) ||
            nemesis_is_troubled(world, SIM_TROUBLE_STOP, pod) ||
            nemesis_is_troubled(world, SIM_TROUBLE_ROTATE, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_PAUSE, pod);
+           nemesis_is_troubled(world, SIM_TROUBLE_PAUSE, pod) ||
+           nemesis_is_troubled(world, SIM_TROUBLE_BAD_SNAPSHOT, pod);
+}
+
+static bool has_troubled_disk(const struct sim_world *world, const struct sim_pod *pod)
+{
+    return nemesis_is_troubled(world, SIM_TROUBLE_DISK, pod) ||
+           nemesis_is_troubled(world, SIM_TROUBLE_STAT_ERROR, pod);
 }
 
 /* Nothing may follow a pod to its successor, or stay with a volume that is somebody else's now. */
 static bool has_any_trouble(const struct sim_world *world, const struct sim_pod *pod)
 {
-    return has_troubled_life(world, pod) || nemesis_is_troubled(world, SIM_TROUBLE_DISK, pod) ||
+    return has_troubled_life(world, pod) || has_troubled_disk(world, pod) ||
            nemesis_is_troubled(world, SIM_TROUBLE_CLOCK, pod) ||
            nemesis_is_troubled(world, SIM_TROUBLE_HOSTILE, pod) ||
            nemesis_is_troubled(world, SIM_TROUBLE_REFUSE, pod) ||
@@ -85,6 +92,21 @@ static bool may_be_hostile(const struct sim_nemesis *nemesis, const struct sim_p
     return !sim_pod_is_hostile(pod) && hostile_count(nemesis->world) < max;
 }
 
+static bool may_be_killed(const struct sim_nemesis *nemesis, struct sim_pod *pod, bool is_host)
+{
+    const bool is_power_lost = is_host || sim_store_faults(pod->store).loses_unsynced;
+    return !has_troubled_life(nemesis->world, pod) &&
+           (!is_power_lost || nemesis_may_lose_power(nemesis, pod));
+}
+
+/* A release that admits bad entries would keep another manifest than the rest for good. */
+static bool may_read_bad_snapshot(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+{
+    return sim_raft_folder_snapshot_index(pod->folder) != 0 &&
+           rp_release_traits(pod->release)->admission == RP_ADMIT_STRICT &&
+           may_be_killed(nemesis, pod, false);
+}
+
 static bool is_victim(struct sim_nemesis *nemesis, const struct sim_decision *decision,
                       struct sim_pod *pod)
 {
@@ -93,11 +115,12 @@ static bool is_victim(struct sim_nemesis *nemesis, const struct sim_decision *de
         return false;
     }
     switch (decision->kind) {
-    case SIM_TROUBLE_KILL:
-        return !has_troubled_life(world, pod) &&
-               (decision->variant == SIM_KILL_POD && !sim_store_faults(pod->store).loses_unsynced
-                    ? true
-                    : nemesis_may_lose_power(nemesis, pod));
+    case SIM_TROUBLE_KILL: return may_be_killed(nemesis, pod, decision->variant == SIM_KILL_HOST);
+    case SIM_TROUBLE_BAD_SNAPSHOT: return may_read_bad_snapshot(nemesis, pod);
+    case SIM_TROUBLE_DISK: return !has_troubled_disk(world, pod);
+    case SIM_TROUBLE_STAT_ERROR:
+        return !has_troubled_disk(world, pod) &&
+               (decision->variant == SIM_STAT_SCRUB || may_be_killed(nemesis, pod, false));
     case SIM_TROUBLE_STOP:
     case SIM_TROUBLE_PAUSE: return !has_troubled_life(world, pod);
     case SIM_TROUBLE_ROTATE: return may_be_rotated(nemesis, pod, decision->variant);

@@ -5,6 +5,7 @@
 
 #include "fault/disk.h"
 #include "fault/hostile.h"
+#include "fault/snapshot.h"
 #include "protocol/base/error.h"
 
 /* ---- Variants ----------------------------------------------------------------------------------- */
@@ -77,6 +78,16 @@ static const struct sim_variant clocks[] = {
 
 #define DISK_ROW(name, key, value, member, about, explanation, example) {key, DISK_##value(key)},
 static const struct sim_variant disks[] = {FAULT_DISK_TABLE(DISK_ROW)};
+
+#define STAT_ERRORS(look)                                                                          \
+    .lua = "local n = c:node($node) n:disk{ stat_error = $chance } " look                          \
+           " c:sleep($time) n:disk{ stat_error = false }",                                         \
+    .values = {"per_1024"}, .drawn = {{1, 4, 256}}
+static const struct sim_variant stat_errors[] = {
+    [SIM_STAT_SCRUB] = {"scrub", STAT_ERRORS("n:scrub()")},
+    [SIM_STAT_RESTART] = {"restart", STAT_ERRORS("n:kill{ host = false } n:start()"),
+                          .takes_down = true},
+};
 
 #define DAMAGE(name)                                                                               \
     {                                                                                              \
@@ -153,6 +164,15 @@ static const struct sim_variant snapshots[] = {
                            .is_instant = true},
     [SIM_SNAPSHOT_TRUNCATE] = {"truncate", .lua = "c:truncate_log{ wait = false }",
                                .targets = SIM_TARGET_ALL, .is_instant = true},
+};
+#define BAD_SNAPSHOT(kind, restart)                                                                \
+    .lua = "local n = c:node($node) n:corrupt_snapshot{ kind = \"" kind "\" } " restart            \
+           "c:sleep($time) n:corrupt_snapshot(false) n:start()"
+#define BAD_SNAPSHOT_ROW(name, text)                                                               \
+    {text, BAD_SNAPSHOT(text, "n:kill{ host = false } n:start() "), .takes_down = true},
+static const struct sim_variant bad_snapshots[] = {
+    FAULT_SNAPSHOT_TABLE(BAD_SNAPSHOT_ROW) /* each with its comma */
+    {"while-running", BAD_SNAPSHOT("flip", "")},
 };
 static const struct sim_variant leaders[] = {
     [SIM_LEADER_TRANSFER] = {"transfer", .lua = "c:transfer_leader($node, { wait = false })",

@@ -48,7 +48,12 @@
     X(SIM_TROUBLE_HANDLES, "handles", "connection handles are used again at once", handles,        \
       name_targets, set_handles, true)                                                             \
     X(SIM_TROUBLE_STALE_DNS, "stale_dns", "names of replaced pods lead to old addresses",          \
-      stale_names, name_targets, set_stale_names, true)
+      stale_names, name_targets, set_stale_names, true)                                            \
+    X(SIM_TROUBLE_BAD_SNAPSHOT, "bad_snapshot", "a stored snapshot of the manifest is damaged",    \
+      bad_snapshots, name_targets, set_bad_snapshot, true)                                         \
+    X(SIM_TROUBLE_STAT_ERROR, "stat_error",                                                        \
+      "a disk cannot tell which files it has, just when all are checked", stat_errors,             \
+      name_targets, set_stat_errors, true)
 
 #define SIM_TROUBLE_ENUM(name, text, about, variants, draw, set, is_undone) name,
 enum sim_trouble { SIM_TROUBLE_TABLE(SIM_TROUBLE_ENUM) SIM_TROUBLE_COUNT };
@@ -85,7 +90,8 @@ struct sim_variant {
 size_t sim_variant_count(enum sim_trouble kind);
 const struct sim_variant *sim_variant_at(enum sim_trouble kind, size_t variant);
 
-/* By name, in the order of their tables. Those of a disk are enum fault_disk_kind. */
+/* By name, in the order of their tables. Those of a disk are enum fault_disk_kind. Those of a bad snapshot are enum
+ * fault_snapshot_kind, each with a restart, and then a flip without one. */
 enum sim_partition_variant {
     SIM_CUT_HALVES,
     SIM_CUT_ISOLATE,
@@ -121,6 +127,7 @@ enum sim_link_variant {
     SIM_LINK_STALL
 };
 enum sim_snapshot_variant { SIM_SNAPSHOT_TAKE, SIM_SNAPSHOT_TRUNCATE };
+enum sim_stat_variant { SIM_STAT_SCRUB, SIM_STAT_RESTART };
 enum sim_leader_variant { SIM_LEADER_TRANSFER, SIM_LEADER_ELECTION };
 enum sim_segment_variant { SIM_SEGMENT_BYTES, SIM_SEGMENT_SIZES, SIM_SEGMENT_COALESCE };
 enum sim_refuse_variant { SIM_REFUSE_DIALS, SIM_REFUSE_BLACKHOLE };

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/cluster/recover.h"
+#include "fault/snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/net/net_internal.h"
 #include "sim/script/script.h"
@@ -403,6 +404,7 @@ START_TEST(lua_of_a_decision_brings_the_same_fault)
         ck_assert_msg(strcmp(watches[0].text, watches[1].text) == 0, "%s:\n%.1500s\n---\n%.1500s",
                       line, watches[0].text, watches[1].text);
         bool is_seen = kind != SIM_TROUBLE_SNAPSHOT && kind != SIM_TROUBLE_LEADER &&
+                       (kind != SIM_TROUBLE_BAD_SNAPSHOT || variant < FAULT_SNAPSHOT_COUNT) &&
                        (kind != SIM_TROUBLE_STALE_DNS || variant == SIM_STALE_REUSE);
         ck_assert_msg(!is_seen || strcmp(watches[0].text, watches[2].text) != 0, "%s", line);
         free(line);

@@ -14,6 +14,7 @@ return {
     local params = c.params
     if params.files > 0 then
       c:flush{ path = "db/cpu/first.parquet", bytes = "20KiB" }
+      c:snapshot("reader-1", { wait = false }) -- for trouble that damages one
       c:go(function()
         for _ = 1, params.files do
           local up = c:nodes{ role = "writer", up = true }
