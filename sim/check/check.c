@@ -317,6 +317,7 @@ static void visible(struct check_pod *pod, struct rp_view path, struct rp_view s
     check_store_visible(pod, path, sha256, content, is_by_node);
     check_reconcile_visible(pod, path);
     if (is_by_node) {
+        check_crash_visible(pod, path);
         check_rows_visible(pod, path, content);
     }
 }

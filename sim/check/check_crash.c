@@ -1,9 +1,47 @@
 /* Crashes, and what they take: crash-durable. */
 #include "sim/check/check_internal.h"
 
-/* invariants.md, crash-durable: failed syncs count as failed pulls. */
+/* State for a life of a pod. */
+struct syncs {
+    /* By path: how often the medium has made a file durable under that name, and the node has not said so yet. */
+    struct check_marks untold;
+};
+
+/* ---- Syncs ------------------------------------------------------------------------------------ */
+
+/* A disk that the scenario told to lie is not the node's fault. */
+void check_crash_visible(struct check_pod *pod, struct rp_view path)
+{
+    struct syncs *syncs = pod->life_state[CHECK_CRASH];
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    if (sim_store_is_durable(store, path) || sim_store_faults(store).lies_about_sync) {
+        const uint8_t count = check_marks_get(pod, &syncs->untold, path);
+        check_marks_set(pod, &syncs->untold, path,
+                        count == UINT8_MAX ? count : (uint8_t)(count + 1));
+    }
+}
+
+/* invariants.md, crash-durable: the medium is asked, and neither the port nor the node's traits. Older releases sync
+ * nothing, and are judged by what a crash really takes. */
+static void check_synced(struct check_pod *pod, struct rp_view path)
+{
+    struct syncs *syncs = pod->life_state[CHECK_CRASH];
+    const uint8_t count = check_marks_get(pod, &syncs->untold, path);
+    check_reached(pod, SIM_PROP_CRASH_DURABLE);
+    if (count > 0) {
+        check_marks_set(pod, &syncs->untold, path, (uint8_t)(count - 1));
+    } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT) {
+        check_violate(pod, SIM_PROP_CRASH_DURABLE, "published/not-durable",
+                      "%.*s counts as stored, but a loss of power would not leave it",
+                      CHECK_TEXT(path));
+    }
+}
+
 static void on_published(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (seen->error == 0) {
+        check_synced(pod, seen->path);
+    }
     const struct check_path *record = check_path_find(pod, seen->path);
     for (struct check_pull *pull = record == NULL ? NULL : record->pulls; pull != NULL;
          pull = pull->next) {
@@ -11,6 +49,7 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
+/* invariants.md, crash-durable: failed syncs count as failed pulls. */
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct check_path *record = check_path_find(pod, seen->path);
@@ -22,6 +61,8 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
                       "%.*s counts as downloaded, but was not synced", CHECK_TEXT(seen->path));
     }
 }
+
+/* ---- Losses ----------------------------------------------------------------------------------- */
 
 static bool is_missing(struct check_pod *pod, struct rp_view path)
 {
@@ -51,6 +92,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_crash = {
+    .life_bytes = sizeof(struct syncs),
     .on =
         {
             [RP_SEE_PUBLISHED] = on_published,

@@ -307,6 +307,9 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
 void check_delete_vanished(struct check_pod *pod, struct rp_view path,
                            const struct sim_content *content);
 
+/* A file appeared under its final name by the node's own doing. */
+void check_crash_visible(struct check_pod *pod, struct rp_view path);
+
 /* A file that is not the pod's own flush appeared by its doing. */
 void check_stop_visible(struct check_pod *pod, struct rp_view path);
 

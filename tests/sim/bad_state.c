@@ -183,6 +183,19 @@ static void pulled_though_the_sync_failed(struct sim_world *world)
     story_pull_end(world, READER, file, RP_PULL_PULLED, 1);
 }
 
+/* The store says that all went well, and the medium has got nothing. */
+static void stored_by_the_word_of_the_port(struct sim_world *world)
+{
+    fake_see_file(world, WRITER, RP_SEE_PUBLISHED, fake_version(world, "db/cpu/a"), 1, 0);
+}
+
+/* The version before lies under the name, durably. */
+static void rewrite_whose_sync_failed(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    stored_by_the_word_of_the_port(world);
+}
+
 /* ---- What catch-up owes ----------------------------------------------------------------------- */
 
 /* Announced to a reader whose barrier has not passed. */
@@ -261,6 +274,8 @@ const struct bad_story bad_of_state[] = {
     {"walk without end", SIM_PROP_WALK_ENDS, walk_without_end},
     {"loss that nobody noticed", SIM_PROP_CRASH_DURABLE, loss_that_nobody_noticed},
     {"pulled though the sync failed", SIM_PROP_CRASH_DURABLE, pulled_though_the_sync_failed},
+    {"stored by the word of the port", SIM_PROP_CRASH_DURABLE, stored_by_the_word_of_the_port},
+    {"rewrite whose sync failed", SIM_PROP_CRASH_DURABLE, rewrite_whose_sync_failed},
     {"announced and not owed", SIM_PROP_OUTCOME_ACCOUNTING, announced_and_not_owed},
     {"failure that is forgotten", SIM_PROP_OUTCOME_ACCOUNTING, failure_that_is_forgotten},
     {"deleted and still owed", SIM_PROP_OUTCOME_ACCOUNTING, deleted_and_still_owed},

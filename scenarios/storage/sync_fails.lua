@@ -1,0 +1,28 @@
+-- Syncs fail by chance on a writer and on a reader, and then both hosts lose their power. A file whose sync failed is
+-- not stored, whatever was written: its flush fails, its download is tried again. All that was confirmed is there
+-- afterwards.
+return {
+  name = "storage-sync-fails",
+  about = "A flush or download whose sync failed is no success, and a loss of power takes nothing that was one.",
+  phase = 3,
+  params = { files = 12, chance = 0.4 },
+  cluster = { writers = 2, readers = 3 },
+
+  run = function(c)
+    local writer, reader = c:node("writer-2"), c:node("reader-1")
+    local confirmed = {}
+    writer:disk{ sync_error = c.params.chance }
+    reader:disk{ sync_error = c.params.chance }
+    for _ = 1, c.params.files do confirmed[#confirmed + 1] = writer:flush{ bytes = "4KiB" }[1] end
+    c:sleep("5s")
+    local held = reader:files()
+    for _, n in ipairs{ writer, reader } do n:kill{ host = true } end
+    for _, path in ipairs(confirmed) do c:check(writer:has(path), "the writer has lost " .. path) end
+    for _, path in ipairs(held) do c:check(reader:has(path), "the reader has lost " .. path) end
+    for _, n in ipairs{ writer, reader } do
+      n:disk{}
+      n:start()
+    end
+    c:settle("3m")
+  end,
+}
