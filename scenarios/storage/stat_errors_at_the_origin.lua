@@ -11,7 +11,7 @@ return {
     reader:stop()
     writer:flush{ files = 3, bytes = "4KiB" }
     c:wait(function() return #c:manifest() == 3 end, "10s", "the files are registered")
-    writer:disk{ stat_error = 1 }
+    writer:disk{ stat_error = 1, read_error = 1 } -- `current` finds out by opening a file
     reader:start()
     c:sleep("90s")
     c:check(not reader:ready(), "the reader is ready without the files")
