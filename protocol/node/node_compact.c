@@ -32,7 +32,7 @@ struct node_compaction {
     struct node_ask ask;         /* whether another node has an output */
     bool is_scanning; /* completion files of earlier lives are being read (node_leftovers.c) */
 
-    bool is_stopping;
+    bool is_stopping, is_cancelled;
     rp_time_ns stop_deadline_ns;
 };
 
@@ -545,7 +545,8 @@ static void look_at(struct node_compaction *compaction, rp_time_ns at_ns)
 {
     struct rp_node *node = compaction->node;
     bool is_armed = rp_timer_is_armed(&compaction->look_timer);
-    if (node_is_ended(node) || (is_armed && compaction->look_ns <= at_ns)) {
+    if (node_is_ended(node) || compaction->is_cancelled ||
+        (is_armed && compaction->look_ns <= at_ns)) {
         return;
     }
     node_disarm(node, &compaction->look_timer);
@@ -756,6 +757,7 @@ bool node_compact_is_idle(const struct rp_node *node)
 void node_compact_cancel(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
+    compaction->is_cancelled = true;
     node_disarm(node, &compaction->look_timer);
     node_ask_end(&compaction->ask);
     for (struct node_job *job = compaction->jobs, *next; job != NULL; job = next) {

@@ -33,8 +33,8 @@ struct node_progress {
 
 static void write_later(struct node_progress *progress)
 {
-    if (progress->phase == PROGRESS_KEPT && !progress->is_busy &&
-        !rp_timer_is_armed(&progress->timer) &&
+    if (progress->phase == PROGRESS_KEPT && progress->node->phase == NODE_RUNNING &&
+        !progress->is_busy && !rp_timer_is_armed(&progress->timer) &&
         rp_progress_count(progress->files) > progress->written_count) {
         node_arm_at(progress->node, &progress->timer, progress->next_ns);
     }
@@ -171,6 +171,11 @@ void node_progress_start(struct rp_node *node)
         progress->is_busy = true;
         node_note_read(&progress->note, rp_view_text(RP_PROGRESS_NAME), on_progress_read);
     }
+}
+
+void node_progress_stop(struct rp_node *node)
+{
+    node_disarm(node, &node->progress->timer);
 }
 
 bool node_progress_is_idle(const struct rp_node *node)
@@ -456,6 +461,9 @@ void node_check_cancel(struct node_check *check)
 {
     check->is_cancelled = true;
     node_call_cancel(&check->call);
+    if (check->is_waiting) {
+        node_arm_after(check->node, &check->timer, 0);
+    }
 }
 
 void node_check_clear(struct node_check *check)

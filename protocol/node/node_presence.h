@@ -12,6 +12,7 @@ RP_MUST_USE int node_progress_init(struct rp_node *node);
 void node_progress_clear(struct rp_node *node);
 void node_progress_start(struct rp_node *node); /* reads what the last life left */
 void node_progress_run(struct rp_node *node);   /* ends it when the node is ready */
+void node_progress_stop(struct rp_node *node);
 bool node_progress_is_idle(const struct rp_node *node);
 
 struct node_check {

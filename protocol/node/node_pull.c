@@ -188,7 +188,9 @@ static void on_greeting_timer(void *context)
 
 void node_greetings_begin(struct rp_node *node)
 {
-    node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
+    if (!node->is_stopping) { /* else no pull is left to wait for them */
+        node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
+    }
 }
 
 void node_greeting_sent(struct rp_node *node)

@@ -303,6 +303,8 @@ void node_registrar_stop_now(struct rp_node *node)
     if (!node->flushes->is_registrar_stopped) {
         step(node, RP_REGISTRAR_EV_STOP_NOW);
     }
+    node_flush_notes_stop(node);
+    node_recovery_stop(node);
 }
 
 bool node_registrar_is_stopped(const struct rp_node *node)

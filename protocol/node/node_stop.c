@@ -7,6 +7,7 @@
 #include "protocol/node/node_inbound.h"
 #include "protocol/node/node_maintenance.h"
 #include "protocol/node/node_membership.h"
+#include "protocol/node/node_presence.h"
 #include "protocol/node/node_propose.h"
 #include "protocol/node/node_pull.h"
 
@@ -107,6 +108,8 @@ static void end_service(struct rp_node *node)
     node_inbound_end_all(node, false);
     node_delete_stop(node);
     node_leftovers_stop(node);
+    node_progress_stop(node);
+    node_scrub_stop(node); /* it may have gone on while files were handed over */
 }
 
 static void leave_consensus(struct rp_node *node)
