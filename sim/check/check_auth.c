@@ -37,15 +37,25 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
+static bool is_blank(const char *text)
+{
+    return text == NULL || text[strspn(text, " \t\r\n\v\f")] == '\0';
+}
+
 /* invariants.md, fail-closed-start: STARTED is seen of a node that takes part, not of a standalone
  * one. */
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
     check_reached(pod, SIM_PROP_FAIL_CLOSED_START);
-    if (pod->config->shared_secret == NULL || pod->config->shared_secret[0] == '\0') {
+    if (is_blank(pod->config->shared_secret)) {
         check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started",
                       "the node starts its peer channel with an empty secret");
+    }
+    if (!pod->config->is_enabled ||
+        !sim_world_spec(pod->checks->world)->cluster.has_clustering_license) {
+        check_violate(pod, SIM_PROP_FAIL_CLOSED_START, "started/alone",
+                      "the node starts its peer channel, and clustering is off or not licensed");
     }
 }
 

@@ -1,4 +1,4 @@
-/* On whose disks committed rows are: last-copy. */
+/* On whose disks committed rows are: last-copy; of what a stop leaves unregistered also registers-all. */
 #include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 #include "sim/cluster/recover.h"
@@ -103,6 +103,24 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
         stop->could_know || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
 }
 
+/* False: the disk may go with the pod, and nothing is lost by that. */
+static bool is_left_behind(struct check_pod *pod, struct rp_view path)
+{
+    if (is_only_here(pod, path)) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
+                      "the node has stopped in good order, and only its disk has %.*s",
+                      CHECK_TEXT(path));
+        return true;
+    }
+    if (check_flush_is_unheard_of(pod, path)) {
+        check_violate(pod, SIM_PROP_REGISTERS_ALL, "stopped",
+                      "the node has stopped before its time was over, and %.*s is not registered",
+                      CHECK_TEXT(path));
+        return true;
+    }
+    return false;
+}
+
 /* A stop that had somebody to hand its files to leaves none that only this disk has. */
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
@@ -117,10 +135,7 @@ static void life_ends(struct check_pod *pod, bool is_crash)
         count = sim_store_names(sim_pod_store(pod->pod), cursor, names, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
             cursor = names[row];
-            if (is_only_here(pod, names[row])) {
-                check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
-                              "the node has stopped in good order, and only its disk has %.*s",
-                              CHECK_TEXT(names[row]));
+            if (is_left_behind(pod, names[row])) {
                 return;
             }
         }

@@ -1,12 +1,14 @@
-/* How a life ends: stops-in-time, memory-safe. Keeps the facts of a life that are about its stop. */
+/* How a life ends: stops-in-time, memory-safe; of its timers also no-leaks. Keeps the facts of a life that are about
+ * its stop. */
 #include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 
 /* State for a life of a pod. */
 struct stop {
     rp_time_ns asked_ns;
-    rp_time_ns frozen_ns;   /* how long the process had been frozen by then */
-    rp_time_ns handover_ns; /* what it may take besides, to hand files over */
+    rp_time_ns frozen_ns;         /* how long the process had been frozen by then */
+    rp_time_ns handover_ns;       /* what it may take besides, to hand files over */
+    rp_time_ns handover_began_ns; /* by check_clock */
 };
 
 static void mark_stop_asked(struct check_pod *pod)
@@ -45,16 +47,50 @@ static void check_stop_time(struct check_pod *pod, const char *what)
     }
 }
 
+/* Registrations are drained first; a second for timers that follow each other. A stop that is killed at the end of
+ * its grace may be too short for check_stop_time to tell. */
+static void check_handover_time(struct check_pod *pod)
+{
+    const struct stop *stop = pod->life_state[CHECK_END];
+    rp_time_ns took_ns = check_clock(pod) - stop->handover_began_ns;
+    if (pod->life.is_handing_over &&
+        took_ns > RP_REGISTRAR_DRAIN_NS + stop->handover_ns + RP_NS_PER_S) {
+        check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/late",
+                      "handing files over took %llu ms",
+                      (unsigned long long)(took_ns / RP_NS_PER_MS));
+    }
+}
+
 static void life_begins(struct check_pod *pod)
 {
     check_reached(pod, SIM_PROP_MEMORY_SAFE);
 }
 
+/* The node is freed next, and a timer would fire into its memory. A stop that gave up a stuck disk has calls left,
+ * and those have timers. Older releases leave it to the end of the process. */
+static void check_timers(struct check_pod *pod)
+{
+    struct rp_node_inspection inspection;
+    size_t count = sim_pod_armed_timers(pod->pod);
+    if (count == 0 || check_traits(pod)->stop_order != RP_STOP_DRAINS_FIRST) {
+        return;
+    }
+    rp_node_inspect(sim_pod_node(pod->pod), &inspection);
+    if (inspection.request_count == 0) {
+        check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/timers", "%zu timers are set after the stop",
+                      count);
+    }
+}
+
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
-    (void)is_crash;
-    if (pod->life.is_open) {
-        check_stop_time(pod, "stop/late");
+    if (!pod->life.is_open) {
+        return;
+    }
+    check_handover_time(pod);
+    check_stop_time(pod, "stop/late");
+    if (!is_crash && sim_pod_node(pod->pod) != NULL) {
+        check_timers(pod);
     }
 }
 
@@ -62,6 +98,11 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
+    if (pod->life.is_stopping) {
+        check_violate(pod, SIM_PROP_STOPS_IN_TIME, "stop/again",
+                      "the stop begins anew, and its limits with it");
+        return;
+    }
     pod->life.is_stopping = true;
     mark_stop_asked(pod);
 }
@@ -71,6 +112,7 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
     struct stop *stop = pod->life_state[CHECK_END];
     pod->life.is_handing_over = true;
     stop->handover_ns = seen->value;
+    stop->handover_began_ns = check_clock(pod);
 }
 
 /* What the handing over has left of its time is not for the later steps. */
@@ -79,6 +121,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     (void)seen;
     struct stop *stop = pod->life_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
+    check_handover_time(pod);
     pod->life.is_handing_over = false;
     stop->handover_ns = took_ns < stop->handover_ns ? took_ns : stop->handover_ns;
 }

@@ -156,13 +156,18 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path)
     return flush != NULL && !flush->is_waived;
 }
 
+bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
+{
+    const struct flush *flush = own_flush(pod, path);
+    return flush != NULL && !flush->is_waived && !flush->is_registered &&
+           rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN;
+}
+
 /* The version is nowhere else. Its registration would be refused as that of a file which somebody removed. */
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct flush *flush = own_flush(pod, seen->path);
-    if (flush != NULL && !flush->is_waived && !flush->is_registered && !is_version(flush, seen) &&
-        rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
-        check_flush_is_here(pod, seen->path)) {
+    if (check_flush_is_unheard_of(pod, seen->path) &&
+        !is_version(own_flush(pod, seen->path), seen) && check_flush_is_here(pod, seen->path)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "overwritten",
                       "a pull replaces %.*s, which was flushed here and is not registered yet",
                       CHECK_TEXT(seen->path));

@@ -339,6 +339,8 @@ void check_manifest_history(struct sim_checks *checks, uint64_t index);
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path);
 /* Does registers-all ask for what the pod flushed under that name? */
 bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
+/* And has nobody seen it registered, though its release tries until then? */
+bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 void check_flush_moved(struct check_pod *from,
                        struct check_pod *to); /* with its disk; NULL: lost */
 

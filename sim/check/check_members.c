@@ -1,4 +1,4 @@
-/* Whom the nodes at rest list: lists-members.
+/* Whom the nodes list, and whom of them as healthy: lists-members.
  *
  * Who runs is known to the simulator. Who has left in good order counts as soon as the leader has heard its
  * goodbye: then the others can know as well. */
@@ -8,9 +8,16 @@
 /* For the leader to tell all others. */
 #define SPREAD_NS (30 * RP_NS_PER_S)
 
-/* State for a life of a pod: whose goodbyes it took. */
+/* State for a life of a pod: whose goodbyes it took, and of whom it hears nothing. */
 struct members {
     struct rp_table goodbyes; /* -> struct goodbye */
+    struct rp_table silences; /* -> struct silence */
+};
+
+/* From the first heartbeat that did not reach a peer to the next news of it. */
+struct silence {
+    struct rp_view id;
+    rp_time_ns since_ns; /* by check_clock */
 };
 
 struct goodbye {
@@ -29,6 +36,47 @@ static void life_begins(struct check_pod *pod)
     check_forget_all(&said->nonces);
 }
 
+/* ---- Silence ---------------------------------------------------------------------------------- */
+
+static void end_silence(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct members *members = pod->life_state[CHECK_MEMBERS];
+    if (rp_table_count(&members->silences) != 0) {
+        check_forget(&members->silences, seen->peer_id);
+    }
+}
+
+/* behaviour.md 9.4: the last heartbeat counts for some intervals, then checks fail; one more for where they fall. */
+static rp_time_ns silence_limit(const struct check_pod *pod)
+{
+    return (RP_HEARTBEAT_INTERVALS + (rp_time_ns)pod->config->unhealthy_threshold + 1) *
+           pod->config->health_check_interval_ns;
+}
+
+/* Of heartbeats without a MAC no observation tells that they came. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->error == 0 || check_traits(pod)->heartbeat_auth != RP_HEARTBEAT_SIGNED ||
+        rp_node_lists(sim_pod_node(pod->pod), seen->peer_id) != RP_PEER_HEALTHY) {
+        return;
+    }
+    struct members *members = pod->life_state[CHECK_MEMBERS];
+    struct silence *silence = rp_table_get(&members->silences, seen->peer_id);
+    if (silence == NULL) {
+        silence =
+            check_record(&members->silences, &pod->memory.alloc, seen->peer_id, sizeof *silence);
+        silence->since_ns = check_clock(pod);
+    }
+    rp_time_ns silent_ns = check_clock(pod) - silence->since_ns;
+    if (silent_ns > silence_limit(pod)) {
+        check_violate(pod, SIM_PROP_LISTS_MEMBERS, "heartbeat/silent",
+                      "%.*s has been silent for %llu s, and counts as healthy",
+                      CHECK_TEXT(seen->peer_id), (unsigned long long)(silent_ns / RP_NS_PER_S));
+    }
+}
+
+/* ---- Goodbyes --------------------------------------------------------------------------------- */
+
 static bool is_goodbye(const struct rp_observation *seen)
 {
     return rp_view_equal(seen->code, rp_view_text("leave")) &&
@@ -45,6 +93,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
+    end_silence(pod, seen);
     if (is_goodbye(seen)) {
         struct members *members = pod->life_state[CHECK_MEMBERS];
         struct goodbye *goodbye =
@@ -74,6 +123,8 @@ static bool has_left(const struct check_pod *leader, const struct check_pod *pod
            rp_table_get(&said->nonces, rp_view_make(goodbye->nonce, RP_NONCE_HEX)) != NULL;
 }
 
+/* ---- At rest ---------------------------------------------------------------------------------- */
+
 static bool is_there(struct check_pod *pod, struct check_pod *other)
 {
     return sim_pod_state(other->pod) == SIM_POD_UP && check_manifest_of(other) != NULL &&
@@ -96,6 +147,9 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/namesake",
                       "%.*s runs, and its name stands for another pod in the list of members",
                       CHECK_TEXT(sim_pod_name(other->pod)));
+    } else if (state != RP_PEER_HEALTHY && is_there(pod, other)) {
+        check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
+                      "%.*s runs, and does not count as healthy", CHECK_TEXT(id));
     } else if (is_listed && has_left(leader, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/listed",
                       "%.*s has left in good order, and is still in the list of members",
@@ -124,6 +178,8 @@ const struct checker checker_members = {
     .life_begins = life_begins,
     .on =
         {
+            [RP_SEE_PEER] = end_silence,
+            [RP_SEE_HEARTBEAT] = on_heartbeat,
             [RP_SEE_SIGNED] = on_signed,
             [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
         },

@@ -565,6 +565,20 @@ static void begin_stop(struct sim_pod *pod)
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));
 }
 
+static void begin_grace(struct sim_pod *pod, rp_time_ns grace_ns)
+{
+    struct sim_world *world = pod->world;
+    pod->state = SIM_POD_STOPPING;
+    pod->grace_ns = grace_ns;
+    sim_reach_fault(sim_world_reach(world), "stop");
+    sim_pod_mark(pod, "stop", rp_view_text(""));
+    pod->grace_event =
+        sim_event_queue_add(world->queue, sim_event_queue_now(world->queue) + grace_ns,
+                            SIM_EVENT_POD, on_grace_over, pod, pod->number);
+    note_state(pod);
+    world->check->stop_begins(pod->checked);
+}
+
 void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wait *wait)
 {
     struct sim_world *world = pod->world;
@@ -578,18 +592,9 @@ void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wai
     if (wait != NULL) {
         add_wait(pod, wait);
     }
-    if (pod->state == SIM_POD_STOPPING) {
-        return;
+    if (pod->state != SIM_POD_STOPPING) { /* else the node is told again, within the first grace */
+        begin_grace(pod, grace_ns);
     }
-    pod->state = SIM_POD_STOPPING;
-    pod->grace_ns = grace_ns;
-    sim_reach_fault(sim_world_reach(pod->world), "stop");
-    sim_pod_mark(pod, "stop", rp_view_text(""));
-    pod->grace_event =
-        sim_event_queue_add(world->queue, sim_event_queue_now(world->queue) + grace_ns,
-                            SIM_EVENT_POD, on_grace_over, pod, pod->number);
-    note_state(pod);
-    world->check->stop_begins(pod->checked);
     if (!pod->is_frozen) { /* else it hears of it when it thaws */
         begin_stop(pod);
     }

@@ -244,6 +244,23 @@ static void running_node_is_not_listed(struct sim_world *world)
     story_rest(world);
 }
 
+static void running_node_counts_as_dead(struct sim_world *world)
+{
+    story_all_ready(world);
+    world->pods[READER].node.odd_id = "reader-2";
+    world->pods[READER].node.odd_state = RP_PEER_DEAD;
+    story_rest(world);
+}
+
+static void silent_node_counts_as_healthy(struct sim_world *world)
+{
+    struct rp_observation seen = {
+        .kind = RP_SEE_HEARTBEAT, .error = RP_ERR_TIMEOUT, .peer_id = rp_view_text("reader-2")};
+    fake_see(world, READER, &seen);
+    fake_pass(world, 36 * RP_NS_PER_S);
+    fake_see(world, READER, &seen);
+}
+
 static void departed_node_is_listed(struct sim_world *world)
 {
     story_all_ready(world);
@@ -255,6 +272,8 @@ static void departed_node_is_listed(struct sim_world *world)
 
 const struct bad_story bad_of_state[] = {
     {"running node is not listed", SIM_PROP_LISTS_MEMBERS, running_node_is_not_listed},
+    {"running node counts as dead", SIM_PROP_LISTS_MEMBERS, running_node_counts_as_dead},
+    {"silent node counts as healthy", SIM_PROP_LISTS_MEMBERS, silent_node_counts_as_healthy},
     {"departed node is listed", SIM_PROP_LISTS_MEMBERS, departed_node_is_listed},
     {"negative size", SIM_PROP_MANIFEST_CLEAN, negative_size},
     {"hash that is none", SIM_PROP_MANIFEST_CLEAN, hash_that_is_none},

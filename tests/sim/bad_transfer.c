@@ -300,6 +300,18 @@ static void started_without_a_secret(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
 }
 
+static void started_with_a_blank_secret(struct sim_world *world)
+{
+    memcpy(world->pods[READER].secret, " \t", sizeof " \t");
+    fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
+}
+
+static void started_though_clustering_is_off(struct sim_world *world)
+{
+    world->pods[READER].config.is_enabled = false;
+    fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
+}
+
 static void deaf_after_a_refusal(struct sim_world *world)
 {
     story_all_ready(world);
@@ -341,6 +353,8 @@ const struct bad_story bad_of_transfers[] = {
     {"resumed from nothing", SIM_PROP_STAGING_DISCIPLINE, resumed_from_nothing},
     {"resumed beyond what is staged", SIM_PROP_STAGING_DISCIPLINE, resumed_beyond_what_is_staged},
     {"started without a secret", SIM_PROP_FAIL_CLOSED_START, started_without_a_secret},
+    {"started with a blank secret", SIM_PROP_FAIL_CLOSED_START, started_with_a_blank_secret},
+    {"started with clustering off", SIM_PROP_FAIL_CLOSED_START, started_though_clustering_is_off},
     {"deaf after a refusal", SIM_PROP_STAYS_AVAILABLE, deaf_after_a_refusal},
 };
 const size_t bad_of_transfers_count = sizeof bad_of_transfers / sizeof bad_of_transfers[0];

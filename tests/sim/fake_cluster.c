@@ -21,7 +21,7 @@ struct sim_reach *sim_world_reach(struct sim_world *world)
 
 const struct sim_world_spec *sim_world_spec(const struct sim_world *world)
 {
-    static const struct sim_world_spec QUICK;
+    static const struct sim_world_spec QUICK = {.cluster.has_clustering_license = true};
     (void)world;
     return &QUICK;
 }
@@ -417,6 +417,8 @@ static void pod_make(struct sim_world *world, int number)
     pod->wall_s = FAKE_WALL_S;
     memcpy(pod->secret, "secret", sizeof "secret");
     pod->config.shared_secret = pod->secret;
+    pod->config.is_enabled = true;
+    pod->config.unhealthy_threshold = 3;
     pod->config.is_replication_enabled = true;
     pod->config.is_replication_catchup_enabled = true;
     pod->config.replication_retry_max_attempts = 3;

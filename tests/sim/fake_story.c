@@ -237,9 +237,14 @@ void story_rest(struct sim_world *world)
 
 void story_stop(struct sim_world *world, int number, rp_time_ns duration_ns)
 {
-    struct sim_pod *pod = &world->pods[number];
-    SIM_CHECK_PORT.stop_begins(pod->checked);
+    SIM_CHECK_PORT.stop_begins(world->pods[number].checked);
     fake_see_value(world, number, RP_SEE_STOP_BEGIN, 0, 0);
+    story_end_stop(world, number, duration_ns);
+}
+
+void story_end_stop(struct sim_world *world, int number, rp_time_ns duration_ns)
+{
+    struct sim_pod *pod = &world->pods[number];
     fake_see_value(world, number, RP_SEE_READY, 0, 0);
     fake_pass(world, duration_ns);
     fake_see_value(world, number, RP_SEE_STOPPED, 0, 0);

@@ -60,6 +60,8 @@ void story_receive(struct sim_world *world, int pod, uint64_t conn, size_t lengt
 void story_rest(struct sim_world *world);
 /* An orderly stop that takes so long. */
 void story_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
+/* Likewise, of one that has begun. */
+void story_end_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
 void story_crash(struct sim_world *world, int number);
 void story_stop_all(struct sim_world *world);
 /* Leaves a staging object on the disk. */

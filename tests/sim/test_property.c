@@ -427,7 +427,7 @@ static void flush_not_registered(struct sim_world *world)
 static void flush_dropped_by_the_stop(struct sim_world *world)
 {
     const struct fake_file *file = story_flush(world, "db/cpu/a");
-    fake_see_value(world, WRITER, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, WRITER, RP_SEE_HANDOVER_END, 0, 0); /* its time is over */
     fake_see_file(world, WRITER, RP_SEE_REGISTER_DONE, file, RP_REGISTER_ABANDONED, 0);
     story_stop(world, WRITER, RP_NS_PER_S);
     fake_life_begins(world, WRITER); /* which should have brought it */
@@ -454,6 +454,32 @@ static void stop_too_long_after_the_handover(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_HANDOVER_END, 0, 0);
     fake_pass(world, RP_STOP_TOTAL_NS + 1);
     sim_checks_end(world->checks);
+}
+
+static void stop_that_does_not_wait_for_a_flush(struct sim_world *world)
+{
+    (void)story_flush(world, "db/cpu/a");
+    story_stop(world, WRITER, RP_NS_PER_MS);
+}
+
+static void stop_that_begins_again(struct sim_world *world)
+{
+    fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
+    story_stop(world, READER, RP_NS_PER_S);
+}
+
+static void handover_too_long(struct sim_world *world)
+{
+    fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, READER, RP_SEE_HANDOVER_BEGIN, 15 * RP_NS_PER_S, 0);
+    fake_pass(world, 20 * RP_NS_PER_S);
+    story_crash(world, READER);
+}
+
+static void timer_that_outlives_the_stop(struct sim_world *world)
+{
+    world->pods[READER].armed_timers = 1;
+    story_stop(world, READER, RP_NS_PER_S);
 }
 
 static void stop_too_long(struct sim_world *world)
@@ -576,6 +602,10 @@ static const struct bad_story bad_of_pulls[] = {
     {"flush dropped by the stop", SIM_PROP_REGISTERS_ALL, flush_dropped_by_the_stop},
     {"flush replaced by a pull", SIM_PROP_REGISTERS_ALL, flush_replaced_by_a_pull},
     {"stop too long after the handover", SIM_PROP_STOPS_IN_TIME, stop_too_long_after_the_handover},
+    {"stop that does not wait", SIM_PROP_REGISTERS_ALL, stop_that_does_not_wait_for_a_flush},
+    {"stop that begins again", SIM_PROP_STOPS_IN_TIME, stop_that_begins_again},
+    {"handover too long", SIM_PROP_STOPS_IN_TIME, handover_too_long},
+    {"timer that outlives the stop", SIM_PROP_NO_LEAKS, timer_that_outlives_the_stop},
     {"stop too long", SIM_PROP_STOPS_IN_TIME, stop_too_long},
     {"stop that never ends", SIM_PROP_STOPS_IN_TIME, stop_that_never_ends},
     {"connections at rest", SIM_PROP_NO_LEAKS, connections_at_rest},

@@ -177,13 +177,15 @@ static void rewritten_before_it_is_ready(struct sim_world *world)
     story_rest(world);
 }
 
-/* The next life of that disk owes it. */
+/* The time of the stop was over. The next life of that disk owes it. */
 static void flush_left_for_the_next_life(struct sim_world *world)
 {
     const struct fake_file *file = story_flush(world, "db/cpu/a");
     fake_see_value(world, WRITER, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, WRITER, RP_SEE_HANDOVER_BEGIN, RP_NS_PER_S, 0);
     fake_pass(world, RP_REGISTRAR_DRAIN_NS);
     fake_see_file(world, WRITER, RP_SEE_REGISTER_DONE, file, RP_REGISTER_ABANDONED, 0);
+    fake_see_value(world, WRITER, RP_SEE_HANDOVER_END, 0, 0);
     fake_see_value(world, WRITER, RP_SEE_STOPPED, 0, 0);
     SIM_CHECK_PORT.life_ends(world->pods[WRITER].checked, false);
     world->pods[WRITER].state = SIM_POD_DOWN;
@@ -287,14 +289,14 @@ static void stopped_in_the_middle(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
     fake_see_peer(world, READER, RP_SEE_FETCH_END, file, "writer-1", RP_FETCH_CANCELLED);
     story_pull_end(world, READER, file, RP_PULL_CANCELLED, 1);
-    story_stop(world, READER, RP_NS_PER_S);
+    story_end_stop(world, READER, RP_NS_PER_S);
     fake_see_value(world, WRITER, RP_SEE_STOP_BEGIN, 0, 0);
     fake_see_file(world, WRITER, RP_SEE_SERVE_END, file, 100, 1);
     const struct fake_file *last = story_flush(world, "db/cpu/b");
     fake_commit(world, last);
     fake_see_file(world, WRITER, RP_SEE_REGISTER_DONE, last, RP_REGISTER_DONE, 0);
     story_pull(world, OTHER, last);
-    story_stop(world, WRITER, RP_NS_PER_S);
+    story_end_stop(world, WRITER, RP_NS_PER_S);
     story_become_ready(world, OTHER);
     story_rest(world);
 }
