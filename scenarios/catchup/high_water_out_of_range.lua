@@ -1,0 +1,25 @@
+-- The high-water mark of catch-up is a share of the queue. Taken as it is, a mark of nothing would pause the walk for
+-- ever, and one above the queue would never pause it. Whatever is no share counts as the default.
+local marks = { 0, -1, 1, 7, 0 / 0, 0.001 }
+
+return {
+  name = "catchup-high-water-out-of-range",
+  about = "With a high-water mark that is no share of the queue, catch-up ends and does not overrun the queue.",
+  params = { files = 30, queue = 5 },
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    c:flush{ files = c.params.files, bytes = "1KiB" }
+    c:settle("1m")
+    for _, mark in ipairs(marks) do
+      local reader = c:add{
+        config = { replication_queue_size = c.params.queue, replication_catchup_queue_high_water = mark },
+      }
+      c:wait(function() return reader:ready() end, "1m", "catch-up ends with a mark of " .. mark)
+      local status = reader:status()
+      c:check(status.enqueued + status.skipped_local == status.entries_walked,
+              "catch-up overran the queue with a mark of " .. mark)
+    end
+  end,
+}

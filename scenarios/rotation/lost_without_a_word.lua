@@ -1,0 +1,25 @@
+-- The machine of a reader loses its power, so nobody hears a goodbye. Only its silence tells the others, and as long as
+-- they take it for healthy, pulls may wait for it. When it is back, its first heartbeats undo that verdict; so do those
+-- of a node that was only cut off, and does not join again.
+return {
+  name = "rotation-lost-without-a-word",
+  about = "A silent node counts as unhealthy and then as dead, and as healthy again when it is heard.",
+  cluster = { writers = 1, readers = 4 },
+  closing = "short",
+
+  run = function(c)
+    local writer, lost, cut_off = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    local function count_as(state)
+      return function() return writer:members()[lost.id] == state and writer:members()[cut_off.id] == state end
+    end
+    c:flush{}
+    c:sleep("10s")
+    lost:kill{ host = true }
+    c.net:isolate(cut_off)
+    c:wait(count_as("unhealthy"), "45s", "both count as unhealthy")
+    c:wait(count_as("dead"), "20s", "both count as dead")
+    c.net:heal()
+    lost:start{}
+    c:wait(count_as("healthy"), "20s", "both count as healthy again")
+  end,
+}

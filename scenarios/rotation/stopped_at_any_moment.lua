@@ -1,0 +1,37 @@
+-- A pod is deleted again and again, each time a little later after its start: while it joins, waits for its barrier,
+-- walks, pulls, pauses between attempts, and keeps deleted files for their grace. Files come and go meanwhile, and its
+-- line is slow, so commits reach it in every step of the stop. An impatient operator repeats each order.
+-- Whatever was under way must end with the stop, and nothing new may begin.
+return {
+  name = "rotation-stopped-at-any-moment",
+  about = "A node is told twice to stop, at many moments of its start and under load: it ends in time and leaves "
+    .. "nothing running.",
+  params = { lives = 16, step = 0.06 },
+  cluster = { writers = 2, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    local reader = c:node("reader-1")
+    c.net:link(reader, "all", { latency = "20ms" })
+    local is_over = false
+    c:go(function()
+      while not is_over do
+        local path = c:flush{ bytes = "1KiB" }[1]
+        c:sleep("30ms..90ms")
+        c:delete(path)
+      end
+    end)
+
+    for life = 1, c.params.lives do
+      c:go(function() reader:stop{} end)
+      c:sleep("0ms..100ms")
+      reader:stop{}
+      reader:disk{ full = life % 3 == 0 }
+      reader:start{}
+      c:sleep(life * c.params.step)
+    end
+    is_over = true
+    reader:disk{}
+    c:settle("2m")
+  end,
+}
