@@ -6,6 +6,11 @@
 #define NAME_BYTES_MAX      255
 #define FULL_NAME_BYTES_MAX 4095
 
+static bool is_pair_at(struct rp_view path, size_t at)
+{
+    return path.bytes[at] == '.' && at + 1 < path.length_bytes && path.bytes[at + 1] == '.';
+}
+
 /* behaviour.md 8: one leading '/' off, every ".." becomes "_", then NULs are dropped; the order
  * lets a dropped NUL bring a ".." back. */
 static int map_bytes(struct rp_view path, struct rp_buffer *mapped)
@@ -13,14 +18,18 @@ static int map_bytes(struct rp_view path, struct rp_buffer *mapped)
     size_t at = path.length_bytes > 0 && path.bytes[0] == '/' ? 1 : 0;
     int error = 0;
     while (error == 0 && at < path.length_bytes) {
-        bool is_pair =
-            path.bytes[at] == '.' && at + 1 < path.length_bytes && path.bytes[at + 1] == '.';
-        if (is_pair) {
-            error = rp_buffer_append_byte(mapped, '_');
-        } else if (path.bytes[at] != 0) {
-            error = rp_buffer_append_byte(mapped, path.bytes[at]);
+        size_t start = at;
+        while (at < path.length_bytes && path.bytes[at] != 0 && !is_pair_at(path, at)) {
+            at += 1;
         }
-        at += is_pair ? 2 : 1;
+        if (at > start) {
+            error = rp_buffer_append(mapped, rp_view_make(path.bytes + start, at - start));
+        } else if (path.bytes[at] == 0) {
+            at += 1;
+        } else {
+            error = rp_buffer_append_byte(mapped, '_');
+            at += 2;
+        }
     }
     return error;
 }
