@@ -58,8 +58,10 @@ if(REPLISIM_FUZZ)
         message(FATAL_ERROR "REPLISIM_FUZZ needs clang, which has libFuzzer: -DCMAKE_C_COMPILER=clang")
     endif()
     target_compile_options(replisim_options INTERFACE
-        -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
-        -fno-omit-frame-pointer)
+        -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
+    # Edges, the depth of the stack and compared strings guide the fuzzer. To trace compared numbers as well takes
+    # half of all time, and most of them are the addresses that the sanitizers check.
+    set(replisim_guide_options -fsanitize=fuzzer-no-link -fno-sanitize-coverage=trace-cmp,indirect-calls)
     target_link_options(replisim_options INTERFACE -fsanitize=address,undefined)
 endif()
 
@@ -73,7 +75,7 @@ endforeach()
 function(replisim_room name)
     cmake_parse_arguments(ROOM "" "" "DEPENDS;PRIVATE;SOURCES" ${ARGN})
     add_library(${name} STATIC ${ROOM_SOURCES})
-    target_compile_options(${name} PRIVATE ${replisim_path_options})
+    target_compile_options(${name} PRIVATE ${replisim_path_options} ${replisim_guide_options})
     target_link_libraries(${name} PUBLIC replisim_options ${ROOM_DEPENDS} PRIVATE ${ROOM_PRIVATE})
 endfunction()
 

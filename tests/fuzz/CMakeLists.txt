@@ -3,6 +3,34 @@
 set(fuzz_targets api auth cluster command config fetch_client fetch_server forward frame http json message path
     raft_message snapshot)
 add_custom_target(fuzz_targets)
+
+function(replisim_link_fuzzer target)
+    set(quarantine_mb 4)
+    set(entropic 1)
+    # Only the libraries guide the fuzzer, and the grammars of the targets that run a whole cluster.
+    if(target MATCHES "^(api|cluster)$")
+        target_compile_options(fuzz_${target} PRIVATE ${replisim_guide_options})
+        set(quarantine_mb 64)
+    elseif(target MATCHES "^(empty|frame|path)$")
+        set(quarantine_mb 1)
+    endif()
+    # This schedule searches a list for each feature of an execution, and these targets have thousands.
+    if(target MATCHES "^(api|cluster|command|forward)$")
+        set(entropic 0)
+    endif()
+    target_sources(fuzz_${target} PRIVATE engine.c)
+    target_compile_definitions(fuzz_${target} PRIVATE
+        FUZZ_QUARANTINE_MB="${quarantine_mb}" FUZZ_ENTROPIC="${entropic}")
+    target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
+endfunction()
+
+if(REPLISIM_FUZZ)
+    add_executable(fuzz_empty empty.c)
+    target_link_libraries(fuzz_empty PRIVATE replisim_protocol)
+    target_compile_options(fuzz_empty PRIVATE ${replisim_guide_options})
+    replisim_link_fuzzer(empty)
+endif()
+
 foreach(target ${fuzz_targets})
     set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${target})
     add_executable(fuzz_${target} fuzz_${target}.c)
@@ -18,7 +46,7 @@ foreach(target ${fuzz_targets})
         target_link_libraries(fuzz_${target} PRIVATE replisim_script)
     endif()
     if(REPLISIM_FUZZ)
-        target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
+        replisim_link_fuzzer(${target})
         add_test(NAME fuzz.${target} COMMAND fuzz_${target} -runs=0 ${corpus})
     else()
         target_sources(fuzz_${target} PRIVATE replay_main.c)

@@ -15,6 +15,7 @@
 #define MANY_MAX          48
 #define FEW_FILES         16 /* are looked at after every command, more at the end */
 #define COMMAND_BYTES_MAX ((size_t)1 << 20)
+#define USUAL_BYTES_MAX   1536 /* of the encoded commands together */
 
 /* One manifest and what its callbacks have told. */
 struct member {
@@ -360,6 +361,29 @@ static int take_command(struct fuzz_input *input, struct rp_buffer *out)
     case 8: return take_many(input, out);
     default: return rp_buffer_append(out, fuzz_view(input, 255));
     }
+}
+
+/* Leaves out the commands that go beyond the usual: five bytes of input can be 48 files. */
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    struct fuzz_input input = fuzz_input_of(data, size);
+    struct fuzz_memory memory;
+    struct rp_buffer command;
+    size_t left_bytes = USUAL_BYTES_MAX;
+    fuzz_memory_init(&memory);
+    (void)fuzz_byte(&input); /* the release */
+    size_t kept_size = size - fuzz_left(&input);
+    for (int step = 0; step < STEP_MAX && fuzz_left(&input) > 0; step++) {
+        const uint8_t *begin = input.at;
+        rp_buffer_init(&command, &memory.alloc, left_bytes);
+        if (take_command(&input, &command) == 0) {
+            left_bytes -= command.length_bytes;
+            memmove(data + kept_size, begin, (size_t)(input.at - begin));
+            kept_size += (size_t)(input.at - begin);
+        }
+        rp_buffer_clear(&command);
+    }
+    return kept_size;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

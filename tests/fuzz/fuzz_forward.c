@@ -10,10 +10,11 @@
 #include "protocol/wire/nonce_cache.h"
 #include "tests/fuzz/input.h"
 
-#define STEP_MAX       200
-#define REQUEST_MAX    16
-#define PIPE_BYTES_MAX ((size_t)1 << 22)
-#define NOW_UNIX_S     1700000000
+#define STEP_MAX        200
+#define REQUEST_MAX     16
+#define PIPE_BYTES_MAX  ((size_t)1 << 22)
+#define NOW_UNIX_S      1700000000
+#define USUAL_BYTES_MAX 128
 
 struct request {
     bool is_accepted, is_applied;
@@ -498,6 +499,11 @@ static void world_clear(struct world *world)
     rp_buffer_clear(&world->upward);
     rp_buffer_clear(&world->downward);
     rp_arena_clear(&world->arena);
+}
+
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -5,7 +5,8 @@
 #include "protocol/limits.h"
 #include "tests/fuzz/input.h"
 
-#define PREFIX_BYTES 4
+#define PREFIX_BYTES    4
+#define USUAL_BYTES_MAX 96
 
 /* The rules once more, over all bytes at once. */
 struct model {
@@ -70,6 +71,11 @@ static bool give_piece(struct rp_frame_reader *reader, struct fuzz_memory *memor
     }
     rp_block_release(chunk.block);
     return progress == RP_FRAME_NEED_MORE;
+}
+
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

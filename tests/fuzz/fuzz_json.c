@@ -9,6 +9,7 @@
 
 #define WHOLE_BYTES_MAX ((size_t)1 << 24)
 #define NESTING_MAX     200
+#define USUAL_BYTES_MAX 384
 
 /* ---- Against Jansson ------------------------------------------------------------------------- */
 
@@ -311,6 +312,11 @@ static void check_time(struct fuzz_memory *memory, struct rp_view text)
         RP_ASSERT(first.offset_s == second.offset_s);
     }
     rp_buffer_clear(&written);
+}
+
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -10,6 +10,7 @@
 /* A list of nodes makes the most of its bytes: a struct for each `{},`. */
 #define MEMORY_FACTOR      ((size_t)80)
 #define MEMORY_FIXED_BYTES ((size_t)16384)
+#define USUAL_BYTES_MAX    448
 
 static const uint8_t TYPES[] = {
     RP_MSG_FETCH_FILE,    RP_MSG_FETCH_FILE_ACK, RP_MSG_FORWARD_APPLY,  RP_MSG_FORWARD_APPLY_ACK,
@@ -89,6 +90,11 @@ static void check_error(int error, uint8_t type, enum rp_release release, struct
         RP_ASSERT(error == 0 || error == RP_ERR_SYNTAX || error == RP_ERR_TYPE ||
                   error == RP_ERR_TIME || error == RP_ERR_BASE64);
     }
+}
+
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -9,6 +9,7 @@
 #define SEGMENT_MAX     4096
 #define WHOLE_BYTES_MAX ((size_t)1 << 20)
 #define ROOT_BYTES      20
+#define USUAL_BYTES_MAX 24
 
 /* ---- The canonical form once more ------------------------------------------------------------ */
 
@@ -39,7 +40,8 @@ static void add_segment(struct segments *segments, struct rp_view segment, bool 
 
 static void plain_clean(struct rp_view path, struct rp_buffer *out)
 {
-    struct segments segments = {.count = 0};
+    struct segments segments;
+    segments.count = 0;
     bool is_rooted = path.length_bytes > 0 && path.bytes[0] == '/';
     size_t start = 0;
     for (size_t at = 0; at <= path.length_bytes && path.length_bytes > 0; at++) {
@@ -80,19 +82,14 @@ static bool has_up_segment(struct rp_view path, bool with_backslash)
     return false;
 }
 
-static void check_clean(struct fuzz_memory *memory, struct rp_view path, struct rp_buffer *clean)
+static void check_clean(struct rp_view path, struct rp_buffer *clean, struct rp_buffer *other)
 {
-    struct rp_buffer model;
-    struct rp_buffer again;
-    rp_buffer_init(&model, &memory->alloc, WHOLE_BYTES_MAX);
-    rp_buffer_init(&again, &memory->alloc, WHOLE_BYTES_MAX);
     RP_ASSERT(rp_path_clean(path, clean) == 0);
-    plain_clean(path, &model);
-    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(&model)));
-    RP_ASSERT(rp_path_clean(rp_buffer_view(clean), &again) == 0);
-    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(&again)));
-    rp_buffer_clear(&model);
-    rp_buffer_clear(&again);
+    plain_clean(path, other);
+    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)));
+    rp_buffer_reset(other);
+    RP_ASSERT(rp_path_clean(rp_buffer_view(clean), other) == 0);
+    RP_ASSERT(rp_view_equal(rp_buffer_view(clean), rp_buffer_view(other)));
 }
 
 /* behaviour.md 5.2, the order of the refusals included. */
@@ -150,52 +147,68 @@ static void check_admission(const struct rp_traits *traits, struct rp_view path)
 
 /* ---- Names in the store ---------------------------------------------------------------------- */
 
-static void check_name(struct fuzz_memory *memory, const struct rp_traits *traits,
-                       struct rp_view path)
+/* What a store that maps or checks names has taken. `clean` is left as that name. */
+static void check_taken_name(struct rp_view name, struct rp_buffer *clean)
 {
-    struct rp_buffer name;
-    struct rp_buffer clean;
+    rp_buffer_reset(clean);
+    RP_ASSERT(rp_path_clean(name, clean) == 0);
+    RP_ASSERT(rp_view_equal(name, rp_buffer_view(clean)));
+    RP_ASSERT(rp_path_sanitise(name) == RP_PATH_OK && !is_text(name, "."));
+    RP_ASSERT(ROOT_BYTES + 1 + name.length_bytes < RP_PATH_BYTES_MAX);
+}
+
+/* Releases mostly give the same name, which is judged once: `judged` is the last that passed. */
+static void check_name(const struct rp_traits *traits, struct rp_view path, struct rp_buffer *name,
+                       struct rp_buffer *judged)
+{
     bool is_refused = false;
-    rp_buffer_init(&name, &memory->alloc, WHOLE_BYTES_MAX);
-    rp_buffer_init(&clean, &memory->alloc, WHOLE_BYTES_MAX);
-    RP_ASSERT(rp_path_stored_name(traits, path, ROOT_BYTES, &name, &is_refused) == 0);
-    struct rp_view view = rp_buffer_view(&name);
+    rp_buffer_reset(name);
+    RP_ASSERT(rp_path_stored_name(traits, path, ROOT_BYTES, name, &is_refused) == 0);
+    struct rp_view view = rp_buffer_view(name);
+    bool is_judged = view.length_bytes > 0 && rp_view_equal(view, rp_buffer_view(judged));
     if (traits->store_names == RP_STORE_NAMES_EXACT) {
         /* Exact, hence injective: two paths never share a name. */
         RP_ASSERT(rp_view_equal(view, path));
         RP_ASSERT(is_refused == (path.length_bytes == 0));
-    } else if (!is_refused) {
-        RP_ASSERT(rp_path_clean(view, &clean) == 0);
-        RP_ASSERT(rp_view_equal(view, rp_buffer_view(&clean)));
-        RP_ASSERT(rp_path_sanitise(view) == RP_PATH_OK && !is_text(view, "."));
-        RP_ASSERT(ROOT_BYTES + 1 + view.length_bytes < RP_PATH_BYTES_MAX);
+    } else if (!is_refused && !is_judged) {
+        check_taken_name(view, judged);
     }
-    rp_buffer_clear(&name);
-    rp_buffer_clear(&clean);
+}
+
+static void check_releases(struct rp_view path, struct rp_buffer *name, struct rp_buffer *judged)
+{
+    rp_buffer_reset(judged);
+    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
+        const struct rp_traits *traits = rp_release_traits((enum rp_release)release);
+        check_admission(traits, path);
+        RP_ASSERT(rp_path_verdict_name(rp_path_fetchable(traits, path)) != NULL);
+        check_name(traits, path, name, judged);
+    }
+}
+
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = fuzz_input_of(data, size);
+    struct rp_view path = fuzz_rest(&input);
     struct fuzz_memory memory;
     struct rp_buffer clean;
+    struct rp_buffer other;
     fuzz_memory_init(&memory);
-    struct rp_chunk chunk = fuzz_chunk(&memory, fuzz_rest(&input));
-    struct rp_view path = rp_chunk_view(chunk);
     rp_buffer_init(&clean, &memory.alloc, WHOLE_BYTES_MAX);
+    rp_buffer_init(&other, &memory.alloc, WHOLE_BYTES_MAX);
     if (path.length_bytes < SEGMENT_MAX) {
-        check_clean(&memory, path, &clean);
+        check_clean(path, &clean, &other);
         check_sanitiser(path, rp_buffer_view(&clean));
         check_refusal_text(&memory, path);
     }
-    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
-        const struct rp_traits *traits = rp_release_traits((enum rp_release)release);
-        check_admission(traits, path);
-        RP_ASSERT(rp_path_verdict_name(rp_path_fetchable(traits, path)) != NULL);
-        check_name(&memory, traits, path);
-    }
+    check_releases(path, &clean, &other);
     rp_buffer_clear(&clean);
-    rp_block_release(chunk.block);
+    rp_buffer_clear(&other);
     fuzz_memory_check(&memory);
     return 0;
 }

@@ -20,6 +20,21 @@
 /* libFuzzer's entry, or that of replay_main.c. Always 0. */
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
+/* Makes an input that is dear to run a cheap one, in place, and gives its new size; others stay as they are. Most
+ * mutants are made of such inputs (engine.c). A target whose inputs differ much in cost defines it. */
+size_t fuzz_shorten(uint8_t *data, size_t size);
+
+/* Keeps both ends: the choices stand at the front, and what was opened is closed at the back. */
+static inline size_t fuzz_cut_middle(uint8_t *data, size_t size, size_t size_max)
+{
+    if (size <= size_max) {
+        return size;
+    }
+    size_t tail_bytes = size_max / 4;
+    memmove(data + size_max - tail_bytes, data + size - tail_bytes, tail_bytes);
+    return size_max;
+}
+
 /* ---- Choices --------------------------------------------------------------------------------- */
 
 struct fuzz_input {
