@@ -327,10 +327,19 @@ static enum rp_announce_result announce(struct rp_node *node, const struct rp_fi
     return RP_ANNOUNCE_DUPLICATE;
 }
 
-static void offer(struct rp_node *node, const struct rp_file_entry *entry)
+/* The file may have been written anew since its page was made. Nobody has the former version any more, so its pull
+ * would fail, and keep the node unready until the next rescan. */
+static const struct rp_file_entry *version_to_offer(const struct rp_node *node,
+                                                    const struct rp_file_entry *listed)
+{
+    const struct rp_file_entry *present = rp_manifest_file(node->manifest, listed->path);
+    return present != NULL && node->traits->dedup == RP_DEDUP_VERSION ? present : listed;
+}
+
+static void offer(struct rp_node *node, const struct rp_file_entry *listed)
 {
     struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_OFFERED};
-    (void)rp_file_entry_retain(entry);
+    const struct rp_file_entry *entry = rp_file_entry_retain(version_to_offer(node, listed));
     event.result = announce(node, entry);
     step(node, &event);
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
