@@ -161,8 +161,6 @@ enum rp_pull_try {
     RP_TRY_CANCELLED,  /* by DO_CANCEL or stop */
     RP_TRY_OBSOLETE    /* rp_puller_may_publish said no; staging object removed already */
 };
-/* So many wrong checksums end an attempt. */
-uint32_t rp_pull_mismatches_max(const struct rp_traits *traits);
 /* Answers DO_FETCH. */
 void rp_puller_fetched(struct rp_puller *puller, uint32_t worker, enum rp_pull_try result,
                        rp_time_ns now_ns);

@@ -49,11 +49,6 @@ static struct mismatch_rule mismatch_rule(const struct rp_traits *traits)
     return RULES[traits->after_mismatch];
 }
 
-uint32_t rp_pull_mismatches_max(const struct rp_traits *traits)
-{
-    return mismatch_rule(traits).count_max;
-}
-
 bool rp_puller_hears_deletions(const struct rp_puller *puller)
 {
     return puller->traits->pull_membership == RP_PULL_MEMBERSHIP_HEARD;

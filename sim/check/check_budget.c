@@ -8,6 +8,13 @@
 struct budget {
     uint64_t walk_entries, walk_offered, walk_registered;
     rp_time_ns walk_began_ns;
+    uint64_t page_count, cheapest_page_bytes;
+};
+
+/* State for the cluster: a walk has just asked for its next page. */
+struct page_turn {
+    struct check_pod *pod; /* NULL: none has */
+    uint64_t asked_bytes;  /* by all nodes, until then */
 };
 
 /* ---- Memory ----------------------------------------------------------------------------------- */
@@ -28,6 +35,50 @@ void check_budget_allocated(struct check_pod *pod, size_t size_bytes)
         check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
                       "the node allocates %zu bytes, and its peer has sent %llu", size_bytes,
                       (unsigned long long)pod->life.received_bytes);
+    }
+}
+
+/* ---- Pages of the walk ------------------------------------------------------------------------ */
+
+/* Computing takes no virtual time, so a walk that goes through the whole manifest for each page shows only by the
+ * memory for its copy. What a page costs is counted until its first announcement, or the next call into any node.
+ * Tables grow at some pages, so the cheapest one is judged. */
+#define PAGES_JUDGED_MIN 3
+
+static void begin_page(struct check_pod *pod)
+{
+    struct page_turn *turn = pod->checks->state[CHECK_BUDGET];
+    *turn = (struct page_turn){pod, sim_world_asked_bytes(pod->checks->world)};
+}
+
+static void end_page(struct sim_checks *checks)
+{
+    struct page_turn *turn = checks->state[CHECK_BUDGET];
+    if (turn->pod == NULL) {
+        return;
+    }
+    struct budget *budget = turn->pod->life_state[CHECK_BUDGET];
+    uint64_t cost_bytes = sim_world_asked_bytes(checks->world) - turn->asked_bytes;
+    if (budget->page_count == 0 || cost_bytes < budget->cheapest_page_bytes) {
+        budget->cheapest_page_bytes = cost_bytes;
+    }
+    budget->page_count += 1;
+    turn->pod = NULL;
+}
+
+/* Older releases list the whole manifest, as the reference does. */
+static void check_pages(struct check_pod *pod)
+{
+    const struct budget *budget = pod->life_state[CHECK_BUDGET];
+    bool is_judged = check_traits(pod)->walk_pages == RP_WALK_TO_THE_END &&
+                     budget->page_count >= PAGES_JUDGED_MIN &&
+                     budget->walk_entries > RP_WALK_PAGE_MAX;
+    if (is_judged && budget->cheapest_page_bytes >= budget->walk_entries * sizeof(void *)) {
+        check_violate(pod, SIM_PROP_STEP_BUDGET, "walk/pages",
+                      "each page of catch-up takes %llu bytes or more, as a list of all %llu "
+                      "entries does",
+                      (unsigned long long)budget->cheapest_page_bytes,
+                      (unsigned long long)budget->walk_entries);
     }
 }
 
@@ -59,6 +110,7 @@ void check_budget_received(struct check_pod *pod, size_t length_bytes)
 
 void check_budget_step(struct check_pod *pod, rp_time_ns now_ns)
 {
+    end_page(pod->checks);
     if (now_ns >= pod->life.window_end_ns) {
         check_window(pod);
         pod->life.window_end_ns = now_ns + RP_NS_PER_S;
@@ -83,6 +135,7 @@ static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen
             (unsigned long long)budget->walk_offered, (unsigned long long)budget->walk_entries,
             (unsigned long long)bound);
     }
+    check_pages(pod);
 }
 
 static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
@@ -91,12 +144,20 @@ static void on_walk_begin(struct check_pod *pod, const struct rp_observation *se
     budget->walk_entries = seen->value2;
     budget->walk_offered = budget->walk_registered = 0;
     budget->walk_began_ns = check_clock(pod);
+    begin_page(pod);
 }
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct budget *budget = pod->life_state[CHECK_BUDGET];
-    budget->walk_offered += seen->value2 == RP_ANNOUNCE_WALK;
+    if (seen->value2 != RP_ANNOUNCE_WALK) {
+        return;
+    }
+    end_page(pod->checks);
+    budget->walk_offered += 1;
+    if (budget->walk_offered % RP_WALK_PAGE_MAX == 0) {
+        begin_page(pod);
+    }
 }
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
@@ -108,6 +169,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 
 const struct checker checker_budget = {
     .life_bytes = sizeof(struct budget),
+    .cluster_bytes = sizeof(struct page_turn),
     .on =
         {
             [RP_SEE_WALK_BEGIN] = on_walk_begin,

@@ -155,6 +155,7 @@ struct check_path {
     /* check_queue.c: when the one that waits was accepted, how many pulls had begun, how many
      * waited before it */
     uint64_t begun_before, waiting_before;
+    uint64_t begun_max; /* likewise: its turn has come when so many pulls have begun */
     struct check_pull *pulls;
     bool is_publishing;
     char publish_sha256[RP_SHA256_HEX];

@@ -1,5 +1,5 @@
 /* Announcements and what becomes of them: single-flight, outcome-accounting, retry-budget,
- * mismatch-stops-attempt. */
+ * mismatch-stops-attempt; of transfer-budget and cancel-stops-work, that no pull goes on when nothing is left to fetch. */
 #include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
@@ -137,6 +137,22 @@ static void on_pull_goes_on(struct check_pod *pod, const struct rp_observation *
     pull->is_retry = true;
 }
 
+/* behaviour.md 7.8: nothing is begun for a version that the node's manifest has lost. */
+static void check_wanted(struct check_pod *pod, const struct check_pull *pull, struct rp_view path)
+{
+    if (check_traits(pod)->pull_membership != RP_PULL_MEMBERSHIP_HEARD) {
+        return;
+    }
+    const struct rp_file_entry *entry = check_entry(pod, path);
+    char sha256[RP_SHA256_HEX];
+    copy_hash(sha256, entry == NULL ? rp_view_make(NULL, 0) : entry->sha256);
+    if (entry == NULL || memcmp(pull->sha256, sha256, RP_SHA256_HEX) != 0) {
+        check_violate(pod, SIM_PROP_CANCEL_STOPS_WORK, "pull/obsolete",
+                      "a version of %.*s is downloaded that the manifest does not hold any more",
+                      CHECK_TEXT(path));
+    }
+}
+
 static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value2 > 0) {
@@ -158,6 +174,7 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
     struct check_pull *pull = check_allocate(&pod->memory.alloc, sizeof *pull);
     pull->lsn = seen->lsn;
     copy_hash(pull->sha256, seen->sha256);
+    check_wanted(pod, pull, seen->path);
     pull->began_ns = check_now(pod->checks);
     pull->size_bytes = seen->size_bytes < 0 ? 0 : (uint64_t)seen->size_bytes;
     pull->is_doubtful = check_has_disk_trouble(pod);
@@ -384,6 +401,12 @@ static void check_health(struct check_pod *pod, const struct check_pull *pull,
     }
 }
 
+/* behaviour.md 7.4 */
+static uint32_t mismatch_max(const struct check_pod *pod)
+{
+    return check_traits(pod)->after_mismatch == RP_MISMATCH_ASKS_THREE ? 3 : 1;
+}
+
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (rp_view_equal(seen->peer_id, sim_pod_goes_by(pod->pod))) {
@@ -396,9 +419,14 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     }
     check_reached(pod, SIM_PROP_RETRY_BUDGET);
     check_health(pod, pull, seen);
+    check_wanted(pod, pull, seen->path);
+    if (pull->is_verified && pull->is_published) {
+        check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "dial/after-success",
+                      "%.*s is asked for %.*s, which this download has brought already",
+                      CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));
+    }
     pull->is_verified = false;
-    if (pull->mismatch_count >= rp_pull_mismatches_max(check_traits(pod)) &&
-        seen->value == pull->attempt) {
+    if (pull->mismatch_count >= mismatch_max(pod) && seen->value == pull->attempt) {
         check_violate(pod, SIM_PROP_MISMATCH_STOPS_ATTEMPT, "dial/after-mismatch",
                       "%.*s is asked for %.*s after a wrong checksum in the same attempt",
                       CHECK_TEXT(seen->peer_id), CHECK_TEXT(seen->path));

@@ -3,8 +3,10 @@
 #include "sim/check/check_internal.h"
 
 /* State for a life of a pod. */
-struct requests {
-    uint64_t accepted_count;
+struct queue {
+    uint64_t accepted_count; /* of requests */
+    bool has_overrun;        /* the last announcement of a walk or rescan went beyond the mark */
+    rp_time_ns overrun_ns;   /* when it did */
 };
 
 /* A tick of the node's own making: work is handed out by an event due at once. */
@@ -32,21 +34,29 @@ void check_queue_changes(struct check_pod *pod)
     }
 }
 
+/* behaviour.md 7.2: no more pulls begin before it than are open now. Workers that take files in one moment may tell
+ * of them in any order. */
+static void take_turn(struct check_pod *pod, struct check_path *record)
+{
+    record->begun_max = pod->life.begun_count + pod->life.owed_count + worker_count(pod);
+}
+
 /* The path waits from now on. */
 void check_queue_accepted(struct check_pod *pod, struct check_path *record)
 {
     record->begun_before = pod->life.begun_count;
     record->waiting_before = pod->life.waiting_count;
+    take_turn(pod, record);
 }
 
 /* invariants.md, no-starvation: of the pulls that began since, those that waited before it are no
- * overtakers. */
+ * overtakers. A new version may go to the end of the queue, but not again and again. */
 void check_queue_begins(struct check_pod *pod, struct check_path *record)
 {
     uint64_t begun = pod->life.begun_count - record->begun_before;
     check_reached(pod, SIM_PROP_NO_STARVATION);
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
-    if (begun > bound) {
+    if (begun > bound || pod->life.begun_count > record->begun_max) {
         check_violate(pod, SIM_PROP_NO_STARVATION, "pull-begin",
                       "%llu downloads began while %.*s waited behind %llu",
                       (unsigned long long)begun, CHECK_TEXT(record->path),
@@ -87,10 +97,60 @@ static void check_owed(struct check_pod *pod)
     }
 }
 
+/* behaviour.md 10.2 */
+static uint64_t high_water(struct check_pod *pod)
+{
+    uint64_t ppm = pod->config->replication_catchup_queue_high_water_ppm;
+    uint64_t mark = queue_max(pod) * (ppm > 0 && ppm < 1000000 ? ppm : 800000) / 1000000;
+    return mark == 0 ? 1 : mark;
+}
+
+/* What waits by the observations may have a worker or an outcome that the node has yet to tell of. */
+static bool is_overrun(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    if (seen->value != RP_ANNOUNCE_QUEUED || pod->life.waiting_count <= high_water(pod) ||
+        node == NULL) {
+        return seen->value == RP_ANNOUNCE_DROPPED;
+    }
+    struct rp_catchup_status status;
+    rp_node_catchup_status(node, &status);
+    return (uint64_t)status.queue_depth > high_water(pod);
+}
+
+/* Walks and rescans pause at the high-water mark, and leave the rest of the queue to new files. One announcement may
+ * have been decided on before the queue filled; a second in the same moment was not. */
+static void check_back_pressure(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct queue *queue = pod->life_state[CHECK_QUEUE];
+    bool had_overrun = queue->has_overrun;
+    queue->has_overrun = is_overrun(pod, seen);
+    if (!queue->has_overrun) {
+        return;
+    }
+    if (had_overrun && queue->overrun_ns == check_now(pod->checks)) {
+        check_violate(pod, SIM_PROP_BOUNDED_STATE, "queue/high-water",
+                      "catch-up announces %.*s to a queue that is above its mark of %llu",
+                      CHECK_TEXT(seen->path), (unsigned long long)high_water(pod));
+    }
+    queue->overrun_ns = check_now(pod->checks);
+}
+
 static void on_any(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
     check_workers(pod);
+}
+
+static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    on_any(pod, seen);
+    if (seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED) {
+        take_turn(pod, check_path_find(pod, seen->path));
+    }
+    if (seen->value2 == RP_ANNOUNCE_WALK || seen->value2 == RP_ANNOUNCE_RESCAN) {
+        check_back_pressure(pod, seen);
+    }
 }
 
 static void on_pull_begin(struct check_pod *pod, const struct rp_observation *seen)
@@ -101,24 +161,24 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct requests *requests = pod->life_state[CHECK_QUEUE];
-    requests->accepted_count += 1;
+    struct queue *queue = pod->life_state[CHECK_QUEUE];
+    queue->accepted_count += 1;
     on_any(pod, seen);
 }
 
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
-    const struct requests *requests = pod->life_state[CHECK_QUEUE];
+    const struct queue *queue = pod->life_state[CHECK_QUEUE];
     const struct rp_node_inspection *inspection = &rest->inspection;
     if (!inspection->is_idle) {
         return;
     }
-    uint64_t nonce_max = requests->accepted_count < RP_NONCE_COUNT_MAX ? requests->accepted_count
-                                                                       : RP_NONCE_COUNT_MAX;
+    uint64_t nonce_max =
+        queue->accepted_count < RP_NONCE_COUNT_MAX ? queue->accepted_count : RP_NONCE_COUNT_MAX;
     if (inspection->nonce_count > nonce_max) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces",
                       "%zu nonces are kept of %llu accepted requests", inspection->nonce_count,
-                      (unsigned long long)requests->accepted_count);
+                      (unsigned long long)queue->accepted_count);
     }
     if (inspection->peer_count > RP_PEER_COUNT_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "peers", "%zu peers are registered",
@@ -127,9 +187,10 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_queue = {
-    .life_bytes = sizeof(struct requests),
+    .life_bytes = sizeof(struct queue),
     .on =
         {
+            [RP_SEE_ANNOUNCED] = on_announced,
             [RP_SEE_PULL_BEGIN] = on_pull_begin,
             [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
         },

@@ -1,61 +1,39 @@
-/* The walk: walk-complete, walk-ends. */
+/* The walk: walk-complete, walk-ends.
+ *
+ * Files are accounted for by name. The walk itself has to announce each name that the manifest holds from its beginning
+ * to its end, whatever becomes of the version. A version that is registered meanwhile has to be announced by the log
+ * or by the walk. */
+#include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 
 #define PAGE_MAX 256u
 
+/* The marks of a path. */
+#define NAME_IS_OWED    1u
+#define VERSION_IS_OWED 2u
+
 /* State for a life of a pod. */
 struct walk {
+    bool is_started, has_known_leader, has_barrier_ended;
     bool has_begun, has_ended;
-    uint64_t entry_count, announced_count, deleted_count, index;
-    struct check_marks visited;
+    rp_time_ns started_ns; /* by check_clock */
+    struct check_marks owed;
 };
 
-static void forget_visits(struct check_pod *pod)
+static bool is_under_way(const struct walk *walk)
+{
+    return walk->has_begun && !walk->has_ended;
+}
+
+static void forget_marks(struct check_pod *pod)
 {
     struct walk *walk = pod->life_state[CHECK_WALK];
-    rp_release(&pod->memory.alloc, walk->visited.bytes);
-    walk->visited = (struct check_marks){0};
+    rp_release(&pod->memory.alloc, walk->owed.bytes);
+    walk->owed = (struct check_marks){0};
 }
 
-static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct walk *walk = pod->life_state[CHECK_WALK];
-    if (walk->has_begun || !check_has_catchup(pod)) {
-        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
-                      walk->has_begun ? "catch-up begins a second time since the node's start"
-                                      : "catch-up begins, though it is switched off");
-    }
-    walk->has_begun = true;
-    walk->entry_count = seen->value2;
-    walk->announced_count = walk->deleted_count = 0;
-    walk->index = seen->value;
-    forget_visits(pod);
-}
-
-/* ---- Visits ----------------------------------------------------------------------------------- */
-
-static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct walk *walk = pod->life_state[CHECK_WALK];
-    if (seen->value2 != RP_ANNOUNCE_WALK || walk->has_ended) {
-        return;
-    }
-    walk->announced_count += 1;
-    check_marks_set(pod, &walk->visited, seen->path, 1);
-}
-
-/* An entry of a later command was told by its callback. */
-static void check_entry_visited(struct check_pod *pod, const struct rp_file_entry *entry)
-{
-    const struct walk *walk = pod->life_state[CHECK_WALK];
-    if (entry->lsn <= walk->index && check_marks_get(pod, &walk->visited, entry->path) == 0) {
-        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/entry",
-                      "%.*s was in the manifest throughout, and catch-up did not look at it",
-                      CHECK_TEXT(entry->path));
-    }
-}
-
-static void check_all_visited(struct check_pod *pod)
+static void for_each_file(struct check_pod *pod,
+                          void (*visit)(struct check_pod *pod, struct rp_view path))
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     const struct rp_file_entry *page[PAGE_MAX];
@@ -63,27 +41,127 @@ static void check_all_visited(struct check_pod *pod)
     for (size_t count = manifest == NULL ? 0 : PAGE_MAX; count == PAGE_MAX;) {
         count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
-            check_entry_visited(pod, page[row]);
+            visit(pod, page[row]->path);
             cursor = page[row]->path; /* the manifest keeps it through this call */
             rp_file_entry_release(page[row]);
         }
     }
 }
 
-/* invariants.md, walk-complete: every entry that was there throughout was visited. Each visit is an
- * announcement; what went meanwhile may have been missed. */
-static void check_visits(struct check_pod *pod)
+/* ---- The beginning ---------------------------------------------------------------------------- */
+
+static void on_started(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    (void)seen;
+    walk->is_started = true;
+    walk->started_ns = check_clock(pod);
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    walk->has_known_leader = walk->has_known_leader || seen->value != 0;
+}
+
+static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    (void)seen;
+    walk->has_barrier_ended = true;
+}
+
+/* behaviour.md 10.1: the walk goes without a barrier only when the node has waited for a leader, and then for the
+ * barrier, in vain. Sooner it would walk an old manifest, and have nobody to ask. */
+static bool is_early(const struct check_pod *pod)
 {
     const struct walk *walk = pod->life_state[CHECK_WALK];
-    check_reached(pod, SIM_PROP_WALK_COMPLETE);
-    if (walk->announced_count + walk->deleted_count < walk->entry_count) {
-        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/missed",
-                      "of %llu entries catch-up looked at %llu, and %llu were deleted meanwhile",
-                      (unsigned long long)walk->entry_count,
-                      (unsigned long long)walk->announced_count,
-                      (unsigned long long)walk->deleted_count);
-    } else {
-        check_all_visited(pod);
+    bool has_waited =
+        walk->has_known_leader || check_clock(pod) - walk->started_ns >= RP_WALK_LEADER_WAIT_NS;
+    return check_traits(pod)->barrier == RP_BARRIER_READ_INDEX && walk->is_started &&
+           !pod->life.has_barrier && !(has_waited && walk->has_barrier_ended);
+}
+
+static void owe_name(struct check_pod *pod, struct rp_view path)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    check_marks_set(pod, &walk->owed, path, NAME_IS_OWED);
+}
+
+static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    (void)seen;
+    if (walk->has_begun || !check_has_catchup(pod)) {
+        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
+                      walk->has_begun ? "catch-up begins a second time since the node's start"
+                                      : "catch-up begins, though it is switched off");
+    } else if (is_early(pod)) {
+        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin/early",
+                      "catch-up begins before the node has waited for a leader and its barrier");
+    }
+    walk->has_begun = true;
+    forget_marks(pod);
+    for_each_file(pod, owe_name);
+}
+
+/* ---- Meanwhile -------------------------------------------------------------------------------- */
+
+/* The output of a merge that comes into force is no new version. */
+static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    if (is_under_way(walk) && seen->value2 == 0) {
+        uint8_t marks = check_marks_get(pod, &walk->owed, seen->path);
+        check_marks_set(pod, &walk->owed, seen->path, marks | VERSION_IS_OWED);
+    }
+}
+
+static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    if (is_under_way(walk)) {
+        check_marks_set(pod, &walk->owed, seen->path, 0);
+    }
+}
+
+/* The page of the walk may be older than the manifest. */
+static bool is_present_version(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    return entry != NULL && rp_view_equal(entry->sha256, seen->sha256);
+}
+
+static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct walk *walk = pod->life_state[CHECK_WALK];
+    unsigned marks = is_under_way(walk) ? check_marks_get(pod, &walk->owed, seen->path) : 0;
+    if (marks == 0) {
+        return;
+    }
+    if (seen->value2 == RP_ANNOUNCE_WALK) {
+        marks &= ~NAME_IS_OWED;
+    }
+    if ((marks & VERSION_IS_OWED) != 0 && is_present_version(pod, seen)) {
+        marks &= ~VERSION_IS_OWED;
+    }
+    check_marks_set(pod, &walk->owed, seen->path, (uint8_t)marks);
+}
+
+/* ---- The end ---------------------------------------------------------------------------------- */
+
+static void check_accounted(struct check_pod *pod, struct rp_view path)
+{
+    const struct walk *walk = pod->life_state[CHECK_WALK];
+    uint8_t marks = check_marks_get(pod, &walk->owed, path);
+    if ((marks & NAME_IS_OWED) != 0) {
+        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/entry",
+                      "%.*s was in the manifest throughout, and catch-up did not look at it",
+                      CHECK_TEXT(path));
+    } else if ((marks & VERSION_IS_OWED) != 0) {
+        check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/version",
+                      "%.*s was registered during catch-up, and nobody looked at that version",
+                      CHECK_TEXT(path));
     }
 }
 
@@ -95,17 +173,11 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end",
                       "catch-up is reported as complete after its end or cancellation");
     } else if (is_completed && walk->has_begun) {
-        check_visits(pod);
+        check_reached(pod, SIM_PROP_WALK_COMPLETE);
+        for_each_file(pod, check_accounted);
     }
     walk->has_ended = true;
-    forget_visits(pod);
-}
-
-static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct walk *walk = pod->life_state[CHECK_WALK];
-    (void)seen;
-    walk->deleted_count += 1;
+    forget_marks(pod);
 }
 
 static void rest(struct check_pod *pod, struct check_rest *rest)
@@ -115,7 +187,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
         return;
     }
     check_reached(pod, SIM_PROP_WALK_ENDS);
-    if (walk->has_begun && !walk->has_ended && pod->life.waiting_count == 0) {
+    if (is_under_way(walk) && pod->life.waiting_count == 0) {
         check_violate(pod, SIM_PROP_WALK_ENDS, "rest/walk-open",
                       "the queue is empty, and catch-up has not ended");
     }
@@ -125,9 +197,14 @@ const struct checker checker_walk = {
     .life_bytes = sizeof(struct walk),
     .on =
         {
+            [RP_SEE_STARTED] = on_started,
+            [RP_SEE_LEADER] = on_leader,
+            [RP_SEE_BARRIER_END] = on_barrier_end,
             [RP_SEE_WALK_BEGIN] = on_begin,
             [RP_SEE_WALK_END] = on_end,
             [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_FILE_REGISTERED] = on_registered,
+            [RP_SEE_FILE_WAITS] = on_registered,
             [RP_SEE_FILE_DELETED] = on_deleted,
         },
     .rest = rest,

@@ -478,6 +478,11 @@ struct sim_paths *sim_world_paths(struct sim_world *world)
     return &world->run->paths;
 }
 
+uint64_t sim_world_asked_bytes(const struct sim_world *world)
+{
+    return world->run->memory.asked_bytes;
+}
+
 struct sim_net *sim_world_net(struct sim_world *world)
 {
     return world->net;

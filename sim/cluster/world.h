@@ -146,6 +146,8 @@ void sim_world_violate_as(struct sim_world *world, const char *property, struct 
                           enum rp_release release, const char *place, const char *detail);
 struct sim_truth *sim_world_truth(struct sim_world *world);
 struct sim_paths *sim_world_paths(struct sim_world *world); /* those of the run */
+/* How much memory all nodes of the run have asked for so far. */
+uint64_t sim_world_asked_bytes(const struct sim_world *world);
 struct sim_net *sim_world_net(struct sim_world *world);
 /* True virtual time since the world was made (set-up included), as in trace and truth. */
 rp_time_ns sim_world_true_now(const struct sim_world *world);

@@ -28,21 +28,25 @@ const struct rp_alloc *sim_libc_alloc(void)
     return &LIBC;
 }
 
-static void *watched_allocate(void *state, size_t size_bytes)
+static void note_asked(struct sim_alloc_watch *watch, size_t size_bytes)
 {
-    const struct sim_alloc_watch *watch = state;
+    watch->asked_bytes += size_bytes;
     if (watch->asked != NULL) {
         watch->asked(watch->context, size_bytes);
     }
+}
+
+static void *watched_allocate(void *state, size_t size_bytes)
+{
+    struct sim_alloc_watch *watch = state;
+    note_asked(watch, size_bytes);
     return watch->below->allocate(watch->below->state, size_bytes);
 }
 
 static void *watched_resize(void *state, void *pointer, size_t size_bytes)
 {
-    const struct sim_alloc_watch *watch = state;
-    if (watch->asked != NULL) {
-        watch->asked(watch->context, size_bytes);
-    }
+    struct sim_alloc_watch *watch = state;
+    note_asked(watch, size_bytes);
     return watch->below->resize(watch->below->state, pointer, size_bytes);
 }
 

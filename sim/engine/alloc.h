@@ -12,6 +12,7 @@ const struct rp_alloc *sim_libc_alloc(void);
 struct sim_alloc_watch {
     struct rp_alloc alloc;        /* for the nodes; borrowed from here */
     const struct rp_alloc *below; /* borrowed */
+    uint64_t asked_bytes;         /* in all, whoever listened */
     void *context;
     void (*asked)(void *context, size_t size_bytes); /* NULL: nobody listens now */
 };

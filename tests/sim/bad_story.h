@@ -39,6 +39,10 @@ extern const size_t bad_of_connections_count;
 extern const struct bad_story bad_of_state[];
 extern const size_t bad_of_state_count;
 
+/* bad_catchup.c: the walk while the manifest changes, its pace, the order of pulls. */
+extern const struct bad_story bad_of_catchup[];
+extern const size_t bad_of_catchup_count;
+
 /* bad_consensus.c: messages that the library is given. */
 extern const struct bad_story bad_of_consensus[];
 extern const size_t bad_of_consensus_count;

@@ -31,6 +31,11 @@ struct sim_paths *sim_world_paths(struct sim_world *world)
     return &world->paths;
 }
 
+uint64_t sim_world_asked_bytes(const struct sim_world *world)
+{
+    return world->asked_bytes;
+}
+
 struct sim_truth *sim_world_truth(struct sim_world *world)
 {
     return &world->truth;

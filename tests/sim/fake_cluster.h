@@ -94,6 +94,7 @@ struct sim_world {
     struct sim_pod pods[FAKE_POD_COUNT];
     struct fake_violation seen[FAKE_SEEN_MAX];
     size_t seen_count;
+    uint64_t asked_bytes;     /* of memory, by all nodes */
     bool is_unsigned;         /* requests were signed by nobody */
     uint64_t accepted_offset; /* of requests, signed for 0 */
     uint64_t applied_shift;   /* what APPLIED tells beyond the index */

@@ -109,12 +109,33 @@ const struct fake_file *story_flushed(struct sim_world *world, const char *path)
     return file;
 }
 
+/* Each file of the manifest is in flight or here already. */
+static void walk(struct sim_world *world, int pod)
+{
+    const struct rp_file_entry *entries[FAKE_FILE_MAX];
+    struct rp_node *node = &world->pods[pod].node;
+    size_t count = rp_manifest_page(node->manifest, rp_view_make(NULL, 0), entries, FAKE_FILE_MAX);
+    fake_see_value(world, pod, RP_SEE_WALK_BEGIN, 0, count);
+    for (size_t row = 0; row < count; row += 1) {
+        struct rp_observation seen = {
+            .kind = RP_SEE_ANNOUNCED,
+            .path = entries[row]->path,
+            .sha256 = entries[row]->sha256,
+            .value = RP_ANNOUNCE_DUPLICATE,
+            .value2 = RP_ANNOUNCE_WALK,
+        };
+        fake_see(world, pod, &seen);
+        node->inspection.puller.skipped_dup += 1;
+        rp_file_entry_release(entries[row]);
+    }
+    fake_see_value(world, pod, RP_SEE_WALK_END, count, 1);
+}
+
 void story_become_ready(struct sim_world *world, int pod)
 {
     fake_see_value(world, pod, RP_SEE_BARRIER_BEGIN, 0, 0);
     fake_see_value(world, pod, RP_SEE_BARRIER_END, world->truth.last_index, 0);
-    fake_see_value(world, pod, RP_SEE_WALK_BEGIN, 0, 0);
-    fake_see_value(world, pod, RP_SEE_WALK_END, 0, 1);
+    walk(world, pod);
     fake_see_value(world, pod, RP_SEE_READY, 1, 0);
     world->pods[pod].node.inspection.is_ready = true;
 }
