@@ -1,16 +1,12 @@
 -- Operators can switch catch-up off (replication_catchup_enabled = false). Then no walk ever runs: a
--- reader that slept learns of the files written meanwhile by the log alone, and one that lost its disk
--- waits for the rescan. Nobody is asked to pull twice because of it.
+-- reader that slept learns of the files written meanwhile by the log alone. Its query gate has nothing to wait for,
+-- and stays open.
 return {
   name = "catchup-kill-switch",
   about = "With catch-up switched off a reader still fetches the files that the log announces.",
   phase = 3,
   params = { files = 20 },
-  cluster = {
-    writers = 1,
-    readers = 2,
-    configs = { ["reader-1"] = { replication_catchup_enabled = false } },
-  },
+  cluster = { writers = 1, readers = 2 },
 
   run = function(c)
     local off, on = c:node("reader-1"), c:node("reader-2")
@@ -19,12 +15,13 @@ return {
     off:stop{}
     on:stop{}
     c:flush{ files = c.params.files }
-    off:start{}
+    off:start{ config = { replication_catchup_enabled = false, query_gate_on_catchup = true } }
     on:start{}
     c:settle("5m")
     c:check(off:status().started_at == 0, "a walk began though catch-up is off")
     c:check(off:status().entries_walked == 0, "entries were walked though catch-up is off")
     c:check(on:status().completed_at ~= 0, "the other reader did not walk")
     c:check(off:ready(), "without catch-up a reader that is up is ready")
+    c:check(not off:query{}.gated, "a gate without catch-up refuses queries")
   end,
 }

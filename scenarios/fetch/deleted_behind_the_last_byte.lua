@@ -1,0 +1,25 @@
+-- A server stops sending a file that is deleted, so most deletions end a transfer there. Here the whole body has left
+-- the server and waits for the reader's slow disk. Files are deleted at one moment after another, from the first look
+-- at the disk until after the rename: none may be published after its deletion, and none may stay.
+return {
+  name = "fetch-deleted-behind-the-last-byte",
+  about = "A file that is deleted after its last byte was sent is not published, or is removed again.",
+  phase = 3,
+  params = { slow = "400ms" },
+  cluster = { writers = 1, readers = 1, consensus = "ideal" },
+  closing = "short",
+
+  run = function(c)
+    local reader = c:node("reader-1")
+    reader:disk{ slow = c.params.slow }
+    for step = 1, 12 do
+      local path = c:flush{ bytes = "1KiB" }[1]
+      c:sleep(step * 0.2)
+      c:delete(path)
+      c:sleep("5s")
+      c:check(not reader:sha256(path), "deleted after " .. step * 200 .. " ms, and still there")
+    end
+    local stats = reader:stats()
+    c:check(stats.obsolete > 0 and stats.pulled > 0, "the deletions do not cover a whole pull: nothing is shown")
+  end,
+}

@@ -1,0 +1,46 @@
+-- An operator allows three hundred attempts: more than a pause can be doubled in 64 bits, and more than a byte counts.
+-- The only holder that runs cannot read its disk, so a pull uses them all, half a minute apart. The next pull finds a
+-- holder that did not exist when it began. A third one goes on a hundred times with a file behind a slow line.
+return {
+  name = "fetch-many-attempts",
+  about = "A pull of hundreds of attempts keeps its pace and its count, finds new peers, and fetches no byte twice.",
+  phase = 3,
+  params = { attempts = 300 },
+  cluster = function(params)
+    return { writers = 1, readers = 2, consensus = "ideal",
+      config = { replication_retry_max_attempts = params.attempts, replication_pull_workers = 1,
+        replication_fetch_timeout_ms = 2000, health_check_interval = "60s" } }
+  end,
+  closing = "short",
+  limit = "24h",
+
+  run = function(c)
+    local writer, reader, holder = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    reader:stop{}
+    local path = writer:flush{}[1]
+    c:settle("1m")
+    holder:stop{}
+    writer:disk{ read_error = 1 }
+
+    local pauses_s = 0
+    for attempt = 1, c.params.attempts - 1 do pauses_s = pauses_s + math.min(0.5 * 2 ^ (attempt - 1), 30) end
+    reader:start{}
+    c:sleep(pauses_s - 1)
+    c:check(reader:stats().failed == 0, "the pull gave up before its attempts were used")
+    c:wait(function() return reader:stats().failed == 1 end, "30s", "the pull does not end with its last attempt")
+
+    c:sleep("10m")
+    holder:replace{ identity = "new", volume = "keep" }
+    c:wait(function() return reader:has(path) end, "90s", "the pull does not ask a holder that has joined since it began")
+    writer:disk{}
+    c:settle("5m")
+
+    local before = reader:stats()
+    c.net:link("all", reader, { bandwidth = "20kB/s" })
+    path = writer:flush{ bytes = "4MB" }[1]
+    c:wait(function() return reader:has(path) end, "2h", "the file behind the slow line does not come")
+    local stats = reader:stats()
+    c:check(stats.resumed - before.resumed > 64, "it was resumed " .. stats.resumed .. " times only: nothing is shown")
+    c:check(stats.body_bytes - before.body_bytes == 4000000, "bytes were fetched twice")
+  end,
+}
