@@ -42,6 +42,8 @@ enum rp_forward_binding { RP_FORWARD_BINDING_NONE, RP_FORWARD_BINDING_ADDRESSEE 
 /* Is a command taken that its sender gave up long ago, when the network brings it after all, or a
  * registration that was taken already? */
 enum rp_forward_order { RP_FORWARD_ORDER_ANY, RP_FORWARD_ORDER_LATEST_CONNECTION };
+/* behaviour.md 3: whom may a forwarded registration name as the origin of its file? */
+enum rp_forward_origin { RP_FORWARD_ORIGIN_ANY, RP_FORWARD_ORIGIN_SENDER };
 /* The second MAC of a join, that binds what it says of the node and whom it is meant for. */
 enum rp_join_binding { RP_JOIN_BINDING_NONE, RP_JOIN_BINDING_STATEMENT };
 /* Fields on the wire: 0x20 byte_offset, 0x21 code and byte_offset; heartbeat's MAC. */
@@ -235,6 +237,7 @@ struct rp_traits {
     enum rp_fetch_binding fetch_binding;
     enum rp_forward_binding forward_binding;
     enum rp_forward_order forward_order;
+    enum rp_forward_origin forward_origin;
     enum rp_join_binding join_binding;
     enum rp_wire_fields wire_fields;
     enum rp_heartbeat_auth heartbeat_auth;

@@ -1,6 +1,7 @@
 /* Decoded commands: what the log's bytes mean, before anyone asks whether they are admissible.
  *
- * For the manifest and the entry pool only. A decoded command is immutable, reference-counted and
+ * For the manifest, the entry pool, and who must look into a command before it is in the log.
+ * A decoded command is immutable, reference-counted and
  * the same for every member and release; what a release refuses is decided at apply. */
 #ifndef REPLISIM_PROTOCOL_MANIFEST_COMMAND_DECODE_H
 #define REPLISIM_PROTOCOL_MANIFEST_COMMAND_DECODE_H

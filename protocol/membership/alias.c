@@ -24,3 +24,11 @@ struct rp_view rp_alias_of(struct rp_view name, uint64_t raft_id, char text[RP_A
     }
     return rp_view_make(text, length_bytes);
 }
+
+bool rp_alias_is_of(struct rp_view alias, struct rp_view name)
+{
+    char text[RP_ALIAS_BYTES_MAX];
+    struct rp_view any = rp_alias_of(name, 0, text);
+    return alias.length_bytes == any.length_bytes &&
+           memcmp(alias.bytes, any.bytes, any.length_bytes - DIGIT_COUNT) == 0;
+}

@@ -10,5 +10,7 @@
 
 /* "reader-2~5f3a09c1", written into `text` and not terminated. A long name is cut between two characters. */
 struct rp_view rp_alias_of(struct rp_view name, uint64_t raft_id, char text[RP_ALIAS_BYTES_MAX]);
+/* Is `alias` what some process of that name would go by? */
+bool rp_alias_is_of(struct rp_view alias, struct rp_view name);
 
 #endif

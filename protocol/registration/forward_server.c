@@ -3,7 +3,8 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
-#include "protocol/manifest/command.h"
+#include "protocol/manifest/command_decode.h"
+#include "protocol/membership/alias.h"
 #include "protocol/role.h"
 #include "protocol/wire/frame.h"
 
@@ -24,6 +25,7 @@ static const struct {
     [RP_FORWARD_BAD_COMMAND] = {"invalid_command", "invalid command"},
     [RP_FORWARD_TYPE_REFUSED] = {"invalid_command", "command type not allowed via forwarding"},
     [RP_FORWARD_ROLE_REFUSED] = {"auth", "unauthorized role"},
+    [RP_FORWARD_ORIGIN_REFUSED] = {"auth", "file of another origin"},
     [RP_FORWARD_APPLY_FAILED] = {"apply_failed", "raft apply failed"},
 };
 
@@ -84,6 +86,38 @@ static bool may_propose(const struct rp_traits *traits, struct rp_view text)
     return role.length_bytes > 0 && !rp_view_equal(role, rp_view_text("reader"));
 }
 
+/* What a node queued before it took an alias has its former name. Releases without a second MAC leave a rewritten file
+ * the origin that it had (behaviour.md 1.2). */
+static bool is_senders_own(const struct rp_forward_apply *request,
+                           const struct rp_command_operation *operation)
+{
+    struct rp_view origin = operation->entry->origin_node_id;
+    return rp_view_equal(request->node_id, origin) || rp_alias_is_of(request->node_id, origin) ||
+           (operation->type == RP_CMD_UPDATE_FILE && request->bound_hmac.length_bytes == 0);
+}
+
+/* A command that cannot be read has no operations; each member refuses it when it applies it. */
+static enum rp_forward_verdict judge_origins(const struct rp_forward_host *host,
+                                             const struct rp_forward_apply *request)
+{
+    const struct rp_command *command = NULL;
+    if (host->traits->forward_origin == RP_FORWARD_ORIGIN_ANY) {
+        return RP_FORWARD_PROPOSE;
+    }
+    if (rp_command_decode(host->alloc, 0, request->command_json.view, &command) != 0) {
+        return RP_FORWARD_BAD_COMMAND;
+    }
+    enum rp_forward_verdict verdict = RP_FORWARD_PROPOSE;
+    for (size_t row = 0; row < command->operation_count; row += 1) {
+        const struct rp_command_operation *operation = &command->operations[row];
+        if (operation->entry != NULL && !is_senders_own(request, operation)) {
+            verdict = RP_FORWARD_ORIGIN_REFUSED;
+        }
+    }
+    rp_command_release(command);
+    return verdict;
+}
+
 static enum rp_forward_verdict judge_command(const struct rp_forward_host *host,
                                              const struct rp_forward_apply *request,
                                              struct rp_view role, struct rp_arena *arena)
@@ -95,8 +129,10 @@ static enum rp_forward_verdict judge_command(const struct rp_forward_host *host,
     if (type >= 32 || (host->traits->forwarded_commands & RP_FORWARDED(type)) == 0) {
         return RP_FORWARD_TYPE_REFUSED;
     }
-    return type == RP_CMD_BARRIER || may_propose(host->traits, role) ? RP_FORWARD_PROPOSE
-                                                                     : RP_FORWARD_ROLE_REFUSED;
+    if (type != RP_CMD_BARRIER && !may_propose(host->traits, role)) {
+        return RP_FORWARD_ROLE_REFUSED;
+    }
+    return judge_origins(host, request);
 }
 
 enum rp_forward_verdict rp_forward_judge(const struct rp_forward_host *host,

@@ -22,8 +22,9 @@ enum rp_forward_verdict {
     RP_FORWARD_BAD_COMMAND,
     RP_FORWARD_TYPE_REFUSED,
     RP_FORWARD_ROLE_REFUSED,
-    RP_FORWARD_APPLY_FAILED, /* not of the checks: what came of the proposal */
-    RP_FORWARD_OVERTAKEN,    /* after NOT_LEADER: given up by its sender; answered, then closed */
+    RP_FORWARD_APPLY_FAILED,   /* not of the checks: what came of the proposal */
+    RP_FORWARD_OVERTAKEN,      /* after NOT_LEADER: given up by its sender; answered, then closed */
+    RP_FORWARD_ORIGIN_REFUSED, /* after ROLE_REFUSED: it registers a file in another's name */
     RP_FORWARD_VERDICT_COUNT
 };
 /* Code and error text of the ack, constants; both empty for RP_FORWARD_PROPOSE. */

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/membership/alias.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/command.h"
@@ -54,12 +55,18 @@ static inline int64_t clock_s(void *context)
     return facts.clock_s;
 }
 
+static inline bool is_the_sender(struct rp_view node_id)
+{
+    struct rp_view name = rp_view_text("w1");
+    return rp_view_equal(node_id, name) || rp_alias_is_of(node_id, name);
+}
+
 static inline bool track(void *context, struct rp_view node_id, struct rp_view nonce,
                          int64_t timestamp)
 {
     (void)context;
     (void)timestamp;
-    ck_assert(rp_view_equal(node_id, rp_view_text("w1")));
+    ck_assert(is_the_sender(node_id));
     ck_assert_uint_eq(nonce.length_bytes, 64);
     facts.tracked_count += 1;
     return facts.is_fresh_nonce;
@@ -88,14 +95,14 @@ static inline bool leader(void *context)
 static inline bool bound_sender(void *context, struct rp_view node_id)
 {
     (void)context;
-    ck_assert(rp_view_equal(node_id, rp_view_text("w1")));
+    ck_assert(is_the_sender(node_id));
     return facts.is_bound;
 }
 
 static inline bool latest_connection(void *context, struct rp_view node_id, uint64_t connection)
 {
     (void)context;
-    ck_assert(rp_view_equal(node_id, rp_view_text("w1")));
+    ck_assert(is_the_sender(node_id));
     ck_assert_uint_eq(connection, 7);
     return !facts.is_overtaken;
 }

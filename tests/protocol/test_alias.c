@@ -29,12 +29,30 @@ START_TEST(long_name_is_cut_between_characters)
 }
 END_TEST
 
+/* Only the whole name counts, or as much of a long one as an alias keeps. */
+START_TEST(alias_is_of_its_name_alone)
+{
+    struct rp_view alias = rp_view_text("reader-2~0f3a09c1");
+    ck_assert(rp_alias_is_of(alias, rp_view_text("reader-2")));
+    ck_assert(!rp_alias_is_of(alias, rp_view_text("reader-3")));
+    ck_assert(!rp_alias_is_of(alias, rp_view_text("reader-")));
+    ck_assert(!rp_alias_is_of(alias, rp_view_text("")));
+    ck_assert(!rp_alias_is_of(rp_view_text("reader-2-0f3a09c1"), rp_view_text("reader-2")));
+
+    char letters[400], text[RP_ALIAS_BYTES_MAX];
+    memset(letters, 'n', sizeof letters);
+    struct rp_view name = rp_view_make(letters, sizeof letters);
+    ck_assert(rp_alias_is_of(rp_alias_of(name, 7, text), name));
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("alias");
     TCase *tc = tcase_create("alias");
     tcase_add_test(tc, alias_is_the_name_and_the_end_of_the_raft_id);
     tcase_add_test(tc, long_name_is_cut_between_characters);
+    tcase_add_test(tc, alias_is_of_its_name_alone);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

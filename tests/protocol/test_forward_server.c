@@ -1,4 +1,5 @@
 /* protocol/registration/forward_server.c: behaviour.md 3, wire.md 5.5 and 7 */
+#include "protocol/manifest/command.h"
 #include "tests/lib/forward_bench.h"
 
 #define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
@@ -134,6 +135,51 @@ START_TEST(command_is_taken_by_its_addressee_alone)
     ck_assert_msg(strncmp(server_story, expected, strlen(expected)) == 0, "row %d %s: %s", _i,
                   row->name, server_story);
     ck_assert_int_eq(facts.tracked_count, row->verdict == RP_FORWARD_PROPOSE ? 1 : 0);
+}
+END_TEST
+
+static const struct origin_row {
+    const char *name;
+    const char *sender, *origin;
+    const char *meant_for; /* "": no second MAC */
+    enum rp_command_type type;
+    bool is_taken;
+} ORIGINS[] = {
+    {"its own file", "w1", "w1", "l1", RP_CMD_REGISTER_FILE, true},
+    {"another's file", "w1", "w2", "l1", RP_CMD_REGISTER_FILE, false},
+    {"nobody's file", "w1", "", "l1", RP_CMD_REGISTER_FILE, false},
+    {"its own rewrite", "w1", "w1", "l1", RP_CMD_UPDATE_FILE, true},
+    {"another's rewrite", "w1", "w2", "l1", RP_CMD_UPDATE_FILE, false},
+    {"an older node's rewrite", "w1", "w2", "", RP_CMD_UPDATE_FILE, true},
+    {"another's file from an older node", "w1", "w2", "", RP_CMD_REGISTER_FILE, false},
+    {"its former name", "w1~0f3a09c1", "w1", "l1", RP_CMD_REGISTER_FILE, true},
+    {"the alias of a namesake", "w1", "w1~0f3a09c1", "l1", RP_CMD_REGISTER_FILE, false},
+};
+
+/* behaviour.md 3: alone, and in the middle of a batch. */
+START_TEST(file_has_its_sender_as_origin)
+{
+    const struct origin_row *row = &ORIGINS[_i / 2];
+    const struct rp_file_record file = {.path = rp_view_text("db/a"),
+                                        .origin_node_id = rp_view_text(row->origin)};
+    const struct rp_batch_operation deletion = {.type = RP_CMD_DELETE_FILE,
+                                                .delete_path = rp_view_text("db/b")};
+    const struct rp_batch_operation batch[] = {
+        deletion, {.type = row->type, .file = &file}, deletion};
+    struct rp_buffer command;
+    rp_buffer_init(&command, sent.alloc, RP_FRAME_LENGTH_MAX);
+    ck_assert_int_eq(_i % 2 == 0 ? rp_command_encode_register(&command, row->type, &file)
+                                 : rp_command_encode_batch(&command, batch, ROWS(batch)),
+                     0);
+    ck_assert_int_eq(rp_buffer_append_byte(&command, 0), 0);
+    rp_forward_client_rename(client, rp_view_text(row->sender));
+    facts.is_bound = row->meant_for[0] != '\0';
+    request_of(row->meant_for, (const char *)command.bytes);
+    rp_buffer_clear(&command);
+    server_receive(rp_buffer_view(&sent));
+    const char *expected = row->is_taken ? "judged 0 propose " : "judged 12 send ";
+    ck_assert_msg(strncmp(server_story, expected, strlen(expected)) == 0, "row %d %s: %s", _i,
+                  row->name, server_story);
 }
 END_TEST
 
@@ -292,6 +338,7 @@ int main(void)
     tcase_add_loop_test(tc, checks_come_in_order, 0, ROWS(JUDGEMENTS));
     tcase_add_test(tc, wrong_mac_is_refused_without_trace);
     tcase_add_loop_test(tc, command_is_taken_by_its_addressee_alone, 0, ROWS(BINDINGS));
+    tcase_add_loop_test(tc, file_has_its_sender_as_origin, 0, 2 * ROWS(ORIGINS));
     tcase_add_test(tc, second_mac_of_another_command_is_refused);
     tcase_add_loop_test(tc, result_of_proposal_reaches_client, 0, ROWS(RESULTS));
     tcase_add_test(tc, slow_proposal_is_answered_as_failed);
