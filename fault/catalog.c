@@ -77,14 +77,18 @@ static const struct fault_kind kinds[] = {
      "The call returns the node's answer, which shows whether it accepted the message.",
      "a:replay(cap, { to = n, after = \"1s\" })"},
     {"flood", "an attacker opens many connections to a node",
-     "They are silent, send garbage, or a message that grows by a byte a second. Each may use up "
-     "one of the node's slots for ten seconds.",
+     "They are silent, send garbage, a message that grows by a byte a second, or requests of all "
+     "kinds that are to be refused. Each may use up one of the node's slots for a while.",
      "a:flood(n, { connections = 200, rate = 100, kind = \"slow-frame\" })"},
     FAULT_HOSTILE_TABLE(HOSTILE_ROW) /* each with its comma */
     {"corrupt_snapshot", "the snapshot of the manifest that a node stores or receives is damaged",
      "A node ends when it cannot read a snapshot, and leaves out entries that are not valid. A "
      "leader sends no damaged one.",
      "c:snapshot(n) n:corrupt_snapshot{ kind = \"bad_path\" }"},
+    {"send", "a member signs a fetch or a command of its own making, in any name",
+     "No node can tell who signed. It has to refuse bad paths and offsets, and commands that the "
+     "named sender has no right to.",
+     "c:attacker{ member = n }:send(w, { type = \"FetchFile\", path = path, byte_offset = -1 })"},
 };
 
 size_t fault_catalog_count(void)

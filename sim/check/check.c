@@ -400,6 +400,7 @@ static void call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk by
 
 static void conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
+    check_role_request_ends(pod);
     check_message_sent(pod, conn, bytes);
     check_answer_sent(pod, conn, bytes);
 }
@@ -413,7 +414,7 @@ static void conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 
 static void call_ends(struct check_pod *pod)
 {
-    check_role_call_ends(pod);
+    check_role_request_ends(pod);
     check_message_ends(pod);
 }
 
@@ -425,6 +426,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .turns_hostile = turns_hostile,
     .step = step,
     .observe = observe,
+    .signed_as = check_wire_signed_as,
     .query = check_manifest_query,
     .visible = visible,
     .vanished = vanished,

@@ -410,9 +410,9 @@ void check_answer_received(struct check_pod *pod, uint64_t conn);
 void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
 void check_answer_closed(struct check_pod *pod, uint64_t conn);
 
-/* Consensus is given a command; a call into the node has ended. */
-void check_role_proposes(struct check_pod *pod, struct rp_view command);
-void check_role_call_ends(struct check_pod *pod);
+/* Consensus is given a command; the node has sent something, or a call into it has ended. */
+void check_role_proposes(struct check_pod *pod, struct rp_view bytes);
+void check_role_request_ends(struct check_pod *pod);
 
 /* A connection is opened: how many bytes it may bring, as its peer is hostile; 0: it is not. */
 uint64_t check_hostile_limit(struct check_pod *pod);
@@ -424,6 +424,8 @@ void check_budget_received(struct check_pod *pod, size_t length_bytes);
 void check_budget_allocated(struct check_pod *pod, size_t size_bytes);
 void check_budget_step(struct check_pod *pod, rp_time_ns now_ns);
 
+void check_wire_signed_as(struct check_pod *pod, struct rp_view signer, uint64_t secret,
+                          const struct rp_observation *seen);
 /* Has a release run that asks no MAC of heartbeats? Only then does it matter what they say. */
 bool check_wire_keeps_heartbeats(const struct sim_checks *checks);
 /* A member says this in a heartbeat: a hash of its bytes up to here. */

@@ -1,13 +1,17 @@
-/* Who may have the manifest changed: roles-hold. A leader acts on a forwarded command in the very call in which the
- * request arrived, so what it proposes there is what the sender wants. */
-#include "protocol/manifest/command.h"
+/* What a forwarded command may do: roles-hold. What a leader proposes right after it has accepted such a request, before
+ * it answers anybody or proposes anything of its own, is what the sender wants.
+ *
+ * The sender is the node that the request names. Whether another member signed in that name no leader can know
+ * (wire.md 8.11), so it does not count here. */
+#include "protocol/manifest/command_decode.h"
+#include "protocol/membership/alias.h"
 #include "sim/check/check_internal.h"
 
 /* State for a life of a pod. */
-struct role {
-    char sender
-        [64]; /* of the request that is being handled, when its role gives it no right; else "" */
-    char name[32]; /* that role */
+struct forwarded {
+    bool is_open; /* a request was accepted, and nothing has come of it yet */
+    size_t sender_bytes;
+    char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
 };
 
 static bool may_write(struct rp_view role)
@@ -17,54 +21,114 @@ static bool may_write(struct rp_view role)
            rp_view_equal(role, rp_view_text("standalone"));
 }
 
-/* A barrier changes nothing, so all may ask for one. */
-static bool is_barrier(struct check_pod *pod, struct rp_view command)
+static bool is_about_files(uint8_t type)
 {
-    uint8_t type = 0;
-    struct rp_arena arena;
-    rp_arena_init(&arena, pod->checks->alloc);
-    bool is_known = rp_command_peek_type(command, &arena, &type) == 0;
-    rp_arena_clear(&arena);
-    return is_known && type == RP_CMD_BARRIER;
+    return type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
+           type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
 }
 
-void check_role_proposes(struct check_pod *pod, struct rp_view command)
+/* Does a pod with that id go by the alias, or did it? */
+static bool is_alias_of(const struct sim_checks *checks, struct rp_view alias, struct rp_view id)
 {
-    const struct role *role = pod->life_state[CHECK_ROLE];
-    if (role->sender[0] != '\0' && !is_barrier(pod, command)) {
-        check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded",
-                      "%s has the manifest changed, though its role \"%s\" gives no right to that",
-                      role->sender, role->name);
+    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        if (rp_view_equal(sim_pod_id(pod->pod), id) &&
+            sim_pod_went_by(pod->pod, alias).length_bytes != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* behaviour.md 1.2: a rewrite by an older release may keep the origin of the file. */
+static void check_origins(struct check_pod *pod, struct rp_view sender, bool is_older,
+                          const struct rp_command *command)
+{
+    for (size_t row = 0; row < command->operation_count; row += 1) {
+        const struct rp_command_operation *operation = &command->operations[row];
+        const struct rp_file_entry *entry = operation->entry;
+        if (entry == NULL || (is_older && operation->type == RP_CMD_UPDATE_FILE)) {
+            continue;
+        }
+        if (!rp_view_equal(sender, entry->origin_node_id) &&
+            !is_alias_of(pod->checks, sender, entry->origin_node_id)) {
+            check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/origin",
+                          "%.*s has %.*s registered in the name of \"%.*s\"", CHECK_TEXT(sender),
+                          CHECK_TEXT(entry->path), CHECK_TEXT(entry->origin_node_id));
+        }
     }
 }
 
-void check_role_call_ends(struct check_pod *pod)
+static void check_command(struct check_pod *pod, struct rp_view sender,
+                          const struct rp_command *command)
 {
-    struct role *role = pod->life_state[CHECK_ROLE];
-    role->sender[0] = '\0';
+    const struct rp_node_record *record = rp_manifest_node(check_manifest_of(pod), sender);
+    if (record != NULL && !may_write(record->role)) {
+        check_violate(
+            pod, SIM_PROP_ROLES_HOLD, "forwarded",
+            "%.*s has the manifest changed, though its role \"%.*s\" gives no right to that",
+            CHECK_TEXT(sender), CHECK_TEXT(record->role));
+    } else if (record == NULL && sim_pod_means(pod->pod, sender) == NULL) {
+        check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/sender",
+                      "%.*s has the manifest changed, though no node ever had that name",
+                      CHECK_TEXT(sender));
+    } else if (!is_about_files(command->type)) {
+        check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/type",
+                      "%.*s has a command of type %u proposed, which is not about files",
+                      CHECK_TEXT(sender), command->type);
+    } else {
+        check_origins(pod, sender, record == NULL || !record->is_bound_fetch, command);
+    }
+}
+
+void check_role_proposes(struct check_pod *pod, struct rp_view bytes)
+{
+    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    if (!forwarded->is_open) {
+        return;
+    }
+    forwarded->is_open = false;
+    const struct rp_command *command = NULL;
+    int error = rp_command_decode(pod->checks->alloc, 0, bytes, &command);
+    RP_ASSERT(error == 0);
+    if (command->type != RP_CMD_BARRIER) { /* it changes nothing, so all may ask for one */
+        check_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes), command);
+    }
+    rp_command_release(command);
+}
+
+void check_role_request_ends(struct check_pod *pod)
+{
+    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    forwarded->is_open = false;
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_manifest *manifest =
-        rp_view_equal(seen->code, rp_view_text("forward")) ? check_manifest_of(pod) : NULL;
-    if (manifest == NULL) {
+    if (!rp_view_equal(seen->code, rp_view_text("forward")) || check_manifest_of(pod) == NULL) {
         return;
     }
-    struct role *role = pod->life_state[CHECK_ROLE];
-    const struct rp_node_record *record = rp_manifest_node(manifest, seen->peer_id);
+    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    size_t length_bytes = seen->peer_id.length_bytes;
     check_reached(pod, SIM_PROP_ROLES_HOLD);
-    role->sender[0] = '\0';
-    if (record != NULL && !may_write(record->role)) {
-        snprintf(role->sender, sizeof role->sender, "%.*s", CHECK_TEXT(seen->peer_id));
-        snprintf(role->name, sizeof role->name, "%.*s", CHECK_TEXT(record->role));
+    forwarded->is_open = true;
+    forwarded->sender_bytes =
+        length_bytes < sizeof forwarded->sender ? length_bytes : sizeof forwarded->sender;
+    if (length_bytes > 0) {
+        memcpy(forwarded->sender, seen->peer_id.bytes, forwarded->sender_bytes);
     }
 }
 
+static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    check_role_request_ends(pod);
+}
+
 const struct checker checker_role = {
-    .life_bytes = sizeof(struct role),
+    .life_bytes = sizeof(struct forwarded),
     .on =
         {
             [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+            [RP_SEE_PROPOSED] = on_own_proposal,
         },
 };

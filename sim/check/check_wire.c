@@ -163,17 +163,31 @@ static uint64_t goodbye_of(const struct sim_pod *signer, const struct rp_observa
     return mix(seen->sha256, mix(rp_view_make(life, sizeof life), 0));
 }
 
-static void note_signed_as(struct check_pod *pod, const struct rp_observation *seen,
-                           struct rp_view signer)
+static void note_request(struct check_pod *pod, const struct rp_observation *seen, uint64_t hash,
+                         bool is_bound)
 {
-    const struct server *server = pod->life_state[CHECK_WIRE];
-    uint64_t hash = signed_of(pod, seen, signer, server->secrets.own);
-    if (seen->peer_id.length_bytes != 0 && binds_addressee(pod, seen)) {
+    if (is_bound) {
         note_signed(pod->checks, bound_of(hash));
         note_signed(pod->checks, whole_of(hash, seen, seen->peer_id));
     } else {
         note_signed(pod->checks, hash);
     }
+}
+
+static void note_signed_as(struct check_pod *pod, const struct rp_observation *seen,
+                           struct rp_view signer)
+{
+    const struct server *server = pod->life_state[CHECK_WIRE];
+    note_request(pod, seen, signed_of(pod, seen, signer, server->secrets.own),
+                 seen->peer_id.length_bytes != 0 && binds_addressee(pod, seen));
+}
+
+/* wire.md 8.11: no node can tell this from a request of `signer`, so none is blamed for accepting it. */
+void check_wire_signed_as(struct check_pod *pod, struct rp_view signer, uint64_t secret,
+                          const struct rp_observation *seen)
+{
+    rotate(pod->checks);
+    note_request(pod, seen, signed_of(pod, seen, signer, secret), seen->peer_id.length_bytes != 0);
 }
 
 /* A transfer or connection keeps the name under which it began, so a node with an alias has two. */

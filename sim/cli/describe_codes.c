@@ -80,9 +80,10 @@ static const struct {
      NULL, NULL},
     {"attacker",
      "Somebody who does not know the shared_secret. Between two nodes (`on_path`) it reads and\n"
-     "  changes their messages; elsewhere it can only connect to nodes.",
+     "  changes their messages; elsewhere it can only connect to nodes. With `member` it has the\n"
+     "  secret of that node.",
      "local a = c:attacker{ on_path = { x, y } }",
-     (const char *const[]){"tamper", "drop", "replay", "flood", NULL}, NULL},
+     (const char *const[]){"tamper", "drop", "replay", "flood", "send", NULL}, NULL},
 };
 #define GROUP_COUNT (sizeof groups / sizeof groups[0])
 

@@ -43,6 +43,10 @@ struct sim_check_port {
     void (*turns_hostile)(struct check_pod *pod); /* for the first time in this run or again */
     void (*step)(struct check_pod *pod);          /* something is about to call into the node */
     void (*observe)(struct check_pod *pod, const struct rp_observation *seen);
+    /* An attacker has signed a request with this secret of the pod, in the name of `signer`. The pod may be down.
+     * `seen` is as of RP_SEE_SIGNED, and names an addressee only if a second MAC binds that. */
+    void (*signed_as)(struct check_pod *pod, struct rp_view signer, uint64_t secret,
+                      const struct rp_observation *seen);
     void (*query)(struct check_pod *pod); /* the node admits a query now */
 
     /* ---- Its disk ---- */

@@ -1,6 +1,7 @@
 /* Carrying decisions out, and undoing them: each as the call of the scenario API does that
  * sim_decision_lua writes for it. */
 #include "sim/cluster/pod_snapshot.h"
+#include "sim/attack/flood.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/consensus_control.h"
 
@@ -369,6 +370,47 @@ static bool set_leader(const struct change *change)
     return (change->decision->variant == SIM_LEADER_TRANSFER
                 ? sim_chosen_transfer(change->pod)
                 : sim_chosen_election(change->world, &mark)) == 0;
+}
+
+/* ---- Attackers ---------------------------------------------------------------------------------- */
+
+static bool begin_flood(const struct change *change, struct sim_pod *member, struct sim_pod *target,
+                        enum sim_flood_kind kind)
+{
+    const struct sim_decision *decision = change->decision;
+    const struct sim_flood_spec spec = {.kind = kind,
+                                        .connection_max = SIM_FLOOD_CONNECTIONS_DEFAULT,
+                                        .rate_per_s = (uint64_t)decision->values[0],
+                                        .duration_ns = decision->duration_ns};
+    /* Decisions may come from a file. */
+    if (target == NULL || spec.duration_ns == 0 || spec.rate_per_s == 0 ||
+        spec.rate_per_s > SIM_FLOOD_RATE_MAX) {
+        return false;
+    }
+    struct sim_attacker *attacker = sim_attacker_new(change->world, member);
+    return attacker != NULL && sim_flood_begin(attacker, target, &spec) == 0;
+}
+
+static bool set_flood(const struct change *change)
+{
+    static const enum sim_flood_kind kinds[] = {[SIM_STRANGER_REFUSED] = SIM_FLOOD_REFUSED,
+                                                [SIM_STRANGER_CONNECT] = SIM_FLOOD_CONNECT,
+                                                [SIM_STRANGER_GARBAGE] = SIM_FLOOD_GARBAGE,
+                                                [SIM_STRANGER_SLOW_FRAME] = SIM_FLOOD_SLOW_FRAME};
+    return begin_flood(change, NULL, change->pod, kinds[change->decision->variant]);
+}
+
+static bool set_rogue(const struct change *change)
+{
+    static const enum sim_flood_kind kinds[] = {[SIM_ROGUE_REFUSED] = SIM_FLOOD_REFUSED,
+                                                [SIM_ROGUE_FETCHES] = SIM_FLOOD_FETCHES,
+                                                [SIM_ROGUE_COMMANDS] = SIM_FLOOD_COMMANDS};
+    const struct sim_decision *decision = change->decision;
+    struct sim_pod *target =
+        decision->node_count > 1
+            ? sim_world_once_named(change->world, rp_view_text(decision->nodes[1]))
+            : NULL;
+    return begin_flood(change, change->pod, target, kinds[decision->variant]);
 }
 
 /* ---- Both ways ---------------------------------------------------------------------------------- */

@@ -310,6 +310,21 @@ static bool draw_consensus(struct sim_nemesis *nemesis, struct sim_decision *dec
     return is_of_all ? sim_world_leader(nemesis->world) != NULL : name_targets(nemesis, decision);
 }
 
+/* The member, then its target. Only a leader looks at what a command says. */
+static bool draw_rogue(struct sim_nemesis *nemesis, struct sim_decision *decision)
+{
+    const struct sim_pod *leader = sim_world_leader(nemesis->world);
+    if (decision->variant == SIM_ROGUE_FETCHES || leader == NULL || below(nemesis, 4) == 0) {
+        return name_pair(nemesis, decision);
+    }
+    const struct sim_pod *member = name_victim(nemesis, decision);
+    if (member == NULL || member == leader) {
+        return false;
+    }
+    name(decision, leader);
+    return true;
+}
+
 #define DRAW_ROW(kind, text, about, variants, draw, set, is_undone) [kind] = draw,
 
 bool nemesis_draw(struct sim_nemesis *nemesis, enum sim_trouble kind, struct sim_decision *decision)

@@ -181,6 +181,25 @@ static const struct sim_variant leaders[] = {
                              .targets = SIM_TARGET_ALL, .is_instant = true},
 };
 
+#define FLOOD(attacker, target, kind)                                                              \
+    kind,                                                                                          \
+        .lua = "c:attacker{" attacker "}:flood(" target ", { kind = \"" kind                       \
+               "\", rate = $number, for_ = $time })",                                              \
+        .values = {"per_s"}, .drawn = {{5, 40, 1}}
+#define STRANGER(kind) FLOOD("", "$node", kind)
+#define ROGUE(kind)    FLOOD(" member = $left ", "$right", kind), .targets = SIM_TARGET_PAIR
+static const struct sim_variant floods[] = {
+    [SIM_STRANGER_REFUSED] = {STRANGER("refused")},
+    [SIM_STRANGER_CONNECT] = {STRANGER("connect")},
+    [SIM_STRANGER_GARBAGE] = {STRANGER("garbage")},
+    [SIM_STRANGER_SLOW_FRAME] = {STRANGER("slow-frame")},
+};
+static const struct sim_variant rogues[] = {
+    [SIM_ROGUE_REFUSED] = {ROGUE("refused")},
+    [SIM_ROGUE_FETCHES] = {ROGUE("fetches")},
+    [SIM_ROGUE_COMMANDS] = {ROGUE("commands")},
+};
+
 /* ---- Kinds -------------------------------------------------------------------------------------- */
 
 #define KIND_ROW(kind, text, about, variants, draw, set, is_undone)                                \

@@ -53,7 +53,12 @@
       bad_snapshots, name_targets, set_bad_snapshot, true)                                         \
     X(SIM_TROUBLE_STAT_ERROR, "stat_error",                                                        \
       "a disk cannot tell which files it has, just when all are checked", stat_errors,             \
-      name_targets, set_stat_errors, true)
+      name_targets, set_stat_errors, true)                                                         \
+    X(SIM_TROUBLE_FLOOD, "flood", "a stranger floods a node with connections or refused requests", \
+      floods, name_targets, set_flood, false)                                                      \
+    X(SIM_TROUBLE_ROGUE, "rogue",                                                                  \
+      "a member signs fetches and commands of its own making, in any name", rogues, draw_rogue,    \
+      set_rogue, false)
 
 #define SIM_TROUBLE_ENUM(name, text, about, variants, draw, set, is_undone) name,
 enum sim_trouble { SIM_TROUBLE_TABLE(SIM_TROUBLE_ENUM) SIM_TROUBLE_COUNT };
@@ -132,6 +137,13 @@ enum sim_leader_variant { SIM_LEADER_TRANSFER, SIM_LEADER_ELECTION };
 enum sim_segment_variant { SIM_SEGMENT_BYTES, SIM_SEGMENT_SIZES, SIM_SEGMENT_COALESCE };
 enum sim_refuse_variant { SIM_REFUSE_DIALS, SIM_REFUSE_BLACKHOLE };
 enum sim_stale_variant { SIM_STALE_NAMES, SIM_STALE_REUSE };
+enum sim_flood_variant {
+    SIM_STRANGER_REFUSED,
+    SIM_STRANGER_CONNECT,
+    SIM_STRANGER_GARBAGE,
+    SIM_STRANGER_SLOW_FRAME
+};
+enum sim_rogue_variant { SIM_ROGUE_REFUSED, SIM_ROGUE_FETCHES, SIM_ROGUE_COMMANDS };
 
 /* Strings and lists are owned (libc). */
 struct sim_decision {

@@ -269,6 +269,7 @@ static void see_decision(struct sim_novelty *novelty, const struct sim_trace_rec
         {"leader/", SIM_NOVELTY_LEADER},   {"snapshot/", SIM_NOVELTY_SNAPSHOT},
         {"segment/", SIM_NOVELTY_SEGMENT}, {"late/", SIM_NOVELTY_LATE},
         {"handles/", SIM_NOVELTY_HANDLES}, {"stale_dns/", SIM_NOVELTY_STALE_DNS},
+        {"flood/", SIM_NOVELTY_ATTACKER},  {"rogue/", SIM_NOVELTY_ATTACKER},
     };
     for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
         size_t length = strlen(KINDS[row].begins);

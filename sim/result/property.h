@@ -215,8 +215,11 @@ struct sim_world;
       SIM_BROKEN("5.3, 13.3: nobody takes a leader out that leaves, and a node that knows a "      \
                  "leader does not ask to be listed again"))                                        \
     X(SIM_PROP_ROLES_HOLD, "roles-hold",                                                           \
-      "only a node whose role gives it the right has the manifest changed",                        \
-      SIM_BROKEN_BY(NULL, NULL, "4: an unknown role may do whatever a writer may", NULL))          \
+      "a forwarded command needs a role, changes no node, and registers only its sender's files",  \
+      SIM_BROKEN_BY(NULL, NULL,                                                                    \
+                    "4: an unknown role may do whatever a writer may, and (3) a registration may " \
+                    "name any origin",                                                             \
+                    "3: a forwarded registration may name any origin"))                            \
     X(SIM_PROP_REFUSES_ALONE, "refuses-alone",                                                     \
       "a writer without a leader refuses files after the time that its configuration says",        \
       SIM_BROKEN("2: a writer without a leader takes files for ever"))                             \

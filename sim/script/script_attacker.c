@@ -1,5 +1,5 @@
-/* c:attacker: somebody without the shared secret, at a place of its own in the network, who may dial,
- * speak any bytes, and repeat what it saw pass (docs/scenario-api.md, attackers). */
+/* c:attacker: somebody at a place of its own in the network, who may dial, speak any bytes, repeat what it
+ * saw pass and, as a member, sign (docs/scenario-api.md, attackers). */
 #include "sim/script/script_attacker.h"
 #include "sim/engine/alloc.h"
 
@@ -9,11 +9,11 @@
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
+#include "sim/attack/flood.h"
 #include "sim/script/script_message.h"
 #include "sim/script/script_raft.h"
 
 #define REPLY_TIMEOUT_NS (30 * RP_NS_PER_S)
-#define ADDRESSES_MAX    4096 /* of one attacker */
 
 #define EXCHANGE_TYPE "attacker.exchange"
 
@@ -207,20 +207,6 @@ struct script_attacker *script_take_attacker(lua_State *lua)
     return luaL_checkudata(lua, 1, SCRIPT_ATTACKER_TYPE);
 }
 
-int script_attacker_attach(struct script_attacker *attacker, struct sim_endpoint **endpoint_out)
-{
-    struct sim_net *net = sim_world_net(attacker->script->world);
-    int error = RP_ERR_INVALID;
-    attacker->dial_count += 1;
-    for (uint32_t slot = 0; error == RP_ERR_INVALID && slot < ADDRESSES_MAX; slot += 1) {
-        char address[64]; /* of the block for benchmarks: no pod has one */
-        (void)snprintf(address, sizeof address, "198.%u.%u.%u:%u", 18 + slot / 256,
-                       attacker->number % 256, slot % 256, 10000 + attacker->dial_count % 50000);
-        error = sim_net_attach(net, attacker->site, rp_view_text(address), NULL, endpoint_out);
-    }
-    return error;
-}
-
 sim_site script_take_site(lua_State *lua, int options, const char *key)
 {
     sim_site site = SIM_SITE_NONE;
@@ -267,7 +253,7 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     struct exchange *exchange = new_exchange(lua, task);
     uint8_t *copy = NULL;
     if (rp_block_new(sim_libc_alloc(), bytes.length_bytes, &exchange->request, &copy) != 0 ||
-        script_attacker_attach(attacker, &exchange->endpoint) != 0) {
+        sim_attacker_attach(attacker->self, &exchange->endpoint) != 0) {
         return luaL_error(lua, "a:send: out of memory");
     }
     if (bytes.length_bytes > 0) {
@@ -288,8 +274,8 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
 
 /* ---- Messages -------------------------------------------------------------------------------------- */
 
-/* Pushes the frame of that type with the fields of the table, without `type`. */
-static void push_named(lua_State *lua, const char *name, int fields, const char *what)
+/* Pushes a copy of the table without `type`, and gives the type of that name. */
+static uint8_t push_fields(lua_State *lua, const char *name, int fields, const char *what)
 {
     uint8_t type = 0;
     if (!script_message_type(name, &type)) {
@@ -300,7 +286,78 @@ static void push_named(lua_State *lua, const char *name, int fields, const char 
     script_push_merged(lua, lua_gettop(lua), fields);
     lua_pushnil(lua);
     lua_setfield(lua, -2, "type");
+    return type;
+}
+
+/* Pushes the frame of that type with the fields of the table, without `type`. */
+static void push_named(lua_State *lua, const char *name, int fields, const char *what)
+{
+    uint8_t type = push_fields(lua, name, fields, what);
     script_push_frame(lua, type, lua_gettop(lua), what);
+}
+
+static bool is_given(lua_State *lua, int fields, const char *key)
+{
+    bool is_there = script_get(lua, fields, key);
+    lua_pop(lua, 1);
+    return is_there;
+}
+
+/* Pushes the frame of a fetch or a forwarded command, with those parts of its proof that the table leaves out. */
+static void push_signed(lua_State *lua, struct sim_attacker *attacker, struct sim_pod *target,
+                        uint8_t type, int fields)
+{
+    struct rp_message message;
+    struct sim_proof_texts texts;
+    script_take_message(lua, type, fields, "a:send", &message);
+    struct sim_proof_fields proof = sim_proof_fields_of(&message);
+    struct rp_view given_hmac = *proof.hmac;
+    struct rp_view given_bound_hmac = *proof.bound_hmac;
+    if (!is_given(lua, fields, "node_id")) {
+        *proof.node_id = sim_pod_goes_by(attacker->member);
+    }
+    if (!is_given(lua, fields, "nonce")) {
+        *proof.nonce = sim_attacker_nonce(attacker, &texts);
+    }
+    if (!is_given(lua, fields, "timestamp")) {
+        *proof.timestamp = sim_pod_wall_s(attacker->member);
+    }
+    sim_attacker_sign(attacker, target, sim_pod_goes_by(target), &message, &texts);
+    if (is_given(lua, fields, "hmac")) {
+        *proof.hmac = given_hmac;
+    }
+    if (is_given(lua, fields, "bound_hmac")) {
+        *proof.bound_hmac = given_bound_hmac;
+    }
+    script_push_encoded(lua, &message, "a:send");
+}
+
+/* `command` of the table, as n:propose takes it, becomes its `command_json`. */
+static void encode_command(lua_State *lua, struct sim_pod *author, int fields)
+{
+    if (script_get(lua, fields, "command")) {
+        script_push_command(lua, author, lua_gettop(lua));
+        lua_setfield(lua, fields, "command_json");
+        lua_pushnil(lua);
+        lua_setfield(lua, fields, "command");
+    }
+    lua_settop(lua, fields);
+}
+
+/* Pushes the frame of the table at 3. */
+static void push_request(lua_State *lua, struct sim_attacker *attacker, struct sim_pod *target,
+                         const char *name)
+{
+    uint8_t type = push_fields(lua, name, 3, "a:send");
+    int fields = lua_gettop(lua);
+    if (type == RP_MSG_FORWARD_APPLY) {
+        encode_command(lua, attacker->member != NULL ? attacker->member : target, fields);
+    }
+    if (attacker->member != NULL && (type == RP_MSG_FETCH_FILE || type == RP_MSG_FORWARD_APPLY)) {
+        push_signed(lua, attacker, target, type, fields);
+    } else {
+        script_push_frame(lua, type, fields, "a:send");
+    }
 }
 
 static int attacker_send(lua_State *lua)
@@ -316,7 +373,7 @@ static int attacker_send(lua_State *lua)
         if (rp_raft_kind_parse(type, &kind)) {
             return script_send_raft(lua, attacker, pod, kind);
         }
-        push_named(lua, type, 3, "a:send");
+        push_request(lua, attacker->self, pod, type);
     } else {
         if (lua_type(lua, 3) != LUA_TSTRING) {
             return luaL_error(lua, "a:send: expected bytes, or a table with a type, got %s",
@@ -415,7 +472,7 @@ static int attacker_stop(lua_State *lua)
     script_check_change(lua, "a:stop");
     struct script_attacker *attacker = script_take_attacker(lua);
     script_rules_stop(attacker);
-    script_flood_stop(attacker);
+    sim_flood_stop_all(attacker->self);
     return 0;
 }
 
@@ -426,7 +483,7 @@ void script_attackers_end(struct script *script)
     for (; attacker != NULL; attacker = attacker->next) {
         script_rules_stop(attacker);
         script_tap_end(attacker);
-        script_flood_stop(attacker);
+        sim_flood_stop_all(attacker->self);
     }
     script->attackers = NULL;
 }
@@ -456,16 +513,11 @@ static sim_site take_end(lua_State *lua, struct script_attacker *attacker)
 
 static void take_path(lua_State *lua, int options, struct script_attacker *attacker)
 {
-    static const char *const keys[] = {"on_path", NULL};
-    if (lua_isnil(lua, options)) {
-        return;
-    }
-    script_check_keys(lua, options, "c:attacker", keys);
     if (!script_get(lua, options, "on_path")) {
         return;
     }
     attacker->is_on_path = true;
-    attacker->is_blind = sim_world_spec(attacker->world)->cluster.is_tls;
+    attacker->is_blind = sim_world_spec(script_world(lua))->cluster.is_tls;
     if (is_all(lua, -1)) {
         return;
     }
@@ -491,21 +543,20 @@ const luaL_Reg script_attacker_methods[] = {
 
 void script_push_attacker(lua_State *lua, int options)
 {
+    static const char *const keys[] = {"on_path", "member", NULL};
     struct script *script = script_of(lua);
-    struct sim_net *net = sim_world_net(script->world);
-    struct script_attacker fresh;
-    char id[32];
-    memset(&fresh, 0, sizeof fresh);
-    fresh.script = script;
-    fresh.world = script_world(lua);
-    fresh.left = fresh.right = SIM_SITE_NONE;
+    struct script_attacker fresh = {
+        .script = script, .left = SIM_SITE_NONE, .right = SIM_SITE_NONE};
+    if (!lua_isnil(lua, options)) {
+        script_check_keys(lua, options, "c:attacker", keys);
+    }
+    struct sim_pod *member =
+        script_get(lua, options, "member") ? script_take_node(lua, -1, "c:attacker: member") : NULL;
     take_path(lua, options, &fresh);
-    fresh.number = (uint32_t)sim_net_site_count(net);
-    (void)snprintf(id, sizeof id, "attacker-%u", fresh.number);
-    if (sim_net_site(net, rp_view_text(id), rp_view_text(""), &fresh.site) != 0) {
+    fresh.self = sim_attacker_new(script_world(lua), member);
+    if (fresh.self == NULL) {
         luaL_error(lua, "out of memory");
     }
-    sim_rng_init(&fresh.rng, script->seed, "attacker", rp_view_text(id), 0);
     struct script_attacker *attacker = script_push_object_sized(
         lua, SCRIPT_ATTACKER_TYPE, script_attacker_methods, sizeof *attacker);
     *attacker = fresh;

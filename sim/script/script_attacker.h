@@ -4,17 +4,17 @@
  *   script_rule.c      on the path: capture, tamper, drop, whatever kind of message it is about
  *   script_tap.c       what passes: frames, found in streams
  *   script_tap_raft.c  what passes: consensus messages
- *   script_flood.c     floods */
+ *   script_flood.c     the options of floods */
 #ifndef REPLISIM_SIM_SCRIPT_SCRIPT_ATTACKER_H
 #define REPLISIM_SIM_SCRIPT_SCRIPT_ATTACKER_H
 
+#include "sim/attack/attacker.h"
 #include "sim/consensus/consensus_raft.h"
 #include "sim/net/net.h"
 #include "sim/script/script_story.h"
 
 #define SCRIPT_ATTACKER_TYPE "attacker"
 
-struct script_flood;
 struct script_stream;
 
 struct script_capture {
@@ -40,13 +40,8 @@ struct script_rule {
 /* In Lua's memory; what it owns is freed by its __gc, after the run. */
 struct script_attacker {
     struct script *script;
-    struct sim_world *world;      /* whose ids it goes by */
+    struct sim_attacker *self;    /* held by the world whose ids it goes by */
     struct script_attacker *next; /* of the script */
-    sim_site site;
-    uint32_t number;
-    uint32_t dial_count;
-    struct sim_rng rng;
-    struct script_flood *floods; /* owned; newest first */
     /* On the path. */
     bool is_on_path, is_tapped;
     bool is_blind; /* what passes is encrypted */
@@ -58,9 +53,6 @@ struct script_attacker {
 };
 
 struct script_attacker *script_take_attacker(lua_State *lua);
-/* A new endpoint at an address that nobody has at this moment: several floods and exchanges go on side
- * by side. The network's. Errors: RP_ERR_INVALID (all addresses are taken), RP_ERR_NOMEM. */
-int script_attacker_attach(struct script_attacker *attacker, struct sim_endpoint **endpoint_out);
 /* The site of the node named by `key` of the options; SIM_SITE_NONE when it is not there. */
 sim_site script_take_site(lua_State *lua, int options, const char *key);
 
@@ -111,6 +103,5 @@ int script_replay_raft(lua_State *lua, struct script_attacker *attacker, struct 
 /* ---- script_flood.c ------------------------------------------------------------------------------ */
 
 int script_attacker_flood(lua_State *lua);
-void script_flood_stop(struct script_attacker *attacker);
 
 #endif

@@ -248,21 +248,32 @@ static void take_fields(lua_State *lua, const struct rp_json_shape *shape, int t
     }
 }
 
-void script_push_frame(lua_State *lua, uint8_t type, int fields, const char *what)
+void script_take_message(lua_State *lua, uint8_t type, int fields, const char *what,
+                         struct rp_message *message_out)
 {
-    struct rp_message message;
-    fields = lua_absindex(lua, fields);
-    int top = lua_gettop(lua);
-    memset(&message, 0, sizeof message);
-    message.type = (enum rp_message_type)type;
-    take_fields(lua, &rp_message_kind_find(type)->shape, fields, (char *)&message.as, what);
+    memset(message_out, 0, sizeof *message_out);
+    message_out->type = (enum rp_message_type)type;
+    take_fields(lua, &rp_message_kind_find(type)->shape, lua_absindex(lua, fields),
+                (char *)&message_out->as, what);
+}
+
+void script_push_encoded(lua_State *lua, const struct rp_message *message, const char *what)
+{
     struct rp_buffer *frame = script_push_buffer(lua, FRAME_BYTES_MAX);
     const struct rp_traits traits = every_key();
-    int error = rp_message_encode(&traits, &message, frame);
+    int error = rp_message_encode(&traits, message, frame);
     if (error != 0) {
         luaL_error(lua, "%s: the message cannot be encoded: %s", what, rp_strerror(error));
     }
     script_finish_buffer(lua, frame);
+}
+
+void script_push_frame(lua_State *lua, uint8_t type, int fields, const char *what)
+{
+    struct rp_message message;
+    int top = lua_gettop(lua);
+    script_take_message(lua, type, fields, what, &message);
+    script_push_encoded(lua, &message, what);
     lua_replace(lua, top + 1); /* what the message borrows from is not needed any more */
     lua_settop(lua, top + 1);
 }

@@ -7,6 +7,8 @@
 #include "sim/script/script_fields.h"
 
 struct rp_buffer;
+struct rp_message;
+struct sim_pod;
 
 /* Pushes an empty buffer for so many bytes at most, which is freed with its object: an error may be
  * raised meanwhile. */
@@ -21,6 +23,13 @@ void script_push_message(lua_State *lua, uint8_t type, struct rp_view payload);
 /* Pushes the bytes of a frame of that type, with the fields of the table. Raises an error for unknown
  * keys, values of a wrong kind and what cannot be encoded. */
 void script_push_frame(lua_State *lua, uint8_t type, int fields, const char *what);
+/* The same in two steps. The message borrows from what the first leaves on the stack. */
+void script_take_message(lua_State *lua, uint8_t type, int fields, const char *what,
+                         struct rp_message *message_out);
+void script_push_encoded(lua_State *lua, const struct rp_message *message, const char *what);
+/* Pushes the bytes of the command that the table describes, with what it leaves out made up as by that pod
+ * (script_propose.c). Raises an error as n:propose does. */
+void script_push_command(lua_State *lua, struct sim_pod *pod, int fields);
 /* Pushes a table with those fields that messages of that type have. */
 void script_push_known_fields(lua_State *lua, uint8_t type, int fields);
 /* Pushes a table with the fields of both, those of `changes` over the others. */

@@ -55,7 +55,7 @@ struct sim_world *script_world(lua_State *lua)
         return sim_machine_world(*machine);
     }
     struct script_attacker *attacker = luaL_testudata(lua, 1, SCRIPT_ATTACKER_TYPE);
-    return attacker != NULL ? attacker->world : script_of(lua)->world;
+    return attacker != NULL ? attacker->self->world : script_of(lua)->world;
 }
 
 /* A string: an id of the receiver's cluster, or a label. */

@@ -484,9 +484,11 @@ static void check_fields(lua_State *lua, int fields, int depth)
     lua_pop(lua, 1);
 }
 
-/* The command's bytes, in Lua's memory, on the stack. */
-static void push_command(lua_State *lua, struct sim_pod *pod, int fields)
+void script_push_command(lua_State *lua, struct sim_pod *pod, int fields)
 {
+    int top = lua_gettop(lua);
+    check_fields(lua, fields, 0);
+    lua_settop(lua, top);
     struct payload payload = {.lua = lua, .pod = pod, .is_first = true};
     struct rp_buffer *command = script_push_buffer(lua, COMMAND_BYTES_MAX);
     payload.json = script_push_buffer(lua, COMMAND_BYTES_MAX);
@@ -510,9 +512,7 @@ int script_node_propose(lua_State *lua)
     struct script_task *task = script_running_task(lua, "n:propose");
     struct sim_pod *pod = script_take_node(lua, 1, "n:propose");
     lua_settop(lua, 2);
-    check_fields(lua, 2, 0);
-    lua_settop(lua, 2);
-    push_command(lua, pod, 2);
+    script_push_command(lua, pod, 2);
     size_t length_bytes = 0;
     const char *command = lua_tolstring(lua, -1, &length_bytes);
     struct sim_propose_wait wait = {propose_done, task};

@@ -183,7 +183,7 @@ static int judge(lua_State *lua)
 static void note(const struct script_rule *rule, const struct script_passing *passing)
 {
     struct sim_world *world = passing->attacker->script->world;
-    const uint64_t words[4] = {passing->attacker->number, rule->is_drop,
+    const uint64_t words[4] = {passing->attacker->self->number, rule->is_drop,
                                passing->passage->connection, passing->type};
     sim_trace_note_words(sim_world_trace(world), "tamper", words, 4);
     sim_reach_fault(sim_world_reach(world), rule->is_drop ? "drop" : "tamper");
@@ -194,7 +194,7 @@ bool script_rule_acts(const struct script_rule *rule, const struct script_passin
     struct script_attacker *attacker = passing->attacker;
     struct script *script = attacker->script;
     if (script->is_over || !script_rule_concerns(rule, attacker, passing->passage, passing->type) ||
-        !sim_rng_chance(&attacker->rng, rule->chance)) {
+        !sim_rng_chance(&attacker->self->rng, rule->chance)) {
         return false;
     }
     bool was_condition = script->is_condition;

@@ -147,7 +147,7 @@ static int send_top(lua_State *lua, struct script_attacker *attacker, struct sim
     struct sim_endpoint *endpoint = NULL;
     size_t length_bytes = 0;
     const char *bytes = luaL_checklstring(lua, -1, &length_bytes);
-    int error = script_attacker_attach(attacker, &endpoint);
+    int error = sim_attacker_attach(attacker->self, &endpoint);
     if (error == 0) {
         error = sim_pod_send_raft(pod, endpoint, rp_view_make(bytes, length_bytes));
         sim_net_detach(endpoint, SIM_NET_PROCESS_ENDED);

@@ -199,9 +199,9 @@ static const char *const message_types[] = {
     "NoSuch",
 };
 static const char *const roles[] = {"reader", "writer", "compactor", "king"};
-static const char *const choices[] = {"new",     "stable",   "lost",       "keep",
-                                      "flip",    "truncate", "zero",       "swap",
-                                      "connect", "garbage",  "slow-frame", "reset"};
+static const char *const choices[] = {"new",        "stable", "lost",    "keep",    "flip",
+                                      "truncate",   "zero",   "swap",    "connect", "garbage",
+                                      "slow-frame", "reset",  "refused", "fetches", "commands"};
 
 static void put_quoted(struct story *story, const char *const *words, size_t count)
 {
@@ -320,7 +320,7 @@ static const struct {
     {"c", "transfer_leader", "n"},
     {"c", "reconcile", "n{act:b}"},
     {"c", "cluster", "{name:t share_secret:b writers:c readers:c release:r}"},
-    {"c", "attacker", "{on_path:N}"},
+    {"c", "attacker", "{on_path:N member:n}"},
     {"c", "nemesis", "{faults:l every:d heal:d until_:d max_down:c}"},
     {"n", "stop", "{grace:d volume:w}"},
     {"n", "kill", "{host:b}"},
@@ -383,7 +383,7 @@ static const struct {
     {"a", "replay", "k{to:n after:d fields:l}"},
     {"a", "tamper", "{type:T from:n to:n fields:l match:f for_:d p:%}"},
     {"a", "drop", "{type:T from:n to:n match:f for_:d p:%}"},
-    {"a", "flood", "n{connections:c rate:c kind:w}"},
+    {"a", "flood", "n{connections:c rate:c kind:w for_:d}"},
 };
 
 static const char *shape_of(const struct method *method)

@@ -47,6 +47,31 @@ static void command_of_an_unknown_role(struct sim_world *world)
     SIM_CHECK_PORT.call_ends(world->pods[WRITER].checked);
 }
 
+/* The leader proposes what reader-2 forwards, which is on record as a writer of `current`. */
+static void forward_as_writer(struct sim_world *world, const char *command)
+{
+    const struct rp_node_record record = {
+        .id = rp_view_text("reader-2"), .role = rp_view_text("writer"), .is_bound_fetch = true};
+    fake_apply_node(world, WRITER, 1, &record);
+    story_message(world, WRITER, 1, RP_MSG_FORWARD_APPLY);
+    fake_see_request(world, WRITER, "forward", 'f', FAKE_WALL_S);
+    SIM_CHECK_PORT.proposes(world->pods[WRITER].checked, rp_view_text(command));
+    SIM_CHECK_PORT.call_ends(world->pods[WRITER].checked);
+}
+
+static void forwarded_removal_of_a_node(struct sim_world *world)
+{
+    forward_as_writer(world, "{\"type\":2}");
+}
+
+/* The payload is {"file":{"origin_node_id":"writer-1"}}. */
+static void forwarded_file_of_another(struct sim_world *world)
+{
+    forward_as_writer(
+        world,
+        "{\"type\":11,\"payload\":\"eyJmaWxlIjp7Im9yaWdpbl9ub2RlX2lkIjoid3JpdGVyLTEifX0=\"}");
+}
+
 static void forwarded_before_it_was_judged(struct sim_world *world)
 {
     story_message(world, READER, 1, RP_MSG_FORWARD_APPLY);
@@ -229,6 +254,8 @@ const struct bad_story bad_of_messages[] = {
      registry_changed_by_a_heartbeat},
     {"proposed for a join", SIM_PROP_AUTH_BEFORE_EFFECT, proposed_for_a_join},
     {"command of an unknown role", SIM_PROP_ROLES_HOLD, command_of_an_unknown_role},
+    {"forwarded removal of a node", SIM_PROP_ROLES_HOLD, forwarded_removal_of_a_node},
+    {"forwarded file of another", SIM_PROP_ROLES_HOLD, forwarded_file_of_another},
     {"forwarded before it was judged", SIM_PROP_AUTH_BEFORE_EFFECT, forwarded_before_it_was_judged},
     {"membership changed by a leave", SIM_PROP_AUTH_BEFORE_EFFECT, membership_changed_by_a_leave},
     {"store asked by a stranger", SIM_PROP_AUTH_BEFORE_EFFECT, store_asked_by_a_stranger},

@@ -333,6 +333,9 @@ static void look_at_faults(struct watch *watch, struct sim_world *world)
             }
         }
     }
+    note(watch, "floods %llu signed %llu\n",
+         (unsigned long long)sim_world_reach(world)->faults[sim_reach_fault_place("flood")],
+         (unsigned long long)sim_world_reach(world)->faults[sim_reach_fault_place("send")]);
     const struct sim_pod *leader = sim_world_leader(world);
     note(watch, "leader %s handles %d reuse %d\n\n", leader == NULL ? "" : leader->id,
          net->is_handle_reused, world->run->is_address_reused);

@@ -151,6 +151,22 @@ local function watching(row)
     local reply = with and c:attacker{}:send("writer-1", { type = "JoinRequest", node_id = "x" })
     return reply and reply.status or nil
   end, one)
+  row("c:attacker member", 10240, 0, function(c, with)
+    local path = c:flush{ bytes = "10KiB" }[1]
+    c:settle("1m")
+    return c:attacker(only(with, { member = "reader-1" })):send("writer-1", { type = "FetchFile", path = path }).body_bytes
+  end, one)
+  row("a:send node_id", 0, 1, function(c, with)
+    local path = c:flush{ bytes = "10KiB" }[1]
+    c:settle("1m")
+    c:attacker{ member = "reader-1" }:send("writer-1", { type = "ForwardApply", node_id = with and "writer-1" or nil,
+      command = { type = "DeleteFile", path = path } })
+    return #c:manifest()
+  end, one)
+  row("a:send bound_hmac", "auth", "manifest", function(c, with)
+    return c:attacker{ member = "reader-1" }:send("writer-1", { type = "FetchFile", path = "db/none.parquet",
+      bound_hmac = with and "" or nil }).code
+  end, one)
   -- The one nonce of phase3 may be used again and again.
   local older = { cluster = { readers = 2, release = "phase3" } }
   row("a:replay", 10240, 0, function(c, with)
@@ -183,7 +199,7 @@ end
 
 local function floods(row)
   local function events(c, options)
-    if options then c:attacker{}:flood("writer-1", options) end
+    if options then c:attacker{ member = "reader-1" }:flood("writer-1", options) end
     local from = c:events("writer-1")
     c:sleep("5s")
     return c:events("writer-1") - from
@@ -200,7 +216,11 @@ local function floods(row)
     local seen = events(c, { connections = with and 1 or 1000, rate = 100 })
     return seen < 150
   end, one)
-  for _, kind in ipairs{ "garbage", "slow-frame" } do
+  row("a:flood for_", true, false, function(c, with)
+    local seen = events(c, { connections = 1000, for_ = with and "500ms" or nil })
+    return seen < 250
+  end, one)
+  for _, kind in ipairs{ "garbage", "slow-frame", "refused", "fetches", "commands" } do
     row("a:flood " .. kind, true, false, function(c, with)
       local seen = events(c, { connections = 50, rate = 20, kind = with and kind or "connect" })
       return seen > 200

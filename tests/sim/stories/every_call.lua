@@ -126,6 +126,9 @@ return {
     c:wait(function() return seen ~= nil end, "2m", "a frame")
     pcall(a.replay, a, seen, { to = w })
     a:stop()
+    local rogue = c:attacker{ member = r }
+    rogue:send(w, { type = "ForwardApply", command = { type = "RemoveNode", node_id = w.id } })
+    rogue:flood(w, { rate = 5, kind = "refused", for_ = "2s" })
     c:nemesis{ faults = { "pause", "segment" }, every = "1s..2s", heal = "1s..2s", until_ = c:now() + 6, swarm = false }
     c:sleep("10s")
     c:settle("5m")

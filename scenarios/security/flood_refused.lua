@@ -1,0 +1,31 @@
+-- A stranger and a member send requests of every kind that are refused, for every reason, before and after their MAC is
+-- checked: to the leader, and to a follower that has lost files and fails to read others for a while. They hang
+-- up, reset, repeat themselves or wait. No refusal may leave a connection, slot, buffer or entry of a table behind.
+return {
+  name = "security-flood-refused",
+  about = "Floods of requests that are refused for all kinds of reasons leave nothing behind.",
+  params = { rate = 60, length = "5s" },
+  cluster = { writers = 2, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    local leader, follower = c:leader(), c:node("reader-1")
+    local paths = c:flush{ files = 2, bytes = "10KiB" }
+    c:settle("1m")
+    local stranger, member = c:attacker{}, c:attacker{ member = "writer-2" }
+    for _, node in ipairs{ leader, follower } do
+      stranger:flood(node, { kind = "refused", rate = c.params.rate // 4, for_ = c.params.length })
+      member:flood(node, { kind = "refused", rate = c.params.rate, for_ = c.params.length })
+    end
+    c:flush{ files = 4, bytes = "10KiB", every = "500ms" }
+    c:sleep(c.params.length)
+
+    for _, path in ipairs(paths) do follower:remove(path) end
+    follower:disk{ stat_error = 0.3, read_error = 0.3 }
+    member:flood(follower, { kind = "fetches", rate = c.params.rate, for_ = "3s" })
+    c:sleep("3s")
+    follower:disk{}
+    c:flush{ files = 2 }
+    c:settle("2m")
+  end,
+}

@@ -1,0 +1,40 @@
+-- A member with the secret signs fetches of its own making, in any name. It gets registered files from offsets inside
+-- them, and nothing else: no file that merely lies on the disk, and none by another spelling of its path.
+local SIZE = 1000
+
+return {
+  name = "security-member-fetches",
+  about = "Well signed fetches of unregistered files, ill-formed paths and offsets outside of a file are refused.",
+  params = {},
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+
+  run = function(c)
+    local server, rogue = c:node("reader-1"), c:attacker{ member = "reader-2" }
+    local path, unregistered = c:flush{ bytes = SIZE }[1], "db/cpu/unregistered.parquet"
+    c:settle("1m")
+    server:put(unregistered, SIZE)
+
+    for _, name in ipairs{ "reader-2", "writer-1", "nobody" } do
+      local function expect(code, body_bytes, asked, offset)
+        local reply = rogue:send(server, { type = "FetchFile", node_id = name, path = asked, byte_offset = offset })
+        c:check(reply and reply.code == code and reply.body_bytes == body_bytes,
+          ("%q from %d as %s: %s"):format(asked, offset or 0, name, reply and reply.code or "no answer"))
+      end
+      for _, offset in ipairs{ 0, 1, SIZE - 1 } do expect("", SIZE - offset, path, offset) end
+      for _, offset in ipairs{ -1, SIZE, SIZE + 1, 1 << 32, math.mininteger, math.maxinteger } do
+        expect("bad_offset", 0, path, offset)
+      end
+      expect("manifest", 0, unregistered)
+      for _, spelling in ipairs{ "", "/" .. path, "./" .. path, "../" .. path, "db/../" .. path, path .. "/" } do
+        expect("invalid_path", 0, spelling)
+      end
+      expect("auth", 0, path .. "\0/../../x") -- no MAC holds over a NUL
+    end
+
+    rogue:flood(server, { kind = "fetches", rate = 50, for_ = "4s" })
+    c:flush{ files = 8, bytes = "1B..100KiB", every = "500ms" }
+    server:remove(unregistered)
+    c:settle("1m")
+  end,
+}
