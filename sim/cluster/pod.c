@@ -588,6 +588,7 @@ void sim_pod_free(struct sim_pod *pod)
     sim_store_free(pod->store);
     sim_raft_folder_free(pod->folder);
     sim_clock_free(pod->clock);
+    rp_entry_pool_free(pod->pool);
     rp_config_clear(&pod->config);
     rp_release(alloc, pod->waits);
     rp_release(alloc, pod->id);

@@ -3,6 +3,7 @@
 #include "protocol/raft/bridge.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/engine/heap.h"
 
 /* The lives of a pod: boot, ordered stop, kill, freeze, and the ports of one life. */
 
@@ -415,13 +416,26 @@ static void fail_boot(struct sim_pod *pod, const char *note)
     end_life(pod, true, false);
 }
 
+/* The shared pool keeps entries alive long after a real node has freed them. So that sanitizers see their use after
+ * that, the first pods of a run share nothing there. */
+#define UNSHARED_POD_COUNT 3u
+
+static struct rp_entry_pool *pool_of(struct sim_pod *pod)
+{
+    if (pod->pool == NULL && pod->number < UNSHARED_POD_COUNT && sim_heap_is_sanitized()) {
+        int error = rp_entry_pool_new(&pod->world->alloc, &pod->pool);
+        RP_ASSERT(error == 0);
+    }
+    return pod->pool != NULL ? pod->pool : pod->world->pool;
+}
+
 static int make_node(struct sim_pod *pod, char note[160])
 {
     struct rp_node_options options = {
         .config = &pod->config,
         .ports = &pod->ports,
         .observer = &pod->observer,
-        .pool = pod->world->pool,
+        .pool = pool_of(pod),
         .release = pod->release,
         .has_clustering_license = pod->world->spec.cluster.has_clustering_license,
     };

@@ -104,6 +104,7 @@ struct sim_pod {
     struct sim_endpoint *endpoint;
     struct fault_hostile *hostile; /* between endpoint and node */
     struct sim_port_watch *watch;  /* next to the node */
+    struct rp_entry_pool *pool;    /* owned; NULL: it shares the world's */
     struct sim_consensus_raft *raft;
     struct sim_consensus_ideal *ideal;
     struct rp_node *node;

@@ -169,6 +169,11 @@ static void *resize(void *state, void *block, size_t size_bytes)
     return larger;
 }
 
+bool sim_heap_is_sanitized(void)
+{
+    return IS_SANITIZED;
+}
+
 struct sim_heap *sim_heap_new(void)
 {
     struct sim_heap *heap = calloc(1, sizeof *heap);

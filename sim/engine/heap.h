@@ -11,6 +11,8 @@
 
 struct sim_heap;
 
+/* Is a use of a block after its release found? */
+bool sim_heap_is_sanitized(void);
 /* NULL: no memory. */
 struct sim_heap *sim_heap_new(void);
 /* All blocks have been released. NULL is fine. */
