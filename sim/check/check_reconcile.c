@@ -13,10 +13,17 @@ struct appearance {
     rp_time_ns at_ns;
 };
 
+/* An entry that the run deletes, and its LSN in truth. */
+struct dropped {
+    struct rp_view path;
+    uint64_t lsn;
+};
+
 /* State for a life of a pod: the run of anti-entropy. */
 struct run {
     bool is_running, is_act, is_listed, is_manifest_swept;
     uint64_t action_count;
+    struct rp_table dropped; /* -> struct dropped */
 };
 
 #define VIOLATE(pod, what, text, seen)                                                             \
@@ -84,12 +91,19 @@ static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- The second look -------------------------------------------------------------------------------- */
 
-/* A liar's copy is worth nothing to anybody who asks it. */
+/* A liar's copy is worth nothing to anybody who asks it. `current` also waits for the nodes that its manifest lists,
+ * but cannot tell a twin from a lost disk. */
+static bool is_to_be_asked(struct check_pod *pod, const struct sim_pod *other)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    bool is_awaited = sim_pod_release(pod->pod) == RP_RELEASE_CURRENT && !sim_pod_is_gone(other) &&
+                      !sim_pod_has_twin(other) &&
+                      rp_manifest_node(manifest, sim_pod_goes_by(other)) != NULL;
+    return (sim_pod_is_up(other) || is_awaited) && !sim_pod_is_hostile(other);
+}
+
 static bool is_held_by(struct sim_pod *pod, struct rp_view path, const struct sim_version *version)
 {
-    if (!sim_pod_is_up(pod) || sim_pod_is_hostile(pod)) {
-        return false;
-    }
     const struct sim_content *content = sim_store_content(sim_pod_store(pod), path);
     return content != NULL && (version == NULL || !version->is_known ||
                                sim_content_is(content, version->key, version->length_bytes));
@@ -101,8 +115,9 @@ static void check_held(struct check_pod *pod, const struct rp_observation *seen)
     const struct sim_version *version =
         sim_truth_version(sim_world_truth(world), seen->path, seen->sha256);
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        if (is_held_by(sim_world_pod_at(world, index), seen->path, version)) {
-            VIOLATE(pod, "held", "from the manifest though a node that is up holds it", seen);
+        struct sim_pod *other = sim_world_pod_at(world, index);
+        if (is_to_be_asked(pod, other) && is_held_by(other, seen->path, version)) {
+            VIOLATE(pod, "held", "from the manifest though a node holds it", seen);
             return;
         }
     }
@@ -113,8 +128,39 @@ static void check_entry_gone(struct check_pod *pod, const struct rp_observation 
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     if (entry == NULL || entry->lsn != seen->lsn) {
         VIOLATE(pod, "confirm/entry", "in a version that the manifest does not hold", seen);
+    } else if (entry->origin_node_id.length_bytes != 0 &&
+               sim_pod_went_by(pod->pod, entry->origin_node_id).length_bytes == 0) {
+        VIOLATE(pod, "foreign", "from the manifest by another node than its origin", seen);
     }
     check_held(pod, seen);
+}
+
+/* 0: it is not in the committed manifest. */
+static uint64_t committed_lsn(struct check_pod *pod, struct rp_view path)
+{
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    return file == NULL || !file->is_registered ? 0 : file->lsn;
+}
+
+static void note_dropped(struct check_pod *pod, struct rp_view path)
+{
+    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct dropped *dropped =
+        check_record(&run->dropped, &pod->memory.alloc, path, sizeof *dropped);
+    dropped->lsn = committed_lsn(pod, path);
+}
+
+/* The manifest sweep is complete when its deletions are committed, whatever the node says. */
+static bool are_all_dropped(struct check_pod *pod)
+{
+    const struct run *run = pod->life_state[CHECK_RECONCILE];
+    size_t cursor = 0;
+    const struct dropped *dropped = rp_table_next(&run->dropped, &cursor);
+    while (dropped != NULL &&
+           (dropped->lsn == 0 || committed_lsn(pod, dropped->path) != dropped->lsn)) {
+        dropped = rp_table_next(&run->dropped, &cursor);
+    }
+    return dropped == NULL;
 }
 
 static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
@@ -126,8 +172,12 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
     check_age(pod, seen);
     if (seen->value == RP_RECONCILE_ENTRY) {
         check_entry_gone(pod, seen);
+        note_dropped(pod, seen->path);
     } else if (check_entry(pod, seen->path) != NULL) {
         VIOLATE(pod, "confirm/file", "from the disk though the manifest holds it", seen);
+    } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
+               sim_truth_file(sim_world_truth(pod->checks->world), seen->path) == NULL) {
+        VIOLATE(pod, "unregistered", "from the disk though it was never registered", seen);
     }
 }
 
@@ -140,6 +190,7 @@ bool check_reconcile_is_running(const struct check_pod *pod)
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->life_state[CHECK_RECONCILE];
+    check_forget_all(&run->dropped);
     *run = (struct run){.is_running = true, .is_act = seen->value2 != 0};
 }
 
@@ -152,7 +203,8 @@ static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
 static void on_swept(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->life_state[CHECK_RECONCILE];
-    run->is_manifest_swept = run->is_manifest_swept || seen->value == RP_RECONCILE_ENTRY;
+    run->is_manifest_swept =
+        run->is_manifest_swept || (seen->value == RP_RECONCILE_ENTRY && are_all_dropped(pod));
 }
 
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)

@@ -69,10 +69,35 @@ void check_rows_visible(struct check_pod *pod, struct rp_view path,
     }
 }
 
+/* Is no other file with these rows on the disk? */
+static bool is_only_holder(struct check_pod *pod, struct rp_view path, const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view other = rows->holders[row]->path;
+        if (!rp_view_equal(other, path) &&
+            sim_store_content(sim_pod_store(pod->pod), other) != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* behaviour.md 12.1, by truth alone: what queries read is asked of the manifest, whose answer may be wrong. */
+static bool stands_in(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
+{
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    if (file == NULL || file->is_registered || file->departure != SIM_MERGED) {
+        return false;
+    }
+    const struct sim_version *version = version_of(pod, path, content);
+    return version != NULL && version->part_count != 0 &&
+           is_only_holder(pod, path, version->parts[0]);
+}
+
 void check_rows_vanished(struct check_pod *pod, struct rp_view path,
                          const struct sim_content *content)
 {
-    if (is_answering(pod) && sim_pod_reads(pod->pod, path)) {
+    if (is_answering(pod) && (sim_pod_reads(pod->pod, path) || stands_in(pod, path, content))) {
         check_still_here(pod, path, version_of(pod, path, content));
     }
 }

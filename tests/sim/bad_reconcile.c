@@ -147,7 +147,53 @@ static void held_entry_deleted(struct sim_world *world)
     delete_entry(world, file);
 }
 
+static void entry_of_another_node_deleted(struct sim_world *world)
+{
+    const struct fake_file *file = orphan(world, false);
+    world->pods[WRITER].id = "writer-2";
+    begin(world, true);
+    delete_entry(world, file);
+}
+
+static void storage_swept_though_an_entry_stayed(struct sim_world *world)
+{
+    const struct fake_file *copy = story_flushed(world, "db/cpu/b");
+    fake_delete(world, "db/cpu/b");
+    const struct fake_file *file = orphan(world, false);
+    world->pods[WRITER].config.reconciliation_delete_cap = 2;
+    begin(world, true);
+    delete_entry(world, file);
+    fake_see_value(world, WRITER, RP_SEE_RECONCILE_SWEPT, RP_RECONCILE_ENTRY, 0);
+    ck_assert_uint_eq(fake_violations(world, SIM_PROPERTY_COUNT), 0);
+    delete_file(world, copy);
+}
+
+static void entry_deleted_whose_holder_is_down(struct sim_world *world)
+{
+    const struct fake_file *file = orphan(world, false);
+    story_pull(world, OTHER, file);
+    fake_apply_node(world, WRITER, 2, &(struct rp_node_record){.id = rp_view_text("reader-2")});
+    world->pods[OTHER].state = SIM_POD_DOWN;
+    begin(world, true);
+    delete_entry(world, file);
+}
+
+static void unregistered_file_deleted(struct sim_world *world)
+{
+    (void)orphan(world, true);
+    begin(world, true);
+    fake_see_value(world, WRITER, RP_SEE_RECONCILE_SWEPT, RP_RECONCILE_ENTRY, 0);
+    delete_file(world, fake_version(world, "db/cpu/b"));
+}
+
 const struct bad_story bad_of_reconcile[] = {
+    {"entry deleted whose holder is down", SIM_PROP_RECONCILE_CONSERVATIVE,
+     entry_deleted_whose_holder_is_down},
+    {"unregistered file deleted", SIM_PROP_RECONCILE_CONSERVATIVE, unregistered_file_deleted},
+    {"entry of another node deleted", SIM_PROP_RECONCILE_CONSERVATIVE,
+     entry_of_another_node_deleted},
+    {"storage swept though an entry stayed", SIM_PROP_RECONCILE_CONSERVATIVE,
+     storage_swept_though_an_entry_stayed},
     {"deleted in a dry run", SIM_PROP_RECONCILE_CONSERVATIVE, deleted_in_a_dry_run},
     {"deleted against the configuration", SIM_PROP_RECONCILE_CONSERVATIVE,
      deleted_against_the_configuration},
