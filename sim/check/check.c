@@ -374,9 +374,16 @@ static void disk_restored(struct check_pod *pod)
     check_store_restored(pod);
 }
 
+static void command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view bytes)
+{
+    check_log_command(pod, index, term, bytes);
+    check_model_command(pod, index, bytes);
+}
+
 static void history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     check_log_history(pod, manifest);
+    check_model_history(pod->checks);
     check_manifest_history(pod->checks, rp_manifest_applied_index(manifest));
 }
 
@@ -445,7 +452,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .proposes = check_role_proposes,
     .allocated = check_budget_allocated,
     .voted = check_log_voted,
-    .command = check_log_command,
+    .command = command,
     .consensus = check_consensus_given,
     .consensus_recorded = check_consensus_recorded,
 };

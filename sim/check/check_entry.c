@@ -1,16 +1,27 @@
 /* The manifest from inside: manifest-clean, callback-order, all-or-nothing, and at rest
  * index-consistent and apply-deterministic. Callbacks come after the whole command took effect, so
  * the manifest can be asked at each. */
-#include <xxhash.h>
-
 #include "protocol/base/error.h"
-#include "protocol/limits.h"
 #include "sim/check/check_internal.h"
+#include "sim/check/model.h"
 
-/* State for the cluster: the manifest that was looked at last. */
+struct database {
+    struct rp_view name;
+    uint64_t count; /* of its entries that the survey under way has met */
+};
+
+/* State for the cluster. */
 struct survey_memory {
     bool has_surveyed;
-    struct rp_digest surveyed;
+    struct rp_digest surveyed; /* the manifest that was looked at last */
+    struct rp_table databases; /* all that ever had an entry -> struct database */
+    struct database *last;     /* of them, that was asked for */
+};
+
+/* The files that a life has been told of. */
+struct told {
+    uint32_t *stamps; /* by number of the path; 0: none is there */
+    size_t max, count;
 };
 
 /* State for a life of a pod: since the last command or snapshot, and how it left the manifest. */
@@ -18,80 +29,61 @@ struct changes {
     struct rp_digest digest;
     bool has_digest;
     uint64_t refused_count, callback_index;
-    size_t file_count, registered_count, deleted_count;
-    uint64_t last_callback; /* a hash of it */
+    struct told told;
+    bool has_told_nothing_new; /* some callback has */
     /* Paths whose last callback did not agree with the manifest: a later one of the same command must. */
     struct rp_table unsettled; /* -> struct rp_view */
 };
 
 #define PAGE_MAX 256u
-/* 0001-01-01T00:00:00Z, the zero time of the wire. */
-#define ZERO_TIME_S INT64_C(-62135596800)
 
 /* ---- Entries ---------------------------------------------------------------------------------- */
 
-static bool is_separator(uint8_t byte)
-{
-    return byte == '/' || byte == '\\';
-}
-
-/* Written anew from the rule, so that a slip of the protocol's own validator shows. */
-static bool has_traversal(struct rp_view path)
-{
-    const uint8_t *end = path.bytes + path.length_bytes;
-    const uint8_t *dot = memchr(path.bytes, '.', path.length_bytes);
-    for (; dot != NULL && end - dot >= 2; dot = memchr(dot + 1, '.', (size_t)(end - dot - 1))) {
-        bool is_segment = (dot == path.bytes || is_separator(dot[-1])) &&
-                          (dot + 2 == end || is_separator(dot[2]));
-        if (dot[1] == '.' && is_segment) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool is_path_admissible(struct rp_view path)
-{
-    return path.length_bytes > 0 && path.length_bytes <= RP_PATH_BYTES_MAX &&
-           !is_separator(path.bytes[0]) && memchr(path.bytes, '\0', path.length_bytes) == NULL &&
-           memchr(path.bytes, ':', path.length_bytes) == NULL && !has_traversal(path);
-}
-
-/* Without an early end, so that the compiler looks at many digits at once. */
-static bool is_hash(struct rp_view text)
-{
-    if (text.length_bytes != RP_SHA256_HEX) {
-        return false;
-    }
-    uint8_t digit_count = 0;
-    for (size_t at = 0; at < RP_SHA256_HEX; at += 1) {
-        bool is_digit = (uint8_t)(text.bytes[at] - '0') < 10;
-        bool is_letter = (uint8_t)(text.bytes[at] - 'a') < 6;
-        digit_count = (uint8_t)(digit_count + is_digit + is_letter);
-    }
-    return digit_count == RP_SHA256_HEX;
-}
-
+/* Only `current` promises the canonical form. */
 static void check_clean(struct check_pod *pod, const struct rp_file_entry *entry)
 {
-    const char *what = NULL;
+    struct model_rules rules = *model_rules_of(sim_pod_release(pod->pod));
+    const struct rp_file_record record = model_record_of(entry);
+    rules.checks_paths = rules.checks_content = true;
+    const char *what = model_flaw(&rules, &record);
     check_reached(pod, SIM_PROP_MANIFEST_CLEAN);
-    if (!is_path_admissible(entry->path)) {
-        what = "path";
-    } else if (!is_hash(entry->sha256)) {
-        what = "hash";
-    } else if (entry->size_bytes < 0) {
-        what = "size";
-    } else if (entry->created_at.unix_s == ZERO_TIME_S && entry->created_at.nsec == 0) {
-        what = "creation time";
-    }
     if (what != NULL) {
         check_violate(pod, SIM_PROP_MANIFEST_CLEAN, "entry",
                       "an entry of the manifest has an invalid %s", what);
     }
 }
 
+/* Its index is looked at even when it has no entries any more. */
+static struct database *note_database(struct check_pod *pod, struct rp_view name)
+{
+    struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];
+    if (memory->last == NULL || !rp_view_equal(memory->last->name, name)) {
+        memory->last =
+            check_record(&memory->databases, pod->checks->alloc, name, sizeof *memory->last);
+    }
+    return memory->last;
+}
+
 /* ---- Callbacks -------------------------------------------------------------------------------- */
+
+/* Tells the versions of a path apart; never 0. */
+static uint32_t stamp_of(const struct rp_file_entry *entry, bool is_waiting)
+{
+    return (uint32_t)model_hash_on(entry->lsn * 2 + is_waiting, entry->sha256) | 1u;
+}
+
+/* False: it is nothing new. */
+static bool note_told(struct check_pod *pod, uint32_t number, uint32_t stamp)
+{
+    struct told *told = &((struct changes *)pod->life_state[CHECK_ENTRY])->told;
+    told->stamps = sim_dense_reserve(&pod->memory.alloc, told->stamps, &told->max,
+                                     (size_t)number + 1, sizeof stamp);
+    uint32_t before = told->stamps[number];
+    told->stamps[number] = stamp;
+    told->count += stamp != 0;
+    told->count -= before != 0;
+    return stamp != before;
+}
 
 static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
 {
@@ -103,16 +95,6 @@ static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
     }
 }
 
-static uint64_t hash_of(const struct rp_observation *seen)
-{
-    uint64_t seed = seen->lsn * 2 + (seen->kind == RP_SEE_FILE_DELETED);
-    seed =
-        XXH3_64bits_withSeed(seen->sha256.length_bytes == 0 ? "" : (const void *)seen->sha256.bytes,
-                             seen->sha256.length_bytes, seed);
-    return XXH3_64bits_withSeed(seen->path.length_bytes == 0 ? "" : (const void *)seen->path.bytes,
-                                seen->path.length_bytes, seed);
-}
-
 static void check_order(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct changes *changes = pod->life_state[CHECK_ENTRY];
@@ -121,13 +103,7 @@ static void check_order(struct check_pod *pod, const struct rp_observation *seen
                       "the node is told of log entry %llu after entry %llu",
                       (unsigned long long)seen->value, (unsigned long long)changes->callback_index);
     }
-    uint64_t hash = hash_of(seen);
     check_reached(pod, SIM_PROP_CALLBACK_ORDER);
-    if (pod->life.callback_count > 0 && hash == changes->last_callback) {
-        check_violate(pod, SIM_PROP_CALLBACK_ORDER, "callback/twice",
-                      "the node is told twice of a change of %.*s", CHECK_TEXT(seen->path));
-    }
-    changes->last_callback = hash;
     changes->callback_index = seen->value;
     pod->life.callback_count += 1;
 }
@@ -137,10 +113,12 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
     struct changes *changes = pod->life_state[CHECK_ENTRY];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     check_order(pod, seen);
-    changes->registered_count += 1;
     bool has_lsn = entry != NULL && (entry->lsn == seen->lsn || seen->value2 == 1);
     settle(pod, seen->path, has_lsn && rp_view_equal(entry->sha256, seen->sha256));
     if (entry != NULL) {
+        uint32_t stamp = stamp_of(entry, seen->kind == RP_SEE_FILE_WAITS);
+        changes->has_told_nothing_new |= !note_told(pod, check_path_number(pod, seen->path), stamp);
+        (void)note_database(pod, entry->database);
         check_clean(pod, entry);
     }
 }
@@ -149,23 +127,49 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct changes *changes = pod->life_state[CHECK_ENTRY];
     check_order(pod, seen);
-    changes->deleted_count += 1;
+    changes->has_told_nothing_new |= !note_told(pod, check_path_number(pod, seen->path), 0);
     settle(pod, seen->path, check_entry(pod, seen->path) == NULL);
 }
 
 /* ---- Commands and snapshots ------------------------------------------------------------------- */
 
-static void check_counts(struct check_pod *pod, const struct rp_manifest *manifest)
+/* Goes on from what the manifest has. True: the node was told of all that, and of nothing else. */
+static bool is_all_told(struct check_pod *pod, const struct rp_manifest *manifest)
+{
+    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    const struct rp_file_entry *page[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    struct told before = changes->told;
+    bool is_told = before.count == rp_manifest_file_count(manifest);
+    changes->told = (struct told){0};
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            const struct rp_file_entry *entry = page[row];
+            uint32_t number = check_path_number(pod, entry->path);
+            uint32_t stamp = stamp_of(entry, rp_manifest_is_waiting(manifest, entry->path));
+            is_told = is_told && number < before.max && before.stamps[number] == stamp;
+            (void)note_told(pod, number, stamp);
+            cursor = entry->path; /* the manifest keeps it through this call */
+            rp_file_entry_release(entry);
+        }
+    }
+    rp_release(&pod->memory.alloc, before.stamps);
+    return is_told;
+}
+
+/* What a command should tell, check_model.c knows. A snapshot tells the difference, path by path. */
+static void check_told(struct check_pod *pod, const struct rp_manifest *manifest, bool is_snapshot)
 {
     const struct changes *changes = pod->life_state[CHECK_ENTRY];
-    size_t count = rp_manifest_file_count(manifest);
-    bool is_told = count <= changes->file_count + changes->registered_count &&
-                   count + changes->deleted_count >= changes->file_count;
-    if (!is_told) {
+    bool is_in_doubt = is_snapshot || changes->told.count != rp_manifest_file_count(manifest);
+    if (is_in_doubt && !is_all_told(pod, manifest)) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/untold",
-                      "%zu files before, %zu after, callbacks told of %zu and %zu",
-                      changes->file_count, count, changes->registered_count,
-                      changes->deleted_count);
+                      "the manifest has other files than the node was told of");
+    }
+    if (is_snapshot && changes->has_told_nothing_new) {
+        check_violate(pod, SIM_PROP_CALLBACK_ORDER, "restored/twice",
+                      "a snapshot tells the node of a change that it knew");
     }
     if (rp_table_count(&changes->unsettled) != 0) {
         check_violate(
@@ -201,9 +205,8 @@ static void remember(struct check_pod *pod, const struct rp_manifest *manifest)
     changes->digest = rp_manifest_digest(manifest);
     changes->has_digest = true;
     changes->refused_count = rp_manifest_refused_count(manifest);
-    changes->file_count = rp_manifest_file_count(manifest);
     pod->life.callback_count = 0;
-    changes->registered_count = changes->deleted_count = 0;
+    changes->has_told_nothing_new = false;
     check_forget_all(&changes->unsettled);
 }
 
@@ -216,21 +219,14 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
     if (seen->error != 0) {
         check_refusal(pod, manifest, seen, seen->kind == RP_SEE_APPLIED ? "applied" : "restored");
     } else {
-        check_counts(pod, manifest);
+        check_told(pod, manifest, seen->kind == RP_SEE_RESTORED);
     }
     remember(pod, manifest);
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */
 
-/* Databases met in a walk over all entries, and how many entries each has. */
-struct database {
-    struct rp_view name;
-    uint64_t count;
-};
-
 struct survey {
-    struct rp_table databases; /* -> struct database */
     uint64_t count;
     bool is_sound; /* in order, and each is found by its path */
 };
@@ -246,9 +242,7 @@ static void survey_all(struct check_pod *pod, const struct rp_manifest *manifest
             bool is_next = rp_view_compare(cursor, page[row]->path) < 0;
             bool is_found = rp_manifest_file(manifest, page[row]->path) == page[row];
             survey->is_sound = survey->is_sound && is_next && is_found;
-            struct database *database = check_record(&survey->databases, pod->checks->alloc,
-                                                     page[row]->database, sizeof *database);
-            database->count += 1;
+            note_database(pod, page[row]->database)->count += 1;
             cursor = page[row]->path; /* the manifest keeps it through this call */
             rp_file_entry_release(page[row]);
         }
@@ -265,7 +259,8 @@ static uint64_t count_in(const struct rp_manifest *manifest, struct rp_view data
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
         count = rp_manifest_database_page(manifest, database, cursor, page, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
-            *is_sound = *is_sound && rp_view_equal(page[row]->database, database);
+            *is_sound = *is_sound && rp_view_equal(page[row]->database, database) &&
+                        rp_manifest_file(manifest, page[row]->path) == page[row];
             cursor = page[row]->path;
             rp_file_entry_release(page[row]);
         }
@@ -276,15 +271,16 @@ static uint64_t count_in(const struct rp_manifest *manifest, struct rp_view data
 
 static bool is_consistent(struct check_pod *pod, const struct rp_manifest *manifest)
 {
+    const struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];
     struct survey survey = {.is_sound = true};
     survey_all(pod, manifest, &survey);
     bool is_sound = survey.is_sound && survey.count == rp_manifest_file_count(manifest);
     size_t cursor = 0;
     struct database *database;
-    while ((database = rp_table_next(&survey.databases, &cursor)) != NULL) {
+    while ((database = rp_table_next(&memory->databases, &cursor)) != NULL) {
         is_sound = count_in(manifest, database->name, &is_sound) == database->count && is_sound;
+        database->count = 0;
     }
-    check_forget_all(&survey.databases);
     return is_sound;
 }
 

@@ -45,6 +45,7 @@
     X(ANSWER, answer)       /* what goes out on the connections of served fetches */               \
     X(MESSAGE, message)     /* what messages cause before they are accepted */                     \
     X(ENTRY, entry)         /* entries, callbacks, refusals, snapshots */                          \
+    X(MODEL, model)         /* what commands should have done */                                   \
     X(CONVERGE, converge)   /* that all nodes get everything, and get ready */                     \
     X(WALK, walk)           /* the walk of catch-up */                                             \
     X(AUTH, auth)           /* what only accepted requests may cause */                            \
@@ -335,6 +336,10 @@ const struct check_digest *check_manifest_digest(const struct sim_checks *checks
 void check_manifest_query(struct check_pod *pod);
 /* The cluster goes on from that index, in another history. */
 void check_manifest_history(struct sim_checks *checks, uint64_t index);
+
+/* The node is about to apply this command. */
+void check_model_command(struct check_pod *pod, uint64_t index, struct rp_view command);
+void check_model_history(struct sim_checks *checks);
 
 /* Does the disk hold what the pod flushed under that name last, and has not seen registered? */
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path);

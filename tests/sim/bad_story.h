@@ -47,6 +47,10 @@ extern const size_t bad_of_catchup_count;
 extern const struct bad_story bad_of_consensus[];
 extern const size_t bad_of_consensus_count;
 
+/* bad_model.c: manifests that do not do what their log says. */
+extern const struct bad_story bad_of_model[];
+extern const size_t bad_of_model_count;
+
 /* bad_rows.c: what becomes of committed rows. */
 extern const struct bad_story bad_of_rows[];
 extern const size_t bad_of_rows_count;

@@ -1,0 +1,446 @@
+/* Manifests against the model (model.h): manifest-agreement, callback-order, apply-deterministic.
+ *
+ * Each release has a model. It applies a command with the first node that does, and that node's manifest is compared
+ * with it where the command has touched it. What came of the command is kept, and held against each later node: the
+ * verdict and the callbacks. Their manifests have the digest of the first (check_manifest.c).
+ *
+ * A model cannot follow where its release skips a part of the log: by the snapshot of another release, or in another
+ * history. It then begins anew from the manifest of a node. */
+#include "protocol/base/error.h"
+#include "sim/check/check_internal.h"
+#include "sim/check/model.h"
+
+#define PAGE_MAX 256u
+
+/* The state of a manifest, in short. */
+struct footing {
+    uint64_t index;
+    struct rp_digest digest;
+    uint64_t heritage; /* a hash of what the digest leaves out because releases differ in it */
+};
+
+/* What came of a command on the footing of the outcome before it. */
+struct outcome {
+    struct footing footing;
+    size_t change_end; /* in the model's changes */
+    bool is_refused;
+    bool is_beginning; /* of no command: the model began with this state */
+};
+
+struct history {
+    struct model model;
+    struct outcome *outcomes; /* by ascending index; the model is at the last one */
+    size_t count, max;
+};
+
+/* State for the cluster. */
+struct histories {
+    struct history of[RP_RELEASE_COUNT];
+};
+
+/* State for a life of a pod: the command that it applies. */
+struct applying {
+    bool is_open;
+    struct model_command command; /* its bytes are borrowed until it is applied */
+    struct footing before;
+    struct model_change *told; /* its callbacks so far */
+    size_t told_count, told_max;
+};
+
+/* ---- Histories -------------------------------------------------------------------------------- */
+
+static struct footing footing_of(const struct rp_manifest *manifest)
+{
+    const struct rp_node_record *compactor = rp_manifest_active_compactor(manifest);
+    uint64_t forgotten_index = rp_manifest_forgotten_index(manifest);
+    return (struct footing){
+        .index = rp_manifest_applied_index(manifest),
+        .digest = rp_manifest_digest(manifest),
+        .heritage =
+            compactor == NULL ? forgotten_index : model_hash_on(forgotten_index, compactor->id),
+    };
+}
+
+static bool is_same_footing(const struct check_pod *pod, const struct footing *left,
+                            const struct footing *right)
+{
+    bool is_mixed = (pod->checks->releases & (pod->checks->releases - 1)) != 0;
+    return left->index == right->index && left->digest.low == right->digest.low &&
+           left->digest.high == right->digest.high &&
+           (!is_mixed || left->heritage == right->heritage);
+}
+
+static void add_outcome(struct history *history, struct outcome outcome)
+{
+    history->outcomes = sim_dense_reserve(history->model.alloc, history->outcomes, &history->max,
+                                          history->count + 1, sizeof outcome);
+    outcome.change_end = history->model.counts.change_count;
+    history->outcomes[history->count++] = outcome;
+}
+
+static struct history *history_of(struct check_pod *pod)
+{
+    struct histories *histories = pod->checks->state[CHECK_MODEL];
+    enum rp_release release = sim_pod_release(pod->pod);
+    struct history *history = &histories->of[release];
+    if (history->count == 0) {
+        model_init(&history->model, release, pod->checks->alloc, pod->checks->paths);
+        add_outcome(history, (struct outcome){.is_beginning = true});
+    }
+    return history;
+}
+
+static const struct footing *present_footing(const struct history *history)
+{
+    return &history->outcomes[history->count - 1].footing;
+}
+
+/* NULL: the model never stood there. */
+static const struct outcome *outcome_at(const struct check_pod *pod, const struct history *history,
+                                        const struct footing *footing)
+{
+    size_t low = 0, high = history->count - 1;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (history->outcomes[middle].footing.index < footing->index) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    const struct outcome *outcome = &history->outcomes[low];
+    return is_same_footing(pod, &outcome->footing, footing) ? outcome : NULL;
+}
+
+void check_model_history(struct sim_checks *checks)
+{
+    memset(checks->state[CHECK_MODEL], 0, sizeof(struct histories));
+}
+
+/* ---- Beginning anew --------------------------------------------------------------------------- */
+
+static void take_files(struct model *model, const struct rp_manifest *manifest)
+{
+    const struct rp_file_entry *page[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            model_take_file(model, page[row]);
+            cursor = page[row]->path; /* the manifest keeps it through this call */
+            rp_file_entry_release(page[row]);
+        }
+    }
+}
+
+/* NULL: the role is vacant. */
+static const struct model_node *holder_in(const struct model *model,
+                                          const struct rp_node_record *holder)
+{
+    return holder == NULL ? NULL : rp_table_get(&model->nodes.by_id, holder->id);
+}
+
+static void take_nodes(struct model *model, const struct rp_manifest *manifest)
+{
+    const struct rp_node_record *record = NULL;
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    while (rp_manifest_node_page(manifest, cursor, &record, 1) == 1) {
+        model_take_node(model, record);
+        cursor = record->id; /* the manifest keeps it through this call */
+        rp_node_record_release(record);
+    }
+    model->nodes.primary_writer = holder_in(model, rp_manifest_primary_writer(manifest));
+    model->nodes.active_compactor = holder_in(model, rp_manifest_active_compactor(manifest));
+}
+
+/* Not in the middle of a merge, since a manifest does not say how many files an output waits for. */
+static void catch_up(struct history *history, const struct rp_manifest *manifest)
+{
+    const struct footing footing = footing_of(manifest);
+    if (footing.index > present_footing(history)->index &&
+        rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0)) == NULL) {
+        model_begin_anew(&history->model);
+        take_files(&history->model, manifest);
+        take_nodes(&history->model, manifest);
+        history->model.nodes.changed_index = footing.index;
+        add_outcome(history, (struct outcome){.footing = footing, .is_beginning = true});
+    }
+}
+
+/* ---- States ----------------------------------------------------------------------------------- */
+
+/* A manifest that is compared, and what is broken if it differs. */
+struct comparison {
+    struct check_pod *pod;
+    const struct rp_manifest *manifest;
+    const struct model *model;
+    enum sim_property property;
+    const char *what;
+};
+
+static void differs(const struct comparison *comparison, const char *how, struct rp_view name)
+{
+    check_violate(comparison->pod, comparison->property, comparison->what,
+                  "at log entry %llu the manifest is not what the commands give: %s%.*s",
+                  (unsigned long long)rp_manifest_applied_index(comparison->manifest), how,
+                  CHECK_TEXT(name));
+}
+
+/* NULL: they agree. */
+static const char *entry_difference(const struct model_file *file,
+                                    const struct rp_file_entry *entry)
+{
+    if (entry == NULL || !file->is_registered) {
+        return entry != NULL ? "it has " : file->is_registered ? "it lacks " : NULL;
+    }
+    const struct rp_file_record record = model_record_of(entry);
+    if (model_version_of(&record).fields != file->version.fields) {
+        return "it has another entry for ";
+    }
+    return entry->lsn != file->lsn ? "it has another LSN for " : NULL;
+}
+
+static const char *fate_difference(const struct comparison *comparison,
+                                   const struct model_file *file, struct rp_view path)
+{
+    const struct rp_manifest *manifest = comparison->manifest;
+    const struct rp_view successor =
+        file->successor == NULL ? rp_view_make(NULL, 0) : file->successor->text;
+    if (!file->is_registered && !model_remembers(comparison->model)) {
+        return NULL;
+    }
+    if (rp_manifest_is_waiting(manifest, path) != (file->awaited_count != 0) ||
+        !rp_view_equal(rp_manifest_successor(manifest, path), successor)) {
+        return "it has another part in a merge for ";
+    }
+    return rp_manifest_deletion(manifest, path) != file->deleted_index
+               ? "it remembers another deletion, or none, of "
+               : NULL;
+}
+
+static void compare_file(const struct comparison *comparison, const struct sim_path *path)
+{
+    const struct model_file *file = model_file(comparison->model, path);
+    const char *how = entry_difference(file, rp_manifest_file(comparison->manifest, path->text));
+    how = how != NULL ? how : fate_difference(comparison, file, path->text);
+    if (how != NULL) {
+        differs(comparison, how, path->text);
+    }
+}
+
+static bool is_node(const struct model_node *node, const struct rp_node_record *record)
+{
+    if (record == NULL) {
+        return false;
+    }
+    const struct model_node other = model_node_of(record);
+    return node->state == other.state && node->writer_state == other.writer_state &&
+           node->other_fields == other.other_fields && node->raft_id == other.raft_id &&
+           node->index == other.index && node->born_index == other.born_index;
+}
+
+static void compare_nodes(const struct comparison *comparison)
+{
+    const struct rp_manifest *manifest = comparison->manifest;
+    const struct model *model = comparison->model;
+    size_t cursor = 0;
+    for (const struct model_node *node; (node = rp_table_next(&model->nodes.by_id, &cursor));) {
+        if (!is_node(node, rp_manifest_node(manifest, node->id))) {
+            differs(comparison, "it has another record, or none, of ", node->id);
+        }
+    }
+    if (rp_manifest_node_count(manifest) != rp_table_count(&model->nodes.by_id) ||
+        holder_in(model, rp_manifest_primary_writer(manifest)) != model->nodes.primary_writer ||
+        holder_in(model, rp_manifest_active_compactor(manifest)) != model->nodes.active_compactor) {
+        differs(comparison, "it has other nodes or roles", rp_view_text(""));
+    }
+}
+
+static void compare_memory(const struct comparison *comparison)
+{
+    if (model_remembers(comparison->model) &&
+        rp_manifest_forgotten_index(comparison->manifest) != 0) {
+        differs(comparison, "it has forgotten deletions", rp_view_text(""));
+    }
+}
+
+/* ---- Commands --------------------------------------------------------------------------------- */
+
+void check_model_command(struct check_pod *pod, uint64_t index, struct rp_view command)
+{
+    struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    applying->is_open = manifest != NULL;
+    if (applying->is_open) {
+        applying->command = (struct model_command){.index = index, .bytes = command};
+        applying->before = footing_of(manifest);
+        applying->told_count = 0;
+    }
+}
+
+static void on_told(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct applying *applying = pod->life_state[CHECK_MODEL];
+    if (applying->is_open) {
+        applying->told = sim_dense_reserve(&pod->memory.alloc, applying->told, &applying->told_max,
+                                           applying->told_count + 1, sizeof *applying->told);
+        applying->told[applying->told_count++] = (struct model_change){
+            seen->kind, check_path_number(pod, seen->path), model_hash(seen->sha256), seen->lsn};
+    }
+}
+
+static bool is_same_change(const struct model_change *left, const struct model_change *right)
+{
+    return left->kind == right->kind && left->path == right->path &&
+           left->sha256 == right->sha256 && left->lsn == right->lsn;
+}
+
+static void check_callbacks(struct check_pod *pod, const struct model *model,
+                            const struct outcome *outcome)
+{
+    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    size_t told = 0, owed = outcome[-1].change_end;
+    while (told < applying->told_count && owed < outcome->change_end &&
+           is_same_change(&applying->told[told], &model->changes[owed])) {
+        told += 1;
+        owed += 1;
+    }
+    bool is_untold = owed < outcome->change_end;
+    if (is_untold || told < applying->told_count) {
+        uint32_t number = is_untold ? model->changes[owed].path : applying->told[told].path;
+        check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/callbacks",
+                      is_untold ? "log entry %llu changes %.*s, and the node is not told so in turn"
+                                : "log entry %llu does less to %.*s than the node is told",
+                      (unsigned long long)outcome->footing.index,
+                      CHECK_TEXT(sim_paths_at(pod->checks->paths, number)->text));
+    }
+}
+
+static void check_outcome(struct check_pod *pod, const struct model *model,
+                          const struct outcome *outcome)
+{
+    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    check_reached(pod, SIM_PROP_MANIFEST_AGREEMENT);
+    if (outcome->is_refused == applying->command.is_refused_by_node) {
+        check_callbacks(pod, model, outcome);
+    } else {
+        check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/verdict",
+                      outcome->is_refused ? "the node takes log entry %llu, which is to be refused"
+                                          : "the node refuses log entry %llu, which is valid",
+                      (unsigned long long)outcome->footing.index);
+    }
+}
+
+static void check_touched(struct check_pod *pod, const struct rp_manifest *manifest,
+                          const struct model *model)
+{
+    const struct comparison comparison = {pod, manifest, model, SIM_PROP_MANIFEST_AGREEMENT,
+                                          "applied/model"};
+    for (size_t row = 0; row < model->touch_count; row += 1) {
+        if (row == 0 || model->touches[row].path != model->touches[row - 1].path) {
+            compare_file(&comparison, model->touches[row].path);
+        }
+    }
+    if (rp_manifest_file_count(manifest) != model->counts.file_count) {
+        differs(&comparison, "it has another number of files", rp_view_text(""));
+    }
+    if (model->nodes.changed_index == rp_manifest_applied_index(manifest)) {
+        compare_nodes(&comparison);
+    }
+    compare_memory(&comparison);
+}
+
+static void apply_first(struct check_pod *pod, const struct rp_manifest *manifest,
+                        struct history *history)
+{
+    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    bool is_taken = model_apply(&history->model, &applying->command);
+    add_outcome(history,
+                (struct outcome){.footing = footing_of(manifest), .is_refused = !is_taken});
+    check_outcome(pod, &history->model, &history->outcomes[history->count - 1]);
+    check_touched(pod, manifest, &history->model);
+}
+
+/* A node on another footing has diverged, which is told by its digest. */
+static void apply_again(struct check_pod *pod, const struct rp_manifest *manifest,
+                        const struct history *history)
+{
+    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct footing after = footing_of(manifest);
+    const struct outcome *outcome = outcome_at(pod, history, &after);
+    if (outcome != NULL && !outcome->is_beginning &&
+        is_same_footing(pod, &outcome[-1].footing, &applying->before)) {
+        check_outcome(pod, &history->model, outcome);
+    }
+}
+
+static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    bool is_judged = applying->is_open && seen->error != RP_ERR_NOMEM;
+    applying->is_open = false;
+    if (!is_judged) {
+        return;
+    }
+    struct history *history = history_of(pod);
+    const struct footing *present = present_footing(history);
+    applying->command.is_refused_by_node = seen->error != 0;
+    if (applying->command.index <= present->index) {
+        apply_again(pod, manifest, history);
+    } else if (is_same_footing(pod, present, &applying->before)) {
+        apply_first(pod, manifest, history);
+    } else if (applying->before.index > present->index) {
+        catch_up(history, manifest);
+    }
+}
+
+/* ---- Snapshots -------------------------------------------------------------------------------- */
+
+/* The model may be ahead of the snapshot: what has not changed since is compared. */
+static void check_restored(struct check_pod *pod, const struct rp_manifest *manifest,
+                           const struct model *model)
+{
+    const struct comparison comparison = {pod, manifest, model, SIM_PROP_APPLY_DETERMINISTIC,
+                                          "restored/model"};
+    uint64_t index = rp_manifest_applied_index(manifest);
+    check_reached(pod, SIM_PROP_APPLY_DETERMINISTIC);
+    for (uint32_t number = 0; number < model->files_max; number += 1) {
+        uint64_t changed_index = model->files[number].changed_index;
+        if (changed_index != 0 && changed_index <= index) {
+            compare_file(&comparison, sim_paths_at(pod->checks->paths, number));
+        }
+    }
+    if (model->nodes.changed_index <= index) {
+        compare_nodes(&comparison);
+    }
+    compare_memory(&comparison);
+}
+
+static void on_restored(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    if (manifest == NULL || seen->error != 0) {
+        return;
+    }
+    struct history *history = history_of(pod);
+    const struct footing footing = footing_of(manifest);
+    if (footing.index != 0 && outcome_at(pod, history, &footing) != NULL) {
+        check_restored(pod, manifest, &history->model);
+    } else {
+        catch_up(history, manifest);
+    }
+}
+
+const struct checker checker_model = {
+    .cluster_bytes = sizeof(struct histories),
+    .life_bytes = sizeof(struct applying),
+    .on =
+        {
+            [RP_SEE_FILE_WAITS] = on_told,
+            [RP_SEE_FILE_REGISTERED] = on_told,
+            [RP_SEE_FILE_DELETED] = on_told,
+            [RP_SEE_APPLIED] = on_applied,
+            [RP_SEE_RESTORED] = on_restored,
+        },
+};

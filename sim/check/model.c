@@ -1,0 +1,445 @@
+/* What commands do to the files of the model. Each operation is carried out at once; a refusal puts back what the
+ * command has touched. */
+#include "sim/check/model.h"
+
+#include <stdlib.h>
+#include <xxhash.h>
+
+#include "protocol/base/error.h"
+
+/* behaviour.md 1.1, 1.7 */
+#define TOKEN_BYTES_MAX 128u
+#define REMEMBERED_MAX  65536u
+
+struct model_former {
+    const struct model_former *next;
+    uint64_t registration;
+};
+
+/* A command while it is applied. */
+struct step {
+    struct model *model;
+    uint64_t index;
+    bool is_refused_by_node;
+};
+
+/* ---- Hashes ----------------------------------------------------------------------------------- */
+
+uint64_t model_hash_on(uint64_t hash, struct rp_view text)
+{
+    return XXH3_64bits_withSeed(text.bytes, text.length_bytes, hash);
+}
+
+uint64_t model_hash(struct rp_view text)
+{
+    return model_hash_on(0, text);
+}
+
+struct rp_file_record model_record_of(const struct rp_file_entry *entry)
+{
+    return (struct rp_file_record){.path = entry->path,
+                                   .sha256 = entry->sha256,
+                                   .size_bytes = entry->size_bytes,
+                                   .database = entry->database,
+                                   .measurement = entry->measurement,
+                                   .partition_time = entry->partition_time,
+                                   .origin_node_id = entry->origin_node_id,
+                                   .tier = entry->tier,
+                                   .created_at = entry->created_at};
+}
+
+struct model_version model_version_of(const struct rp_file_record *file)
+{
+    const int64_t moment[] = {file->created_at.unix_s, file->created_at.nsec};
+    const int64_t numbers[] = {file->size_bytes, file->created_at.offset_s,
+                               file->partition_time.unix_s, file->partition_time.nsec,
+                               file->partition_time.offset_s};
+    struct model_version version = {.sha256 = model_hash(file->sha256)};
+    uint64_t hash = model_hash_on(version.sha256, file->origin_node_id);
+    version.registration = model_hash_on(hash, rp_view_make(moment, sizeof moment));
+    hash = model_hash_on(version.registration, rp_view_make(numbers, sizeof numbers));
+    hash = model_hash_on(model_hash_on(hash, file->database), file->measurement);
+    version.fields = model_hash_on(hash, file->tier);
+    return version;
+}
+
+/* ---- Files ------------------------------------------------------------------------------------ */
+
+void model_init(struct model *model, enum rp_release release, const struct rp_alloc *alloc,
+                struct sim_paths *paths)
+{
+    *model = (struct model){.rules = model_rules_of(release), .alloc = alloc, .paths = paths};
+    rp_table_init(&model->nodes.by_id, alloc);
+    rp_arena_init(&model->arena, alloc);
+}
+
+const struct model_file *model_file(const struct model *model, const struct sim_path *path)
+{
+    static const struct model_file UNKNOWN;
+    return path->number < model->files_max ? &model->files[path->number] : &UNKNOWN;
+}
+
+bool model_remembers(const struct model *model)
+{
+    return !model->has_gaps && model->counts.former_count <= REMEMBERED_MAX;
+}
+
+/* Valid until a path is made known that was not. */
+static struct model_file *place_of(struct model *model, const struct sim_path *path)
+{
+    model->files = sim_dense_reserve(model->alloc, model->files, &model->files_max,
+                                     (size_t)path->number + 1, sizeof *model->files);
+    return &model->files[path->number];
+}
+
+/* The file, to be changed. */
+static struct model_file *touch(const struct step *step, const struct sim_path *path)
+{
+    struct model *model = step->model;
+    struct model_file *file = place_of(model, path);
+    model->touches = sim_dense_reserve(model->alloc, model->touches, &model->touches_max,
+                                       model->touch_count + 1, sizeof *model->touches);
+    model->touches[model->touch_count++] = (struct model_touch){path, *file};
+    file->changed_index = step->index;
+    return file;
+}
+
+static void tell(struct model *model, enum rp_observation_kind kind, const struct sim_path *path,
+                 uint64_t lsn)
+{
+    model->changes = sim_dense_reserve(model->alloc, model->changes, &model->changes_max,
+                                       model->counts.change_count + 1, sizeof *model->changes);
+    model->changes[model->counts.change_count++] =
+        (struct model_change){kind, path->number, model_file(model, path)->version.sha256, lsn};
+}
+
+void model_begin_anew(struct model *model)
+{
+    for (size_t number = 0; number < model->files_max; number += 1) {
+        model->files[number] = (struct model_file){0};
+    }
+    size_t cursor = 0;
+    for (void *node; (node = rp_table_next(&model->nodes.by_id, &cursor)) != NULL;) {
+        rp_release(model->alloc, node);
+    }
+    rp_table_clear(&model->nodes.by_id);
+    model->nodes = (struct model_nodes){.by_id = model->nodes.by_id};
+    model->counts = (struct model_counts){.change_count = model->counts.change_count};
+    model->has_gaps = true;
+}
+
+void model_take_file(struct model *model, const struct rp_file_entry *entry)
+{
+    const struct rp_file_record record = model_record_of(entry);
+    *place_of(model, sim_paths_get(model->paths, entry->path)) = (struct model_file){
+        .is_registered = true, .version = model_version_of(&record), .lsn = entry->lsn};
+    model->counts.file_count += 1;
+}
+
+/* ---- The end of a registration ---------------------------------------------------------------- */
+
+static bool has_named(const struct model *model, const struct sim_path *source,
+                      const struct sim_path *output)
+{
+    const struct model_file *file = model_file(model, source);
+    return file->is_registered && file->successor == output;
+}
+
+/* behaviour.md 1.8: a source no longer counts for its output, and an output lets go of its sources. */
+static void leave_merge(const struct step *step, const struct sim_path *path)
+{
+    struct model *model = step->model;
+    struct model_file *file = touch(step, path);
+    if (file->successor != NULL) {
+        touch(step, file->successor)->named_count -= 1;
+        file->successor = NULL;
+    }
+    for (size_t row = 0; file->named_count != 0 && row < model->counts.source_count; row += 1) {
+        if (has_named(model, model->sources[row], path)) {
+            touch(step, model->sources[row])->successor = NULL;
+        }
+    }
+    model->counts.waiting_count -= file->awaited_count != 0;
+    file->awaited_count = file->named_count = 0;
+}
+
+/* behaviour.md 1.7 */
+static void retire(const struct step *step, const struct sim_path *path)
+{
+    struct model *model = step->model;
+    struct model_file *file = touch(step, path);
+    RP_ASSERT(file->is_registered);
+    file->is_registered = false;
+    model->counts.file_count -= 1;
+    if (model->rules->has_merges) {
+        struct model_former *former = rp_allocate(model->alloc, sizeof *former);
+        RP_ASSERT(former != NULL);
+        *former = (struct model_former){file->formers, file->version.registration};
+        file->formers = former;
+        model->counts.former_count += 1;
+        leave_merge(step, path);
+    }
+}
+
+/* `successor` may be NULL. */
+static void delete_file(const struct step *step, const struct sim_path *path,
+                        const struct sim_path *successor)
+{
+    retire(step, path);
+    struct model_file *file = touch(step, path);
+    file->deleted_index = step->model->rules->has_merges ? step->index : 0;
+    file->successor = successor;
+    tell(step->model, RP_SEE_FILE_DELETED, path, file->lsn);
+}
+
+/* ---- Registrations ---------------------------------------------------------------------------- */
+
+static bool is_former(const struct model_file *file, uint64_t registration)
+{
+    const struct model_former *former = file->formers;
+    while (former != NULL && former->registration != registration) {
+        former = former->next;
+    }
+    return former != NULL;
+}
+
+static bool recalls(const struct step *step, bool is_so)
+{
+    return model_remembers(step->model) ? is_so : step->is_refused_by_node;
+}
+
+/* behaviour.md 1.9 */
+static bool is_late_rewrite(const struct step *step, const struct model_file *file,
+                            uint64_t read_index)
+{
+    return read_index != 0 && !file->is_registered &&
+           recalls(step, file->deleted_index > read_index);
+}
+
+/* behaviour.md 1.8: an output neither hides a file in force, nor comes back. */
+static bool may_wait(const struct step *step, const struct model_file *file, uint64_t registration)
+{
+    bool is_in_force = file->is_registered && file->awaited_count == 0;
+    return !is_in_force && !recalls(step, is_former(file, registration));
+}
+
+static void begin_version(const struct step *step, const struct sim_path *path,
+                          uint64_t awaited_count)
+{
+    if (model_file(step->model, path)->is_registered) {
+        retire(step, path);
+    }
+    struct model_file *file = touch(step, path);
+    file->is_registered = true;
+    file->deleted_index = 0;
+    file->successor = NULL;
+    file->awaited_count = awaited_count;
+    step->model->counts.file_count += 1;
+    step->model->counts.waiting_count += awaited_count != 0;
+}
+
+static bool apply_registration(const struct step *step, struct rp_view bytes)
+{
+    struct model *model = step->model;
+    struct rp_file_payload payload;
+    if (!model_read(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
+        model_flaw(model->rules, &payload.file.record) != NULL) {
+        return false;
+    }
+    if (!model->rules->has_merges) {
+        payload.replaces = payload.read_index = 0;
+    }
+    const struct sim_path *path = sim_paths_get(model->paths, payload.file.record.path);
+    const struct model_version version = model_version_of(&payload.file.record);
+    const struct model_file *held = model_file(model, path);
+    bool is_again = held->is_registered && held->version.registration == version.registration;
+    if (is_late_rewrite(step, held, payload.read_index) ||
+        (payload.replaces != 0 && !is_again && !may_wait(step, held, version.registration))) {
+        return false;
+    }
+    if (!is_again) {
+        begin_version(step, path, payload.replaces);
+    }
+    struct model_file *file = touch(step, path);
+    file->version = version;
+    file->lsn = step->index;
+    tell(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
+         file->lsn);
+    return true;
+}
+
+/* ---- Deletions and merges --------------------------------------------------------------------- */
+
+/* An empty hash stands for any version. */
+static bool is_version(const struct model_file *file, struct rp_view sha256)
+{
+    return file->is_registered &&
+           (sha256.length_bytes == 0 || file->version.sha256 == model_hash(sha256));
+}
+
+static bool name_output(const struct step *step, const struct sim_path *source,
+                        const struct sim_path *output, const struct rp_delete_payload *payload)
+{
+    struct model *model = step->model;
+    const struct model_file *file = model_file(model, source), *merged = model_file(model, output);
+    if (!is_version(file, payload->sha256) || file->awaited_count != 0 ||
+        !is_version(merged, payload->replaced_by_sha256) || merged->awaited_count == 0) {
+        return false;
+    }
+    if (file->successor != NULL) {
+        return file->successor == output;
+    }
+    touch(step, source)->successor = output;
+    touch(step, output)->named_count += 1;
+    model->sources = (const struct sim_path **)sim_dense_reserve(
+        model->alloc, (void *)model->sources, &model->sources_max, model->counts.source_count + 1,
+        sizeof(void *));
+    model->sources[model->counts.source_count++] = source;
+    return true;
+}
+
+/* `output_out`: the output that it names, if any. */
+static bool apply_deletion(const struct step *step, struct rp_view bytes,
+                           const struct sim_path **output_out)
+{
+    struct model *model = step->model;
+    struct rp_delete_payload payload;
+    if (!model_read(model, &RP_DELETE_SHAPE, bytes, &payload) || payload.path.length_bytes == 0) {
+        return false;
+    }
+    if (!model->rules->has_merges) {
+        payload = (struct rp_delete_payload){.path = payload.path};
+    }
+    const struct sim_path *path = sim_paths_get(model->paths, payload.path);
+    if (payload.replaced_by.length_bytes != 0) {
+        *output_out = sim_paths_get(model->paths, payload.replaced_by);
+        return name_output(step, path, *output_out, &payload);
+    }
+    const struct model_file *file = model_file(model, path);
+    if ((payload.sha256.length_bytes != 0 && !is_version(file, payload.sha256)) ||
+        (payload.takes_back && file->awaited_count == 0)) {
+        return false;
+    }
+    if (file->is_registered) {
+        delete_file(step, path, NULL);
+    }
+    return true;
+}
+
+static int compare_paths(const void *left, const void *right)
+{
+    const struct sim_path *const *a = left, *const *b = right;
+    return rp_view_compare((*a)->text, (*b)->text);
+}
+
+/* behaviour.md 1.8: the output is told of first, then its sources in the order of their paths. */
+static void finish_merge(const struct step *step, const struct sim_path *output)
+{
+    struct model *model = step->model;
+    const struct model_file *file = model_file(model, output);
+    if (file->awaited_count == 0 || file->named_count < file->awaited_count) {
+        return;
+    }
+    tell(model, RP_SEE_FILE_REGISTERED, output, step->index);
+    qsort((void *)model->sources, model->counts.source_count, sizeof(void *), compare_paths);
+    for (size_t row = 0; row < model->counts.source_count; row += 1) {
+        if (has_named(model, model->sources[row], output)) {
+            delete_file(step, model->sources[row], output);
+        }
+    }
+    leave_merge(step, output);
+}
+
+/* ---- Commands --------------------------------------------------------------------------------- */
+
+bool model_read(struct model *model, const struct rp_json_shape *shape, struct rp_view payload,
+                void *payload_out)
+{
+    int error = rp_json_decode_object(shape, 0, payload, &model->arena, payload_out);
+    RP_ASSERT(error != RP_ERR_NOMEM);
+    return error == 0;
+}
+
+static bool apply_operation(const struct step *step, const struct rp_command_envelope *operation,
+                            const struct sim_path **output_out)
+{
+    *output_out = NULL;
+    switch (operation->type) {
+    case RP_CMD_REGISTER_FILE:
+    case RP_CMD_UPDATE_FILE: return apply_registration(step, operation->payload.view);
+    case RP_CMD_DELETE_FILE: return apply_deletion(step, operation->payload.view, output_out);
+    default: return false;
+    }
+}
+
+/* Merges come into force after the last operation, so nothing is refused after one did. */
+static bool apply_operations(const struct step *step, const struct rp_command_envelope *operations,
+                             size_t count)
+{
+    const struct sim_path **outputs = (const struct sim_path **)rp_arena_allocate(
+        &step->model->arena, (count + 1) * sizeof(void *));
+    RP_ASSERT(outputs != NULL);
+    for (size_t row = 0; row < count; row += 1) {
+        if (!apply_operation(step, &operations[row], &outputs[row])) {
+            return false;
+        }
+    }
+    for (size_t row = 0; row < count; row += 1) {
+        if (outputs[row] != NULL) {
+            finish_merge(step, outputs[row]);
+        }
+    }
+    return true;
+}
+
+static bool apply_batch(const struct step *step, struct rp_view bytes)
+{
+    struct rp_batch_payload batch;
+    return model_read(step->model, &RP_BATCH_SHAPE, bytes, &batch) &&
+           apply_operations(step, batch.operations, batch.operation_count);
+}
+
+static bool is_barrier(struct model *model, struct rp_view bytes)
+{
+    struct rp_node_id_payload barrier = {0};
+    return model_read(model, &RP_BARRIER_SHAPE, bytes, &barrier) &&
+           barrier.token.length_bytes != 0 && barrier.token.length_bytes <= TOKEN_BYTES_MAX;
+}
+
+static bool apply_command(const struct step *step, const struct rp_command_envelope *command)
+{
+    struct model *model = step->model;
+    if (command->type > model->rules->type_max) {
+        return command->type == RP_CMD_BARRIER && model->rules->has_barriers &&
+               is_barrier(model, command->payload.view);
+    }
+    switch (command->type) {
+    case RP_CMD_REGISTER_FILE:
+    case RP_CMD_UPDATE_FILE:
+    case RP_CMD_DELETE_FILE: return apply_operations(step, command, 1);
+    case RP_CMD_BATCH_FILE_OPS: return apply_batch(step, command->payload.view);
+    default: return model_apply_to_nodes(model, step->index, command);
+    }
+}
+
+bool model_apply(struct model *model, const struct model_command *command)
+{
+    const struct step step = {model, command->index, command->is_refused_by_node};
+    struct rp_command_envelope envelope;
+    if (model->counts.waiting_count == 0) {
+        model->counts.source_count = 0;
+    }
+    const struct model_counts before = model->counts;
+    model->touch_count = 0;
+    rp_arena_reset(&model->arena);
+    if (model_read(model, &RP_ENVELOPE_SHAPE, command->bytes, &envelope) &&
+        apply_command(&step, &envelope)) {
+        return true;
+    }
+    for (size_t row = model->touch_count; row > 0; row -= 1) {
+        const struct model_touch *touched = &model->touches[row - 1];
+        model->files[touched->path->number] = touched->before;
+    }
+    model->counts = before;
+    return false;
+}

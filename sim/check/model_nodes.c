@@ -1,0 +1,156 @@
+/* What commands do to the nodes and roles of the model (behaviour.md 1.1). */
+#include "sim/check/model.h"
+
+#include <string.h>
+
+struct model_node model_node_of(const struct rp_node_record *record)
+{
+    const int64_t numbers[] = {record->core_count, record->joined_unix_s, record->is_bound_fetch};
+    const struct rp_view texts[] = {record->name,        record->role,    record->cluster_name,
+                                    record->address,     record->version, record->api_address,
+                                    record->raft_address};
+    uint64_t hash = model_hash(rp_view_make(numbers, sizeof numbers));
+    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
+        hash = model_hash_on(hash, texts[row]);
+    }
+    return (struct model_node){.id = record->id,
+                               .state = model_hash(record->state),
+                               .writer_state = model_hash(record->writer_state),
+                               .other_fields = hash,
+                               .raft_id = record->raft_id,
+                               .index = record->index,
+                               .born_index = record->born_index};
+}
+
+/* A node that is known keeps its place in memory, and with that its roles. */
+void model_take_node(struct model *model, const struct rp_node_record *record)
+{
+    struct model_node *node = rp_table_get(&model->nodes.by_id, record->id);
+    RP_ASSERT(record->id.length_bytes != 0);
+    if (node == NULL) {
+        node = rp_allocate(model->alloc, sizeof *node + record->id.length_bytes);
+        RP_ASSERT(node != NULL);
+        memcpy(node + 1, record->id.bytes, record->id.length_bytes);
+        node->id = rp_view_make(node + 1, record->id.length_bytes);
+        int error = rp_table_put(&model->nodes.by_id, node->id, node, NULL);
+        RP_ASSERT(error == 0);
+    }
+    const struct rp_view id = node->id;
+    *node = model_node_of(record);
+    node->id = id;
+}
+
+static bool put_node(struct model *model, uint64_t index, struct rp_view bytes)
+{
+    struct rp_node_payload payload;
+    struct rp_node_record *record = &payload.node;
+    if (!model_read(model, &RP_NODE_PAYLOAD_SHAPE, bytes, &payload) ||
+        record->id.length_bytes == 0) {
+        return false;
+    }
+    const struct model_node *known = rp_table_get(&model->nodes.by_id, record->id);
+    bool is_same_member = known != NULL && known->raft_id != 0 && known->raft_id == record->raft_id;
+    record->index = index;
+    record->born_index = is_same_member ? known->born_index : index;
+    model_take_node(model, record);
+    return true;
+}
+
+/* ---- Commands that name a node ---------------------------------------------------------------- */
+
+/* `node`: the one that is named; NULL: it is not known. False: the command is refused. */
+typedef bool act_fn(struct model_nodes *nodes, struct model_node *node,
+                    const struct rp_node_id_payload *payload);
+
+static void vacate(const struct model_node **role, const struct model_node *node)
+{
+    *role = *role == node ? NULL : *role;
+}
+
+static void set_writer_state(struct model_node *node, const char *state)
+{
+    node->writer_state = model_hash(rp_view_text(state));
+}
+
+static bool remove_node(struct model_nodes *nodes, struct model_node *node,
+                        const struct rp_node_id_payload *payload)
+{
+    if (node != NULL) {
+        vacate(&nodes->primary_writer, node);
+        vacate(&nodes->active_compactor, node);
+        rp_release(nodes->by_id.alloc, rp_table_remove(&nodes->by_id, payload->node_id));
+    }
+    return true;
+}
+
+static bool set_state(struct model_nodes *nodes, struct model_node *node,
+                      const struct rp_node_id_payload *payload)
+{
+    (void)nodes;
+    if (node != NULL) {
+        node->state = model_hash(payload->new_state);
+    }
+    return node != NULL;
+}
+
+static bool promote(struct model_nodes *nodes, struct model_node *node,
+                    const struct rp_node_id_payload *payload)
+{
+    struct model_node *former = rp_table_get(&nodes->by_id, payload->old_primary_id);
+    if (node == NULL) {
+        return false;
+    }
+    if (former != NULL) {
+        set_writer_state(former, "standby");
+    }
+    set_writer_state(node, "primary");
+    nodes->primary_writer = node;
+    return true;
+}
+
+static bool demote(struct model_nodes *nodes, struct model_node *node,
+                   const struct rp_node_id_payload *payload)
+{
+    (void)payload;
+    if (node != NULL) {
+        set_writer_state(node, "standby");
+        vacate(&nodes->primary_writer, node);
+    }
+    return node != NULL;
+}
+
+static bool assign(struct model_nodes *nodes, struct model_node *node,
+                   const struct rp_node_id_payload *payload)
+{
+    if (node == NULL && payload->node_id.length_bytes != 0) {
+        return false;
+    }
+    nodes->active_compactor = node;
+    return true;
+}
+
+static bool act_on_node(struct model *model, const struct rp_json_shape *shape,
+                        struct rp_view bytes, act_fn *act)
+{
+    struct rp_node_id_payload payload = {0};
+    return model_read(model, shape, bytes, &payload) &&
+           act(&model->nodes, rp_table_get(&model->nodes.by_id, payload.node_id), &payload);
+}
+
+bool model_apply_to_nodes(struct model *model, uint64_t index,
+                          const struct rp_command_envelope *command)
+{
+    const struct rp_view bytes = command->payload.view;
+    model->nodes.changed_index = index;
+    switch (command->type) {
+    case RP_CMD_ADD_NODE:
+    case RP_CMD_UPDATE_NODE: return put_node(model, index, bytes);
+    case RP_CMD_REMOVE_NODE: return act_on_node(model, &RP_NODE_ID_SHAPE, bytes, remove_node);
+    case RP_CMD_UPDATE_NODE_STATE:
+        return act_on_node(model, &RP_NODE_STATE_SHAPE, bytes, set_state);
+    case RP_CMD_PROMOTE_WRITER: return act_on_node(model, &RP_PROMOTE_SHAPE, bytes, promote);
+    case RP_CMD_DEMOTE_WRITER: return act_on_node(model, &RP_NODE_ID_SHAPE, bytes, demote);
+    case RP_CMD_ASSIGN_COMPACTOR: return act_on_node(model, &RP_ASSIGN_SHAPE, bytes, assign);
+    default: return false;
+    }
+}
