@@ -14,7 +14,7 @@ return {
       "db/per%cent%2f.parquet", "db/tab\tnew\nline", "db/bell\7", "db/<tag>&amp;", "db/\u{65e5}\u{672c}/\u{2028}.parquet",
       "db/x.parquet.part", "db/.arc-12345.tmp", "db/" .. string.rep("0", 64), "db/" .. string.rep("n", 250),
       string.rep("d/", 200) .. "deep.parquet", "DB/a", "db/A", "db/a", "db/~", "db/-rf", "db/*", "con/nul", "db/\u{7f}",
-      "db/1e9", "db/null", "db/true", "db/{}",
+      "db/1e9", "db/null", "db/true", "db/{}", "db/a_b.parquet", "db/back/slash", "db/x.parquet",
     }
     for index, name in ipairs(names) do
       local made = c:flush{ path = name, bytes = 1000 + index }

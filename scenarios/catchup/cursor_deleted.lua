@@ -1,0 +1,20 @@
+-- A reader walks the manifest in pages of 1,000, and its queue is short. While it works on the first page, the last file
+-- of that page is deleted. The next page begins behind a path that is no longer there, and still with the next file.
+return {
+  name = "catchup-cursor-deleted",
+  about = "Catch-up goes on with the very next file when the last one of a page was deleted meanwhile.",
+  cluster = { writers = 1, readers = 1, files = { count = 1010, bytes = 16 }, config = { replication_queue_size = 8 } },
+  closing = "short",
+
+  run = function(c)
+    local cursor = c:manifest()[1000].path
+    c:truncate_log() -- the files come by a snapshot, and not by the log
+    local reader = c:add{ role = "reader" }
+    reader:disk{ slow = "5ms" }
+    c:wait(function() return reader:status().entries_walked > 0 end, "2m", "the walk has begun")
+    c:delete(cursor)
+    c:check(reader:status().entries_walked < 1000, "the first page was through too soon: nothing is shown")
+    c:wait(function() return reader:ready() end, "5m", "the reader is ready")
+    c:check(reader:holds_all(), "ready, and a file is missing")
+  end,
+}

@@ -1,0 +1,88 @@
+-- The leader is given commands drawn from the seed, over so few names that they keep meeting: files move between
+-- databases, merges are begun, crossed and taken back, rewrites come late, nodes come and go. Many are refused. The
+-- model of the manifest says what each has to do. Now and then a node goes on from a snapshot. No disk has these files.
+local PATHS = { "a/1", "a/2", "a/3", "b/1", "b/2", "c/1" }
+local NODES = { "spare-1", "spare-2" }
+
+local function json(fields)
+  local pairs_text = {}
+  for key, value in pairs(fields) do
+    local text = type(value) == "table" and json(value) or ("%q"):format(value)
+    pairs_text[#pairs_text + 1] = ("%q:%s"):format(key, text)
+  end
+  return "{" .. table.concat(pairs_text, ",") .. "}"
+end
+
+local function hash(rng) return rng:pick{ "a", "b" }:rep(64) end
+local function maybe(rng, chance, value) return rng:chance(chance) and value or nil end
+
+local function last_index(c)
+  local index = 1
+  for _, file in ipairs(c:manifest()) do index = math.max(index, file.lsn) end
+  return index
+end
+
+local function registration(c, path, replaces)
+  local rng = c.rng
+  local file = { path = path, sha256 = hash(rng), size_bytes = rng:int(0, 3), database = rng:pick{ "a", "b", "c", "" },
+    measurement = rng:pick{ "cpu", "mem" }, tier = rng:pick{ "hot", "cold" }, origin_node_id = rng:pick(NODES),
+    lsn = rng:int(0, 1), partition_time = "2026-04-11T16:00:00+02:00",
+    created_at = ("2026-04-11T16:00:0%d.%dZ"):format(rng:int(0, 3), rng:int(0, 1)) }
+  local read_index = maybe(rng, 0.3, math.max(1, last_index(c) + rng:int(-2, 2)))
+  return { type = rng:pick{ "RegisterFile", "UpdateFile" },
+    payload = json{ file = file, replaces = replaces, read_index = read_index } }
+end
+
+-- `output` is the last that was meant to wait.
+local function file_operation(c, output)
+  local rng, path, kind = c.rng, c.rng:pick(PATHS), c.rng:int(1, 10)
+  if kind <= 3 then return registration(c, path), output end
+  if kind <= 5 then return registration(c, path, rng:int(1, 3)), path end
+  local deletion = { path = path, sha256 = maybe(rng, 0.2, hash(rng)) }
+  if kind <= 8 then
+    deletion.replaced_by = maybe(rng, 0.8, output) or rng:pick(PATHS)
+    deletion.replaced_by_sha256 = maybe(rng, 0.2, hash(rng))
+  else
+    deletion.takes_back = rng:chance(0.2)
+  end
+  return { type = "DeleteFile", payload = json(deletion) }, output
+end
+
+local function node_command(rng)
+  local id = rng:pick(NODES)
+  return rng:pick{
+    { type = rng:pick{ "AddNode", "UpdateNode" }, id = id, role = "writer", state = "dead", core_count = rng:int(1, 2) },
+    { type = "RemoveNode", node_id = id },
+    { type = "UpdateNodeState", node_id = id, new_state = rng:pick{ "dead", "leaving" } },
+    { type = "PromoteWriter", node_id = id, old_primary_id = rng:pick(NODES) },
+    { type = "DemoteWriter", node_id = id },
+    { type = "AssignCompactor", node_id = rng:pick{ id, "" } },
+  }
+end
+
+return {
+  name = "consensus-random-commands",
+  about = "Random commands change the manifest of each node as its model says, also across snapshots.",
+  params = { commands = 600 },
+  cluster = { writers = 1, readers = 2 },
+
+  run = function(c)
+    local leader, output = c:node("writer-1"), PATHS[1]
+    for row = 1, c.params.commands do
+      local ops = {}
+      for place = 1, c.rng:pick{ 0, 1, 1, 1, 1, 2, 3 } do ops[place], output = file_operation(c, output) end
+      leader:propose(#ops == 0 and node_command(c.rng) or #ops == 1 and ops[1] or { type = "BatchFileOps", ops = ops })
+      if row % 100 == 50 then c.net:isolate("reader-1") end
+      if row % 100 == 70 then
+        c:snapshot("reader-2")
+        c:node("reader-2"):restart{}
+        c:truncate_log()
+        c.net:heal()
+        c:sleep("3s")
+      end
+    end
+    for _, path in ipairs(PATHS) do leader:propose{ type = "DeleteFile", path = path } end
+    for _, id in ipairs(NODES) do leader:propose{ type = "RemoveNode", node_id = id } end
+    c:settle("2m")
+  end,
+}

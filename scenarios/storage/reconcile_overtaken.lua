@@ -1,0 +1,31 @@
+-- A reconciliation has listed its disk and found orphans of both kinds. Then it waits for the answer of a slow node, and
+-- meanwhile the other writer flushes new files under both names. What the listing says is no longer true: the new file
+-- has replaced the old copy, and the entry is that of a file which is still on its way.
+local reconcile = require("_reconcile")
+
+return {
+  name = "storage-reconcile-overtaken",
+  about = "Reconciliation deletes neither an entry nor a file that was registered anew after its listing.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer, other = c:node("writer-2"), c:node("writer-1")
+    local lost, deleted = reconcile.orphans(c, writer)
+    c:sleep("3m")
+    c.net:link(writer, "reader-1", { latency = "700ms" })
+    c:go(function()
+      c:sleep("500ms")
+      other:flush{ path = deleted, bytes = "2KiB" }
+      c:sleep("500ms")
+      writer:disk{ full = true }
+      other:flush{ path = lost, bytes = "2KiB" }
+    end)
+    local run = c:reconcile(writer, { act = true })
+    c:check(run.orphan_manifest == 1 and run.orphan_storage == 1, "the listing came too late: nothing is shown")
+    c:check(run.deleted == 0, "something was deleted on the word of the listing")
+    c:check(writer:has(deleted), "the new file is not there")
+    writer:disk{}
+    c:settle("10m")
+  end,
+}

@@ -1,0 +1,27 @@
+-- The disks of a writer and a reader are full, so for longer than the grace they lack the files of the other writer. They
+-- reconcile all the same. That a node has not pulled a file says nothing of that file: only its origin may miss it.
+local reconcile = require("_reconcile")
+
+return {
+  name = "storage-reconcile-while-behind",
+  about = "Reconciliation leaves the entries of other nodes alone, however long their files have not arrived.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local behind = { c:node("writer-2"), c:node("reader-1") }
+    for _, node in ipairs(behind) do node:disk{ free = "100KiB" } end
+    local paths = c:node("writer-1"):flush{ files = 3, bytes = "200KiB" }
+    for _, pause in ipairs{ "30s", "3m" } do
+      c:sleep(pause)
+      for _, node in ipairs(behind) do
+        c:check(not node:has(paths[1]), node.id .. " is not behind: nothing is shown")
+        local run = c:reconcile(node, { act = true })
+        c:check(run.reason == "complete" and run.orphan_manifest == 0, node.id .. " takes others' entries for orphans")
+      end
+    end
+    for _, node in ipairs(behind) do node:disk{} end
+    c:settle("10m")
+    c:check(#c:manifest() == #paths, "the manifest lost an entry")
+  end,
+}

@@ -1,0 +1,25 @@
+-- A writer has orphans of both kinds, and all nodes answer its questions. But the others cannot write their logs, so the
+-- entry's deletion is not committed. A node that cannot change the manifest cannot be sure that its own is current
+-- either: the run ends there, and leaves the disk alone.
+local reconcile = require("_reconcile")
+
+return {
+  name = "storage-reconcile-without-quorum",
+  about = "A reconciliation whose deletion of entries is not committed removes no file.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer, others = c:node("writer-2"), { c:node("writer-1"), c:node("reader-1") }
+    local _, deleted = reconcile.orphans(c, writer)
+    c:sleep("3m")
+    for _, node in ipairs(others) do node:disk{ write_error = 1 } end
+    local failed = c:reconcile(writer, { act = true })
+    c:check(failed.reason == "propose_failed", "the run ended as " .. failed.reason)
+    c:check(writer:sha256(deleted), "a file was removed though the manifest could not be changed")
+
+    for _, node in ipairs(others) do node:disk{} end
+    c:sleep("1m")
+    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "with a quorum the file stayed")
+  end,
+}
