@@ -136,6 +136,7 @@ struct check_pull {
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
     bool is_offset_refused;
+    uint64_t sender; /* hash of the id of the peer whose ack was the last ok one; 0: none */
     enum check_ack_says ack_says; /* check_intake.c */
     uint64_t ack_bytes;
     uint32_t ack_code;                  /* enum rp_ack_code */

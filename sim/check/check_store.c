@@ -244,9 +244,18 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 
 static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->value != 0 && check_entry(pod, seen->path) == NULL) {
+    if (seen->value == 0) {
+        return;
+    }
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    if (entry == NULL) {
         check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-bytes/not-registered",
                       "bytes of %.*s are sent, which is not in the manifest",
+                      CHECK_TEXT(seen->path));
+    } else if (!rp_view_equal(entry->sha256, seen->sha256) &&
+               check_traits(pod)->serve_length == RP_SERVE_ANNOUNCED) {
+        check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-bytes/replaced",
+                      "bytes of %.*s are sent in a version that the manifest has replaced",
                       CHECK_TEXT(seen->path));
     }
 }

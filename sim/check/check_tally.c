@@ -1,7 +1,9 @@
-/* The counts that a node keeps of connections and slots, each against the things that it counts: no-leaks.
+/* The counts that a node keeps of connections and slots, each against the things that it counts (no-leaks) and
+ * against its limit (bounded-state).
  *
  * The things are counted at the node's ports. A count that has drifted stays wrong, so it is enough to compare at rest
  * and after a stop. */
+#include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 
 static void compare(struct check_pod *pod, const char *place, const char *things, size_t count,
@@ -68,6 +70,22 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
+/* The slots fill up only for a while, so they are looked at with each heartbeat. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    struct rp_node_tally tally;
+    (void)seen;
+    if (node != NULL && rp_node_tally(node, &tally) &&
+        (tally.inbound_count > RP_INBOUND_COUNT_MAX || tally.kept_count > RP_KEPT_COUNT_MAX)) {
+        check_violate(
+            pod, SIM_PROP_BOUNDED_STATE, "count/limit",
+            "the node has %zu inbound connections and %zu partial files, and room for %u and %u",
+            tally.inbound_count, tally.kept_count, (unsigned)RP_INBOUND_COUNT_MAX,
+            RP_KEPT_COUNT_MAX);
+    }
+}
+
 /* Where handles are used again, that is another connection's end. */
 void check_tally_stale_close(struct check_pod *pod)
 {
@@ -76,6 +94,7 @@ void check_tally_stale_close(struct check_pod *pod)
 }
 
 const struct checker checker_tally = {
+    .on = {[RP_SEE_HEARTBEAT] = on_heartbeat},
     .life_ends = life_ends,
     .rest = rest,
 };

@@ -67,8 +67,14 @@ static const struct sim_content *staged_for(struct check_pod *pod, const struct 
 
 /* behaviour.md 7.6. check_access.c says whether the path has a partial file at all. */
 static void check_resumable(struct check_pod *pod, const struct check_pull *pull,
-                            struct rp_view path)
+                            const struct rp_observation *seen)
 {
+    struct rp_view path = seen->path;
+    if (pull->sender != 0 && pull->sender != rp_table_hash(seen->peer_id)) {
+        check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/other-peer",
+                      "%.*s is resumed at %.*s, and another peer sent its beginning",
+                      CHECK_TEXT(path), CHECK_TEXT(seen->peer_id));
+    }
     if (pull->is_offset_refused) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/refused-offset",
                       "%.*s is resumed again after its offset was refused", CHECK_TEXT(path));
@@ -93,10 +99,9 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
                       (unsigned long long)pull->end_bytes);
     }
     if (seen->value2 != 0 && check_traits(pod)->resume == RP_RESUME_SAME_PEER) {
-        check_resumable(pod, pull, seen->path);
+        check_resumable(pod, pull, seen);
     }
     pull->offset_bytes = seen->value2;
-    pull->is_offset_refused = false;
     pull->ack_says = CHECK_ACK_UNREAD;
     pull->has_ack = false;
     pull->has_tried = true;
@@ -117,6 +122,10 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
         pull->is_ack_ok = seen->value2 != 0;
         pull->ack_bytes = seen->value;
         pull->ack_code = (uint32_t)code;
+    }
+    if (pull != NULL && pull->is_ack_ok) { /* what is staged from here on is this peer's */
+        pull->is_offset_refused = false;
+        pull->sender = rp_table_hash(seen->peer_id);
     }
 }
 
@@ -212,7 +221,7 @@ static void check_try(struct check_pod *pod, const struct rp_observation *seen)
     check_bytes(pod, pull, seen);
     check_announced(pod, pull, seen);
     check_mismatch(pod, pull, seen);
-    pull->is_offset_refused = seen->value == RP_FETCH_BAD_OFFSET && pull->offset_bytes != 0;
+    pull->is_offset_refused |= seen->value == RP_FETCH_BAD_OFFSET && pull->offset_bytes != 0;
     bool is_kept = seen->value == RP_FETCH_FAILED || seen->value == RP_FETCH_NOT_ON_PEER;
     pull->end_bytes = is_kept ? pull->offset_bytes + seen->value2 : 0;
     pull->has_ack = false;

@@ -32,12 +32,13 @@ struct waits {
 #define SLACK_NS (20 * RP_NS_PER_MS)
 
 /* wire.md 6. They are not taken from the code that is judged. */
-#define DIAL_TIMEOUT_NS  (10 * RP_NS_PER_S)
-#define SEND_TIMEOUT_NS  (10 * RP_NS_PER_S)
-#define ACK_TIMEOUT_NS   (15 * RP_NS_PER_S)
-#define FETCH_TIMEOUT_NS (60 * RP_NS_PER_S)
-#define SERVE_TIMEOUT_NS (120 * RP_NS_PER_S)
-#define JOIN_LIMIT_NS    (2 * RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS)
+#define FIRST_FRAME_TIMEOUT_NS (10 * RP_NS_PER_S)
+#define DIAL_TIMEOUT_NS        (10 * RP_NS_PER_S)
+#define SEND_TIMEOUT_NS        (10 * RP_NS_PER_S)
+#define ACK_TIMEOUT_NS         (15 * RP_NS_PER_S)
+#define FETCH_TIMEOUT_NS       (60 * RP_NS_PER_S)
+#define SERVE_TIMEOUT_NS       (120 * RP_NS_PER_S)
+#define JOIN_LIMIT_NS          (2 * RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS)
 
 static rp_time_ns least(rp_time_ns left, rp_time_ns right)
 {
@@ -138,6 +139,9 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns took_ns = since(pod, pull->dialed_ns);
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch at one peer", took_ns, fetch_timeout(pod));
+    if (rp_view_equal(seen->code, rp_view_text("dial"))) {
+        check_not_longer(pod, "dial", "the dial of a fetch", took_ns, DIAL_TIMEOUT_NS);
+    }
     if (seen->error == RP_ERR_TIMEOUT) {
         check_not_shorter(pod, "fetch", "a fetch at one peer",
                           with_frozen(pod, took_ns, pull->dialed_frozen_ns),
@@ -289,7 +293,7 @@ static void look_at_first_frames(struct check_pod *pod, const struct rp_observat
     rp_time_ns waited_ns = rp_node_first_frame_wait(node);
     rp_time_ns frozen_ns = sim_pod_frozen_ns(pod->pod);
     check_not_longer(pod, "first-frame", "a connection without a first frame",
-                     waited_ns > frozen_ns ? waited_ns - frozen_ns : 0, RP_FIRST_FRAME_TIMEOUT_NS);
+                     waited_ns > frozen_ns ? waited_ns - frozen_ns : 0, FIRST_FRAME_TIMEOUT_NS);
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */

@@ -78,6 +78,16 @@ static void body_kept_in_memory(struct sim_world *world)
     }
 }
 
+static void dial_awaited_too_long(struct sim_world *world)
+{
+    struct rp_observation seen = {.kind = RP_SEE_FETCH_END,
+                                  .path = dial(world)->version.path,
+                                  .code = rp_view_text("dial"),
+                                  .value = RP_FETCH_FAILED};
+    fake_pass(world, 11 * RP_NS_PER_S);
+    fake_see(world, READER, &seen);
+}
+
 static void ack_awaited_too_long(struct sim_world *world)
 {
     const struct fake_file *file = dial(world);
@@ -119,6 +129,21 @@ static void refused_offset_asked_again(struct sim_world *world)
     resume(world, file, 1);
     story_ack(world, READER, file, "bad_offset", false);
     story_fetch_end(world, READER, file, RP_FETCH_BAD_OFFSET, 0);
+    fake_pass(world, RP_BACKOFF_FIRST_NS);
+    resume(world, file, 2);
+}
+
+static void resumed_at_another_peer(struct sim_world *world)
+{
+    const struct fake_file *file = dial(world);
+    struct rp_observation ack = {.kind = RP_SEE_ACK,
+                                 .path = file->version.path,
+                                 .peer_id = rp_view_text("reader-2"),
+                                 .value = FAKE_LENGTH_BYTES,
+                                 .value2 = 1};
+    fake_see(world, READER, &ack);
+    story_stage(world, READER, file, 1000);
+    story_fetch_end(world, READER, file, RP_FETCH_FAILED, 1000);
     fake_pass(world, RP_BACKOFF_FIRST_NS);
     resume(world, file, 2);
 }
@@ -168,6 +193,14 @@ static void sent_from_another_place(struct sim_world *world)
 static void sent_a_byte_beyond_the_end(struct sim_world *world)
 {
     send_piece(world, 1000, FAKE_LENGTH_BYTES - 1000 + 1);
+}
+
+static void sent_after_a_rewrite(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_serve(world, WRITER, file, 1);
+    (void)story_flushed(world, "db/cpu/a");
+    fake_see_file(world, WRITER, RP_SEE_SERVE_BYTES, file, 100, 1);
 }
 
 static void granted_from_the_end_on(struct sim_world *world)
@@ -237,6 +270,13 @@ static void request_counted_after_the_stop(struct sim_world *world)
     story_stop(world, READER, RP_NS_PER_S);
 }
 
+static void more_slots_than_there_are(struct sim_world *world)
+{
+    world->pods[READER].node.has_tally = true;
+    world->pods[READER].node.tally.inbound_count = RP_INBOUND_COUNT_MAX + 1;
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+}
+
 static void closed_twice(struct sim_world *world)
 {
     SIM_CHECK_PORT.conn_opened(world->pods[READER].checked, CONN, true);
@@ -249,12 +289,15 @@ const struct bad_story bad_of_connections[] = {
     {"absence taken for a failure", SIM_PROP_ACK_CODE_FIXED, absence_taken_for_a_failure},
     {"body after another offset", SIM_PROP_EXACT_STREAM, body_after_another_offset},
     {"body kept in memory", SIM_PROP_BOUNDED_STATE, body_kept_in_memory},
+    {"dial awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, dial_awaited_too_long},
     {"ack awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, ack_awaited_too_long},
     {"resumed from another version", SIM_PROP_STAGING_DISCIPLINE, resumed_from_another_version},
     {"refused offset asked again", SIM_PROP_RETRY_BUDGET, refused_offset_asked_again},
+    {"resumed at another peer", SIM_PROP_STAGING_DISCIPLINE, resumed_at_another_peer},
     {"intact bytes count as wrong", SIM_PROP_OUTCOME_ACCOUNTING, intact_bytes_count_as_wrong},
     {"sent from another place", SIM_PROP_EXACT_STREAM, sent_from_another_place},
     {"sent a byte beyond the end", SIM_PROP_EXACT_STREAM, sent_a_byte_beyond_the_end},
+    {"sent after a rewrite", SIM_PROP_SERVE_MANIFEST_ONLY, sent_after_a_rewrite},
     {"granted from the end on", SIM_PROP_EXACT_STREAM, granted_from_the_end_on},
     {"refused with another code", SIM_PROP_ACK_CODE_FIXED, refused_with_another_code},
     {"request without an answer", SIM_PROP_EVERY_WAIT_BOUNDED, request_without_an_answer},
@@ -265,6 +308,7 @@ const struct bad_story bad_of_connections[] = {
     {"removal without a call", SIM_PROP_NO_LEAKS, removal_without_a_call},
     {"place without a partial file", SIM_PROP_NO_LEAKS, place_without_a_partial_file},
     {"request counted after the stop", SIM_PROP_NO_LEAKS, request_counted_after_the_stop},
+    {"more slots than there are", SIM_PROP_BOUNDED_STATE, more_slots_than_there_are},
     {"closed twice", SIM_PROP_NO_LEAKS, closed_twice},
 };
 const size_t bad_of_connections_count = sizeof bad_of_connections / sizeof bad_of_connections[0];

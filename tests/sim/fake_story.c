@@ -36,6 +36,7 @@ void story_ack(struct sim_world *world, int pod, const struct fake_file *file, c
     struct rp_observation seen = {
         .kind = RP_SEE_ACK,
         .path = file->version.path,
+        .peer_id = rp_view_text("writer-1"),
         .code = rp_view_text(code),
         .value = is_ok ? file->version.length_bytes : 0,
         .value2 = is_ok,
