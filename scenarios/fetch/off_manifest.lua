@@ -9,30 +9,29 @@ return {
   cluster = { writers = 1, readers = 2 },
 
   run = function(c)
-    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local writer, member = c:node("writer-1"), c:attacker{ member = "reader-1" }
+    local function is_refused(path)
+      c:check(writer:sha256(path) ~= nil, path .. " is not on the disk: nothing is shown")
+      local reply = member:send(writer, { type = "FetchFile", path = path })
+      return reply and reply.status == "error" and reply.code ~= "auth" and reply.body_bytes == 0
+    end
     local stray = "db/cpu/stray.parquet"
     writer:put(stray, "64KiB")
-    local a = c:attacker{ on_path = { writer, reader } }
-    local cap
-    c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
-    c:flush{ files = 2 }
+    local path = c:flush{ files = 2 }[1]
     c:settle("2m")
 
     for _, node in ipairs(c:readers()) do
       c:check(not node:has(stray), node.id .. " pulled a file that nobody registered")
     end
     c:check(writer:query{}.duplicated == 0, "the stray file was compacted into nothing, and counts as a copy")
-    c:check(cap ~= nil, "no fetch passed between reader and writer")
-    if not cap then return end
+    c:check(is_refused(stray), "a file that nobody registered was served, or nobody answered")
 
-    local deleted = c:delete(cap.fields.path)
+    local deleted = c:delete(path)
     c:check(deleted.status == "ok", "the deletion was refused: " .. tostring(deleted.error))
-    local reply = a:replay(cap, { to = writer })
-    c:check(reply and reply.status == "error", "a deleted file was served, or nobody answered")
-    c:check(reply and reply.body_bytes == 0, "body bytes of a deleted file")
+    c:check(is_refused(path), "a deleted file was served, or nobody answered")
     c:settle("2m")
     for _, entry in ipairs(c:manifest()) do
-      c:check(entry.path ~= cap.fields.path, "the deleted file is in the manifest")
+      c:check(entry.path ~= path, "the deleted file is in the manifest")
     end
   end,
 }

@@ -21,5 +21,8 @@ return {
     end
     c:wait(function() return fresh:ready() end, "1h", "two slow peers have every file, and the new reader has not")
     c:check(fresh:stats().resumed > 0, "no body went on where it broke off: nothing is shown")
+    local bytes = 0
+    for _, entry in ipairs(c:manifest()) do bytes = bytes + entry.size_bytes end
+    c:check(fresh:stats().body_bytes == bytes, "what a slow peer had sent was fetched again from the other one")
   end,
 }

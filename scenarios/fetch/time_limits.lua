@@ -1,10 +1,10 @@
 -- A fetch has a limit for each of its phases, and none of them may stand in for another. The body has what the operator
--- configured, be that ten minutes or five seconds. The ack has 15 s, and the server's disk 5 s, however long the body
--- may take.
+-- configured, be that ten minutes or five seconds. The request has 10 s, however it trickles in, the ack 15 s and the
+-- server's disk 5 s, however long the body may take.
 return {
   name = "fetch-time-limits",
-  about = "The body of a fetch has the configured time, long or short; the waits for the ack and for the server's "
-    .. "disk keep their own limits.",
+  about = "The body of a fetch has the configured time, long or short; the waits for the request, the ack and "
+    .. "the server's disk keep their own limits.",
   cluster = { writers = 1, readers = 1,
     config = { replication_fetch_timeout_ms = 600000, replication_serve_timeout_ms = 600000 } },
   closing = "short",
@@ -22,6 +22,9 @@ return {
 
     c.net:link(writer, reader, { bandwidth = "10kB/s" })
     local path = writer:flush{ bytes = "2500kB" }[1]
+    for _, kind in ipairs{ "connect", "slow-frame" } do a:flood(writer, { connections = 2, rate = 1, kind = kind }) end
+    c:sleep("15s")
+    a:stop()
     arrives(path)
     c:check(reader:stats().resumed == 0, "a body of four minutes was broken off")
     c.net:heal()

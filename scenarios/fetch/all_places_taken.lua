@@ -1,0 +1,26 @@
+-- A node has 64 places for partial files, and 4,096 for connections of others. More of both come than there are places.
+-- What is turned away must take none, and each place must be free again afterwards.
+return {
+  name = "fetch-all-places-taken",
+  about = "More partial files and more inbound connections than a node has places for leave none of them taken.",
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    writer:hostile{ kind = "short-body", after_bytes = "1KiB" }
+    writer:flush{ files = 70, bytes = "32KiB" }
+    c:wait(function() return reader:stats().failed >= 70 end, "2m", "all pulls use up their attempts")
+    c:sleep("6s")
+    writer:hostile(nil)
+    c:settle("10m")
+
+    local a = c:attacker{}
+    a:flood(reader, { connections = 4200, rate = 4200 })
+    c:sleep("7s")
+    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) == nil, "a place was free: nothing is shown")
+    a:stop()
+    c:sleep("15s")
+    c:check(a:send(reader, { type = "FetchFile", path = "db/any" }) ~= nil, "no place is free after the flood")
+  end,
+}

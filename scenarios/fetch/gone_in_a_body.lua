@@ -1,0 +1,23 @@
+-- A file is deleted, and another one replaced, while their bodies crawl to a reader that hears nothing of the log. The
+-- reader would take them to the end, so it is the server that has to stop.
+return {
+  name = "fetch-gone-in-a-body",
+  about = "A server sends no more of a version that has left its manifest, also if the reader still wants it.",
+  cluster = { writers = 1, readers = 2, config = { raft_election_timeout = 20000 } },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local size = 2 * 1024 * 1024
+    c.net:link(writer, reader, { bandwidth = "500KiB/s" })
+    local paths = writer:flush{ files = 2, bytes = size }
+    c:sleep("1s")
+    c:attacker{ on_path = { writer, reader } }:drop{ type = "AppendEntries", to = reader, for_ = "10s" }
+    c:delete(paths[1])
+    writer:rewrite(paths[2], { bytes = "1KiB" })
+    c:sleep("10s")
+    c:check(reader:stats().body_bytes > 0, "no body was on its way: nothing is shown")
+    c:check(reader:stats().pulled == 0, "a version was sent to its end after it had left the manifest")
+    c:settle("2m")
+  end,
+}

@@ -1,0 +1,28 @@
+-- A server has found a file in its manifest, and waits for its disk to open it. Meanwhile another writer replaces that
+-- version. The server must send nothing of it, and whatever it remembers of the entry must outlive the manifest's: the
+-- build with sanitizers sees if it does not.
+return {
+  name = "fetch-rewritten-while-opened",
+  about = "A version that is replaced while the server's disk opens it is not sent, and the new one arrives.",
+  -- The log of this consensus does not lie on the disk, so a stuck disk does not keep the news from the server.
+  cluster = { writers = 2, readers = 1, consensus = "ideal" },
+  closing = "short",
+
+  run = function(c)
+    local server, other, reader = c:node("writer-2"), c:node("writer-1"), c:node("reader-1")
+    local a = c:attacker{ on_path = { server, reader } }
+    local path = server:flush{}[1]
+    c:settle("1m")
+    server:disk{ stuck = "3s" }
+    reader:remove(path)
+    reader:scrub()
+    a:capture{ type = "FetchFile", from = reader }
+    c:sleep("100ms")
+    local before = reader:stats()
+    other:rewrite(path, { bytes = "1KiB" })
+    c:sleep("4s")
+    c:settle("1m")
+    c:check(reader:stats().obsolete > before.obsolete, "no fetch was overtaken: nothing is shown")
+    c:check(reader:stats().body_bytes - before.body_bytes == 1024, "bytes of the old version were taken")
+  end,
+}

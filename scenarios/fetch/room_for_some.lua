@@ -1,0 +1,19 @@
+-- Four large files come at once to a disk that has room for three. All four run into its end. A write that the disk refuses
+-- is no broken connection: that part is not worth keeping, and its room lets the others finish. A reader that kept all
+-- four parts to go on with would have a full disk and no file.
+return {
+  name = "fetch-room-for-some",
+  about = "When downloads fill the disk together, the one that is refused gives its room to the others.",
+  cluster = { writers = 1, readers = 1, capacities = { ["reader-1"] = "7MiB" } },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    c.net:link(writer, reader, { bandwidth = "2MiB/s" })
+    writer:flush{ files = 4, bytes = "2MiB" }
+    c:sleep("20s")
+    c:check(#reader:files() == 3, "there is room for three files, and the reader has " .. #reader:files())
+    reader:resize("1GiB")
+    c:settle("10m")
+  end,
+}
