@@ -425,6 +425,12 @@ static void call_ends(struct check_pod *pod)
     check_message_ends(pod);
 }
 
+static void allocated(struct check_pod *pod, size_t size_bytes)
+{
+    check_budget_allocated(pod, size_bytes);
+    check_message_allocated(pod, size_bytes);
+}
+
 const struct sim_check_port SIM_CHECK_PORT = {
     .pod_added = pod_added,
     .life_begins = life_begins,
@@ -450,11 +456,12 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .conn_closed = conn_closed,
     .effect = check_message_effect,
     .proposes = check_role_proposes,
-    .allocated = check_budget_allocated,
+    .allocated = allocated,
     .voted = check_log_voted,
     .command = command,
     .consensus = check_consensus_given,
     .consensus_recorded = check_consensus_recorded,
+    .consensus_shown = check_consensus_shown,
 };
 
 /* ---- At rest, and at the end ---------------------------------------------------------------------- */

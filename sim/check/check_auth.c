@@ -1,9 +1,17 @@
 /* What requests may cause: auth-before-effect, fail-closed-start, stays-available. */
+#include "protocol/base/error.h"
 #include "protocol/release.h"
 #include "sim/check/check_internal.h"
 
+#define TOLERANCE_S 300
+/* So many refusals of a life are looked into: a flood would cost more time than it shows. */
+#define REVIEW_COUNT_MAX 200u
+
 /* State for a life of a pod. */
 struct auth {
+    /* Of the life's memory: its configuration is the next life's as soon as that is ordered. */
+    struct rp_view secret, second_secret, cluster;
+    uint32_t review_count;
     uint64_t refused_count, fetch_accepted_count, serve_begun_count;
     rp_time_ns heartbeat_accepted_ns;
 };
@@ -59,12 +67,86 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+/* ---- Refusals without a reason ---------------------------------------------------------------- */
+
+struct check_signer check_auth_signer(const struct check_pod *pod)
+{
+    const struct auth *auth = pod->life_state[CHECK_AUTH];
+    return (struct check_signer){
+        .alloc = &pod->memory.alloc, .secret = auth->secret, .cluster = auth->cluster};
+}
+
+static bool is_signed_with(const struct check_pod *pod, struct rp_view secret, uint8_t type,
+                           const struct check_members *members)
+{
+    struct check_signer signer = check_auth_signer(pod);
+    signer.secret = secret;
+    if (secret.length_bytes == 0 ||
+        check_mac_judge(&signer, CHECK_MAC_FIRST, type, members) != CHECK_MAC_RIGHT) {
+        return false;
+    }
+    /* wire.md 8.7: a join may be signed for whoever is asked. */
+    bool is_for_anybody = type == CHECK_JOIN && check_mac_judge(&signer, CHECK_MAC_SECOND, type,
+                                                                members) == CHECK_MAC_RIGHT;
+    signer.addressee = sim_pod_id(pod->pod);
+    return is_for_anybody ||
+           check_mac_judge(&signer, CHECK_MAC_SECOND, type, members) != CHECK_MAC_WRONG;
+}
+
+static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
+{
+    int64_t wall_s = sim_pod_wall_s(pod->pod);
+    int64_t stamp_s = 0;
+    for (size_t at = 0; at < stamp.length_bytes; at += 1) {
+        if (stamp.bytes[at] < '0' || stamp.bytes[at] > '9' || stamp_s > wall_s) {
+            return false;
+        }
+        stamp_s = stamp_s * 10 + (stamp.bytes[at] - '0');
+    }
+    return stamp_s >= wall_s - TOLERANCE_S && stamp_s <= wall_s + TOLERANCE_S;
+}
+
+/* wire.md 8: it is signed for this node, fresh and new. */
+static bool is_faultless(struct check_pod *pod, struct rp_view kind,
+                         const struct check_frame *frame)
+{
+    const struct auth *auth = pod->life_state[CHECK_AUTH];
+    bool has_plain_keys = frame->type == CHECK_FETCH || frame->type == CHECK_FORWARD;
+    struct check_members members;
+    if (!check_members_read(frame->json, &members)) {
+        return false;
+    }
+    struct rp_view stamp =
+        check_members_get(&members, has_plain_keys ? "timestamp" : "auth_timestamp");
+    struct rp_view nonce = check_members_get(&members, has_plain_keys ? "nonce" : "auth_nonce");
+    return is_fresh(pod, stamp) &&
+           !check_wire_was_accepted(pod, kind, check_members_get(&members, "node_id"), nonce) &&
+           (is_signed_with(pod, auth->secret, frame->type, &members) ||
+            is_signed_with(pod, auth->second_secret, frame->type, &members));
+}
+
+/* Its sender would try again, or elsewhere, so nothing else shows such a refusal. Stale ones are judged by
+ * check_wire.c. A node with an alias has two names, and a connection keeps the one under which it began. */
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->life_state[CHECK_AUTH];
-    (void)seen;
+    const struct check_frame *frame = check_message_judged(pod);
     auth->refused_count += 1;
+    if (frame == NULL || seen->error == RP_ERR_TIME || auth->review_count == REVIEW_COUNT_MAX ||
+        sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
+        !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod))) {
+        return;
+    }
+    auth->review_count += 1;
+    check_reached(pod, SIM_PROP_STAYS_AVAILABLE);
+    if (is_faultless(pod, seen->code, frame) && !check_nonce_may_refuse(pod)) {
+        check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "refused",
+                      "a %.*s request is refused that is signed for this node, fresh and new",
+                      CHECK_TEXT(seen->code));
+    }
 }
+
+/* ---- At rest ---------------------------------------------------------------------------------- */
 
 /* Is there anybody whose heartbeats should come in? */
 static bool has_company(struct check_pod *pod)
@@ -97,7 +179,22 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     }
 }
 
+static struct rp_view keep(struct check_pod *pod, struct rp_view text)
+{
+    uint8_t *place = check_allocate(&pod->memory.alloc, text.length_bytes + 1);
+    return rp_view_place(&place, text);
+}
+
+static void life_begins(struct check_pod *pod)
+{
+    struct auth *auth = pod->life_state[CHECK_AUTH];
+    auth->secret = keep(pod, rp_view_text(pod->config->shared_secret));
+    auth->second_secret = keep(pod, rp_config_second_secret(pod->config, check_traits(pod)));
+    auth->cluster = keep(pod, rp_view_text(pod->config->cluster_name));
+}
+
 const struct checker checker_auth = {
+    .life_begins = life_begins,
     .life_bytes = sizeof(struct auth),
     .on =
         {

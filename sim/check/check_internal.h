@@ -16,6 +16,7 @@
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
 #include "sim/check/check.h"
+#include "sim/check/macs.h"
 #include "sim/check/numbered.h"
 #include "sim/cluster/truth.h"
 #include "sim/engine/alloc.h"
@@ -28,6 +29,7 @@
  * The order matters for these:
  *   END and MANIFEST come first, since they keep the facts of a life (struct check_life);
  *   HOSTILE before WAIT, which forgets when a fetch began as soon as it ends;
+ *   MESSAGE and NONCE before AUTH, which asks them about the request that is refused;
  *   PULL after all that look at a pull, which it forgets when it ends;
  *   QUEUE and OWED after PULL, whose counts they compare. */
 #define CHECKERS(X)                                                                                \
@@ -48,6 +50,8 @@
     X(MODEL, model)         /* what commands should have done */                                   \
     X(CONVERGE, converge)   /* that all nodes get everything, and get ready */                     \
     X(WALK, walk)           /* the walk of catch-up */                                             \
+    X(SENT, sent)           /* frames and MACs that a node sends */                                \
+    X(NONCE, nonce)         /* how many nonces it remembers */                                     \
     X(AUTH, auth)           /* what only accepted requests may cause */                            \
     X(PULL, pull)           /* announcements, pulls, attempts, dials */                            \
     X(QUEUE, queue)         /* the queue of pulls and its workers */                               \
@@ -397,6 +401,10 @@ void check_message_called(struct check_pod *pod, enum sim_store_call call);
 void check_message_late_goodbye(struct check_pod *pod);
 /* Of an idle node. */
 void check_message_idle(struct check_pod *pod);
+/* The node asks for so much memory while it takes in bytes. */
+void check_message_allocated(struct check_pod *pod, size_t size_bytes);
+/* The frame of the request that the node has just judged. NULL: it did not come by itself and in one piece. */
+const struct check_frame *check_message_judged(struct check_pod *pod);
 /* The connections that are open at the node's port. */
 struct check_census {
     size_t open_count, inbound_count;
@@ -415,6 +423,24 @@ void check_intake_closed(struct check_pod *pod, uint64_t conn);
 void check_answer_received(struct check_pod *pod, uint64_t conn);
 void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
 void check_answer_closed(struct check_pod *pod, uint64_t conn);
+
+/* What a node has sent on a connection. */
+struct check_stream {
+    struct rp_buffer begun; /* of a frame */
+    bool is_answer;         /* the peer has opened the connection, */
+    uint8_t request;        /* with a frame of this type; 0: with none */
+    uint8_t last_type;      /* 0: no frame was sent yet */
+    bool is_unread;         /* from here on: a body, or what follows a violation */
+};
+void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct rp_chunk bytes);
+
+/* With the secret and the cluster of the present life, and no addressee. */
+struct check_signer check_auth_signer(const struct check_pod *pod);
+/* wire.md 8.5: its memory may be full, or its clock was set back. */
+bool check_nonce_may_refuse(const struct check_pod *pod);
+/* Has this life accepted such a request lately? `kind` as in observations. */
+bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
+                             struct rp_view sender, struct rp_view nonce);
 
 /* Consensus is given a command; the node has sent something, or a call into it has ended. */
 void check_role_proposes(struct check_pod *pod, struct rp_view bytes);
@@ -441,6 +467,7 @@ bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said);
 
 void check_consensus_given(struct check_pod *pod, const struct sim_check_consensus *seen);
 void check_consensus_recorded(struct check_pod *pod, const uint64_t identity[3]);
+void check_consensus_shown(struct check_pod *pod, uint64_t bytes_hash);
 
 void check_end_stop_asked(struct check_pod *pod);
 

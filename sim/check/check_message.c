@@ -2,7 +2,8 @@
  *
  * A node takes a message in, judges it and answers it within one call; what happens in between is its
  * effect. Bytes of a connection that no request was accepted on may cause nothing but a refusal; and
- * refusals of one kind are the same work in the same order, byte by byte. */
+ * refusals of one kind are the same work in the same order, byte by byte. Until its first frame is whole, a
+ * connection causes nothing and costs what has come: exact-stream, bounded-allocation. */
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
@@ -13,7 +14,8 @@
 #include "protocol/wire/message.h"
 #include "sim/check/check_internal.h"
 
-#define REQUEST_KINDS 5u
+#define REQUEST_KINDS      5u
+#define FIRST_BUFFER_BYTES 4096u
 
 /* A connection of the node, as its ports see it. Times are true ones. */
 struct conn {
@@ -23,6 +25,15 @@ struct conn {
     bool is_inbound, has_accepted, has_request;
     uint8_t head_count, head[5]; /* of its first frame, of whoever opened it */
     uint64_t said;               /* a hash of what that one said, while it may be a heartbeat */
+    struct check_stream sent;
+};
+
+/* The first frame of an inbound connection, with the bytes of a call. */
+enum first_frame {
+    FIRST_OTHER,   /* an earlier call had it, or the connection is the node's own */
+    FIRST_PARTIAL, /* more is to come, and it may be a request */
+    FIRST_DOOMED,  /* more is to come, and its type is no request's */
+    FIRST_DUE      /* it is whole, or has a length that no frame has */
 };
 
 /* Bytes of a connection that the node works on right now. */
@@ -35,6 +46,10 @@ struct call {
     uint64_t conn, work;          /* work: a hash of what it did, in order */
     size_t nonce_count;           /* when it began */
     uint64_t heard_count;         /* likewise: heartbeats that the registry took */
+    bool is_frame;                /* its bytes are exactly this one: */
+    struct check_frame frame;
+    enum first_frame first;
+    uint64_t received_bytes; /* on its connection, these included */
 };
 
 /* State for a life of a pod. */
@@ -61,15 +76,25 @@ static struct call *call_of(struct check_pod *pod)
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
+static void conn_remove(struct check_pod *pod, struct conn *conn)
+{
+    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    if (conn->sent.begun.bytes != NULL) {
+        rp_buffer_clear(&conn->sent.begun);
+    }
+    check_numbered_remove(&messages->conns, &conn->link);
+}
+
 void check_message_opened(struct check_pod *pod, uint64_t number, bool is_inbound)
 {
     struct messages *messages = pod->life_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
     if (conn != NULL) { /* a handle that is used again */
-        check_numbered_remove(&messages->conns, &conn->link);
+        conn_remove(pod, conn);
     }
     conn = check_numbered_add(&messages->conns, &pod->memory.alloc, number, sizeof *conn);
-    conn->is_inbound = is_inbound;
+    conn->is_inbound = conn->sent.is_answer = is_inbound;
+    rp_buffer_init(&conn->sent.begun, &pod->memory.alloc, SIZE_MAX);
     conn->opened_clock_ns = conn->active_clock_ns = check_clock(pod);
     conn->limit_bytes = is_inbound ? 0 : check_hostile_limit(pod);
 }
@@ -232,6 +257,26 @@ static bool needs_no_mac(const struct check_pod *pod, const struct conn *conn)
             check_wire_is_heartbeat(pod, conn->said));
 }
 
+static bool is_request(uint8_t type)
+{
+    return type == CHECK_JOIN || type == CHECK_HEARTBEAT || type == CHECK_LEAVE ||
+           type == CHECK_FETCH || type == CHECK_FORWARD;
+}
+
+static enum first_frame first_frame_of(const struct conn *conn, size_t new_bytes)
+{
+    if (conn->head_count < CHECK_PREFIX_BYTES) {
+        return FIRST_PARTIAL;
+    }
+    size_t size_bytes = check_frame_size(conn->head);
+    size_t due_bytes = size_bytes == 0 ? CHECK_PREFIX_BYTES : size_bytes;
+    if (conn->received_bytes >= due_bytes) {
+        return conn->received_bytes - new_bytes < due_bytes ? FIRST_DUE : FIRST_OTHER;
+    }
+    bool has_type = conn->head_count == sizeof conn->head;
+    return has_type && !is_request(conn->head[4]) ? FIRST_DOOMED : FIRST_PARTIAL;
+}
+
 void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
     struct messages *messages = pod->life_state[CHECK_MESSAGE];
@@ -247,6 +292,10 @@ void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_chun
     if (conn->is_inbound) {
         const struct rp_node *node = sim_pod_node(pod->pod);
         note_said(pod, conn, bytes);
+        conn->sent.request = conn->head[4];
+        messages->call.first = first_frame_of(conn, bytes.length_bytes);
+        messages->call.received_bytes = conn->received_bytes;
+        messages->call.is_frame = check_frame_of(rp_chunk_view(bytes), &messages->call.frame);
         messages->call.is_trusted = conn->has_accepted || needs_no_mac(pod, conn);
         messages->call.nonce_count = node == NULL ? 0 : rp_node_nonce_count(node);
         messages->call.heard_count = node == NULL ? 0 : rp_node_heard_count(node);
@@ -309,12 +358,31 @@ static void check_goodbye(struct check_pod *pod, const struct call *call)
     }
 }
 
+/* wire.md 1.2: a frame is awaited in any pieces, and then judged as a request or answered by closing. Without a secret
+ * no request is judged. */
+static void check_first_frame(struct check_pod *pod, const struct call *call)
+{
+    bool has_acted = call->is_closed || call->request_count != 0;
+    if (call->first == FIRST_PARTIAL && has_acted) {
+        check_violate(
+            pod, SIM_PROP_EXACT_STREAM, "received/partial",
+            "the node does not wait for the rest of a frame of which %llu bytes have come",
+            (unsigned long long)call->received_bytes);
+    } else if (call->first == FIRST_DUE && !has_acted && !call->is_trusted) {
+        check_violate(pod, SIM_PROP_NO_LEAKS, "received/no-request",
+                      "a connection stays open whose first frame is no request");
+    }
+}
+
 void check_message_ends(struct check_pod *pod)
 {
     struct call *call = call_of(pod);
     bool is_lone_refusal = call->is_refused && !call->is_accepted && call->request_count == 1;
     if (call->is_open && call->is_inbound && !call->is_trusted) {
         check_heard(pod, call);
+    }
+    if (call->is_open) {
+        check_first_frame(pod, call);
     }
     if (call->is_open && call->is_late_goodbye) {
         check_goodbye(pod, call);
@@ -361,6 +429,7 @@ void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk 
     if (bytes.length_bytes > 0) {
         conn->active_clock_ns = check_clock(pod);
     }
+    check_sent_bytes(pod, &conn->sent, bytes);
     if (!conn->is_inbound) {
         note_said(pod, conn, bytes);
     }
@@ -371,7 +440,6 @@ void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk 
 
 void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_node)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
     struct call *call = call_of(pod);
     if (call->is_open && call->conn == number && is_by_node) {
         add_work(call, 2, rp_view_make(NULL, 0));
@@ -380,7 +448,7 @@ void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_nod
     struct conn *conn = conn_find(pod, number);
     if (conn != NULL) {
         check_age(pod, conn, "connection");
-        check_numbered_remove(&messages->conns, &conn->link);
+        conn_remove(pod, conn);
     } else if (is_by_node) {
         check_tally_stale_close(pod);
     }
@@ -410,6 +478,19 @@ void check_message_effect(struct check_pod *pod, enum sim_effect effect)
 void check_message_called(struct check_pod *pod, enum sim_store_call call)
 {
     take_effect(pod, "effect/store", "the store is asked", 8 + (uint64_t)call);
+}
+
+/* A buffer that grows by doubling, from a small one. */
+void check_message_allocated(struct check_pod *pod, size_t size_bytes)
+{
+    const struct call *call = call_of(pod);
+    bool is_unfinished = call->first == FIRST_PARTIAL || call->first == FIRST_DOOMED;
+    if (call->is_open && is_unfinished &&
+        size_bytes > FIRST_BUFFER_BYTES + 2 * call->received_bytes) {
+        check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received/partial",
+                      "the node allocates %zu bytes for a frame of which %llu have come",
+                      size_bytes, (unsigned long long)call->received_bytes);
+    }
 }
 
 void check_message_late_goodbye(struct check_pod *pod)
@@ -460,6 +541,12 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
         call->is_refused = true;
         call->kind = kind_of(seen->code);
     }
+}
+
+const struct check_frame *check_message_judged(struct check_pod *pod)
+{
+    const struct call *call = call_of(pod);
+    return call->is_open && call->is_frame && call->request_count == 1 ? &call->frame : NULL;
 }
 
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)

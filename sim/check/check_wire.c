@@ -16,7 +16,7 @@
 #define SIGNED_HEARTBEAT_PODS 64u
 /* What the page of invariants says, and not what the protocol was built with. */
 #define TOLERANCE_S   300
-#define GENERATION_NS (2 * TOLERANCE_S * RP_NS_PER_S)
+#define GENERATION_NS ((2 * TOLERANCE_S + 1) * RP_NS_PER_S)
 
 /* Hashes of two generations. */
 struct remembered {
@@ -77,11 +77,25 @@ static uint64_t mix(struct rp_view view, uint64_t seed)
 }
 
 /* Two acceptances in a life are the same one by their kind, sender and nonce. */
+static uint64_t acceptance_of(struct rp_view kind, struct rp_view sender, struct rp_view nonce)
+{
+    return mix(nonce, mix(sender, mix(kind, 0)));
+}
+
+bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
+                             struct rp_view sender, struct rp_view nonce)
+{
+    const struct server *server = pod->life_state[CHECK_WIRE];
+    uint64_t hash = acceptance_of(kind, sender, nonce);
+    return check_hashes_contain(&server->accepted.now, hash) ||
+           check_hashes_contain(&server->accepted.before, hash);
+}
+
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct requests *requests = pod->checks->state[CHECK_WIRE];
     struct server *server = pod->life_state[CHECK_WIRE];
-    uint64_t hash = mix(seen->sha256, mix(seen->peer_id, mix(seen->code, 0)));
+    uint64_t hash = acceptance_of(seen->code, seen->peer_id, seen->sha256);
     rotate(pod->checks);
     forget_old(&server->accepted, &pod->memory.alloc, requests->generation);
     check_reached(pod, SIM_PROP_NO_REPLAY);

@@ -28,6 +28,7 @@ struct sim_check_consensus {
     bool is_addressed_here; /* to the pod's raft id */
     bool is_of_session;     /* sent to the life that got it */
     bool is_resent;         /* by the transport of its sender */
+    uint64_t bytes_hash;    /* of what an attacker handed in; 0: it came untouched */
     uint64_t identity[3];   /* session of the sender, addressee, number: of one message alone */
 };
 
@@ -92,6 +93,8 @@ struct sim_check_port {
     /* Somebody on the path has the bytes of this message of the pod: it may be taken once, with or without
      * their doing. */
     void (*consensus_recorded)(struct check_pod *pod, const uint64_t identity[3]);
+    /* The pod has signed a message whose bytes have this hash, and somebody on the path sees them. */
+    void (*consensus_shown)(struct check_pod *pod, uint64_t bytes_hash);
 };
 
 #endif

@@ -1,4 +1,6 @@
 /* Consensus messages between pods, and what attackers do with them. */
+#include <xxhash.h>
+
 #include "protocol/base/error.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/raft_wire.h"
@@ -9,6 +11,7 @@ struct message_block {
     struct sim_raft_message *message;
     const struct rp_alloc *alloc;
     bool is_authentic;
+    uint64_t bytes_hash; /* 0: it never was bytes */
 };
 
 static void destroy_message_block(const struct rp_block_kind *kind, void *block)
@@ -30,7 +33,7 @@ static const struct message_block *holder_of(struct rp_chunk chunk)
 
 /* One reference, the caller's; NULL: no memory. */
 static struct rp_block *block_new(struct sim_world *world, struct sim_raft_message *message,
-                                  bool is_authentic)
+                                  bool is_authentic, uint64_t bytes_hash)
 {
     struct message_block *holder = rp_allocate(&world->alloc, sizeof *holder);
     if (holder == NULL) {
@@ -40,6 +43,7 @@ static struct rp_block *block_new(struct sim_world *world, struct sim_raft_messa
     holder->alloc = &world->alloc;
     holder->message = sim_raft_message_retain(message);
     holder->is_authentic = is_authentic;
+    holder->bytes_hash = bytes_hash;
     return &holder->block;
 }
 
@@ -63,7 +67,7 @@ void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view
     if (pod->endpoint == NULL || address.length_bytes == 0) {
         return;
     }
-    struct rp_block *block = block_new(pod->world, message, true);
+    struct rp_block *block = block_new(pod->world, message, true, 0);
     if (block != NULL) {
         sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
         rp_block_release(block);
@@ -92,6 +96,7 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
         .is_of_session = (meant_session == 0 ? arrival->session : meant_session) ==
                          sim_endpoint_session(pod->endpoint),
         .is_resent = arrival->is_resent,
+        .bytes_hash = holder->bytes_hash,
         .identity = {sim_raft_message_source_session(message), sim_raft_message_target(message),
                      sim_raft_message_number(message)},
     };
@@ -115,6 +120,12 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
 
 /* ---- Attackers --------------------------------------------------------------------------------- */
 
+/* Never 0. */
+static uint64_t hash_of(struct rp_view bytes)
+{
+    return XXH3_64bits(bytes.bytes, bytes.length_bytes) | 1;
+}
+
 const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk)
 {
     const struct message_block *holder = holder_of(chunk);
@@ -132,8 +143,12 @@ void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_messag
 int sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
                        uint64_t session, struct rp_buffer *bytes_out)
 {
-    return sim_raft_message_encode(message, session, rp_view_text(sender->config.shared_secret),
-                                   bytes_out);
+    int error = sim_raft_message_encode(message, session,
+                                        rp_view_text(sender->config.shared_secret), bytes_out);
+    if (error == 0) {
+        sender->world->check->consensus_shown(sender->checked, hash_of(rp_buffer_view(bytes_out)));
+    }
+    return error;
 }
 
 int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp_chunk *chunk_out)
@@ -149,7 +164,7 @@ int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp
     if (error != 0) {
         return error;
     }
-    struct rp_block *block = block_new(world, message, is_authentic);
+    struct rp_block *block = block_new(world, message, is_authentic, hash_of(bytes));
     sim_raft_message_release(message);
     if (block == NULL) {
         return RP_ERR_NOMEM;

@@ -34,7 +34,7 @@ replisim_add_test(sim.mixed_up SOURCES test_mixed_up.c LINK replisim_sim LABELS 
 replisim_add_test(sim.nemesis SOURCES test_nemesis.c LINK replisim_script LABELS sim TIMEOUT 600)
 replisim_add_test(sim.net SOURCES test_net.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.novelty SOURCES test_novelty.c LINK replisim_sim LABELS unit)
-replisim_add_test(sim.property SOURCES test_property.c bad_catchup.c bad_connection.c bad_consensus.c bad_log.c bad_message.c bad_model.c bad_reconcile.c bad_rows.c bad_state.c bad_transfer.c bad_work.c fake_cluster.c fake_story.c fake_truth.c LINK replisim_sim LABELS sim)
+replisim_add_test(sim.property SOURCES test_property.c bad_catchup.c bad_connection.c bad_consensus.c bad_log.c bad_message.c bad_model.c bad_reconcile.c bad_rows.c bad_state.c bad_transfer.c bad_wire.c bad_work.c fake_cluster.c fake_story.c fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.property_quiet SOURCES test_property_quiet.c good_rows.c fake_cluster.c fake_story.c fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.raft_wire SOURCES test_raft_wire.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.reach SOURCES test_reach.c LINK replisim_sim LABELS unit)

@@ -178,7 +178,7 @@ static void send_piece(struct sim_world *world, uint64_t offset_bytes, size_t le
     const struct fake_file *file = accept_fetch(world);
     struct rp_chunk chunk;
     fake_see_file(world, WRITER, RP_SEE_SERVE_BEGIN, file, 1000, 1);
-    send_ack(world, "{\"status\":\"ok\"}");
+    send_ack(world, "{\"status\":\"ok\",\"size_bytes\":4000,\"sha256\":\"\"}");
     ck_assert_int_eq(
         sim_body_chunk(world->bodies, file->version.key, offset_bytes, length_bytes, &chunk), 0);
     SIM_CHECK_PORT.conn_sent(world->pods[WRITER].checked, CONN, chunk);
@@ -212,7 +212,7 @@ static void refused_with_another_code(struct sim_world *world)
 {
     (void)accept_fetch(world);
     story_refused(world, WRITER, "fetch", RP_SERVE_REFUSED_MANIFEST);
-    send_ack(world, "{\"status\":\"error\",\"code\":\"backend\"}");
+    send_ack(world, "{\"status\":\"error\",\"code\":\"backend\",\"size_bytes\":0,\"sha256\":\"\"}");
 }
 
 static void request_without_an_answer(struct sim_world *world)

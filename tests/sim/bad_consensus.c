@@ -28,6 +28,15 @@ static void vote_that_nobody_cast(struct sim_world *world)
     give(world, &seen);
 }
 
+/* Its MAC is said to hold. */
+static void entries_changed_on_their_way(struct sim_world *world)
+{
+    struct sim_check_consensus seen = proper();
+    SIM_CHECK_PORT.consensus_shown(world->pods[WRITER].checked, 5);
+    seen.bytes_hash = 7;
+    give(world, &seen);
+}
+
 static void entries_of_another_cluster(struct sim_world *world)
 {
     struct sim_check_consensus seen = proper();
@@ -59,6 +68,8 @@ static void entries_recorded_and_sent_again(struct sim_world *world)
 }
 
 const struct bad_story bad_of_consensus[] = {
+    {"entries changed on their way", SIM_PROP_CONSENSUS_AUTHENTICATED,
+     entries_changed_on_their_way},
     {"a vote that nobody cast", SIM_PROP_CONSENSUS_AUTHENTICATED, vote_that_nobody_cast},
     {"entries of another cluster", SIM_PROP_CONSENSUS_AUTHENTICATED, entries_of_another_cluster},
     {"entries for another member", SIM_PROP_CONSENSUS_AUTHENTICATED, entries_for_another_member},

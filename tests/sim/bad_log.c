@@ -137,7 +137,7 @@ static void waited_for_pulls_that_pause(struct sim_world *world)
 
 static void ask(struct sim_world *world, uint8_t type, rp_time_ns duration_ns)
 {
-    const uint8_t head[5] = {0, 0, 0, 1, type};
+    const uint8_t head[5] = {0, 0, 0, 3, type};
     struct sim_pod *pod = &world->pods[READER];
     SIM_CHECK_PORT.conn_opened(pod->checked, 5, false);
     SIM_CHECK_PORT.conn_sent(pod->checked, 5, CHUNK_OF(rp_view_make(head, sizeof head)));

@@ -26,6 +26,9 @@ extern const struct bad_story bad_of_messages[];
 extern const size_t bad_of_messages_count;
 extern const struct bad_double bad_by_hostile[];
 extern const size_t bad_by_hostile_count;
+/* bad_wire.c: frames, MACs, nonces. */
+extern const struct bad_story bad_of_wire[];
+extern const size_t bad_of_wire_count;
 /* bad_work.c: deletions, cancellations, limits of waits. */
 extern const struct bad_story bad_of_work[];
 extern const size_t bad_of_work_count;

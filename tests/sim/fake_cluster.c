@@ -424,6 +424,9 @@ static void pod_make(struct sim_world *world, int number)
     pod->config.shared_secret = pod->secret;
     pod->config.is_enabled = true;
     pod->config.unhealthy_threshold = 3;
+    memcpy(pod->cluster_name, "fake", sizeof "fake");
+    pod->config.cluster_name = pod->cluster_name;
+    pod->config.nonce_count_max = RP_NONCE_COUNT_MAX;
     pod->config.is_replication_enabled = true;
     pod->config.is_replication_catchup_enabled = true;
     pod->config.replication_retry_max_attempts = 3;

@@ -50,7 +50,7 @@ struct sim_pod {
     bool has_log;              /* sim_pod_log gives `log`, and all pods vote */
     size_t former_voter_count; /* further voters that this log still has */
     struct sim_pod_log log;
-    char secret[8];
+    char secret[8], cluster_name[8];
     int64_t wall_s;
     struct sim_store *store;
     struct rp_node node;

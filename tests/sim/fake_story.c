@@ -207,10 +207,28 @@ void story_serve(struct sim_world *world, int pod, const struct fake_file *file,
 
 void story_message(struct sim_world *world, int number, uint64_t conn, uint8_t type)
 {
-    const uint8_t head[6] = {0, 0, 0, 3, type, '{'};
+    const uint8_t head[6] = {0, 0, 0, 2, type, '{'};
     struct sim_pod *pod = &world->pods[number];
     SIM_CHECK_PORT.conn_opened(pod->checked, conn, true);
     SIM_CHECK_PORT.call_begins(pod->checked, conn, CHUNK_OF(rp_view_make(head, sizeof head)));
+}
+
+void story_send(struct sim_world *world, int pod, uint64_t conn, uint8_t type, const char *json)
+{
+    size_t length = 1 + strlen(json);
+    const uint8_t head[5] = {0, 0, (uint8_t)(length >> 8), (uint8_t)length, type};
+    SIM_CHECK_PORT.conn_sent(world->pods[pod].checked, conn,
+                             CHUNK_OF(rp_view_make(head, sizeof head)));
+    SIM_CHECK_PORT.conn_sent(world->pods[pod].checked, conn, CHUNK_OF(rp_view_text(json)));
+}
+
+void story_send_error(struct sim_world *world, int pod, uint64_t conn, const char *text)
+{
+    char json[160];
+    (void)snprintf(json, sizeof json,
+                   "{\"status\":\"error\",\"error\":\"%s\",\"size_bytes\":0,\"sha256\":\"\"}",
+                   text);
+    story_send(world, pod, conn, RP_MSG_FETCH_FILE_ACK, json);
 }
 
 void story_refused(struct sim_world *world, int pod, const char *kind, uint64_t why)
@@ -227,7 +245,7 @@ void story_refusal(struct sim_world *world, int number, const char *kind, uint64
     story_message(world, number, 1, 0x20);
     story_refused(world, number, kind, why);
     if (answer[0] != '\0') {
-        SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text(answer)));
+        story_send_error(world, number, 1, answer);
     }
     SIM_CHECK_PORT.conn_closed(pod->checked, 1, true);
     SIM_CHECK_PORT.call_ends(pod->checked);

@@ -47,6 +47,10 @@ void story_serve(struct sim_world *world, int pod, const struct fake_file *file,
 /* Bytes of a first frame of that type come in on a connection that is new to the pod; the call goes
  * on. */
 void story_message(struct sim_world *world, int pod, uint64_t conn, uint8_t type);
+/* The pod sends a frame on that connection. */
+void story_send(struct sim_world *world, int pod, uint64_t conn, uint8_t type, const char *json);
+/* It refuses a fetch there, with that text. */
+void story_send_error(struct sim_world *world, int pod, uint64_t conn, const char *text);
 /* The message of that kind is refused within it. */
 void story_refused(struct sim_world *world, int pod, const char *kind, uint64_t why);
 /* From its coming to the close, with that answer ("": none). */

@@ -636,6 +636,7 @@ static const struct bad_story *bad_at(int row)
         {bad_of_reconcile, bad_of_reconcile_count},
         {bad_of_rows, bad_of_rows_count},
         {bad_of_messages, bad_of_messages_count},
+        {bad_of_wire, bad_of_wire_count},
         {bad_of_logs, bad_of_logs_count},
     };
     size_t at = (size_t)row;

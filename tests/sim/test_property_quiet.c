@@ -521,6 +521,7 @@ static void effects_of_a_member(struct sim_world *world)
     SIM_CHECK_PORT.effect(pod->checked, SIM_EFFECT_MEMBERSHIP); /* of nobody's message */
     SIM_CHECK_PORT.conn_closed(pod->checked, 1, false);
     story_message(world, WRITER, 1, 0x01); /* the handle is used again */
+    SIM_CHECK_PORT.conn_closed(pod->checked, 1, true);
     SIM_CHECK_PORT.call_ends(pod->checked);
     close_down(world);
 }
@@ -581,7 +582,7 @@ static void refused_alike(struct sim_world *world)
     fake_see_request(world, READER, "fetch", 'f', FAKE_WALL_S);
     world->pods[READER].node.inspection.nonce_count = 1;
     story_refused(world, READER, "fetch", 9);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text("not in the manifest")));
+    story_send_error(world, READER, 1, "not in the manifest");
     SIM_CHECK_PORT.call_ends(pod->checked);
 }
 
@@ -603,6 +604,7 @@ static void memory_for_what_came(struct sim_world *world)
     struct sim_pod *pod = &world->pods[READER];
     story_message(world, READER, 1, 0x20);
     SIM_CHECK_PORT.allocated(pod->checked, 2u << 20);
+    fake_see_request(world, READER, "fetch", 'f', FAKE_WALL_S);
     SIM_CHECK_PORT.call_ends(pod->checked);
     story_receive(world, READER, 1, 1 << 20);
     SIM_CHECK_PORT.call_begins(pod->checked, 1, CHUNK_OF(rp_view_text("more")));
@@ -633,7 +635,7 @@ static void busy_seconds(struct sim_world *world)
  * what is asked and heard on connections ends at the last moment. */
 static void logs_and_waits_to_the_limit(struct sim_world *world)
 {
-    const uint8_t head[5] = {0, 0, 0, 1, 0x04};
+    const uint8_t head[5] = {0, 0, 0, 3, 0x04};
     struct sim_pod *pod = &world->pods[READER];
     for (int row = 0; row < FAKE_POD_COUNT; row += 1) {
         world->pods[row].has_log = true;
@@ -669,7 +671,7 @@ static void sessions_at_rest(struct sim_world *world)
     fake_see_request(world, READER, "forward", 'F', FAKE_WALL_S);
     SIM_CHECK_PORT.call_ends(pod->checked);
     fake_pass(world, 20 * RP_NS_PER_S);
-    SIM_CHECK_PORT.conn_sent(pod->checked, 1, CHUNK_OF(rp_view_text("an answer")));
+    story_send(world, READER, 1, RP_MSG_FORWARD_APPLY_ACK, "{\"status\":\"ok\"}");
     fake_pass(world, 30 * RP_NS_PER_S);
     story_rest(world);
 }

@@ -1,0 +1,203 @@
+/* What a node sends, as a reader of wire.md would take it: exact-stream, mac-binds-all.
+ *
+ * Of each frame the length and the type are judged. Keys and MACs are judged in the first frame of each form, that is
+ * of each release, type and length: a mistake of the code that all nodes share is in all such frames. */
+#include "protocol/wire/message.h"
+#include "sim/check/check_internal.h"
+#include "sim/check/hashes.h"
+
+#define NONCE_HEX 64u
+
+/* wire.md 2 and 3 */
+static const struct kind {
+    uint8_t type;
+    uint8_t request;      /* that it answers; 0: it is one */
+    const char *keys[10]; /* that it always has, and a NULL */
+} KINDS[] = {
+    {CHECK_HEARTBEAT, 0, {"node_id", "state", "is_leader", "timestamp"}},
+    {CHECK_HEARTBEAT_ACK, CHECK_HEARTBEAT, {"node_id", "timestamp"}},
+    {CHECK_FETCH, 0, {"path", "node_id", "nonce", "timestamp", "hmac"}},
+    {CHECK_FETCH_ACK, CHECK_FETCH, {"status", "size_bytes", "sha256"}},
+    {CHECK_FORWARD, 0, {"command_json", "node_id", "nonce", "timestamp", "hmac"}},
+    {CHECK_FORWARD_ACK, CHECK_FORWARD, {"status"}},
+    {CHECK_JOIN,
+     0,
+     {"node_id", "node_name", "role", "cluster_name", "raft_addr", "api_addr", "coord_addr",
+      "version", "core_count"}},
+    {CHECK_JOIN_RESPONSE,
+     CHECK_JOIN,
+     {"success", "leader_id", "leader_addr", "raft_leader", "nodes"}},
+    {CHECK_LEADER_INFO, CHECK_JOIN, {"leader_id", "leader_coord_addr", "leader_raft_addr"}},
+    {CHECK_LEAVE, 0, {"node_id"}},
+};
+
+/* State for a life of a pod: the last request that was signed for somebody, who is not named in its frame. That for the
+ * cluster is the set of the forms that were read. */
+struct addressed {
+    char nonce[NONCE_HEX];
+    struct rp_buffer addressee;
+};
+
+/* ---- MACs ------------------------------------------------------------------------------------- */
+
+static void note_addressee(struct check_pod *pod, struct rp_view nonce, struct rp_view addressee)
+{
+    struct addressed *last = pod->life_state[CHECK_SENT];
+    if (nonce.length_bytes == NONCE_HEX) {
+        memcpy(last->nonce, nonce.bytes, NONCE_HEX);
+        rp_buffer_reset(&last->addressee);
+        int error = rp_buffer_append(&last->addressee, addressee);
+        RP_ASSERT(error == 0);
+    }
+}
+
+static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->peer_id.length_bytes != 0) {
+        note_addressee(pod, seen->sha256, seen->peer_id);
+    }
+}
+
+static void on_join_said(struct check_pod *pod, const struct rp_observation *seen)
+{
+    note_addressee(pod, seen->join->auth_nonce, seen->peer_id);
+}
+
+static void check_macs(struct check_pod *pod, uint8_t type, const struct check_members *members)
+{
+    const struct addressed *last = pod->life_state[CHECK_SENT];
+    struct check_signer signer = check_auth_signer(pod);
+    struct rp_view nonce = check_members_get(members, type == CHECK_JOIN ? "auth_nonce" : "nonce");
+    bool knows_addressee = rp_view_equal(nonce, rp_view_make(last->nonce, NONCE_HEX));
+    signer.addressee = rp_buffer_view(&last->addressee);
+    check_reached(pod, SIM_PROP_MAC_BINDS_ALL);
+    if (check_mac_judge(&signer, CHECK_MAC_FIRST, type, members) == CHECK_MAC_WRONG) {
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "sent/mac",
+                      "the MAC in a frame of type 0x%02x is not that of wire.md 8", type);
+    } else if (knows_addressee &&
+               check_mac_judge(&signer, CHECK_MAC_SECOND, type, members) == CHECK_MAC_WRONG) {
+        check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "sent/second-mac",
+                      "the second MAC in a frame of type 0x%02x is not that of wire.md 8.7", type);
+    }
+}
+
+/* ---- Frames ----------------------------------------------------------------------------------- */
+
+static void break_off(struct check_pod *pod, struct check_stream *stream, const char *what,
+                      const char *detail)
+{
+    stream->is_unread = true;
+    check_violate(pod, SIM_PROP_EXACT_STREAM, what, "the node sends %s", detail);
+}
+
+/* NULL: there is no such type. */
+static const struct kind *kind_of(uint8_t type)
+{
+    for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
+        if (KINDS[row].type == type) {
+            return &KINDS[row];
+        }
+    }
+    return NULL;
+}
+
+static bool is_new_form(struct check_pod *pod, const struct check_frame *frame)
+{
+    uint64_t form = (uint64_t)frame->json.length_bytes << 16 | (uint64_t)frame->type << 8 |
+                    sim_pod_release(pod->pod);
+    uint64_t spread = form * UINT64_C(0x9e3779b97f4a7c15) >> 20; /* a set goes by the low bits */
+    return check_hashes_add(pod->checks->state[CHECK_SENT], pod->checks->alloc, spread);
+}
+
+static void check_members(struct check_pod *pod, struct check_stream *stream,
+                          const struct kind *kind, struct rp_view json)
+{
+    struct check_members members;
+    if (!check_members_read(json, &members)) {
+        break_off(pod, stream, "sent/json", "a frame whose length is not that of one JSON object");
+        return;
+    }
+    for (const char *const *key = kind->keys; *key != NULL; key += 1) {
+        if (!check_members_have(&members, *key)) {
+            check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/key",
+                          "the node sends a frame of type 0x%02x without the key %s", kind->type,
+                          *key);
+            return;
+        }
+    }
+    if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT) {
+        check_macs(pod, kind->type, &members);
+    }
+}
+
+/* wire.md 1.3: only forwarding repeats. 5.4: a body follows its ack without a frame. */
+static void check_whole(struct check_pod *pod, struct check_stream *stream,
+                        const struct check_frame *frame)
+{
+    const struct kind *kind = kind_of(frame->type);
+    bool is_repeated = stream->last_type != 0;
+    bool may_repeat = frame->type == stream->last_type &&
+                      (frame->type == CHECK_FORWARD || frame->type == CHECK_FORWARD_ACK);
+    check_reached(pod, SIM_PROP_EXACT_STREAM);
+    if (kind == NULL || stream->is_answer != (kind->request != 0) ||
+        kind->request != stream->request || (is_repeated && !may_repeat)) {
+        break_off(pod, stream, "sent/type", "a frame of a type that has no place there");
+        return;
+    }
+    stream->last_type = frame->type;
+    stream->is_unread = frame->type == CHECK_FETCH_ACK;
+    if (is_new_form(pod, frame)) {
+        check_members(pod, stream, kind, frame->json);
+    }
+}
+
+/* A connection may take a frame in pieces. But when its JSON is complete, nothing is left to come. */
+static void check_partial(struct check_pod *pod, struct check_stream *stream)
+{
+    const size_t head_bytes = CHECK_PREFIX_BYTES + 1;
+    struct rp_view begun = rp_buffer_view(&stream->begun);
+    struct check_members members;
+    if (begun.length_bytes > head_bytes && begun.bytes[begun.length_bytes - 1] == '}' &&
+        check_members_read(rp_view_make(begun.bytes + head_bytes, begun.length_bytes - head_bytes),
+                           &members)) {
+        break_off(pod, stream, "sent/length", "a frame that is shorter than its length says");
+    }
+}
+
+void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct rp_chunk bytes)
+{
+    if (stream->is_unread) {
+        return;
+    }
+    struct rp_view input = rp_chunk_view(bytes);
+    while (input.length_bytes > 0 && !stream->is_unread) {
+        struct check_frame frame;
+        switch (check_frame_take(&stream->begun, &input, &frame)) {
+        case CHECK_FRAME_WHOLE:
+            check_whole(pod, stream, &frame);
+            rp_buffer_reset(&stream->begun);
+            break;
+        case CHECK_FRAME_PARTIAL: check_partial(pod, stream); break;
+        case CHECK_FRAME_BAD_LENGTH:
+            break_off(pod, stream, "sent/length", "a length that no frame has");
+            break;
+        }
+    }
+}
+
+static void life_begins(struct check_pod *pod)
+{
+    struct addressed *last = pod->life_state[CHECK_SENT];
+    rp_buffer_init(&last->addressee, &pod->memory.alloc, SIZE_MAX);
+}
+
+const struct checker checker_sent = {
+    .life_bytes = sizeof(struct addressed),
+    .cluster_bytes = sizeof(struct check_hashes),
+    .life_begins = life_begins,
+    .on =
+        {
+            [RP_SEE_SIGNED] = on_signed,
+            [RP_SEE_JOIN_SAID] = on_join_said,
+        },
+};

@@ -1,0 +1,168 @@
+#include "sim/check/frames.h"
+
+#include "protocol/base/panic.h"
+
+/* wire.md 1.1: of type and JSON. */
+#define LENGTH_MAX 1048576u
+
+/* ---- Frames ----------------------------------------------------------------------------------- */
+
+size_t check_frame_size(const uint8_t prefix[CHECK_PREFIX_BYTES])
+{
+    uint32_t length = 0;
+    for (size_t at = 0; at < CHECK_PREFIX_BYTES; at += 1) {
+        length = length * 256 + prefix[at];
+    }
+    return length >= 1 && length <= LENGTH_MAX ? CHECK_PREFIX_BYTES + length : 0;
+}
+
+bool check_frame_of(struct rp_view bytes, struct check_frame *frame_out)
+{
+    if (bytes.length_bytes <= CHECK_PREFIX_BYTES ||
+        check_frame_size(bytes.bytes) != bytes.length_bytes) {
+        return false;
+    }
+    const uint8_t *type = bytes.bytes + CHECK_PREFIX_BYTES;
+    frame_out->type = *type;
+    frame_out->json = rp_view_make(type + 1, bytes.length_bytes - CHECK_PREFIX_BYTES - 1);
+    return true;
+}
+
+static struct rp_view cut_front(struct rp_view *input, size_t length_bytes)
+{
+    struct rp_view front = rp_view_make(input->bytes, length_bytes);
+    *input = rp_view_make(input->bytes + length_bytes, input->length_bytes - length_bytes);
+    return front;
+}
+
+/* False: the input ends before `begun` has that size. */
+static bool fill(struct rp_buffer *begun, struct rp_view *input, size_t size_bytes)
+{
+    if (begun->length_bytes < size_bytes && input->length_bytes > 0) {
+        size_t lacking_bytes = size_bytes - begun->length_bytes;
+        size_t length_bytes =
+            lacking_bytes < input->length_bytes ? lacking_bytes : input->length_bytes;
+        int error = rp_buffer_append(begun, cut_front(input, length_bytes));
+        RP_ASSERT(error == 0);
+    }
+    return begun->length_bytes >= size_bytes;
+}
+
+enum check_frame_step check_frame_take(struct rp_buffer *begun, struct rp_view *input,
+                                       struct check_frame *frame_out)
+{
+    /* Nearly every frame is sent by itself and in one piece, and needs no copy. */
+    if (begun->length_bytes == 0 && check_frame_of(*input, frame_out)) {
+        (void)cut_front(input, input->length_bytes);
+        return CHECK_FRAME_WHOLE;
+    }
+    if (!fill(begun, input, CHECK_PREFIX_BYTES)) {
+        return CHECK_FRAME_PARTIAL;
+    }
+    size_t size_bytes = check_frame_size(begun->bytes);
+    if (size_bytes == 0) {
+        return CHECK_FRAME_BAD_LENGTH;
+    }
+    (void)fill(begun, input, size_bytes);
+    return check_frame_of(rp_buffer_view(begun), frame_out) ? CHECK_FRAME_WHOLE
+                                                            : CHECK_FRAME_PARTIAL;
+}
+
+/* ---- Members ---------------------------------------------------------------------------------- */
+
+static bool take_byte(struct rp_view *rest, char byte)
+{
+    bool is_next = rest->length_bytes > 0 && rest->bytes[0] == (uint8_t)byte;
+    (void)cut_front(rest, is_next ? 1 : 0);
+    return is_next;
+}
+
+static bool is_of_key(uint8_t byte)
+{
+    return (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') || byte == '_';
+}
+
+static bool take_key(struct rp_view *rest, struct rp_view *key_out)
+{
+    size_t length_bytes = 0;
+    if (!take_byte(rest, '"')) {
+        return false;
+    }
+    while (length_bytes < rest->length_bytes && is_of_key(rest->bytes[length_bytes])) {
+        length_bytes += 1;
+    }
+    *key_out = cut_front(rest, length_bytes);
+    return take_byte(rest, '"') && take_byte(rest, ':');
+}
+
+/* Up to the comma or brace that ends the value. 0: nothing does, or there is a space outside strings. */
+static size_t value_length(struct rp_view rest)
+{
+    size_t depth = 0;
+    bool is_in_string = false;
+    for (size_t at = 0; at < rest.length_bytes; at += 1) {
+        uint8_t byte = rest.bytes[at];
+        if (byte == '"') {
+            is_in_string = !is_in_string;
+        } else if (is_in_string) {
+            at += byte == '\\';
+        } else if (byte <= ' ') {
+            return 0;
+        } else if (byte == '[' || byte == '{') {
+            depth += 1;
+        } else if (byte == ']' || byte == '}' || byte == ',') {
+            if (depth == 0) {
+                return at;
+            }
+            depth -= byte != ',';
+        }
+    }
+    return 0;
+}
+
+static bool take_value(struct rp_view *rest, struct rp_view *value_out)
+{
+    struct rp_view value = cut_front(rest, value_length(*rest));
+    bool is_string = value.length_bytes >= 2 && value.bytes[0] == '"';
+    *value_out = is_string ? rp_view_make(value.bytes + 1, value.length_bytes - 2) : value;
+    return value.length_bytes > 0;
+}
+
+/* The count of the members: there is no such key. */
+static size_t row_of(const struct check_members *members, struct rp_view key)
+{
+    size_t row = 0;
+    while (row < members->count && !rp_view_equal(members->rows[row].key, key)) {
+        row += 1;
+    }
+    return row;
+}
+
+bool check_members_read(struct rp_view json, struct check_members *members_out)
+{
+    members_out->count = 0;
+    if (!take_byte(&json, '{')) {
+        return false;
+    }
+    do {
+        size_t row = members_out->count;
+        if (row == CHECK_MEMBERS_MAX || !take_key(&json, &members_out->rows[row].key) ||
+            row_of(members_out, members_out->rows[row].key) != row ||
+            !take_value(&json, &members_out->rows[row].value)) {
+            return false;
+        }
+        members_out->count += 1;
+    } while (take_byte(&json, ','));
+    return take_byte(&json, '}') && json.length_bytes == 0;
+}
+
+bool check_members_have(const struct check_members *members, const char *key)
+{
+    return row_of(members, rp_view_text(key)) < members->count;
+}
+
+struct rp_view check_members_get(const struct check_members *members, const char *key)
+{
+    size_t row = row_of(members, rp_view_text(key));
+    return row < members->count ? members->rows[row].value : rp_view_text("");
+}

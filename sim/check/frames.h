@@ -1,0 +1,59 @@
+/* Frames and their members, read as wire.md 1.1 and 4.5 say that they are written.
+ *
+ * All nodes of a run write and read with the same code, so they agree on its mistakes. This reader shares none of it, nor
+ * its constants. Out of memory is a panic. */
+#ifndef REPLISIM_SIM_CHECK_FRAMES_H
+#define REPLISIM_SIM_CHECK_FRAMES_H
+
+#include "protocol/base/buffer.h"
+
+#define CHECK_PREFIX_BYTES 4u
+#define CHECK_MEMBERS_MAX  24u
+
+/* wire.md 2 */
+enum check_frame_type {
+    CHECK_JOIN = 0x01,
+    CHECK_JOIN_RESPONSE = 0x02,
+    CHECK_LEADER_INFO = 0x03,
+    CHECK_HEARTBEAT = 0x04,
+    CHECK_HEARTBEAT_ACK = 0x05,
+    CHECK_LEAVE = 0x06,
+    CHECK_FETCH = 0x20,
+    CHECK_FETCH_ACK = 0x21,
+    CHECK_FORWARD = 0x30,
+    CHECK_FORWARD_ACK = 0x31
+};
+
+struct check_frame {
+    uint8_t type;
+    struct rp_view json; /* borrowed */
+};
+
+/* The bytes of the frame that begins so, the prefix included. 0: no frame has such a length. */
+size_t check_frame_size(const uint8_t prefix[CHECK_PREFIX_BYTES]);
+/* False: the bytes are more or less than one frame. */
+bool check_frame_of(struct rp_view bytes, struct check_frame *frame_out);
+
+enum check_frame_step { CHECK_FRAME_PARTIAL, CHECK_FRAME_WHOLE, CHECK_FRAME_BAD_LENGTH };
+
+/* Takes the next frame of a stream off the front of `input`. `begun` holds what came of it before. After WHOLE the frame
+ * may lie in `begun`, which the caller then empties. */
+enum check_frame_step check_frame_take(struct rp_buffer *begun, struct rp_view *input,
+                                       struct check_frame *frame_out);
+
+/* The members of a message; all views are borrowed from its JSON. */
+struct check_members {
+    size_t count;
+    struct {
+        struct rp_view key;
+        struct rp_view value; /* as written, but a string without its quotes */
+    } rows[CHECK_MEMBERS_MAX];
+};
+
+/* False: it is not one object without spaces, whose keys are in lower case and differ. */
+bool check_members_read(struct rp_view json, struct check_members *members_out);
+bool check_members_have(const struct check_members *members, const char *key);
+/* Empty: there is no such key. */
+struct rp_view check_members_get(const struct check_members *members, const char *key);
+
+#endif
