@@ -395,7 +395,9 @@ int hostile_answer(const struct fault_hostile_params *params, struct hostile_mis
         return 0;
     }
     if (answer_by_frame(params, misdeed->kind, frame, frame_out, &error)) {
-        *answer_out = HOSTILE_ANSWER_SWALLOW;
+        /* A close would free a puller that waits for more. Garbage may be the beginning of a frame. */
+        bool is_garbage = misdeed->kind == FAULT_HOSTILE_GARBAGE_FRAME;
+        *answer_out = is_garbage ? HOSTILE_ANSWER_SWALLOW : HOSTILE_ANSWER_HOLD;
         return error;
     }
     struct rp_arena arena;

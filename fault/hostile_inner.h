@@ -13,7 +13,7 @@ enum hostile_answer {
     HOSTILE_ANSWER_SWALLOW, /* no body; the node closes when it is through */
     HOSTILE_ANSWER_CLOSE,   /* no body, closed at once */
     HOSTILE_ANSWER_RESET,
-    HOSTILE_ANSWER_HOLD /* nothing at all, and never closed */
+    HOSTILE_ANSWER_HOLD /* no body, and never closed */
 };
 
 /* The misdeed of one fetch. */

@@ -19,6 +19,11 @@ return {
       c:flush{ files = 5, bytes = "1KiB..256KiB", every = "1s..10s" }
       c:sleep("1m..5m")
       c:settle("1m")
+      for _, node in ipairs(c:nodes()) do
+        for id, state in pairs(node:members()) do
+          c:check(state == "healthy", node.id .. " takes " .. id .. " for " .. state)
+        end
+      end
     end
     c:check(c:leader() == leader, "an election happened because of a drifting clock")
     for _, node in ipairs(c:nodes()) do

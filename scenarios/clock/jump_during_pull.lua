@@ -12,13 +12,13 @@ return {
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
-    for _, jump_s in ipairs{ 3600, -3600, 301, -301 } do
+    for _, jump in ipairs{ { reader, 3600 }, { writer, 3600 }, { reader, -3600 }, { writer, -301 } } do
+      local jumped, jump_s = jump[1], jump[2]
       local before = reader:stats().body_bytes
       local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
       c:wait(function() return reader:stats().inflight_count > 0 end, "10s", "no pull began")
       c:sleep("1s..4s")
       c:check(not reader:has(path), "the file was there before the jump: nothing is shown")
-      local jumped = c.rng:pick{ writer, reader }
       jumped:clock{ jump = jump_s }
       c:wait(function() return reader:has(path) end, "1m", "a jump by " .. jump_s .. " s cost the transfer")
       c:check(reader:stats().body_bytes - before == 8 * 1024 * 1024, "bytes came twice")

@@ -16,6 +16,7 @@ return {
       a:flood(writer, { connections = c.params.connections, rate = c.params.rate, kind = kind })
       c:flush{ files = 10, bytes = "10KiB..100KiB", every = "500ms" }
       c:settle("2m")
+      if kind ~= "garbage" then c:sleep("7s") end -- the first connections reach their limit
       a:stop()
     end
     c:sleep("15s")

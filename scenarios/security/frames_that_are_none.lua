@@ -1,0 +1,40 @@
+-- A stranger sends what is no request: lengths just outside the limits and far outside, every type byte that no request
+-- has, JSON that is none. Each is answered at once by closing the connection. A frame as long as a frame may be is
+-- waited for, and costs no memory until its bytes come.
+local LENGTH_MAX = 1048576
+local REQUESTS = { [0x01] = true, [0x04] = true, [0x06] = true, [0x20] = true, [0x30] = true }
+
+local function head(length, type)
+  return string.char(length >> 24, length >> 16 & 255, length >> 8 & 255, length & 255, type)
+end
+
+local function frame(type, json) return head(1 + #json, type) .. json end
+
+return {
+  name = "security-frames-that-are-none",
+  about = "A frame with an impossible length, an unknown type or broken JSON ends its connection at once.",
+  phase = 2,
+  params = {},
+  cluster = { writers = 1, readers = 1 },
+  closing = "short",
+
+  run = function(c)
+    local writer, a = c:node("writer-1"), c:attacker{}
+    local function is_closed_at_once(bytes)
+      local began = c:now()
+      return a:send(writer, bytes) == nil and c:now() - began < 1
+    end
+    for _, length in ipairs{ 0, LENGTH_MAX + 1, 0x7fffffff, 0x80000000, 0xfffffffc, 0xffffffff } do
+      c:check(is_closed_at_once(head(length, 0x20)), "a frame of length " .. length .. " is waited for")
+    end
+    for type = 0, 255 do
+      local json = REQUESTS[type] and "{" or "{}"
+      c:check(is_closed_at_once(frame(type, json)), "the connection stays after " .. json .. " of type " .. type)
+    end
+    c:check(not is_closed_at_once(head(LENGTH_MAX, 0x20)), "the longest frame is not waited for")
+    local longest = a:send(writer, frame(0x20, "{" .. string.rep(" ", LENGTH_MAX - 3) .. "}"))
+    c:check(longest and longest.code == "auth", "the longest frame is not read")
+    c:flush{ files = 1 }
+    c:settle("1m")
+  end,
+}

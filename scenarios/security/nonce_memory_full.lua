@@ -1,0 +1,24 @@
+-- A reader fetches more files within five minutes than the writer has room for nonces. Were the oldest dropped to make
+-- room, an attacker could repeat the first fetch, whose stamp is still good. So new requests are refused instead, until
+-- old stamps are stale; then the rest of the files come.
+return {
+  name = "security-nonce-memory-full",
+  about = "A node whose memory of nonces is full refuses new requests for a while, and still refuses replays.",
+  phase = 4,
+  params = { nonces = 150, files = 160 },
+  cluster = function(p) return { writers = 1, readers = 1, config = { nonce_memory_size = p.nonces } } end,
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local a = c:attacker{ on_path = { writer, reader } }
+    local first
+    c:go(function() first = a:capture{ type = "FetchFile", from = reader, to = writer } end)
+    c:flush{ files = c.params.files, bytes = 100, every = "50ms" }
+    c:sleep("2s")
+    local reply = a:replay(first)
+    c:check(reply and reply.code == "auth", "the first fetch is served again")
+    c:check(not reader:holds_all(), "more requests were accepted than the memory holds")
+    c:settle("20m")
+  end,
+}
