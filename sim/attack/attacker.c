@@ -67,7 +67,7 @@ struct sim_proof_fields sim_proof_fields_of(struct rp_message *message)
     case RP_MSG_FORWARD_APPLY:
         return (struct sim_proof_fields){&forward->node_id, &forward->nonce, &forward->timestamp,
                                          &forward->hmac, &forward->bound_hmac};
-    default: return (struct sim_proof_fields){NULL};
+    default: return (struct sim_proof_fields){0};
     }
 }
 
