@@ -1,5 +1,5 @@
-/* How a life ends: stops-in-time, memory-safe; of its timers also no-leaks. Keeps the facts of a life that are about
- * its stop. */
+/* How a life ends: stops-in-time, memory-safe; of its timers also no-leaks, of its probe stays-ready. Keeps the facts
+ * of a life that are about its stop. */
 #include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 
@@ -122,6 +122,10 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     struct stop *stop = pod->life_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
     check_handover_time(pod);
+    if (pod->life.is_ready) {
+        check_violate(pod, SIM_PROP_STAYS_READY, "stop/still-ready",
+                      "the node fetches nothing any more, and still reports ready");
+    }
     pod->life.is_handing_over = false;
     stop->handover_ns = took_ns < stop->handover_ns ? took_ns : stop->handover_ns;
 }

@@ -476,6 +476,13 @@ static void handover_too_long(struct sim_world *world)
     story_crash(world, READER);
 }
 
+static void ready_in_the_stop(struct sim_world *world)
+{
+    story_all_ready(world);
+    fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, READER, RP_SEE_HANDOVER_END, 0, 0);
+}
+
 static void timer_that_outlives_the_stop(struct sim_world *world)
 {
     world->pods[READER].armed_timers = 1;
@@ -605,6 +612,7 @@ static const struct bad_story bad_of_pulls[] = {
     {"stop that does not wait", SIM_PROP_REGISTERS_ALL, stop_that_does_not_wait_for_a_flush},
     {"stop that begins again", SIM_PROP_STOPS_IN_TIME, stop_that_begins_again},
     {"handover too long", SIM_PROP_STOPS_IN_TIME, handover_too_long},
+    {"ready in the stop", SIM_PROP_STAYS_READY, ready_in_the_stop},
     {"timer that outlives the stop", SIM_PROP_NO_LEAKS, timer_that_outlives_the_stop},
     {"stop too long", SIM_PROP_STOPS_IN_TIME, stop_too_long},
     {"stop that never ends", SIM_PROP_STOPS_IN_TIME, stop_that_never_ends},
