@@ -3,8 +3,9 @@
 -- that line: the follower stood apart, for good, in a cluster that called itself healthy. The pod that had been
 -- restarted ten minutes before, in the same hour and cluster, had come back after 70 s.
 --
--- Here: each follower in turn is rescheduled, and its name leads to the old address for 70 s, long after the new pod is
--- up. One of them meets a change of leader in just that time, where another node has a vote.
+-- Here: each pod in turn is rescheduled, and its name leads to the old address for 70 s, long after the new pod is up.
+-- One of them meets a change of leader in just that time, where another node has a vote. Members dial each other by
+-- address, so names count when a pod asks to join: for the last one all of them lead nowhere, and it has to dial again.
 return {
   name = "incident-name-unknown-for-a-moment",
   about = "A pod whose DNS name leads to its old address for a while is found again, also across a change of "
@@ -17,7 +18,7 @@ return {
     c.net:stale_dns(c.params.stale)
     c:flush{ files = 10 }
     c:settle("1m")
-    for round, id in ipairs{ "reader-1", "reader-2" } do
+    for round, id in ipairs{ "reader-1", "reader-2", "writer-1" } do
       local pod = c:node(id):replace{ identity = "stable", volume = "keep", grace = "30s" }
       if round == 2 then
         c:sleep("5s")
@@ -27,6 +28,6 @@ return {
       c:wait(function() return pod:ready() end, "5m", id .. " was found again")
       c:settle("3m")
     end
-    c:check(#c:manifest() == 20, "every file is registered")
+    c:check(#c:manifest() == 25, "every file is registered")
   end,
 }

@@ -4,7 +4,7 @@
 return {
   name = "rotation-lost-without-a-word",
   about = "A silent node counts as unhealthy and then as dead, and as healthy again when it is heard.",
-  cluster = { writers = 1, readers = 4 },
+  cluster = { writers = 1, readers = 4, config = { health_check_interval = 2, unhealthy_threshold = 5 } },
   closing = "short",
 
   run = function(c)
@@ -16,8 +16,10 @@ return {
     c:sleep("10s")
     lost:kill{ host = true }
     c.net:isolate(cut_off)
-    c:wait(count_as("unhealthy"), "45s", "both count as unhealthy")
-    c:wait(count_as("dead"), "20s", "both count as dead")
+    c:sleep("11900ms") -- the last heartbeat counts for three intervals, then five checks have to fail
+    c:check(count_as("healthy")(), "a node counts as unhealthy too soon")
+    c:wait(count_as("unhealthy"), "5s", "both count as unhealthy")
+    c:wait(count_as("dead"), "11s", "both count as dead")
     c.net:heal()
     lost:start{}
     c:wait(count_as("healthy"), "20s", "both count as healthy again")

@@ -11,10 +11,10 @@ return {
   run = function(c)
     c:flush{ files = c.params.files, bytes = "1KiB" }
     c:settle("1m")
-    local fresh = c:node("reader-1"):replace{ identity = "new", volume = "lost" }
-    c:wait(function() return fresh:ready() end, "1m", "the fresh reader is ready")
+    local fresh = c:node("writer-1"):replace{ identity = "new", volume = "lost" } -- the first in every list
+    c:wait(function() return fresh:ready() end, "1m", "the fresh pod is ready")
     c:settle("1m")
-    for _, node in ipairs{ fresh, c:node("reader-2"), c:node("writer-1") } do
+    for _, node in ipairs{ fresh, c:node("reader-2"), c:node("reader-1") } do
       local began = c:now()
       node:stop{}
       c:metric("stop, ms", (c:now() - began) * 1000)

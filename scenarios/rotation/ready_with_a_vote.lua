@@ -7,6 +7,7 @@ return {
   about = "A cluster that has just grown to three pods survives the loss of its first one.",
   phase = 3,
   cluster = { writers = 1, readers = 0 },
+  storage = { sync = "20ms" }, -- each vote is an entry of the log, and takes as long
 
   run = function(c)
     c:flush{ files = 3, bytes = "64KiB" }

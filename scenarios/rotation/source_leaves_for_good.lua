@@ -11,14 +11,16 @@ return {
     local source = c:node("writer-1")
     local path = source:flush{ bytes = "512KiB" }[1]
     c:settle("1m")
+    c:transfer_leader(c:node("reader-1")) -- else handing on the lead would give the goodbye its time
     local reader = c:add{}
     c:sleep("1s..3s")
     c:check(not reader:has(path), "the copy is not under way any more")
     source:replace{ identity = "new", volume = "keep" }
     c:wait(function() return not source:up() end, "1m", "the old pod ends")
     local ended = c:now()
+    c:sleep("500ms") -- seconds later the leader would tell of it too
+    c:check(reader:members()[source.id] == "leaving", "the goodbye was lost")
     c:wait(function() return reader:has(path) end, "5m", "the reader has the file")
     c:check(c:now() - ended < 15, "the copy took another " .. (c:now() - ended) .. " s")
-    c:check(reader:members()[source.id] == "leaving", "the goodbye was lost")
   end,
 }

@@ -8,7 +8,7 @@ return {
 
   run = function(c)
     local leader = c:node("writer-1")
-    for _ = 1, 8 do
+    for _ = 1, 16 do
       local node = c:node("reader-2"):replace{ identity = "stable", volume = "keep" }
       local address = node.addr
       c:wait(function() return node:up() and node.addr ~= address end, "1m", "the next pod starts")

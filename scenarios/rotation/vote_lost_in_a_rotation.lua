@@ -18,6 +18,10 @@ return {
     c:sleep(c.params.gap)
     c:node("reader-1"):replace{ identity = "stable", volume = "lost", grace = "0s",
                                 start_delay = "50ms" }
+    c:sleep("200ms") -- the new reader has asked to join
+    c.net:refuse("writer-1") -- the other one answers consensus before its own join gets through
+    c:sleep("1500ms")
+    c.net:refuse("writer-1", false)
     c:sleep("10s")
     c:node("writer-1"):flush{ files = c.params.files, bytes = "64KiB" }
     c:settle("5m")
