@@ -419,7 +419,8 @@ static bool is_served(struct rp_puller *puller, const struct job *job,
     if (is_given_up) {
         return false;
     }
-    return entry->lsn <= latest->entry->lsn || rp_puller_is_same_content(entry, latest->entry);
+    /* Two versions in one batch have one LSN, and the one that is announced last counts. */
+    return entry->lsn < latest->entry->lsn || rp_puller_is_same_content(entry, latest->entry);
 }
 
 /* In the queue that of the older version; one that paused has none there. */

@@ -319,6 +319,18 @@ START_TEST(same_path_twice_is_one_job_but_in_phase2)
 }
 END_TEST
 
+/* A batch registers a path twice, so both versions have its index. */
+START_TEST(later_version_of_one_batch_replaces_the_first)
+{
+    setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
+    struct rp_file_entry first = make_entry("db/a", "h1", 7), last = make_entry("db/a", "h2", 7);
+    announce(&first);
+    ck_assert_int_eq(announce(&last), RP_ANNOUNCE_REPLACED);
+    ck_assert_int_eq(announce(&last), RP_ANNOUNCE_DUPLICATE);
+    teardown();
+}
+END_TEST
+
 /* A newer version of a queued path takes its place; of an active one it is pulled right after. */
 START_TEST(newer_version_replaces_an_older_one)
 {
@@ -817,6 +829,7 @@ int main(void)
                         sizeof OWN_FILES / sizeof OWN_FILES[0]);
     tcase_add_test(tc, full_queue_drops_and_counts);
     tcase_add_loop_test(tc, same_path_twice_is_one_job_but_in_phase2, 0, 2);
+    tcase_add_test(tc, later_version_of_one_batch_replaces_the_first);
     tcase_add_loop_test(tc, newer_version_replaces_an_older_one, 0, 2);
     tcase_add_loop_test(tc, publishes_only_what_the_manifest_holds, 0, 2);
     tcase_add_test(tc, deleted_path_ends_obsolete);
