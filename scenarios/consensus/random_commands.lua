@@ -16,6 +16,7 @@ end
 local function hash(rng) return rng:pick{ "a", "b" }:rep(64) end
 local function maybe(rng, chance, value) return rng:chance(chance) and value or nil end
 
+-- Of the last registration that is still in force.
 local function last_index(c)
   local index = 1
   for _, file in ipairs(c:manifest()) do index = math.max(index, file.lsn) end
@@ -24,28 +25,30 @@ end
 
 local function registration(c, path, replaces)
   local rng = c.rng
-  local file = { path = path, sha256 = hash(rng), size_bytes = rng:int(0, 3), database = rng:pick{ "a", "b", "c", "" },
+  local file = { path = path, sha256 = hash(rng), size_bytes = rng:pick{ 0, 1, 1 << 33 },
+    database = rng:chance(0.7) and path:sub(1, 1) or rng:pick{ "a", "c", "" },
     measurement = rng:pick{ "cpu", "mem" }, tier = rng:pick{ "hot", "cold" }, origin_node_id = rng:pick(NODES),
     lsn = rng:int(0, 1), partition_time = "2026-04-11T16:00:00+02:00",
     created_at = ("2026-04-11T16:00:0%d.%dZ"):format(rng:int(0, 3), rng:int(0, 1)) }
-  local read_index = maybe(rng, 0.3, math.max(1, last_index(c) + rng:int(-2, 2)))
+  local read_index = maybe(rng, 0.5, last_index(c) + rng:int(0, 2))
   return { type = rng:pick{ "RegisterFile", "UpdateFile" },
     payload = json{ file = file, replaces = replaces, read_index = read_index } }
 end
 
--- `output` is the last that was meant to wait.
-local function file_operation(c, output)
-  local rng, path, kind = c.rng, c.rng:pick(PATHS), c.rng:int(1, 10)
-  if kind <= 3 then return registration(c, path), output end
-  if kind <= 5 then return registration(c, path, rng:int(1, 3)), path end
+-- It often stays with the path of the last one. The first two paths are mostly outputs of merges.
+local function file_operation(c, last_path)
+  local rng, kind = c.rng, c.rng:int(1, 10)
+  local path = maybe(rng, 0.4, last_path) or rng:pick(PATHS)
+  local is_output = path == PATHS[1] or path == PATHS[2]
+  if kind <= 4 then return registration(c, path, maybe(rng, is_output and 0.9 or 0.1, rng:int(1, 3))), path end
   local deletion = { path = path, sha256 = maybe(rng, 0.2, hash(rng)) }
-  if kind <= 8 then
-    deletion.replaced_by = maybe(rng, 0.8, output) or rng:pick(PATHS)
+  if kind <= (is_output and 5 or 8) then
+    deletion.replaced_by = PATHS[rng:int(1, rng:chance(0.9) and 2 or #PATHS)]
     deletion.replaced_by_sha256 = maybe(rng, 0.2, hash(rng))
   else
     deletion.takes_back = rng:chance(0.2)
   end
-  return { type = "DeleteFile", payload = json(deletion) }, output
+  return { type = "DeleteFile", payload = json(deletion) }, path
 end
 
 local function node_command(rng)
@@ -60,6 +63,24 @@ local function node_command(rng)
   }
 end
 
+-- reader-1 has heard of an output that waits.
+local function begin_absence(c, leader, row)
+  leader:propose(registration(c, "m/source-" .. row // 100))
+  leader:propose(registration(c, "m/output-" .. row // 100, 1))
+  c:sleep("200ms")
+  c.net:isolate("reader-1")
+end
+
+-- A snapshot tells it that the output is in force. reader-2 starts from one.
+local function end_absence(c, leader, row)
+  local naming = { path = "m/source-" .. row // 100, replaced_by = "m/output-" .. row // 100 }
+  leader:propose{ type = "DeleteFile", payload = json(naming) }
+  c:truncate_log()
+  c:node("reader-2"):restart{}
+  c.net:heal()
+  c:sleep("3s")
+end
+
 return {
   name = "consensus-random-commands",
   about = "Random commands change the manifest of each node as its model says, also across snapshots.",
@@ -67,21 +88,16 @@ return {
   cluster = { writers = 1, readers = 2 },
 
   run = function(c)
-    local leader, output = c:node("writer-1"), PATHS[1]
+    local leader, path = c:node("writer-1"), nil
     for row = 1, c.params.commands do
       local ops = {}
-      for place = 1, c.rng:pick{ 0, 1, 1, 1, 1, 2, 3 } do ops[place], output = file_operation(c, output) end
+      for place = 1, c.rng:pick{ 0, 1, 1, 1, 1, 2, 3 } do ops[place], path = file_operation(c, path) end
       leader:propose(#ops == 0 and node_command(c.rng) or #ops == 1 and ops[1] or { type = "BatchFileOps", ops = ops })
-      if row % 100 == 50 then c.net:isolate("reader-1") end
-      if row % 100 == 70 then
-        c:snapshot("reader-2")
-        c:node("reader-2"):restart{}
-        c:truncate_log()
-        c.net:heal()
-        c:sleep("3s")
-      end
+      if row % 100 == 50 then begin_absence(c, leader, row) end
+      if row % 100 == 70 then end_absence(c, leader, row) end
     end
-    for _, path in ipairs(PATHS) do leader:propose{ type = "DeleteFile", path = path } end
+    for _, file in ipairs(PATHS) do leader:propose{ type = "DeleteFile", path = file } end
+    for _, file in ipairs(c:manifest()) do c:delete(file.path) end
     for _, id in ipairs(NODES) do leader:propose{ type = "RemoveNode", node_id = id } end
     c:settle("2m")
   end,

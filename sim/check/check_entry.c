@@ -1,5 +1,5 @@
-/* The manifest from inside: manifest-clean, callback-order, all-or-nothing, and at rest
- * index-consistent and apply-deterministic. Callbacks come after the whole command took effect, so
+/* The manifest from inside: manifest-clean, callback-order, all-or-nothing, index-consistent,
+ * and at rest apply-deterministic. Callbacks come after the whole command took effect, so
  * the manifest can be asked at each. */
 #include "protocol/base/error.h"
 #include "sim/check/check_internal.h"
@@ -14,6 +14,7 @@ struct database {
 struct survey_memory {
     bool has_surveyed;
     struct rp_digest surveyed; /* the manifest that was looked at last */
+    uint64_t surveyed_index;   /* of the last survey between two commands */
     struct rp_table databases; /* all that ever had an entry -> struct database */
     struct database *last;     /* of them, that was asked for */
 };
@@ -210,21 +211,7 @@ static void remember(struct check_pod *pod, const struct rp_manifest *manifest)
     check_forget_all(&changes->unsettled);
 }
 
-static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
-{
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest == NULL) {
-        return;
-    }
-    if (seen->error != 0) {
-        check_refusal(pod, manifest, seen, seen->kind == RP_SEE_APPLIED ? "applied" : "restored");
-    } else {
-        check_told(pod, manifest, seen->kind == RP_SEE_RESTORED);
-    }
-    remember(pod, manifest);
-}
-
-/* ---- At rest ---------------------------------------------------------------------------------- */
+/* ---- Surveys ---------------------------------------------------------------------------------- */
 
 struct survey {
     uint64_t count;
@@ -283,6 +270,47 @@ static bool is_consistent(struct check_pod *pod, const struct rp_manifest *manif
     }
     return is_sound;
 }
+
+static bool check_index(struct check_pod *pod, const struct rp_manifest *manifest, const char *what)
+{
+    bool is_sound = is_consistent(pod, manifest);
+    check_reached(pod, SIM_PROP_INDEX_CONSISTENT);
+    if (!is_sound) {
+        check_violate(
+            pod, SIM_PROP_INDEX_CONSISTENT, what,
+            "order, count or database index of the manifest do not agree with its entries");
+    }
+    return is_sound;
+}
+
+/* The more a survey costs, the more commands pass before the next, so that each of them pays for half an entry. */
+static void survey_if_due(struct check_pod *pod, const struct rp_manifest *manifest)
+{
+    struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];
+    uint64_t index = rp_manifest_applied_index(manifest);
+    uint64_t cost = rp_manifest_file_count(manifest) + rp_table_count(&memory->databases);
+    if (index > memory->surveyed_index + 2 * cost && cost != 0) {
+        memory->surveyed_index = index;
+        (void)check_index(pod, manifest, "applied/index");
+    }
+}
+
+static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    if (manifest == NULL) {
+        return;
+    }
+    if (seen->error != 0) {
+        check_refusal(pod, manifest, seen, seen->kind == RP_SEE_APPLIED ? "applied" : "restored");
+    } else {
+        check_told(pod, manifest, seen->kind == RP_SEE_RESTORED);
+    }
+    remember(pod, manifest);
+    survey_if_due(pod, manifest);
+}
+
+/* ---- At rest ---------------------------------------------------------------------------------- */
 
 /* The state of a fresh machine after the snapshot, in a pool of its own, so that nothing is shared. */
 static bool is_brought_back(struct check_pod *pod, const struct rp_manifest *manifest,
@@ -347,12 +375,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
         return;
     }
     rest->entry_budget -= rp_manifest_file_count(manifest);
-    check_reached(pod, SIM_PROP_INDEX_CONSISTENT);
-    if (!is_consistent(pod, manifest)) {
-        check_violate(
-            pod, SIM_PROP_INDEX_CONSISTENT, "rest/index",
-            "order, count or database index of the manifest do not agree with its entries");
-    } else {
+    if (check_index(pod, manifest, "rest/index")) {
         check_snapshot(pod, manifest);
     }
 }

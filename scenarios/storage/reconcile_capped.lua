@@ -1,0 +1,21 @@
+-- A run may delete one thing only, and a writer has an orphan of each kind. The limit is for entries and files together:
+-- the first run takes the entry and ends there, and the next one takes the file.
+local reconcile = require("_reconcile")
+
+reconcile.cluster.config["reconciliation.max_deletes_per_run"] = 1
+
+return {
+  name = "storage-reconcile-capped",
+  about = "A run of reconciliation deletes no more than its limit, of entries and files together.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-2")
+    reconcile.orphans(c, writer)
+    c:sleep("3m")
+    local first = c:reconcile(writer, { act = true })
+    c:check(first.deleted_manifest == 1 and first.deleted_storage == 0, "the first run did not stop at its limit")
+    c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "the next run did not go on")
+  end,
+}
