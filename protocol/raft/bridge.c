@@ -254,6 +254,7 @@ static bool is_of_earlier_history(struct raft *raft, const struct raft_message *
 static void on_receive(struct raft_io *io, struct raft_message *message)
 {
     struct rp_bridge *bridge = bridge_of(io);
+    RP_ASSERT(!bridge->is_close_called); /* the library may have freed its log */
     if (is_of_earlier_history(&bridge->raft, message) || is_contradicted(bridge, message)) {
         rp_guards_drop(message);
         return;

@@ -51,6 +51,8 @@ struct sim_consensus_raft {
     struct rp_raft_routes routes;
     struct rp_raft_guard guard;
     bool is_io_closed;
+    raft_io_close_cb close_done; /* while the close waits for the disk */
+    struct rp_timer close_timer;
 };
 
 /* ---- Small helpers --------------------------------------------------------------------------- */
@@ -529,6 +531,18 @@ static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick,
     return 0;
 }
 
+static void end_close(void *context)
+{
+    struct sim_consensus_raft *member = context;
+    const raft_io_close_cb done = member->close_done;
+    member->close_done = NULL;
+    member->clock.disarm(member->clock.state, &member->close_timer);
+    if (done != NULL) {
+        done(&member->io);
+    }
+}
+
+/* As a real one it lasts until the writes are over that the volume has taken. Messages go on arriving meanwhile. */
 static void io_close(struct raft_io *io, raft_io_close_cb done)
 {
     struct sim_consensus_raft *member = member_of(io);
@@ -539,8 +553,11 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     raft_disk_close(&member->disk);
     drop_held(member, &member->unsent);
     drop_held(member, &member->unheard);
-    if (done != NULL) {
-        done(io);
+    member->close_done = done;
+    if (member->disk.busy_until_ns > now_of(member)) {
+        member->clock.arm(member->clock.state, &member->close_timer, member->disk.busy_until_ns);
+    } else {
+        end_close(member);
     }
 }
 
@@ -711,6 +728,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->secrets = params->secrets;
     member->founders = params->founders;
     member->founder_count = params->founder_count;
+    member->close_timer = (struct rp_timer){end_close, member, 0};
     member->tick_timer = (struct rp_timer){on_tick, member, 0};
     member->disk = (struct raft_disk){.alloc = params->alloc,
                                       .clock = params->clock,
@@ -755,6 +773,7 @@ void sim_consensus_raft_kill(struct sim_consensus_raft *member, bool is_power_lo
         return;
     }
     rp_bridge_abandon(member->bridge);
+    end_close(member);
     if (is_power_loss) {
         raft_folder_lose_unsynced(member->folder);
     }

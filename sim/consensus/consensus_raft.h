@@ -15,8 +15,8 @@
  * - A killed process leaves what the volume has taken, a loss of power what was completed.
  *
  * Not modelled: the space that the folder takes on the volume; torn log records, bit rot in the log and syncs that
- * lie; the time and the failures of reading the folder at a start; an orderly stop that waits for the disk (it gives
- * up what is not written). The encoding of libraft's messages (they travel as structs with a computed size;
+ * lie; the time and the failures of reading the folder at a start; an orderly stop that waits for a sick disk (it gives
+ * up what the volume has not taken). The encoding of libraft's messages (they travel as structs with a computed size;
  * raft_wire.h makes bytes of them for those who look), and the handshakes of the consensus transport: a message is a
  * datagram that arrives or not, and carries what a session would prove (docs/wire.md, 9).
  *
