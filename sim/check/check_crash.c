@@ -1,10 +1,15 @@
-/* Crashes, and what they take: crash-durable. */
+/* Crashes, and what they take: crash-durable, and of nothing-forgotten the rewrites. */
 #include "sim/check/check_internal.h"
 
 /* State for a life of a pod. */
 struct syncs {
     /* By path: how often the medium has made a file durable under that name, and the node has not said so yet. */
     struct check_marks untold;
+};
+
+/* State for a pod. */
+struct medium {
+    bool has_lied;
 };
 
 /* ---- Syncs ------------------------------------------------------------------------------------ */
@@ -14,7 +19,11 @@ void check_crash_visible(struct check_pod *pod, struct rp_view path)
 {
     struct syncs *syncs = pod->life_state[CHECK_CRASH];
     const struct sim_store *store = sim_pod_store(pod->pod);
-    if (sim_store_is_durable(store, path) || sim_store_faults(store).lies_about_sync) {
+    struct medium *medium = pod->state[CHECK_CRASH];
+    const bool is_durable = sim_store_is_durable(store, path);
+    const bool is_lie = !is_durable && sim_store_faults(store).lies_about_sync;
+    medium->has_lied = medium->has_lied || is_lie;
+    if (is_durable || is_lie) {
         const uint8_t count = check_marks_get(pod, &syncs->untold, path);
         check_marks_set(pod, &syncs->untold, path,
                         count == UINT8_MAX ? count : (uint8_t)(count + 1));
@@ -64,6 +73,37 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 /* ---- Losses ----------------------------------------------------------------------------------- */
 
+/* The disk shows the pod's own rewrite of that version, and no registration of the rewrite was ever committed. */
+static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), file->path);
+    const struct sim_version *shown =
+        content == NULL ? NULL
+                        : sim_truth_shown(sim_world_truth(pod->checks->world), file->path, content);
+    return shown != NULL && shown->origin_pod == sim_pod_number(pod->pod) &&
+           shown->source_count == 1 && shown->sources[0] == file->version &&
+           shown->undoing.cause == SIM_LOSS_NONE;
+}
+
+/* invariants.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
+ * not come back over it. Only a note tells the next life of it, which older releases do not write and a disk that lies may
+ * lose. */
+static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct medium *medium = pod->state[CHECK_CRASH];
+    if (pod->checks->releases != 1U << RP_RELEASE_CURRENT || medium->has_lied) {
+        return;
+    }
+    const struct sim_truth_file *file =
+        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    if (file != NULL && file->is_registered && rp_view_equal(file->sha256, seen->sha256) &&
+        shows_rewrite_of(pod, file)) {
+        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
+                      "a pull replaces the rewrite of %.*s by the version that it was made of",
+                      CHECK_TEXT(seen->path));
+    }
+}
+
 static bool is_missing(struct check_pod *pod, struct rp_view path)
 {
     const struct rp_file_entry *entry = check_entry(pod, path);
@@ -93,8 +133,10 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 
 const struct checker checker_crash = {
     .life_bytes = sizeof(struct syncs),
+    .pod_bytes = sizeof(struct medium),
     .on =
         {
+            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
             [RP_SEE_PUBLISHED] = on_published,
             [RP_SEE_PULL_END] = on_pull_end,
         },

@@ -1,5 +1,6 @@
-/* The replicated log, from outside: consensus-safe beyond "one leader a term", no-vain-election, and
- * apply-deterministic over a whole run. Votes and logs are read off the disks that they lie on. */
+/* The replicated log, from outside: consensus-safe beyond "one leader a term", no-vain-election, registrations that come
+ * twice, and apply-deterministic over a whole run. Votes and logs are read off the disks that they lie on. */
+#include "protocol/base/digest.h"
 #include "protocol/raft/generation.h"
 #include "sim/check/check_internal.h"
 
@@ -29,6 +30,10 @@ struct log {
     size_t count, commands_max, used_bytes, bytes_max;
     uint64_t last_index;
     bool is_cut;
+    /* Registrations, each as a hash of what makes it this very one. */
+    uint64_t *latest; /* by the number of the path; 0: it has none */
+    size_t latest_max;
+    struct rp_table past; /* that were replaced or deleted -> struct rp_view */
 };
 
 /* ---- Votes ------------------------------------------------------------------------------------ */
@@ -230,7 +235,7 @@ void check_log_disk_lost(struct check_pod *pod)
 
 /* invariants.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
  * not count for one that was forced in vain. */
-static void on_file_changed(struct check_pod *pod, const struct rp_observation *seen)
+static void check_one_cluster(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
     if (rp_history_of(seen->value) < log->history && seen->value > log->left_index &&
@@ -239,6 +244,61 @@ static void on_file_changed(struct check_pod *pod, const struct rp_observation *
             pod, SIM_PROP_CONSENSUS_SAFE, "applied/superseded",
             "there are two clusters: one was forced, and another commits a change of %.*s",
             CHECK_TEXT(seen->path));
+    }
+}
+
+/* ---- Registrations that come twice ------------------------------------------------------------ */
+
+static uint64_t identity_of(const struct rp_observation *seen)
+{
+    struct rp_mixer mixer;
+    rp_mixer_begin(&mixer);
+    rp_mixer_view(&mixer, seen->path);
+    rp_mixer_view(&mixer, seen->sha256);
+    rp_mixer_view(&mixer, seen->peer_id);
+    rp_mixer_number(&mixer, (uint64_t)seen->stamp_unix_ns);
+    rp_mixer_finish(&mixer);
+    return mixer.low | 1;
+}
+
+/* Older releases do not remember registrations, and commands that a scenario makes up may name one beside others. */
+static bool must_be_recognised(const struct sim_checks *checks, const struct rp_observation *seen)
+{
+    const struct sim_version *version =
+        sim_truth_version(sim_world_truth(checks->world), seen->path, seen->sha256);
+    return checks->releases == 1U << RP_RELEASE_CURRENT && version != NULL && version->is_known;
+}
+
+/* invariants.md, no-resurrection: a registration that was replaced or deleted is not committed again, however often
+ * its sender repeats it. `identity` 0: the file is deleted. */
+static void note_latest(struct check_pod *pod, const struct rp_observation *seen, uint64_t identity)
+{
+    struct sim_checks *checks = pod->checks;
+    struct log *log = checks->state[CHECK_LOG];
+    const size_t number = check_path_number(pod, seen->path);
+    log->latest = sim_dense_reserve(checks->alloc, log->latest, &log->latest_max, number + 1,
+                                    sizeof *log->latest);
+    const uint64_t former = log->latest[number];
+    log->latest[number] = identity;
+    if (former != 0 && former != identity) {
+        (void)check_record(&log->past, checks->alloc, rp_view_make(&former, sizeof former),
+                           sizeof(struct rp_view));
+    }
+    if (rp_table_get(&log->past, rp_view_make(&identity, sizeof identity)) != NULL &&
+        must_be_recognised(checks, seen)) {
+        check_violate(pod, SIM_PROP_NO_RESURRECTION, "applied/again",
+                      "log entry %llu repeats a registration of %.*s that was replaced or deleted",
+                      (unsigned long long)seen->value, CHECK_TEXT(seen->path));
+    }
+}
+
+/* Where the entry is applied first. A cluster that has gone back to an earlier log may well repeat what it lacks. */
+static void on_file_changed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct log *log = pod->checks->state[CHECK_LOG];
+    check_one_cluster(pod, seen);
+    if (seen->value > log->applied_first && log->beginning.length_bytes == 0) {
+        note_latest(pod, seen, seen->kind == RP_SEE_FILE_DELETED ? 0 : identity_of(seen));
     }
 }
 

@@ -170,7 +170,25 @@ static void dial_without_an_end_at_rest(struct sim_world *world)
     story_rest(world);
 }
 
+static void deleted_registration_committed_again(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    fake_delete(world, "db/cpu/a");
+    fake_commit(world, file);
+}
+
+static void replaced_registration_committed_again(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    (void)story_flushed(world, "db/cpu/a");
+    fake_commit(world, file);
+}
+
 const struct bad_story bad_of_logs[] = {
+    {"deleted registration committed again", SIM_PROP_NO_RESURRECTION,
+     deleted_registration_committed_again},
+    {"replaced registration committed again", SIM_PROP_NO_RESURRECTION,
+     replaced_registration_committed_again},
     {"two votes in a term", SIM_PROP_CONSENSUS_SAFE, two_votes_in_a_term},
     {"vote in a former term", SIM_PROP_CONSENSUS_SAFE, vote_in_a_former_term},
     {"candidate whom nobody hears", SIM_PROP_NO_VAIN_ELECTION, candidate_whom_nobody_hears},

@@ -196,6 +196,21 @@ static void rewrite_whose_sync_failed(struct sim_world *world)
     stored_by_the_word_of_the_port(world);
 }
 
+static void rewrite_undone_after_a_crash(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *rewrite = fake_made_from(world, "db/cpu/a", file);
+    fake_publish(world, WRITER, rewrite);
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_apply(world, WRITER, 1, file);
+    story_announce(world, WRITER, file);
+    story_pull_begin(world, WRITER, file);
+    story_attempt(world, WRITER, file, 1);
+    story_try_peer(world, WRITER, file, "reader-1", 1, RP_FETCH_OK);
+    story_finish_pull(world, WRITER, file, 1);
+}
+
 /* ---- What catch-up owes ----------------------------------------------------------------------- */
 
 /* Announced to a reader whose barrier has not passed. */
@@ -295,6 +310,7 @@ const struct bad_story bad_of_state[] = {
     {"pulled though the sync failed", SIM_PROP_CRASH_DURABLE, pulled_though_the_sync_failed},
     {"stored by the word of the port", SIM_PROP_CRASH_DURABLE, stored_by_the_word_of_the_port},
     {"rewrite whose sync failed", SIM_PROP_CRASH_DURABLE, rewrite_whose_sync_failed},
+    {"rewrite undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, rewrite_undone_after_a_crash},
     {"announced and not owed", SIM_PROP_OUTCOME_ACCOUNTING, announced_and_not_owed},
     {"failure that is forgotten", SIM_PROP_OUTCOME_ACCOUNTING, failure_that_is_forgotten},
     {"deleted and still owed", SIM_PROP_OUTCOME_ACCOUNTING, deleted_and_still_owed},
