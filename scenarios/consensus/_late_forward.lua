@@ -26,11 +26,16 @@ function ways.direct(c, _, writer)
   return path, wait_beyond(c, path, registered)
 end
 
+-- In these two the version that was sent is written over before anybody has registered it. So no leader can tell the late
+-- command for a repetition: only its connection shows that it is old.
 function ways.leadership(c, leader, writer)
-  local path = writer:flush{ files = 1, bytes = "10KiB" }[1]
+  local path = c:manifest()[1].path
+  local first = lsn(c, path)
+  writer:rewrite(path)
+  writer:rewrite(path)
   c:sleep("7s")
   c:transfer_leader("reader-1")
-  local registered = wait_beyond(c, path, 0)
+  local registered = wait_beyond(c, path, first)
   writer:rewrite(path)
   local rewritten = wait_beyond(c, path, registered)
   c:transfer_leader(leader)
@@ -38,13 +43,14 @@ function ways.leadership(c, leader, writer)
   return path, rewritten
 end
 
--- The process that sent it is killed; the next one registers the same version, and then another one.
+-- The process that sent it is killed; the next one registers what it finds, and then another version.
 function ways.life(c, _, writer)
   local path = c:manifest()[1].path
   local registered = lsn(c, path)
   writer:rewrite(path)
+  writer:rewrite(path)
   c:sleep("7s")
-  writer:kill()
+  writer:kill{ host = false }
   c:sleep("2s")
   writer:start()
   c:sleep("1s")

@@ -9,7 +9,7 @@ return {
   network = function(p) return { bandwidth = p.bandwidth, latency = "5ms..20ms" } end,
 
   run = function(c)
-    local over, without = false, 0
+    local over, without, leader = false, 0, c:leader()
     for _, writer in ipairs(c:writers()) do
       c:go(function()
         for _ = 1, c.params.rounds do
@@ -22,6 +22,7 @@ return {
     while not over do
       c:sleep("1s")
       without = without + (c:leader() and 0 or 1)
+      c:check(c:leader() == leader, leader.id .. " has lost the leadership")
     end
     c:metric("leaderless_s", without)
     c:check(without < 10, "nobody led for " .. without .. " s")

@@ -28,7 +28,7 @@ return {
     for i, id in ipairs(voters) do
       for j = i + 1, #voters do c.net:link(id, voters[j], { latency = c.params.distance }) end
     end
-    c:sleep("100ms")
+    c:sleep("6s") -- the writer gives its first try up, and waits for a leader
     for _, id in ipairs(voters) do c:node(id):start() end
     c:sleep("1m")
     for _, file in ipairs(c:manifest()) do c:check(file.path ~= path, "the deleted file is back") end

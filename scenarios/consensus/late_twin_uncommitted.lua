@@ -6,7 +6,7 @@ return {
   about = "A registration that is repeated while the first one waits for a majority does not undo changes made "
     .. "between them.",
   params = { deaf = "5500ms" },
-  cluster = { writers = 5, readers = 1, voters = 3, config = { raft_election_timeout = 4000 } },
+  cluster = { writers = 5, readers = 1, voters = 3, config = { raft_election_timeout = 8000 } },
   closing = "short",
 
   run = function(c)
@@ -17,6 +17,7 @@ return {
     other:flush{ bytes = "1KiB" }
     local path = writer:flush{ bytes = "10KiB" }[1]
     c:settle("1m")
+    for _, voter in ipairs{ "writer-2", "writer-3" } do c.net:link(leader, voter, { latency = "400ms" }) end
     c.net:partition({ "writer-2", "writer-3" }, leader, { oneway = true, for_ = c.params.deaf })
     c:sleep("10ms")
     writer:rewrite(path, { bytes = "20KiB" })

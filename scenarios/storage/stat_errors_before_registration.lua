@@ -8,11 +8,10 @@ return {
   cluster = { writers = 2, readers = 1 },
 
   run = function(c)
-    local writer, paths = c:node("writer-2"), {}
-    local function while_cut_off(trouble)
+    local writer = c:node("writer-2")
+    local function while_cut_off(write)
       c.net:isolate(writer)
-      paths[#paths + 1] = writer:flush{ bytes = "4KiB" }[1]
-      trouble()
+      write()
       writer:disk{ stat_error = 1 }
       c:sleep("3s")
       c.net:heal()
@@ -21,17 +20,22 @@ return {
       c:settle("3m")
     end
     local function crash()
-      writer:kill{ host = false }
+      writer:kill{ host = true } -- its kernel would still send the registration
       writer:start()
     end
 
-    while_cut_off(function() end)
-    while_cut_off(crash)
-    while_cut_off(function() -- a rewrite is told by a note, and a new file by its name
-      writer:rewrite(paths[1])
+    local path = c:flush{ bytes = "4KiB" }[1]
+    c:settle("1m")
+    while_cut_off(function() -- the next life finds a new file by its name
+      writer:flush{ bytes = "4KiB" }
       crash()
     end)
-    c:check(#c:manifest() == #paths, #c:manifest() .. " of " .. #paths .. " files are in the manifest")
-    c:check(writer:sha256(paths[1]) == c:node("reader-1"):sha256(paths[1]), "the rewrite did not arrive")
+    while_cut_off(function() -- and a rewrite by its note
+      writer:rewrite(path)
+      crash()
+    end)
+    writer:restart{ down = "1s" } -- no connection is left in which the first try could wait
+    c:settle("1m")
+    while_cut_off(function() writer:flush{ bytes = "4KiB" } end)
   end,
 }

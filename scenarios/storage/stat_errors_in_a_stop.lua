@@ -9,7 +9,7 @@ return {
 
   run = function(c)
     local writer = c:node("writer-2")
-    writer:disk{ stat_error = 1 }
+    writer:disk{ stat_error = 1, read_error = 1 } -- so nobody gets a copy yet
     local paths = writer:flush{ files = 3, bytes = "4KiB" }
     c:wait(function() return #c:manifest() == #paths end, "10s", "the files are registered")
     c:go(function()
