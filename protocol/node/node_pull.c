@@ -329,9 +329,10 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
         return;
     }
     bool is_waiting = rp_manifest_is_waiting(node->manifest, entry->path);
-    if (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE) {
+    /* The rows of one that waits are all in other files. */
+    if (!is_waiting && (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE)) {
         rp_readiness_lost(node->readiness, entry->path);
-    } else if (!is_waiting) { /* else its rows are all in other files */
+    } else if (!is_waiting) {
         rp_readiness_announced(node->readiness, entry->path);
     }
     if (node_pull_offer(node, entry, source) == RP_ANNOUNCE_DROPPED) {

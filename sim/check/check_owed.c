@@ -78,6 +78,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (check_entry(pod, seen->path) == NULL ||
         rp_manifest_is_waiting(check_manifest_of(pod), seen->path)) {
         settle(pod, seen->path); /* deleted since the walk read its page; or nobody reads it yet */
+        pod->life.is_owed_changed = true; /* the node may count it all the same */
         return;
     }
     if (is_awaited) {
