@@ -33,5 +33,7 @@ extern const struct sim_check_port SIM_CHECK_PORT;
 void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end);
 /* After the stop of everything, while pods' resources can still be counted. */
 void sim_checks_end(struct sim_checks *checks);
+/* No node of the run is left, and so many blocks of their memory are. */
+void sim_checks_memory(struct sim_checks *checks, uint64_t block_count);
 
 #endif

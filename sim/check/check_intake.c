@@ -151,8 +151,10 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct intakes *intakes = pod->life_state[CHECK_INTAKE];
     struct check_pull *pull = check_pull_of(pod, seen->path);
+    enum rp_wire_fields needed =
+        seen->value2 == 0 ? RP_WIRE_ACK_CODES : RP_WIRE_ACK_CODES_AND_OFFSETS;
     if (pull == NULL || intakes->receiving == NULL || is_ordinary(pod, pull, seen) ||
-        check_traits(pod)->wire_fields != RP_WIRE_ACK_CODES_AND_OFFSETS) {
+        check_traits(pod)->wire_fields < needed) {
         return;
     }
     struct rp_arena arena;

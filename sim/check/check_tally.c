@@ -44,6 +44,19 @@ static void compare_files(struct check_pod *pod, const struct rp_node_tally *tal
     }
 }
 
+/* behaviour.md 9.2: `current` knows itself, and others from the log alone. More than any node may know
+ * is for bounded-state. */
+static void compare_peers(struct check_pod *pod, size_t peer_count)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    if (check_traits(pod)->join_answer == RP_JOIN_ANSWER_GIVES_ADDRESSES &&
+        peer_count <= RP_PEER_COUNT_MAX) {
+        bool is_recorded = rp_manifest_node(manifest, sim_pod_goes_by(pod->pod)) != NULL;
+        compare(pod, "count/peers", "peers", peer_count, 0,
+                rp_manifest_node_count(manifest) + !is_recorded);
+    }
+}
+
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
     struct rp_node_tally tally;
@@ -54,6 +67,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     compare_connections(pod, &tally);
     compare(pod, "count/greetings", "greetings without an answer", tally.greeting_count, 0,
             tally.exchange_count);
+    compare_peers(pod, rest->inspection.peer_count);
     if (rest->inspection.is_idle) {
         compare_files(pod, &tally);
     }
@@ -91,6 +105,19 @@ void check_tally_stale_close(struct check_pod *pod)
 {
     check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",
                   "the node closes a connection that it does not have any more");
+}
+
+/* Blocks do not tell whose they were, so the cluster as a whole is named. */
+void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
+{
+    if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {
+        char detail[96];
+        (void)snprintf(detail, sizeof detail,
+                       "all nodes are gone, and %llu blocks of their memory are not freed",
+                       (unsigned long long)block_count);
+        sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
+                          detail);
+    }
 }
 
 const struct checker checker_tally = {

@@ -292,15 +292,23 @@ static void arm_deadline(struct sim_consensus_ideal *member)
     }
 }
 
+/* The log keeps a copy: it outlasts the memory of each member. */
 static int take_snapshot(struct sim_ideal_log *log, struct sim_consensus_ideal *source)
 {
     struct rp_block *block = NULL;
+    struct rp_block *copy = NULL;
+    uint8_t *bytes = NULL;
     int error = source->events.snapshot(source->events.context, &block);
     if (error == 0) {
+        error = rp_block_new(log->alloc, block->length_bytes, &copy, &bytes);
+    }
+    if (error == 0) {
+        memcpy(bytes, block->bytes, block->length_bytes);
         rp_block_release(log->snapshot);
-        log->snapshot = block;
+        log->snapshot = copy;
         log->snapshot_index = source->applied_index;
     }
+    rp_block_release(block);
     return error;
 }
 

@@ -40,19 +40,25 @@ static void *watched_allocate(void *state, size_t size_bytes)
 {
     struct sim_alloc_watch *watch = state;
     note_asked(watch, size_bytes);
-    return watch->below->allocate(watch->below->state, size_bytes);
+    void *block = watch->below->allocate(watch->below->state, size_bytes);
+    watch->block_count += block != NULL;
+    return block;
 }
 
 static void *watched_resize(void *state, void *pointer, size_t size_bytes)
 {
     struct sim_alloc_watch *watch = state;
+    bool is_new = pointer == NULL;
     note_asked(watch, size_bytes);
-    return watch->below->resize(watch->below->state, pointer, size_bytes);
+    void *block = watch->below->resize(watch->below->state, pointer, size_bytes);
+    watch->block_count += is_new && block != NULL;
+    return block;
 }
 
 static void watched_release(void *state, void *pointer)
 {
-    const struct sim_alloc_watch *watch = state;
+    struct sim_alloc_watch *watch = state;
+    watch->block_count -= pointer != NULL;
     watch->below->release(watch->below->state, pointer);
 }
 

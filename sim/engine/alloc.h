@@ -13,6 +13,7 @@ struct sim_alloc_watch {
     struct rp_alloc alloc;        /* for the nodes; borrowed from here */
     const struct rp_alloc *below; /* borrowed */
     uint64_t asked_bytes;         /* in all, whoever listened */
+    uint64_t block_count;         /* that are not released */
     void *context;
     void (*asked)(void *context, size_t size_bytes); /* NULL: nobody listens now */
 };

@@ -335,6 +335,19 @@ static void thin_out(struct sim_run *run)
     }
 }
 
+/* What a node has sent is its memory for as long as the network carries it. */
+static void check_memory(struct sim_run *run)
+{
+    for (size_t index = 0; index < run->pod_count; index += 1) {
+        if (run->pods[index]->state != SIM_POD_DOWN) {
+            return;
+        }
+    }
+    if (sim_net_live_connections(run->net) == 0) {
+        sim_checks_memory(run->worlds[0]->checks, run->memory.block_count);
+    }
+}
+
 static void stop_all(struct sim_run *run)
 {
     thin_out(run);
@@ -347,6 +360,7 @@ static void stop_all(struct sim_run *run)
         for (size_t row = 0; row < run->world_count; row += 1) {
             sim_checks_end(run->worlds[row]->checks);
         }
+        check_memory(run);
     }
 }
 

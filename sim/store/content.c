@@ -112,11 +112,8 @@ static struct sim_extent extent_of(struct rp_chunk chunk)
     return extent;
 }
 
-int sim_content_append(struct sim_content *content, struct rp_chunk chunk)
+static int append_part(struct sim_content *content, struct rp_chunk chunk)
 {
-    if (chunk.length_bytes == 0) {
-        return 0;
-    }
     const struct sim_extent next = extent_of(chunk);
     struct sim_extent *extents = extents_of(content);
     if (content->extent_count > 0 && follows(&extents[content->extent_count - 1], &next)) {
@@ -132,6 +129,16 @@ int sim_content_append(struct sim_content *content, struct rp_chunk chunk)
     }
     content->length_bytes += chunk.length_bytes;
     return 0;
+}
+
+/* Part by part, so that no content keeps alive what the network has joined with these bytes. */
+int sim_content_append(struct sim_content *content, struct rp_chunk chunk)
+{
+    int error = 0;
+    while (error == 0 && chunk.length_bytes > 0) {
+        error = append_part(content, sim_joined_take(&chunk));
+    }
+    return error;
 }
 
 void sim_content_truncate(struct sim_content *content, uint64_t length_bytes)

@@ -559,13 +559,30 @@ static void port_stage_open(void *state, struct rp_store_request *request, struc
     op_start(op, 0);
 }
 
+/* A reference to the same bytes. What is no body is copied: a disk outlasts the memory of its node. */
+static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
+{
+    sim_body_key key = 0;
+    uint64_t offset_bytes = 0;
+    if (chunk.length_bytes == 0 || chunk.block->bytes == NULL ||
+        sim_body_identify(chunk, &key, &offset_bytes)) {
+        rp_block_retain(chunk.block);
+        return chunk;
+    }
+    struct rp_block *copy = NULL;
+    uint8_t *bytes = NULL;
+    int error = rp_block_new(store->disks->spec.alloc, chunk.length_bytes, &copy, &bytes);
+    RP_ASSERT(error == 0);
+    memcpy(bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
+    return rp_chunk_of(copy);
+}
+
 static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
                              struct rp_chunk chunk)
 {
     struct store_op *op = op_new(state, STORE_STAGE_WRITE, request, none(), none());
     op->handle = writer;
-    op->chunk = chunk;
-    rp_block_retain(chunk.block);
+    op->chunk = keep(op->store, chunk);
     op_start(op, write_cost(state, chunk.length_bytes));
 }
 

@@ -284,6 +284,17 @@ static void closed_twice(struct sim_world *world)
     SIM_CHECK_PORT.conn_closed(world->pods[READER].checked, CONN, true);
 }
 
+static void peer_without_a_record(struct sim_world *world)
+{
+    world->pods[READER].node.inspection.peer_count = 2;
+    rest_with(world, (struct rp_node_tally){0});
+}
+
+static void memory_of_nobody(struct sim_world *world)
+{
+    sim_checks_memory(world->checks, 1);
+}
+
 const struct bad_story bad_of_connections[] = {
     {"near miss taken for absence", SIM_PROP_ACK_CODE_FIXED, near_miss_taken_for_absence},
     {"absence taken for a failure", SIM_PROP_ACK_CODE_FIXED, absence_taken_for_a_failure},
@@ -309,6 +320,8 @@ const struct bad_story bad_of_connections[] = {
     {"place without a partial file", SIM_PROP_NO_LEAKS, place_without_a_partial_file},
     {"request counted after the stop", SIM_PROP_NO_LEAKS, request_counted_after_the_stop},
     {"more slots than there are", SIM_PROP_BOUNDED_STATE, more_slots_than_there_are},
+    {"peer without a record", SIM_PROP_NO_LEAKS, peer_without_a_record},
+    {"memory of nobody", SIM_PROP_NO_LEAKS, memory_of_nobody},
     {"closed twice", SIM_PROP_NO_LEAKS, closed_twice},
 };
 const size_t bad_of_connections_count = sizeof bad_of_connections / sizeof bad_of_connections[0];
