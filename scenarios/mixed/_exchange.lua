@@ -1,5 +1,7 @@
 -- A writer of one release, readers of both: files reach everybody, and what the origin has lost is found
 -- by those that ask others too.
+local within = require("_within")
+
 return function(writer_release, seeker)
   return function(c)
     local writer = c:node("writer-1")
@@ -13,9 +15,11 @@ return function(writer_release, seeker)
     -- The origin and a reader lose a file; the reader looks for it again when it starts. (The leader of
     -- the log brings it the entry once more.)
     local reader = c:node(seeker)
-    reader = reader:replace{ identity = "stable", volume = "lost", grace = "30s" }
+    reader:stop{ volume = "lost" }
     writer:remove(paths[2])
-    c:wait(function() return reader:has(paths[1]) end, "1m", "the reader got nothing from a " .. writer_release)
-    c:wait(function() return reader:has(paths[2]) end, "1m", "what the origin had lost was not found elsewhere")
+    c:check(#reader:files() == 0, "the reader has kept its files: nothing is shown")
+    reader:start()
+    within(c, 60, "the reader gets files from a " .. writer_release, function() return reader:has(paths[1]) end)
+    within(c, 60, "what the origin has lost is found elsewhere", function() return reader:has(paths[2]) end)
   end
 end

@@ -1,5 +1,7 @@
 -- Every node is rotated to another release, one at a time, while files come in all the time. Registered
 -- files must be everywhere afterwards. (What the registrar of arc loses never is: an accepted exception.)
+local within = require("_within")
+
 return function(from, to)
   return function(c)
     local writer = c:node("writer-1")
@@ -19,6 +21,8 @@ return function(from, to)
     end)
     c:sleep("10s")
     local before = c:manifest()
+    c:truncate_log() -- so each node begins its next life with a snapshot of the other release
+    c:go(function() within(c, 180, "all nodes are rotated", function() return is_over end) end)
     c:rotate{ release = to, nodes = "all", grace = "30s" }
     is_over = true
     c:sleep("10s")

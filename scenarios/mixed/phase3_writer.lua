@@ -1,6 +1,5 @@
--- A writer of phase 3 gives its refusals a code that a reader of phase 2 has never heard of. The reader
--- passes over the key, as over all that it does not know; a reader of phase 3 beside it finds at a peer of
--- phase 2 what the origin has lost.
+-- A writer of phase 3 serves readers of both phases. When it has lost a file, it says so by a code, and a reader
+-- of phase 3 finds the file at a peer of phase 2, whose answers have none.
 local exchange = require("_exchange")
 
 return {

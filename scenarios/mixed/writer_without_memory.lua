@@ -24,8 +24,10 @@ return {
     c:truncate_log()
     c:sleep("8s")
     c.net:heal()
-    c:sleep("500ms")
+    c.net:refuse(old) -- its snapshot arrives, and it is not asked to register the file again
+    c:sleep("3s")
     c:transfer_leader(leader)
+    c.net:refuse(old, false)
     c:sleep("2m")
     c:settle("5m")
   end,
