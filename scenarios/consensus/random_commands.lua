@@ -63,6 +63,25 @@ local function node_command(rng)
   }
 end
 
+-- What chance seldom brings: a file moves while both orders of the manifest are still one; rewrites were read just before
+-- and just at the deletion of their file; a file names a second output.
+local function open(c, leader)
+  leader:propose{ type = "RegisterFile", path = "m/moved", database = "m" }
+  leader:propose{ type = "RegisterFile", path = "m/stays", database = "m" }
+  leader:propose{ type = "UpdateFile", path = "m/moved", database = "z" }
+  leader:propose{ type = "RegisterFile", path = "m/rewritten", database = "m" }
+  local index = last_index(c)
+  leader:propose{ type = "DeleteFile", path = "m/rewritten" }
+  for read_index = index, index + 1 do
+    local file = { path = "m/rewritten", sha256 = hash(c.rng), created_at = "2026-04-11T16:00:00Z" }
+    leader:propose{ type = "UpdateFile", payload = json{ file = file, read_index = read_index } }
+  end
+  for output = 1, 2 do
+    leader:propose(registration(c, PATHS[output], 2))
+    leader:propose{ type = "DeleteFile", payload = json{ path = "m/stays", replaced_by = PATHS[output] } }
+  end
+end
+
 -- reader-1 has heard of an output that waits.
 local function begin_absence(c, leader, row)
   leader:propose(registration(c, "m/source-" .. row // 100))
@@ -89,6 +108,7 @@ return {
 
   run = function(c)
     local leader, path = c:node("writer-1"), nil
+    open(c, leader)
     for row = 1, c.params.commands do
       local ops = {}
       for place = 1, c.rng:pick{ 0, 1, 1, 1, 1, 2, 3 } do ops[place], path = file_operation(c, path) end
