@@ -1,6 +1,21 @@
 -- An operator allows three hundred attempts: more than a pause can be doubled in 64 bits, and more than a byte counts.
 -- The only holder that runs cannot read its disk, so a pull uses them all, half a minute apart. The next pull finds a
--- holder that did not exist when it began. A third one goes on a hundred times with a file behind a slow line.
+-- holder that did not exist when it began. A third one goes on a hundred times with a file behind a slow line. Nothing
+-- may be kept of an attempt that is over.
+
+-- Remembered nonces have reached their steady number after twenty minutes; so many come and go by chance.
+local WARM_S, SWING = 1200, 30
+
+local function keeps_nothing(c, seconds)
+  local warm_s = math.min(WARM_S, seconds)
+  c:sleep(warm_s)
+  local before = c:allocations()
+  c:sleep(seconds - warm_s)
+  local grown = c:allocations() - before
+  c:metric("blocks kept", grown)
+  c:check(grown < SWING, "the nodes hold " .. grown .. " blocks of memory more than some attempts ago")
+end
+
 return {
   name = "fetch-many-attempts",
   about = "A pull of hundreds of attempts keeps its pace and its count, finds new peers, and fetches no byte twice.",
@@ -25,7 +40,7 @@ return {
     local pauses_s = 0
     for attempt = 1, c.params.attempts - 1 do pauses_s = pauses_s + math.min(0.5 * 2 ^ (attempt - 1), 30) end
     reader:start{}
-    c:sleep(pauses_s - 1)
+    keeps_nothing(c, pauses_s - 1)
     c:check(reader:stats().failed == 0, "the pull gave up before its attempts were used")
     c:wait(function() return reader:stats().failed == 1 end, "30s", "the pull does not end with its last attempt")
 
@@ -38,6 +53,7 @@ return {
     local before = reader:stats()
     c.net:link("all", reader, { bandwidth = "20kB/s" })
     path = writer:flush{ bytes = "4MB" }[1]
+    keeps_nothing(c, 2900)
     c:wait(function() return reader:has(path) end, "2h", "the file behind the slow line does not come")
     local stats = reader:stats()
     c:check(stats.resumed - before.resumed > 64, "it was resumed " .. stats.resumed .. " times only: nothing is shown")

@@ -483,6 +483,11 @@ uint64_t sim_world_asked_bytes(const struct sim_world *world)
     return world->run->memory.asked_bytes;
 }
 
+uint64_t sim_world_block_count(const struct sim_world *world)
+{
+    return world->run->memory.block_count;
+}
+
 struct sim_net *sim_world_net(struct sim_world *world)
 {
     return world->net;

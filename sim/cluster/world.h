@@ -148,6 +148,8 @@ struct sim_truth *sim_world_truth(struct sim_world *world);
 struct sim_paths *sim_world_paths(struct sim_world *world); /* those of the run */
 /* How much memory all nodes of the run have asked for so far. */
 uint64_t sim_world_asked_bytes(const struct sim_world *world);
+/* How many blocks of memory they hold. */
+uint64_t sim_world_block_count(const struct sim_world *world);
 struct sim_net *sim_world_net(struct sim_world *world);
 /* True virtual time since the world was made (set-up included), as in trace and truth. */
 rp_time_ns sim_world_true_now(const struct sim_world *world);

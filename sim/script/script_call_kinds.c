@@ -28,6 +28,7 @@ static const struct {
     {"c", "leader", SCRIPT_CALL_LOOK},
     {"c", "manifest", SCRIPT_CALL_LOOK},
     {"c", "events", SCRIPT_CALL_LOOK},
+    {"c", "allocations", SCRIPT_CALL_LOOK},
     {"c", "add", SCRIPT_CALL_WORK},
     {"c", "flush", SCRIPT_CALL_WORK},
     {"c", "delete", SCRIPT_CALL_WORK},

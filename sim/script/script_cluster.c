@@ -297,6 +297,13 @@ static int call_events(lua_State *lua)
     return 1;
 }
 
+static int call_allocations(lua_State *lua)
+{
+    script_check_self(lua, "c:allocations");
+    lua_pushinteger(lua, (lua_Integer)sim_world_block_count(script_world(lua)));
+    return 1;
+}
+
 /* ---- Rotation ------------------------------------------------------------------------------------ */
 
 static bool rotation_holds(void *context, struct script *script)
@@ -442,6 +449,7 @@ const luaL_Reg script_cluster_methods[] = {
     {"manifest", call_manifest},
     {"flush", call_flush},
     {"events", call_events},
+    {"allocations", call_allocations},
     {"rotate", call_rotate},
     {"attacker", attacker},
     {"reconcile", script_cluster_reconcile},

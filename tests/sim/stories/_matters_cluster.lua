@@ -157,6 +157,11 @@ local function files(row)
     if with then c:sleep("10s") end
     return c:events("reader-1") > before
   end)
+  row("c:allocations", true, false, function(c, with)
+    local before = c:allocations()
+    if with then flushed(c, { files = 100, bytes = 1 }) end
+    return c:allocations() >= before + 100
+  end)
   row("c:reconcile", "complete", "none", function(c, with) return with and c:reconcile("reader-1").reason or "none" end,
     { cluster = { config = { ["reconciliation.enabled"] = true } } })
   row("c:reconcile act", true, false, function(c, with) return c:reconcile("reader-1", { act = with }).acted end,
