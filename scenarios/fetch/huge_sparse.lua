@@ -1,25 +1,59 @@
--- One huge file among small ones (`--set bytes=4GiB` takes a few seconds: the file is hashed once). It
--- takes its time on the links, one worker, and nothing else: the body goes through in pieces of one size, small
+-- One file of more than 4 GiB among small ones. It takes its time on the links, one worker, and nothing else: small
 -- files overtake it, and it is the operator's fetch time-out that has to fit, not a constant of the program.
+--
+-- No size, count or offset of it fits 32 bits. One reader gets it in one try. The other loses its connection beyond
+-- 2 GiB and again beyond 4 GiB, and goes on from there; after a restart it finds the file intact. The content is not
+-- `sparse`: that repeats itself, and would be right at an offset that has wrapped around. Hashing it takes seconds.
+local BYTES_PER_S = 12500000
+
 return {
   name = "fetch-huge-sparse",
-  about = "A file far larger than memory is copied in constant space, and small files do not wait behind it.",
+  about = "A file of more than 4 GiB is copied whole, and resumed beyond 2 and 4 GiB; small files do not wait behind it.",
   phase = 2,
-  params = { bytes = "256MiB" },
-  cluster = { writers = 1, readers = 1,
+  params = { bytes = "4160MiB" },
+  cluster = { writers = 1, readers = 2,
     config = { replication_fetch_timeout_ms = 600000, replication_serve_timeout_ms = 600000 } },
-  network = { bandwidth = "100Mbit/s" },
   closing = "short",
 
   run = function(c)
-    local reader = c:node("reader-1")
-    local huge = c:flush{ path = "db/huge.parquet", bytes = c.params.bytes, sparse = true }[1]
+    local whole, broken = c:node("reader-1"), c:node("reader-2")
+    for _, reader in ipairs(c:readers()) do c.net:link("writer-1", reader, { bandwidth = BYTES_PER_S }) end
+    local huge = c:flush{ path = "db/huge.parquet", bytes = c.params.bytes }[1]
+    c:wait(function() return #c:manifest() == 1 end, "10s", "the huge file is not registered")
+    local began_s, size = c:now(), c:manifest()[1].size_bytes
+
     local small = c:flush{ files = 10, bytes = "64KiB" }
-    c:sleep("10s")
-    c:check(not reader:has(huge), "the huge file came faster than the link allows")
-    for _, path in ipairs(small) do c:check(reader:has(path), path .. " waits behind the huge file") end
-    c:wait(function() return reader:has(huge) end, "20m", "the huge file never arrived")
-    c:check(reader:stats().failed == 0, "a try was given up in between")
-    c:settle("1m")
+    c:sleep("5s")
+    c:check(not whole:has(huge), "the huge file came faster than the link allows")
+    for _, path in ipairs(small) do c:check(whole:has(path), path .. " waits behind the huge file") end
+
+    -- Only the writer is asked again: the other reader would begin anew.
+    c.net:partition(whole, broken)
+    local requests = c:attacker{ on_path = { broken, "writer-1" } }
+    local offset = 0
+    for _, share in ipairs{ 0.55, 0.993 } do
+      c:sleep(began_s + (share * size - offset) / BYTES_PER_S - c:now())
+      c.net:link("writer-1", broken, { bandwidth = BYTES_PER_S, reset = 1 })
+      c:sleep("200ms")
+      c.net:link("writer-1", broken, { bandwidth = BYTES_PER_S })
+      offset = requests:capture{ type = "FetchFile", from = broken }.fields.byte_offset
+      began_s = c:now()
+      c:check(offset > (share - 0.005) * size, "the fetch goes on at byte " .. offset .. " of " .. size)
+    end
+
+    -- No wait that could end the story: the closing would fetch a file that comes wrong again and again, and hash it.
+    c:sleep((size - offset) / BYTES_PER_S + 10)
+    for _, reader in ipairs(c:readers()) do
+      c:check(reader:has(huge), "the huge file has not arrived at " .. reader.id)
+      local stats = reader:stats()
+      c:check(stats.failed == 0, "a pull was given up in between")
+      c:check(stats.body_bytes == size + 10 * 65536, reader.id .. " has received " .. stats.body_bytes .. " bytes")
+    end
+    c:check(whole:stats().resumed == 0, "a try was given up in between")
+    broken:restart{ down = "1s" }
+    c:sleep("30s")
+    c:check(broken:ready(), "the reader does not find its huge file intact")
+    c.net:heal()
+    c:delete(huge)
   end,
 }
