@@ -102,7 +102,8 @@ static void finish(struct sim_request *request, enum flaw flaw, struct rp_messag
     struct sim_proof_texts texts;
     prove(request, flaw, message, &texts);
     rp_buffer_reset(&request->frame);
-    int error = rp_message_encode(request_traits(request), message, &request->frame);
+    /* Also for a target whose release does not know the type, or some keys. */
+    int error = rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame);
     RP_ASSERT(error == 0);
 }
 

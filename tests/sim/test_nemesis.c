@@ -117,6 +117,27 @@ START_TEST(each_kind_comes_about_and_is_survived)
 }
 END_TEST
 
+/* A member's requests are made for the release of their target. They break nothing that it is not known to break. */
+START_TEST(rogue_member_suits_each_release)
+{
+    char words[256];
+    struct script_outcome outcome;
+    enum rp_release release = (enum rp_release)_i;
+    (void)snprintf(words, sizeof words, "kinds=rogue release=%s", rp_release_name(release));
+    run(words, NULL, 1, NULL, &outcome);
+    const struct sim_result *result = outcome.result;
+    ck_assert_msg(result != NULL && result->verdict != SIM_VERDICT_ERROR, "%s", outcome.error);
+    ck_assert_uint_gt(result->reach.faults[sim_reach_fault_place("send")], 100);
+    for (size_t row = 0; row < result->violation_count; row += 1) {
+        enum sim_property property = SIM_PROPERTY_COUNT;
+        ck_assert(sim_property_parse(rp_view_text(result->violations[row].property), &property));
+        ck_assert_msg(sim_property_exception(release, property) != NULL, "%s: %s", words,
+                      result->violations[row].detail);
+    }
+    script_outcome_clear(&outcome);
+}
+END_TEST
+
 /* Swarms: over seeds each kind is in some and missing from some, and none is empty. */
 START_TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
 {
@@ -677,6 +698,7 @@ int main(void)
     TCase *tc = tcase_create("nemesis");
     tcase_set_timeout(tc, 120);
     tcase_add_loop_test(tc, each_kind_comes_about_and_is_survived, 0, SIM_TROUBLE_COUNT);
+    tcase_add_loop_test(tc, rogue_member_suits_each_release, 0, RP_RELEASE_CURRENT);
     tcase_add_test(tc, swarm_is_a_part_of_what_was_asked_and_never_empty);
     tcase_add_test(tc, swarm_of_few_kinds_is_not_empty);
     tcase_add_loop_test(tc, replay_of_all_decisions_is_the_same_run, 1, TEST_ROUNDS(4, 2));
