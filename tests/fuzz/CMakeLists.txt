@@ -5,15 +5,15 @@ set(fuzz_targets api auth cluster command config fetch_client fetch_server forwa
 add_custom_target(fuzz_targets)
 
 function(replisim_link_fuzzer target)
-    set(quarantine_mb 4)
-    set(entropic 1)
     # Only the libraries guide the fuzzer, and the grammars of the targets that run a whole cluster.
-    if(target MATCHES "^(api|cluster)$")
+    if(target MATCHES "^(api|cluster|empty)$")
         target_compile_options(fuzz_${target} PRIVATE ${replisim_guide_options})
-        set(quarantine_mb 64)
-    elseif(target MATCHES "^(empty|frame|path)$")
+    endif()
+    set(quarantine_mb 4)
+    if(target MATCHES "^(empty|frame|path)$")
         set(quarantine_mb 1)
     endif()
+    set(entropic 1)
     # This schedule searches a list for each feature of an execution, and these targets have thousands.
     if(target MATCHES "^(api|cluster|command|forward)$")
         set(entropic 0)
@@ -21,13 +21,14 @@ function(replisim_link_fuzzer target)
     target_sources(fuzz_${target} PRIVATE engine.c)
     target_compile_definitions(fuzz_${target} PRIVATE
         FUZZ_QUARANTINE_MB="${quarantine_mb}" FUZZ_ENTROPIC="${entropic}")
-    target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer)
+    target_compile_options(fuzz_${target} PRIVATE ${replisim_path_options})
+    # At a fixed address they are smaller, and no kernel puts them where the sanitizer wants its heap.
+    target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer -no-pie)
 endfunction()
 
 if(REPLISIM_FUZZ)
     add_executable(fuzz_empty empty.c)
     target_link_libraries(fuzz_empty PRIVATE replisim_protocol)
-    target_compile_options(fuzz_empty PRIVATE ${replisim_guide_options})
     replisim_link_fuzzer(empty)
 endif()
 

@@ -4,17 +4,18 @@
 
 #include "tests/fuzz/input.h"
 
-/* Of each round of mutants, so many are made of whole inputs; the others of shortened ones. They come in a row
- * because libFuzzer mutates a mutant again. */
-#define ROUND_COUNT 1024u
-#define WHOLE_COUNT 32u
+/* A round of mutants begins with those of whole inputs; the others are shortened, and the last ones simplified too.
+ * Each kind comes in a row because libFuzzer mutates a mutant again. */
+#define ROUND_COUNT      1024u
+#define WHOLE_COUNT      32u
+#define SIMPLIFIED_COUNT 832u
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsigned seed);
 size_t LLVMFuzzerMutate(uint8_t *data, size_t size, size_t size_max);
 
-/* A target frees everything before it returns, so the quarantine has to outlast one execution only; a larger one
- * misses the cache at every allocation. An allocation remembers its caller and no more: with less, leaks go untold.
+/* A target frees everything before it returns, so the quarantine is of the size of a usual execution; a larger
+ * one misses the cache at every allocation. An allocation remembers its caller and no more: with less, leaks go untold.
  * To see more of a finding, repeat it with ASAN_OPTIONS=malloc_context_size=30. */
 const char *__asan_default_options(void) // NOLINT(bugprone-reserved-identifier)
 {
@@ -46,15 +47,25 @@ __attribute__((weak)) size_t fuzz_shorten(uint8_t *data, size_t size)
     return size;
 }
 
+__attribute__((weak)) void fuzz_simplify(uint8_t *data, size_t size)
+{
+    (void)data;
+    (void)size;
+}
+
 /* libFuzzer keeps an input that runs a loop more often, and then chooses it as often as any other: left alone, it
  * spends nearly all its time on the longest. */
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsigned seed)
 {
     static unsigned mutant_count;
     (void)seed;
-    if (mutant_count++ % ROUND_COUNT < WHOLE_COUNT) {
+    unsigned place = mutant_count++ % ROUND_COUNT;
+    if (place < WHOLE_COUNT) {
         return LLVMFuzzerMutate(data, size, size_max);
     }
     size_t mutant_size = LLVMFuzzerMutate(data, fuzz_shorten(data, size), size_max);
+    if (place >= ROUND_COUNT - SIMPLIFIED_COUNT) {
+        fuzz_simplify(data, mutant_size);
+    }
     return fuzz_shorten(data, mutant_size);
 }

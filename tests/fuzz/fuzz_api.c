@@ -12,14 +12,15 @@
 #include "sim/script/script_story.h"
 #include "tests/fuzz/input.h"
 
-#define TEXT_BYTES_MAX 32768
-#define STATEMENT_MAX  24
-#define DEPTH_MAX      3
-#define METHOD_MAX     256
-#define HANDLE_COUNT   6
-#define ERROR_NAME     "fuzz.lua"
-#define ROWS(table)    (sizeof(table) / sizeof(table)[0])
-#define PICK(words)    put(story, (words)[fuzz_below(story->input, ROWS(words))])
+#define TEXT_BYTES_MAX  32768
+#define STATEMENT_MAX   24
+#define DEPTH_MAX       3
+#define METHOD_MAX      256
+#define HANDLE_COUNT    6
+#define USUAL_BYTES_MAX 48
+#define ERROR_NAME      "fuzz.lua"
+#define ROWS(table)     (sizeof(table) / sizeof(table)[0])
+#define PICK(words)     put(story, (words)[fuzz_below(story->input, ROWS(words))])
 
 struct method {
     const char *object, *name;
@@ -563,13 +564,13 @@ static void put_call_kept(struct story *story, int depth)
 
 static void put_statement(struct story *story, int depth)
 {
-    static const char *const kept[] = {"H[1] = c:add{}",
+    static const char *const kept[] = {"c:sleep('1s')",
                                        "H[2] = r:replace{identity = 'stable'}",
                                        "H[3] = r:replace{}",
                                        "A = c:attacker{on_path = {w, r}}",
                                        "P = c:flush{files = 2, bytes = '10KiB'}",
                                        "CAP = A:capture{type = 'Heartbeat'}",
-                                       "c:sleep('1s')",
+                                       "H[1] = c:add{}",
                                        "r:kill() r:start()"};
     story->statement_count += 1;
     switch (fuzz_below(story->input, 12)) {
@@ -599,7 +600,8 @@ static void put_statement(struct story *story, int depth)
 static void put_statements(struct story *story, int depth)
 {
     for (size_t count = 1 + fuzz_below(story->input, 6); count > 0; count -= 1) {
-        if (story->statement_count >= STATEMENT_MAX || !is_room(story)) {
+        if (fuzz_left(story->input) == 0 || story->statement_count >= STATEMENT_MAX ||
+            !is_room(story)) {
             return;
         }
         bool is_caught = fuzz_below(story->input, 24) != 23;
@@ -718,6 +720,27 @@ static void run_story(const struct story *story, uint64_t seed, char fingerprint
         sim_fingerprint_text(outcome.result->fingerprint, fingerprint_out);
     }
     script_outcome_clear(&outcome);
+}
+
+/* The choices at the front of an input, a byte each. */
+enum { SEED_AT, TWICE_AT, CLOSING_AT, ODD_AT, RELEASE_AT, IDEAL_AT };
+
+/* Runs once, with the short closing. */
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    if (size > CLOSING_AT) {
+        data[TWICE_AT] = 0;
+        data[CLOSING_AT] = 0;
+    }
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
+}
+
+/* An idle libraft costs more than all that happens in a story. */
+void fuzz_simplify(uint8_t *data, size_t size)
+{
+    if (size > IDEAL_AT) {
+        data[IDEAL_AT] = 1;
+    }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

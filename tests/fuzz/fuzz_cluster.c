@@ -10,8 +10,14 @@
 
 #include <stdio.h>
 
-#define HAPPENING_MAX 24
-#define PATH_MAX      64
+#define HAPPENING_MAX   24
+#define PATH_MAX        64
+#define USUAL_BYTES_MAX 16
+
+/* The input begins with the seed and a byte of settings. */
+#define SETTINGS_AT           1
+#define SETTING_RAFT          0x01u
+#define SETTING_SHORT_CLOSING 0x80u
 
 struct story {
     struct fuzz_input *input;
@@ -264,6 +270,22 @@ static void check_result(const struct sim_result *result)
     RP_ASSERT(result->verdict == SIM_VERDICT_PASS);
 }
 
+size_t fuzz_shorten(uint8_t *data, size_t size)
+{
+    if (size > SETTINGS_AT) {
+        data[SETTINGS_AT] |= SETTING_SHORT_CLOSING;
+    }
+    return fuzz_cut_middle(data, size, USUAL_BYTES_MAX);
+}
+
+/* An idle libraft costs more than all that happens in a story. */
+void fuzz_simplify(uint8_t *data, size_t size)
+{
+    if (size > SETTINGS_AT) {
+        data[SETTINGS_AT] &= (uint8_t)~SETTING_RAFT;
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct fuzz_input input = fuzz_input_of(data, size);
@@ -273,7 +295,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     RP_ASSERT(sim_world_spec_init(&spec) == 0);
     spec.seed = 1 + fuzz_byte(&input);
     spec.cluster.reader_count = 2;
-    spec.cluster.consensus = fuzz_flag(&input) ? SIM_CONSENSUS_RAFT : SIM_CONSENSUS_IDEAL;
+    uint8_t settings = fuzz_byte(&input);
+    spec.cluster.consensus =
+        (settings & SETTING_RAFT) != 0 ? SIM_CONSENSUS_RAFT : SIM_CONSENSUS_IDEAL;
+    spec.closing = (settings & SETTING_SHORT_CLOSING) != 0 ? SIM_CLOSING_SHORT : SIM_CLOSING_FULL;
     RP_ASSERT(sim_world_new(&spec, &story.world, note) == 0);
     struct sim_story face = {.context = &story, .begin = begin};
     RP_ASSERT(sim_world_run(story.world, &face, note) == 0);

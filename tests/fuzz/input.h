@@ -23,6 +23,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 /* Makes an input that is dear to run a cheap one, in place, and gives its new size; others stay as they are. Most
  * mutants are made of such inputs (engine.c). A target whose inputs differ much in cost defines it. */
 size_t fuzz_shorten(uint8_t *data, size_t size);
+/* Turns an input to the cheapest setting, in place: for most of the shortened ones. A target defines it
+ * where a setting costs more than any length. */
+void fuzz_simplify(uint8_t *data, size_t size);
 
 /* Keeps both ends: the choices stand at the front, and what was opened is closed at the back. */
 static inline size_t fuzz_cut_middle(uint8_t *data, size_t size, size_t size_max)
