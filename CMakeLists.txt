@@ -3,8 +3,9 @@ project(replisim VERSION 0.1.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
 
 include(GNUInstallDirs)
-# Below the prefix, beside bin: the program finds it from its own place (sim/cli/data.c).
+# Below the prefix, beside bin: the program finds them from its own place (sim/cli/data.c).
 set(REPLISIM_DATA share/replisim)
+set(REPLISIM_HELPERS libexec/replisim)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBCRYPTO REQUIRED IMPORTED_TARGET libcrypto>=3.0.3)
@@ -24,6 +25,7 @@ option(REPLISIM_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanit
 option(REPLISIM_TESTS "Build the tests and the benches" ON)
 option(REPLISIM_FUZZ "Build the fuzz targets for libFuzzer, with sanitizers (clang only)" OFF)
 option(REPLISIM_FUZZ_REPLAY "Build the fuzz targets to replay corpora, without the other tests" OFF)
+option(REPLISIM_FUZZ_INSTALL "Build the preset fuzz too, and install its targets" OFF)
 if(REPLISIM_TESTS)
     pkg_check_modules(CHECK REQUIRED IMPORTED_TARGET check)
     # Some 150 programs are linked, and mold needs a tenth of the time.

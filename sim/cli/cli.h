@@ -262,6 +262,8 @@ const char *cli_folder_use(const char *path);
 /* "scenarios" or "reports/plots": where it is in the checkout of a build, or under the prefix of an installed
  * program, wherever that was moved. A file that is missing there still has a path, for the error message. */
 void cli_data_path(const char *name, char path_out[CLI_PATH_MAX]);
+/* Where a program lies that is installed for this one to run, if it is there. */
+void cli_helper_path(const char *name, char path_out[CLI_PATH_MAX]);
 /* A folder of that name here, else the one that comes with the program: for commands without a path. */
 void cli_find_folder(const char *name, char path_out[CLI_PATH_MAX]);
 

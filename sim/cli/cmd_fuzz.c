@@ -1,5 +1,6 @@
-/* Supervises the fuzz targets of tests/fuzz: builds one with clang's libFuzzer, runs it, and says
- * what came of it. The fuzzing is another process; this one only reads what it prints. */
+/* Supervises the fuzz targets of tests/fuzz: takes the installed one or builds it with clang's
+ * libFuzzer, runs it, and says what came of it. The fuzzing is another process; this one only reads
+ * what it prints. */
 #include "sim/cli/cli.h"
 
 #include <errno.h>
@@ -21,23 +22,22 @@ const char cli_help_fuzz[] =
     "\n"
     "  replisim fuzz frame\n"
     "\n"
-    "It builds the target from the sources first, with clang, which takes a minute. Inputs that "
-    "reach\n"
-    "new code are kept in a folder, the corpus, and the next call goes on from there. Ctrl-C "
-    "stops\n"
-    "early and keeps them. An input that fails is written to fuzz-TARGET-... in the current "
-    "folder.\n"
+    "A package brings its targets. In a checkout the target is built first, with clang, which\n"
+    "takes a minute. Inputs that reach new code are kept in a folder, the corpus, and the next\n"
+    "call goes on from there. Ctrl-C stops early and keeps them. An input that fails is written\n"
+    "to fuzz-TARGET-... in the current folder.\n"
     "\n"
     "options:\n"
     "  --list               lists the targets\n"
     "  --time S             runs for S seconds; default 60\n"
-    "  --corpus DIR         folder of the corpus; default build/fuzz/corpus/TARGET in the sources\n"
-    "  --source DIR         folder of the sources; default: where this program was built\n"
+    "  --corpus DIR         folder of the corpus; default ~/.cache/replisim/corpus/TARGET (or\n"
+    "                       below XDG_CACHE_HOME), in a checkout build/fuzz/corpus/TARGET\n"
+    "  --source DIR         builds the target from this checkout\n"
     "  --help\n"
     "\n"
-    "exit codes: 0 nothing found; 1 an input fails; 2 the command is wrong, or clang, cmake or "
-    "the\n"
-    "sources are missing; 3 the target did not run; 130 interrupted\n"
+    "exit codes: 0 nothing found; 1 an input fails; 2 the command is wrong, or the target has to\n"
+    "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
+    "130 interrupted\n"
     "\n"
     "examples:\n"
     "  replisim fuzz --list\n"
@@ -49,8 +49,7 @@ const char cli_help_fuzz[] =
 #define ARGUMENT_MAX    16
 #define POLL_MS         200
 #define ONE_INPUT_S     "25" /* more for one input is a finding */
-/* More memory is a finding, at once or in all. After hours a corpus holds 0.9 GB, and the search for
- * leaks at the end needs some more. */
+/* More memory is a finding, at once or in all. */
 #define ALLOCATION_MB    "1024"
 #define MEMORY_MB        "2048"
 #define CANNOT_EXEC_CODE 127
@@ -530,21 +529,17 @@ __attribute__((format(printf, 2, 3))) static bool put_path(char out[CLI_PATH_MAX
     return length >= 0 && length < CLI_PATH_MAX;
 }
 
-static int prepare(struct run *run, const char *source, const char *corpus)
+static int tell_too_long(void)
 {
-    const char *target = run->target;
-    char here[CLI_PATH_MAX], folder[CLI_PATH_MAX];
-    bool is_fine = source[0] == '/' ? put_path(folder, "%s", source)
-                                    : getcwd(here, sizeof here) != NULL &&
-                                          put_path(folder, "%s/%s", here, source);
-    is_fine = is_fine &&
-              put_path(run->binary, "%s/build/fuzz/tests/fuzz/fuzz_%s", folder, target) &&
-              put_path(run->seeds, "%s/tests/fuzz/corpus/%s", folder, target) &&
-              put_path(run->dictionary, "%s/tests/fuzz/%s.dict", folder, target) &&
-              (corpus != NULL ? put_path(run->corpus, "%s", corpus)
-                              : put_path(run->corpus, "%s/build/fuzz/corpus/%s", folder, target));
-    if (!is_fine) {
-        return cli_error("replisim fuzz: the name of a folder is too long");
+    return cli_error("replisim fuzz: the name of a folder is too long");
+}
+
+/* `folder` is a checkout or the installed data, which have them in the same place. False: too long. */
+static bool find_seeds(struct run *run, const char *folder)
+{
+    if (!put_path(run->seeds, "%s/tests/fuzz/corpus/%s", folder, run->target) ||
+        !put_path(run->dictionary, "%s/tests/fuzz/%s.dict", folder, run->target)) {
+        return false;
     }
     if (!is_folder(run->seeds)) {
         run->seeds[0] = '\0';
@@ -552,17 +547,69 @@ static int prepare(struct run *run, const char *source, const char *corpus)
     if (access(run->dictionary, R_OK) != 0) {
         run->dictionary[0] = '\0';
     }
-    return CLI_EXIT_PASS;
+    return true;
 }
 
-static int build_and_fuzz(struct run *run, const char *source, const char *corpus)
+/* What is installed may be read only, so the corpus is the user's. */
+static int prepare_installed(struct run *run, const char *data)
+{
+    const char *cache = getenv("XDG_CACHE_HOME");
+    const char *home = getenv("HOME");
+    bool has_cache = cache != NULL && cache[0] == '/';
+    if (!find_seeds(run, data)) {
+        return tell_too_long();
+    }
+    if (run->corpus[0] != '\0') {
+        return CLI_EXIT_PASS;
+    }
+    if (!has_cache && (home == NULL || home[0] == '\0')) {
+        return cli_error("replisim fuzz: HOME is not set; name a folder with --corpus DIR");
+    }
+    return put_path(run->corpus, "%s%s/replisim/corpus/%s", has_cache ? cache : home,
+                    has_cache ? "" : "/.cache", run->target)
+               ? CLI_EXIT_PASS
+               : tell_too_long();
+}
+
+static int prepare_from_sources(struct run *run, const char *source)
+{
+    const char *target = run->target;
+    char here[CLI_PATH_MAX], folder[CLI_PATH_MAX];
+    bool is_fine = source[0] == '/' ? put_path(folder, "%s", source)
+                                    : getcwd(here, sizeof here) != NULL &&
+                                          put_path(folder, "%s/%s", here, source);
+    is_fine = is_fine && find_seeds(run, folder) &&
+              put_path(run->binary, "%s/build/fuzz/tests/fuzz/fuzz_%s", folder, target) &&
+              (run->corpus[0] != '\0' ||
+               put_path(run->corpus, "%s/build/fuzz/corpus/%s", folder, target));
+    return is_fine ? build(source, target) : tell_too_long();
+}
+
+/* `source` and `corpus` are NULL where the user named none. */
+static int prepare(struct run *run, const char *source, const char *corpus)
+{
+    char data[CLI_PATH_MAX], name[64];
+    if (corpus != NULL && corpus[0] == '\0') {
+        return cli_error("replisim fuzz: --corpus takes the name of a folder");
+    }
+    if (corpus != NULL && !put_path(run->corpus, "%s", corpus)) {
+        return tell_too_long();
+    }
+    if (source != NULL) {
+        return prepare_from_sources(run, source);
+    }
+    snprintf(name, sizeof name, "fuzz_%s", run->target);
+    cli_helper_path(name, run->binary);
+    cli_data_path(".", data);
+    return access(run->binary, F_OK) == 0 ? prepare_installed(run, data)
+                                          : prepare_from_sources(run, data);
+}
+
+static int prepare_and_fuzz(struct run *run, const char *source, const char *corpus)
 {
     int code = check_target(run->target);
     if (code == CLI_EXIT_PASS) {
         code = prepare(run, source, corpus);
-    }
-    if (code == CLI_EXIT_PASS) {
-        code = build(source, run->target);
     }
     if (code == CLI_EXIT_PASS && !make_folders(run->corpus)) {
         code = CLI_EXIT_WRONG;
@@ -586,11 +633,9 @@ int cli_fuzz(int argc, char **argv)
                                       .argv = argv,
                                       .next = 1};
     struct run run = {.seconds = DEFAULT_SECONDS};
-    char checkout[CLI_PATH_MAX];
-    const char *source = checkout;
+    const char *source = NULL;
     const char *corpus = NULL;
     bool is_list = false;
-    cli_data_path(".", checkout);
     for (;;) {
         size_t option = OPTION_COUNT;
         const char *value = NULL;
@@ -623,5 +668,5 @@ int cli_fuzz(int argc, char **argv)
     if (run.target == NULL) {
         return cli_error("replisim fuzz: name a target; replisim fuzz --list lists them");
     }
-    return build_and_fuzz(&run, source, corpus);
+    return prepare_and_fuzz(&run, source, corpus);
 }

@@ -9,9 +9,8 @@
 
 #include "sim/cli/version.h"
 
-/* The program lies in PREFIX/bin and its data in PREFIX/share/replisim. A build has a link there that leads to
- * the checkout, whose folders have the same names. */
-void cli_data_path(const char *name, char path_out[CLI_PATH_MAX])
+/* The program lies in PREFIX/bin; this is PREFIX/folder/name. */
+static void path_below_prefix(const char *folder, const char *name, char path_out[CLI_PATH_MAX])
 {
     /* As it was called: /proc is not mounted everywhere. */
     char *program = realpath((const char *)getauxval(AT_EXECFN), NULL);
@@ -21,14 +20,25 @@ void cli_data_path(const char *name, char path_out[CLI_PATH_MAX])
             *slash = '\0';
         }
     }
-    (void)snprintf(path_out, CLI_PATH_MAX, "%.3800s/%s/%.200s", program != NULL ? program : "",
-                   CLI_DATA, name);
+    (void)snprintf(path_out, CLI_PATH_MAX, "%.3800s/%.80s/%.200s", program != NULL ? program : "",
+                   folder, name);
     free(program);
     char *full = realpath(path_out, NULL);
     if (full != NULL) {
         (void)snprintf(path_out, CLI_PATH_MAX, "%s", full);
     }
     free(full);
+}
+
+/* A build has a link in the data's place that leads to the checkout, whose folders have the same names. */
+void cli_data_path(const char *name, char path_out[CLI_PATH_MAX])
+{
+    path_below_prefix(CLI_DATA, name, path_out);
+}
+
+void cli_helper_path(const char *name, char path_out[CLI_PATH_MAX])
+{
+    path_below_prefix(CLI_HELPERS, name, path_out);
 }
 
 void cli_find_folder(const char *name, char path_out[CLI_PATH_MAX])

@@ -11,6 +11,7 @@ endforeach()
 set_tests_properties(cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
+set_tests_properties(cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

@@ -19,7 +19,7 @@ if [ "${1:-}" = --inside ]; then
         data=/usr/share/replisim
         man -w replisim
     else
-        apt-get install -y -q --no-install-recommends libssl3 libsqlite3-0 gnuplot-nox
+        apt-get install -y -q --no-install-recommends libssl3 libsqlite3-0 libstdc++6 gnuplot-nox
         mkdir "/opt/any place"
         tar -xzf /packages/replisim-*.tar.gz -C "/opt/any place" --strip-components=1
         ln -s "/opt/any place/bin/replisim" /usr/local/bin/replisim
@@ -32,6 +32,7 @@ if [ "${1:-}" = --inside ]; then
     replisim run "$data/scenarios/rotation/pod_rotation.lua" --out report
     [ -s report/index.html ] && [ -s report/staleness.svg ]
     replisim sweep "$data/scenarios/rotation" --seeds 1..2 --db night.db
+    replisim fuzz frame --time 1 --corpus corpus
     exit 0
 fi
 

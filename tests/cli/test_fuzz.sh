@@ -79,11 +79,41 @@ if $repeat >again.txt 2>&1; then
 fi
 grep -q 'not an x' again.txt || fail "a finding: repeats as another"
 
+cp mini/build/fuzz/tests/fuzz/fuzz_frame finds
 sed -i "s/'x'/300/" mini/tests/fuzz/fuzz_frame.c
 run fuzz frame --source mini --time 1
 expect 0 '' 'nothing found'
 grep -q '^executions  [1-9][0-9]* in .* a second' out.txt || fail "nothing found: $(cat out.txt)"
 grep -q '^findings    none' out.txt || fail "nothing found: $(cat out.txt)"
+
+# An installed target needs no tool and no sources; its corpus is the user's.
+mkdir -p usr/bin usr/libexec/replisim usr/share/replisim/tests/fuzz/corpus/frame
+cp "$program" usr/bin/replisim
+cp mini/build/fuzz/tests/fuzz/fuzz_frame usr/libexec/replisim/
+printf 'ax from the seeds' >usr/share/replisim/tests/fuzz/corpus/frame/seed
+
+# run_installed VARIABLE=VALUE TARGET [OPTION...]: with no other variable.
+run_installed()
+{
+    variable=$1
+    shift
+    code=0
+    env -i "$variable" usr/bin/replisim fuzz "$@" --time 1 >out.txt 2>err.txt || code=$?
+}
+run_installed "HOME=$scratch/home" frame
+expect 0 '' 'installed'
+grep -qF "kept in $scratch/home/.cache/replisim/corpus/frame" out.txt || fail "installed: $(cat out.txt)"
+run_installed HOME= frame
+expect 2 'name a folder with --corpus' 'no home'
+run_installed "HOME=$scratch/home" path
+expect 2 'does not hold the sources' 'a target that is not installed'
+run_installed "HOME=$scratch/home" frame --source mini
+expect 2 'clang is not installed' 'sources go before what is installed'
+cp finds usr/libexec/replisim/fuzz_frame
+run_installed "XDG_CACHE_HOME=$scratch/cache" frame
+expect 1 '' 'installed, a finding'
+[ -d cache/replisim/corpus/frame ] || fail "no corpus in the cache: $(cat out.txt)"
+grep -q 'from the seeds' "$(sed -n 's/^written to  //p' out.txt)" || fail "the installed seeds are not read"
 
 # What cannot be built is the sources' fault, told with the compiler's words.
 echo 'broken' >>mini/tests/fuzz/fuzz_frame.c

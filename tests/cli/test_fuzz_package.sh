@@ -1,0 +1,30 @@
+#!/bin/sh
+# The packages bring every fuzz target, and each runs with no tool and no checkout. Builds the presets package and
+# fuzz in the checkout. usage: test_fuzz_package.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+if ! command -v clang >/dev/null 2>&1 || ! command -v dpkg-shlibdeps >/dev/null 2>&1; then
+    echo "SKIPPED: no packages without clang and dpkg-dev"
+    exit 77
+fi
+if ! (cd "$sources" && cmake --workflow --preset package) >build.txt 2>&1; then
+    tail -n 20 build.txt
+    exit 1
+fi
+mkdir deb tarball
+dpkg-deb -x "$sources"/build/package/*.deb deb
+tar -xzf "$sources"/build/package/*.tar.gz -C tarball --strip-components=1
+diff -r deb/usr/libexec tarball/libexec || fail "the packages bring different targets"
+dpkg-deb -f "$sources"/build/package/*.deb Depends | grep -qF 'libstdc++6' ||
+    fail "the package does not ask for the library that libFuzzer needs"
+
+for target in $("$program" fuzz --list | sed 's/ .*//'); do
+    diff -r "$sources/tests/fuzz/corpus/$target" "deb/usr/share/replisim/tests/fuzz/corpus/$target" ||
+        fail "$target: other seeds than the checkout's"
+    env -i "HOME=$scratch" deb/usr/bin/replisim fuzz "$target" --time 1 >out.txt 2>&1 ||
+        fail "$target: $(cat out.txt)"
+    grep -q '^executions  [1-9]' out.txt || fail "$target: did nothing"
+done
+finish
