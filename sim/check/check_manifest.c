@@ -6,6 +6,7 @@
 /* Digests are remembered by log index, and leaders by term: rings, so memory is bounded. */
 #define INDEX_RING 16384u
 #define TERM_RING  1024u
+#define INDEX_PART 256u /* the ring grows by so many: most runs are short */
 
 struct term {
     uint64_t term; /* 0: empty */
@@ -14,7 +15,7 @@ struct term {
 
 /* State for the cluster. */
 struct agreement {
-    struct check_digest digests[INDEX_RING];
+    struct check_digest *digests[INDEX_RING / INDEX_PART]; /* NULL: not reached yet */
     struct term terms[TERM_RING];
 };
 
@@ -53,7 +54,11 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
         return;
     }
     struct agreement *agreement = pod->checks->state[CHECK_MANIFEST];
-    struct check_digest *known = &agreement->digests[index % INDEX_RING];
+    struct check_digest **part = &agreement->digests[index % INDEX_RING / INDEX_PART];
+    if (*part == NULL) {
+        *part = check_allocate(pod->checks->alloc, INDEX_PART * sizeof **part);
+    }
+    struct check_digest *known = &(*part)[index % INDEX_PART];
     struct rp_digest digest = rp_manifest_digest(manifest);
     if (known->index == index) {
         check_reached(pod, SIM_PROP_MANIFEST_AGREEMENT);
@@ -70,8 +75,9 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index)
 {
     const struct agreement *agreement = checks->state[CHECK_MANIFEST];
-    const struct check_digest *known = &agreement->digests[index % INDEX_RING];
-    return known->index == index ? known : NULL;
+    const struct check_digest *part = agreement->digests[index % INDEX_RING / INDEX_PART];
+    return part != NULL && part[index % INDEX_PART].index == index ? &part[index % INDEX_PART]
+                                                                   : NULL;
 }
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
