@@ -41,6 +41,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
 }
 
 /* For targets whose inputs all cost about the same. */
+// NOLINTBEGIN(readability-non-const-parameter): those that replace them write
 __attribute__((weak)) size_t fuzz_shorten(uint8_t *data, size_t size)
 {
     (void)data;
@@ -52,6 +53,8 @@ __attribute__((weak)) void fuzz_simplify(uint8_t *data, size_t size)
     (void)data;
     (void)size;
 }
+
+// NOLINTEND(readability-non-const-parameter)
 
 /* libFuzzer keeps an input that runs a loop more often, and then chooses it as often as any other: left alone, it
  * spends nearly all its time on the longest. */
