@@ -4,9 +4,17 @@ add_test(NAME rules.mutants_fires
 set_tests_properties(rules.mutants rules.mutants_fires PROPERTIES LABELS unit TIMEOUT 60
     SKIP_RETURN_CODE 77)
 
-# A build for each defect. Without a defect no item fails, and that is told where one should.
-add_test(NAME mutants.all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --named --no-build)
-set_tests_properties(mutants.all PROPERTIES LABELS long TIMEOUT 3600)
+# The bench plants defects in the build of the preset `check`.
+if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
+    set(bench sh ${CMAKE_CURRENT_SOURCE_DIR}/run.sh --no-build)
+    add_test(NAME mutants.bench COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_run.sh ${CMAKE_SOURCE_DIR})
+    add_test(NAME mutants.canary COMMAND ${bench} --canary)
+    set_tests_properties(mutants.bench mutants.canary PROPERTIES LABELS slow TIMEOUT 120)
+    add_test(NAME mutants.named COMMAND ${bench} --named)
+    set_tests_properties(mutants.named PROPERTIES LABELS long TIMEOUT 3600)
+endif()
+
+# Without a defect no item fails, and that is told where one should.
 foreach(kind conform listen)
     set(check sh ${CMAKE_CURRENT_SOURCE_DIR}/${kind}.sh $<TARGET_FILE:replisim> $<TARGET_FILE:replisim>)
     add_test(NAME mutants.${kind}_none COMMAND ${check})

@@ -80,11 +80,12 @@ def try_canary(options: Namespace) -> bool:
         raise Refusal(f"{score.SCORE} lists no defect that is found within a minute")
     row = rows[int(hash_of(ROOT / name for name in ("fault", "protocol", "scenarios", "sim")), 16) % len(rows)]
     builds = Builds(False, options.no_build)
+    budget = min(CANARY_SECONDS, options.budget)
 
     def work(trial: Trial) -> score.Row:
         # The run that found it last time mostly does so again, which saves the search.
-        notices = look(trial, [Run(row.stage, row.run, int(row.seed))], CANARY_SECONDS) or search(
-            trial, Library(builds.plain, options.out / "costs.json"), Plan("never", False, CANARY_SECONDS))
+        notices = look(trial, [Run(row.stage, row.run, int(row.seed))], budget) or search(
+            trial, Library(builds.plain, options.out / "costs.json"), Plan("never", False, budget))
         return score.row_of(trial.defect, notices, trial.count, trial.seconds)
 
     [found] = each_trial([read_defect(row.defect)], builds, 1, work)

@@ -1,0 +1,86 @@
+#!/bin/sh
+# The bench finds what is wrong, says so of what survives, and refuses bad patches.
+# usage: test_run.sh ROOT   whose build/check is built
+# shellcheck disable=SC2154 # $code and $scratch are set by lib.sh
+set -eu
+set -- sh "$1"
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+bench()
+{
+    run "$sources/tests/mutants/run.sh" --no-build --out results "$@"
+}
+
+says()
+{
+    grep -Eq -- "$1" out.txt || fail "$2: no line $1: $(cat out.txt err.txt)"
+}
+
+# plant NAME FILE CHANGE [LINE OF THE HEAD]: a patch of what sed makes of the file.
+plant()
+{
+    sed "$3" "$sources/$2" >changed.txt
+    { echo "${4:-}" && diff -U1 --label "a/$2" --label "b/$2" "$sources/$2" changed.txt; } >"$1.patch" || true
+}
+
+# Made-up costs, which put one scenario first and save the timing of all.
+mkdir results
+(cd "$sources/scenarios" && find . -name '*.lua') | awk '
+    { sub(/^\.\//, ""); sub(/\.lua$/, "") }
+    { printf "%s\"%s\": %s", NR == 1 ? "{" : ", ", $0, $0 == "reference/fetch_replay" ? 0 : 0.5 }
+    END { print "}" }' >results/costs.json
+
+alias=protocol/membership/alias
+plant harmless $alias.c 's/DIGIT_COUNT 8/DIGIT_COUNT (8)/' 'found by: scenario fetch/roundtrip'
+plant in-a-header protocol/replication/query_gate.h 's/^#define RP_QUERY_GATE_HTTP_STATUS.*/#error planted/'
+plant for-a-unit-test $alias.c "s/'~'/'-'/"
+plant of-no-code README.md '1s/^/ /'
+plant misrated $alias.c "s/'~'/'-'/" 'difficulty: 9'
+sed 's/^-#define/-#undef/' harmless.patch >stale.patch
+
+bench --no-unit hmac-replay-accepted
+expect 0 '' "a defect that a scenario finds"
+says 'found by no-replay in reference/fetch_replay, seed 1; run 1,' "the first run finds it"
+grep -q '^hmac-replay-accepted	2	library	reference/fetch_replay	1	1	' results/score.tsv || fail "the table lacks it"
+grep -q 'difficulty 2 (1)' results/survival.svg || fail "the survival curve lacks it"
+
+sed -i 's/"runs": 1, "seconds": [0-9.e-]*}/"runs": 77, "seconds": 1}/' results/hmac-replay-accepted.json
+bench --no-unit hmac-replay-accepted
+says 'run 77,' "a second call takes the result of the first"
+bench --no-unit --all --budget 1 hmac-replay-accepted
+says '^    reference/fetch_replay, seed 1: no-replay' "other options begin anew, and --all lists"
+[ "$(sed 's/.*"runs": \([0-9]*\), "seconds": [0-9.]*, "notices".*/\1/' results/hmac-replay-accepted.json)" -gt 1 ] ||
+    fail "--all stops at the first detection"
+
+bench for-a-unit-test.patch
+says 'found by the test protocol.alias; run 1,' "the unit test of the changed file runs first"
+
+bench --no-unit --budget 1 harmless.patch
+expect 1 '' "a change that nothing notices"
+says 'harmless: SURVIVED' "a change that nothing notices"
+bench --named harmless.patch
+expect 1 '' "a head that is not true"
+says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
+
+# The canary fails when the score promises too much. Its table is one of our own here.
+printf 'head\nharmless.patch\t1\tlibrary\tfetch/roundtrip\t1\t1\t0.1\tconverges\n' >score.tsv
+code=0
+PYTHONPATH=$sources/tests/mutants/bench python3 -B -c '
+import pathlib, runpy, score, sys
+score.SCORE = pathlib.Path("score.tsv")
+runpy.run_path(sys.path[1], run_name="__main__")' --canary --no-build --budget 1 --out results >out.txt 2>err.txt || code=$?
+expect 1 '' "a canary that survives"
+says 'canary harmless: SURVIVED' "a canary that survives"
+
+bench --build in-a-header.patch
+expect 2 'error planted' "a patched header hides the honest one"
+bench --build of-no-code.patch
+expect 2 'changes nothing that goes into the program' "a patch of the README"
+bench stale.patch
+expect 2 'stale.patch does not apply' "a patch of other sources"
+bench misrated.patch
+expect 2 'misrated.patch:1: the difficulty' "a wrong head"
+bench no-such-defect
+expect 2 'no-such-defect: there is no such patch' "an unknown name"
+finish
