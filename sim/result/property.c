@@ -60,8 +60,8 @@ static const struct sim_sweep_property SWEEP[] = {
      "Checked by replisim sweep --reach: what the runs counted under `reach` is added up and "
      "compared with the minimum of each row."},
     {"checkers-bite", "every check is needed: without it a defect would go unnoticed",
-     "Checked with planted defects: each check finds one at least that no other one finds "
-     "(replisim run --without PROPERTY)."},
+     "Checked with planted defects: each check finds one at least that no other one finds, "
+     "or docs/defects.md says why it is kept."},
     {"quiet-without-mutants", "no check fails where nothing is wrong",
      "Checked over a sweep without planted defects: all that it finds is a known exception of an "
      "older release."},

@@ -5,10 +5,11 @@ set -eu
 check=$1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
-mkdir -p "$scratch/docs" "$scratch/sim/conform" "$scratch/tests/mutants"
+mkdir -p "$scratch/docs" "$scratch/sim/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
 patch=tests/mutants/a-b.patch
 catalogue=sim/conform/catalogue.c
 puller=sim/conform/listen_items.c
+score=tests/mutants/score.tsv
 
 # expect TEXT FILE CHANGE: the check says so after sed has made the change; "": it passes.
 expect()
@@ -17,7 +18,13 @@ expect()
     echo '{{.name = "replay",' >"$scratch/$catalogue"
     echo '{.item = {.name = "fetch",' >"$scratch/$puller"
     echo "| \`no-replay\` | once | all |" >"$scratch/docs/invariants.md"
-    printf '%s\n' 'defect: It is wrong.' 'invariant: no-replay' 'found by: conform replay' '' \
+    echo "| \`no-replay\` | \`a-b\` | |" >"$scratch/docs/defects.md"
+    echo '| 2 | 1 | 1 (100 %) | 0 | 0 |' >"$scratch/docs/testing.md"
+    printf 'defect\tdifficulty\tstage\na-b\t2\tlibrary\n' >"$scratch/$score"
+    echo 'return {}' >"$scratch/scenarios/fetch/plain.lua"
+    echo 'return { breaks = { arc = "no-replay" } }' >"$scratch/scenarios/fetch/older.lua"
+    printf '%s\n' 'defect: It is wrong.' 'invariant: no-replay' 'difficulty: 2' 'found by: conform replay' \
+        'found by: listen fetch' 'found by: scenario fetch/plain' 'found by: only no-replay' '' \
         '--- a/a.c' '+++ b/a.c' '@@ -1,2 +1,2 @@' ' one' '-two' '+too' >"$scratch/$patch"
     sed -i "$3" "$scratch/$2"
     code=0
@@ -35,6 +42,13 @@ for wrong in /^defect/d s/no-replay/no-such/ s/no-replay/wire.md/; do
 done
 expect '' $patch 's/no-replay/wire.md 8.5/'
 expect "$patch: its head is not" $patch 's/by: conform.*/by: luck/'
-expect "$patch: there is no item conform fetch" $patch 's/conform replay/& fetch/'
+expect "$patch: there is no conform fetch" $patch 's/conform replay/& fetch/'
 expect 'no patch is found by conform other' $catalogue 'p;s/replay/other/'
 expect 'no patch is found by listen other' $puller 'p;s/fetch/other/'
+expect "$patch: there is no scenario fetch/gone" $patch 's,fetch/plain,& fetch/gone,'
+expect 'no patch is found by scenario fetch/older' scenarios/fetch/older.lua 's/^/-- /'
+expect "$patch: score.tsv has another difficulty" $patch 's/difficulty: 2/difficulty: 3/'
+expect 'score.tsv has a row for a-c' $score '2p;2s/a-b/a-c/'
+expect 'docs/testing.md lacks this row of the score: | 2 | 1 | 0 (0 %) | 0 | 1 |' $score s/library/survived/
+expect 'docs/defects.md has no row for the property converges' docs/invariants.md 'p;s/no-replay/converges/'
+expect 'docs/defects.md pairs no-replay a-b' $patch '/by: only/d'

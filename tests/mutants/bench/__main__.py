@@ -14,7 +14,7 @@ from typing import Callable, Iterator, TypeVar
 import claims
 import process
 import score
-from defect import CLAIM_KINDS, ROOT, Defect, Refusal, every_name, read_defect
+from defect import QUICK_KINDS, ROOT, Defect, Refusal, every_name, read_defect
 from files import hash_of, write_whole
 from options import read_options
 from planting import apply
@@ -47,13 +47,15 @@ def each_trial(defects: list[Defect], builds: Builds, jobs: int, work: Callable[
 
 
 def check_claims(defects: list[Defect], options: Namespace) -> bool:
-    kinds = list(CLAIM_KINDS) if options.named == "all" else [options.named]
+    kinds = QUICK_KINDS if options.named == "quick" else (options.named,)
     defects = [defect for defect in defects if any(kind in kinds for kind, _ in defect.claims)]
     if not defects:
         raise Refusal(f'no patch of these has a line "found by: {" or ".join(kinds)}"')
+    builds = Builds(False, options.no_build)
+    library = Library(builds.plain, options.out / "costs.json")
     missed = 0
-    for name, verdicts in each_trial(defects, Builds(False, options.no_build), options.jobs,
-                                     lambda trial: (trial.defect.name, list(claims.judge(trial, kinds)))):
+    for name, verdicts in each_trial(defects, builds, options.jobs,
+                                     lambda trial: (trial.defect.name, list(claims.judge(trial, library, kinds)))):
         missed += not all(is_true for is_true, _ in verdicts)
         for is_true, claim in verdicts:
             print(f"{name}: {'found' if is_true else 'NOT found'} by {claim}", flush=True)
@@ -111,7 +113,7 @@ def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str,
 
 
 def search_all(defects: list[Defect], options: Namespace) -> bool:
-    plan = Plan("never" if options.no_unit else "last" if options.record else "by cost", options.all or options.record,
+    plan = Plan("never" if options.no_unit else "last" if options.record else "by cost", options.all,
                 options.budget)
     builds = Builds(not options.no_unit, options.no_build)
     library = Library(builds.plain, options.out / "costs.json")
@@ -147,15 +149,16 @@ def run(options: Namespace) -> bool:
         return try_canary(options)
     if options.build and not options.defects:
         raise Refusal("--build needs the ID of a defect; --list shows them")
-    usual = every_name() if options.list or options.named else [row.defect for row in score.read_table(score.SCORE)]
-    defects = [read_defect(word) for word in dict.fromkeys(options.defects or usual)]
+    defects = [read_defect(word) for word in dict.fromkeys(options.defects or every_name())]
     if options.list:
         for defect in defects:
             print(f"{defect.name}: {defect.about}")
         return True
     if options.named:
         return check_claims(defects, options)
-    return build_programs(defects, options) if options.build else search_all(defects, options)
+    if options.build:
+        return build_programs(defects, options)
+    return search_all([defect for defect in defects if options.defects or defect.difficulty], options)
 
 
 def main() -> int:

@@ -1,11 +1,14 @@
 """Checks what the head of a patch says under "found by"."""
-from typing import Iterator
+from typing import Iterator, Sequence
 
 from defect import FOLDER, ROOT, Refusal
 from process import call
+from search import Library, Plan, first_round
 from trial import Run, Trial
 
 SEEDS = (1, 2)  # those of the ordinary tests
+# These depend on what a story asks for, so they are no substitute for a property in the stories of users.
+OF_THE_STORY = ("scenario-check", "liveness")
 
 
 def judge_scenarios(trial: Trial, stage: str, names: tuple[str, ...]) -> Iterator[tuple[bool, str]]:
@@ -26,12 +29,25 @@ def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bo
     return ended.code == 0, " ".join([kind, *items]) + ("" if ended.code == 0 else f"\n{ended.out}{ended.err}")
 
 
-def judge(trial: Trial, kinds: list[str]) -> Iterator[tuple[bool, str]]:
+def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
+    """In the first round of scenarios and random faults this property is violated, and no other."""
+    count = 0
+    for run in first_round(trial, library, Plan("never", True, float("inf"))):
+        properties = [cause for cause in trial.notice(run) if cause not in OF_THE_STORY and not cause.startswith("(")]
+        if properties not in ([], [wanted]):
+            return False, f"{wanted} only: {run.name} with seed {run.seed} violates {' '.join(properties)}"
+        count += len(properties)
+    return count > 0, f"{wanted} only, in {count} of {trial.count} runs"
+
+
+def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tuple[bool, str]]:
     """For each claim of these kinds: whether it is true, and what it is."""
     for kind, names in trial.defect.claims:
         if kind not in kinds:
             continue
-        if kind in ("conform", "listen"):
+        if kind == "only":
+            yield judge_only(trial, library, names[0])
+        elif kind in ("conform", "listen"):
             yield judge_real_node(trial, kind, names)
         else:
             yield from judge_scenarios(trial, "library" if kind == "scenario" else kind, names)

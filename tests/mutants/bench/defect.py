@@ -6,7 +6,8 @@ from typing import Optional
 
 FOLDER = Path(__file__).resolve().parents[1]
 ROOT = FOLDER.parents[1]
-CLAIM_KINDS = ("scenario", "sanitized", "conform", "listen")
+QUICK_KINDS = ("scenario", "sanitized", "conform", "listen")
+CLAIM_KINDS = (*QUICK_KINDS, "only")
 
 
 class Refusal(Exception):

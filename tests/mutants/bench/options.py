@@ -11,7 +11,7 @@ Plants defects, one at a time, and looks whether the tests notice them:
 
   sh tests/mutants/run.sh hmac-replay-accepted
 
-ID names a patch in tests/mutants; without any, those of tests/mutants/score.tsv are taken. A
+ID names a patch in tests/mutants; without any, all that have a difficulty are taken. A
 defect of your own is a file that `git diff` wrote; take the change back before you try it.
 Unit tests, the scenario library, random faults and the library under sanitizers run in the order
 of their cost until one fails. The same command goes on where it was interrupted.
@@ -27,16 +27,18 @@ of their cost until one fails. The same command goes on where it was interrupted
 instead:
   --list         lists the patches
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
-                 without IDs all patches. KIND: scenario, sanitized, conform or listen
+                 without IDs all patches. KIND: scenario, sanitized, conform, listen; or only,
+                 which takes half a minute for each patch and runs only when it is asked for
   --build        prints the path of a program with the defect, to run by hand; --sanitize with
                  sanitizers
   --canary       tries one defect that is known to be found within a minute, chosen by the hash
                  of the sources
-  --record       searches as with --all, but with unit tests last, and writes the results into
-                 tests/mutants/score.tsv
+  --record       searches with unit tests last, and writes the results into tests/mutants/score.tsv
 
 exit codes: 0 each defect was found; 1 one was not; 2 the command or a patch is wrong;
 130 interrupted
+
+docs/defects.md tells the order of the runs, and how a patch is written.
 """
 
 
@@ -63,6 +65,6 @@ def read_options(words: list[str]) -> argparse.Namespace:
     modes = parser.add_mutually_exclusive_group()
     for flag in ("--list", "--build", "--canary", "--record"):
         modes.add_argument(flag, action="store_true")
-    modes.add_argument("--named", choices=("all", *CLAIM_KINDS))
+    modes.add_argument("--named", choices=("quick", *CLAIM_KINDS))
     # An ID behind a bare --named is not its value.
-    return parser.parse_intermixed_args(["--named=all" if word == "--named" else word for word in words])
+    return parser.parse_intermixed_args(["--named=quick" if word == "--named" else word for word in words])

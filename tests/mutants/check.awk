@@ -1,0 +1,92 @@
+# For check.sh: compares the heads of the patches, which come last, with the files before them.
+
+function unquoted(word) {
+    gsub(/`/, "", word)
+    return word
+}
+
+function judge_head() {
+    if (patch != "" && !(defect && (by || difficulty) && by == told && is_known)) {
+        print patch ": its head is not defect, invariant (docs/invariants.md, or a section of wire.md), difficulty or found by"
+    }
+    if (patch != "" && difficulty != scored[id]) {
+        print patch ": score.tsv has another difficulty, or no row: sh tests/mutants/run.sh --record " id
+    }
+    delete scored[id]
+}
+
+FILENAME == "docs/invariants.md" {
+    if (/^\| `/) { properties[unquoted($2)] = 1 }
+    next
+}
+FILENAME == "docs/defects.md" {
+    if (/^\| `/) { explained[unquoted($2)] = 1 }
+    if (/^\| `[a-z-]+` \| `[a-z0-9-]+` \|/) { promised[unquoted($2) " " unquoted($4)] = 1 }
+    next
+}
+FILENAME == "docs/testing.md" { manual[$0] = 1; next }
+FILENAME ~ /^sim\/conform/ {
+    if (match($0, /\.name = "[^"]+"/)) {
+        needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 9, RLENGTH - 10)] = 1
+    }
+    next
+}
+# An older release is the planted defect of a scenario that says what that release breaks.
+FILENAME ~ /^scenarios/ {
+    item = "scenario " substr(FILENAME, 11, length(FILENAME) - 14)
+    if (FNR == 1) { needed[item] = 1 }
+    if (!/^ *--/ && /(breaks|violates) = /) { named[item] = 1 }
+    next
+}
+FILENAME ~ /score.tsv$/ {
+    if (FNR > 1 && $2 != "-") {
+        scored[$1] = $2
+        planted[$2]++
+        ends[$2, $3]++
+    }
+    next
+}
+
+FNR == 1 {
+    judge_head()
+    patch = FILENAME
+    id = substr(patch, 15, length(patch) - 20)
+    defect = told = by = is_known = is_code = 0
+    difficulty = ""
+}
+/^--- / { is_code = 1 }
+is_code { next }
+/^defect: ./ { defect = 1 }
+/^invariant: / { is_known = $2 in properties || /: wire\.md [1-9][.0-9]*$/ }
+/^difficulty: [1-4]$/ { difficulty = $2 }
+/^found by: / { told++ }
+/^found by: only [a-z-]+$/ {
+    by++
+    delete promised[$4 " " id]
+}
+/^found by: (conform|listen|scenario|sanitized) ./ {
+    by++
+    for (at = 4; at <= NF; at++) {
+        item = ($3 == "sanitized" ? "scenario" : $3) " " $at
+        if (!(item in needed)) { print patch ": there is no " item }
+        named[item] = 1
+    }
+}
+
+END {
+    judge_head()
+    for (item in needed) {
+        if (!(item in named)) { print "no patch is found by " item ": plant the defect that it describes" }
+    }
+    for (id in scored) { print "score.tsv has a row for " id ", which is no patch" }
+    for (name in properties) {
+        if (!(name in explained)) { print "docs/defects.md has no row for the property " name }
+    }
+    for (pair in promised) { print "docs/defects.md pairs " pair ", and the patch does not say \"found by: only\"" }
+    for (level in planted) {
+        found = planted[level] - ends[level, "unit"] - ends[level, "survived"]
+        line = sprintf("| %d | %d | %d (%d %%) | %d | %d |", level, planted[level], found, 100 * found / planted[level],
+            ends[level, "unit"], ends[level, "survived"])
+        if (!(line in manual)) { print "docs/testing.md lacks this row of the score: " line }
+    }
+}
