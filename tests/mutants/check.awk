@@ -16,7 +16,7 @@ function judge_head() {
 }
 
 FILENAME == "docs/invariants.md" {
-    if (/^\| `/) { properties[unquoted($2)] = 1 }
+    if (/^\| `[a-z-]+` \|/) { properties[unquoted($2)] = 1 }
     next
 }
 FILENAME == "docs/defects.md" {
