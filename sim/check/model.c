@@ -243,6 +243,7 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
     struct model *model = step->model;
     struct rp_file_payload payload;
     if (!model_read(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
+        !model_read_times(model, bytes, &payload.file.record) ||
         model_flaw(model->rules, &payload.file.record) != NULL) {
         return false;
     }

@@ -124,6 +124,11 @@ uint64_t model_hash(struct rp_view text);
 struct rp_file_record model_record_of(const struct rp_file_entry *entry);
 struct model_version model_version_of(const struct rp_file_record *file);
 
+/* ---- Times (model_times.c) -------------------------------------------------------------------- */
+
+/* Sets the times of a file to what the payload of its registration says. False: that is malformed. */
+bool model_read_times(struct model *model, struct rp_view payload, struct rp_file_record *file);
+
 /* ---- Nodes (model_nodes.c) -------------------------------------------------------------------- */
 
 /* A command about nodes or roles. False: it is refused. */

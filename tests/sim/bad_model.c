@@ -83,6 +83,16 @@ static void field_lost(struct sim_world *world)
              REGISTER_A);
 }
 
+/* The same moment on the clock of another zone. */
+static void zone_lost(struct sim_world *world)
+{
+    struct command west = {RP_CMD_REGISTER_FILE,
+                           FILE_AT("db/a", ",\"created_at\":\"2026-04-11T11:00:00-05:00\"") "}"};
+    apply(world, WRITER, west);
+    ck_assert_uint_eq(fake_violations(world, SIM_PROPERTY_COUNT), 0);
+    apply_as(world, WRITER, west, REGISTER_A);
+}
+
 static void merge_not_noted(struct sim_world *world)
 {
     apply(world, READER, REGISTER_A);
@@ -147,6 +157,7 @@ const struct bad_story bad_of_model[] = {
     {"valid command refused", SIM_PROP_MANIFEST_AGREEMENT, valid_command_refused},
     {"refused by a later node", SIM_PROP_MANIFEST_AGREEMENT, refused_by_a_later_node},
     {"field lost", SIM_PROP_MANIFEST_AGREEMENT, field_lost},
+    {"zone lost", SIM_PROP_MANIFEST_AGREEMENT, zone_lost},
     {"merge not noted", SIM_PROP_MANIFEST_AGREEMENT, merge_not_noted},
     {"role not given", SIM_PROP_MANIFEST_AGREEMENT, role_not_given},
     {"rewrite not told", SIM_PROP_CALLBACK_ORDER, rewrite_not_told},

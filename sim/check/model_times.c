@@ -1,0 +1,104 @@
+/* Which moments the times of a registration stand for (wire.md 4.6). The nodes' reader has found them well formed; what
+ * they mean is worked out here once more, without their calendar. */
+#include "sim/check/model.h"
+
+#define DAYS_BEFORE_1970 719528 /* since 0000-01-01 */
+
+struct time_texts {
+    struct rp_view partition_time, created_at;
+};
+
+struct time_payload {
+    struct time_texts file;
+};
+
+static const struct rp_json_field TEXT_FIELDS[] = {
+    {RP_JSON_FIELD(struct time_texts, partition_time, "partition_time", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct time_texts, created_at, "created_at", RP_JSON_TEXT)},
+};
+static const struct rp_json_shape TEXTS_SHAPE = RP_JSON_SHAPE(struct time_texts, TEXT_FIELDS);
+
+static const struct rp_json_field PAYLOAD_FIELDS[] = {
+    {RP_JSON_FIELD(struct time_payload, file, "file", RP_JSON_OBJECT), .shape = &TEXTS_SHAPE},
+};
+static const struct rp_json_shape PAYLOAD_SHAPE =
+    RP_JSON_SHAPE(struct time_payload, PAYLOAD_FIELDS);
+
+struct reader {
+    struct rp_view text;
+    size_t at;
+    uint8_t mark; /* the byte behind the last number; 0: the text ends there */
+};
+
+/* Moves on by a byte. False: it was no digit, but a mark. */
+static bool take_digit(struct reader *reader, int32_t *digit_out)
+{
+    reader->mark = reader->at < reader->text.length_bytes ? reader->text.bytes[reader->at++] : 0;
+    *digit_out = reader->mark - '0';
+    return *digit_out >= 0 && *digit_out <= 9;
+}
+
+static int32_t take_number(struct reader *reader)
+{
+    int32_t number = 0;
+    for (int32_t digit = 0; take_digit(reader, &digit);) {
+        number = (number * 10 + digit) % 10000;
+    }
+    return number;
+}
+
+static int32_t take_nanoseconds(struct reader *reader)
+{
+    int32_t nsec = 0;
+    for (int32_t digit = 0, worth = 100000000; take_digit(reader, &digit); worth /= 10) {
+        nsec += digit * worth;
+    }
+    return nsec;
+}
+
+/* Counted from 1970. */
+static int64_t take_days(struct reader *reader)
+{
+    static const int32_t DAYS_BEFORE[] = {0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334};
+    const int32_t year = take_number(reader);
+    const int32_t month = take_number(reader);
+    const int32_t day = take_number(reader);
+    const int32_t februaries = month > 2 ? year + 1 : year;
+    const int32_t leap_days =
+        (februaries + 3) / 4 - (februaries + 99) / 100 + (februaries + 399) / 400;
+    return year * 365 + leap_days + DAYS_BEFORE[(month + 11) % 12] + day - 1 - DAYS_BEFORE_1970;
+}
+
+/* Hours and minutes, in seconds. */
+static int32_t take_clock(struct reader *reader)
+{
+    const int32_t hours = take_number(reader);
+    return (hours * 60 + take_number(reader)) * 60;
+}
+
+/* A time that was left out stays as it is. */
+static void read_time(struct rp_view text, struct rp_wall_time *time)
+{
+    if (text.length_bytes == 0) {
+        return;
+    }
+    struct reader reader = {.text = text};
+    int64_t local_s = take_days(&reader) * 86400;
+    local_s += take_clock(&reader);
+    local_s += take_number(&reader);
+    time->nsec = reader.mark == '.' || reader.mark == ',' ? take_nanoseconds(&reader) : 0;
+    const int32_t sign = reader.mark == '-' ? -1 : 1;
+    time->offset_s = sign * take_clock(&reader); /* nothing follows a Z */
+    time->unix_s = local_s - time->offset_s;
+}
+
+bool model_read_times(struct model *model, struct rp_view payload, struct rp_file_record *file)
+{
+    struct time_payload times;
+    if (!model_read(model, &PAYLOAD_SHAPE, payload, &times)) {
+        return false;
+    }
+    read_time(times.file.partition_time, &file->partition_time);
+    read_time(times.file.created_at, &file->created_at);
+    return true;
+}
