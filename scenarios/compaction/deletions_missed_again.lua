@@ -1,0 +1,31 @@
+-- A reader installs three snapshots in one life. Each time its disk has copies of deleted files that its former manifest
+-- did not name either, so only a listing finds them. They lie on both of its pages, and the third time the disk cannot be
+-- listed for a while.
+return {
+  name = "compaction-deletions-missed-again",
+  about = "After each snapshot a node removes the copies of deleted files, among many files and in spite of disk errors.",
+  cluster = { writers = 1, readers = 2, files = { count = 1100, bytes = 100 } },
+  closing = "short",
+
+  run = function(c)
+    local reader, files, deleted = c:node("reader-2"), c:manifest(), {}
+    for place, row in ipairs{ 1, 1000, 1001, #files } do
+      deleted[place] = files[row].path
+      c:delete(deleted[place])
+    end
+    c:sleep("5s")
+    for round = 1, 3 do
+      c.net:isolate(reader)
+      for _, path in ipairs(deleted) do reader:put(path, 100) end
+      c:flush{ files = 3, measurement = "mem" }
+      c:sleep("5s")
+      c:truncate_log()
+      reader:disk{ list_error = round == 3 and 1 }
+      c.net:heal()
+      c:sleep("20s")
+      reader:disk{}
+      c:sleep("5s")
+      c:check(#reader:files() == #c:manifest(), "deleted files are left in round " .. round)
+    end
+  end,
+}

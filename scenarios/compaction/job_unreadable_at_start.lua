@@ -1,0 +1,28 @@
+-- A compactor dies while its output waits for a second copy. When it is back, its disk can at first not be listed, and then
+-- not be read. It must not conclude that it has no job: it would take the output back, or never finish it.
+return {
+  name = "compaction-job-unreadable-at-start",
+  about = "A restarted compactor finishes its merge though its disk fails while it looks for completion files.",
+  cluster = { writers = 1, readers = 1, compactors = 1 },
+  closing = "short",
+
+  run = function(c)
+    local compactor = c:node("compactor-1")
+    for _, fault in ipairs{ "list_error", "read_error" } do
+      c:flush{ files = 3, bytes = "100KiB" }
+      c:settle("1m")
+      local count = #c:manifest()
+      c.net:link(compactor, "all", { bandwidth = "1Mbit/s" })
+      c:go(function() c:compact{ inputs = count } end)
+      c:sleep("1s")
+      compactor:kill{ host = false }
+      c.net:heal()
+      c:check(#c:manifest() == count, "the merge is in force already: nothing is shown")
+      compactor:disk{ [fault] = 1 }
+      compactor:start()
+      c:sleep("10s")
+      compactor:disk{}
+      c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is finished after a " .. fault)
+    end
+  end,
+}

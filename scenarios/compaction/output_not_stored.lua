@@ -1,0 +1,30 @@
+-- A compactor's disk has room for the completion file, and not for the output: the job is given up. The next output is
+-- stored, loses an input, and cannot be removed for a while. Nothing of either stays, and the third attempt succeeds.
+return {
+  name = "compaction-output-not-stored",
+  about = "A compaction whose output cannot be stored, or later not be removed, leaves nothing behind.",
+  cluster = { writers = 1, readers = 1, compactors = 1 },
+  closing = "short",
+
+  run = function(c)
+    local compactor = c:node("compactor-1")
+    local paths = c:flush{ files = 4, bytes = "100KiB" }
+    c:settle("1m")
+    compactor:disk{ free = "50KiB" }
+    c:check(c:compact{ inputs = 4, timeout = "1m" } == nil, "an output was stored without room")
+    compactor:disk{}
+    c:settle("1m")
+
+    c.net:link(compactor, "all", { bandwidth = "1Mbit/s" })
+    c:go(function() c:compact{ inputs = 4 } end)
+    c:sleep("1s")
+    compactor:disk{ write_error = 1 }
+    c:delete(paths[1])
+    c:sleep("20s")
+    compactor:disk{}
+    c.net:heal()
+    c:settle("1m")
+    c:check(#compactor:files() == 3, "the compactor has " .. #compactor:files() .. " files instead of 3")
+    c:check(c:compact{ inputs = 3 } ~= nil, "what is left cannot be compacted")
+  end,
+}

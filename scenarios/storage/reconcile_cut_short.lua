@@ -1,0 +1,43 @@
+-- Runs end before their work is done: the disk hangs in the listing, a peer is slow to answer, the node is stopped. Each
+-- says why and deletes nothing, and none stands in the way of the next. While one is under way, no second one begins.
+local reconcile = require("_reconcile")
+
+reconcile.cluster.config["reconciliation.per_prefix_timeout_seconds"] = 1
+reconcile.cluster.config["reconciliation.max_run_duration_seconds"] = 2
+
+local function check_end(c, node, reason)
+  local run = c:reconcile(node, { act = true })
+  c:check(run.reason == reason and run.deleted == 0, ("%s with %d deleted, not %s"):format(run.reason, run.deleted, reason))
+end
+
+return {
+  name = "storage-reconcile-cut-short",
+  about = "A run of reconciliation ends at its time limits or at a stop, and the next one does its work.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-2")
+    reconcile.orphans(c, writer)
+    c:sleep("3m")
+    writer:disk{ stuck = "1500ms" }
+    check_end(c, writer, "list_timeout")
+    c:sleep("5s")
+
+    c.net:link(writer, "reader-1", { latency = "700ms" })
+    c:at(c:now() + 1, function() check_end(c, writer, "running") end)
+    check_end(c, writer, "run_timeout")
+    c.net:heal()
+    c:sleep("5s")
+    c:check(c:reconcile(writer, { act = true }).deleted == 2, "a run that was cut short hinders the next")
+
+    reconcile.orphans(c, writer)
+    c:sleep("3m")
+    c.net:link(writer, "reader-1", { latency = "300ms" })
+    c:at(c:now() + 0.1, function() writer:stop{} end)
+    check_end(c, writer, "cancelled")
+    c.net:heal()
+    c:wait(function() return not writer:up() end, "1m", "the writer stops")
+    writer:start()
+  end,
+}

@@ -1,0 +1,26 @@
+-- A writer's orphans are ripe and its disk can be listed, but it fails when it is asked for one file, and when it is to
+-- remove one. An error is no proof that a file is gone, and no removal. Both orphans go once the disk is well again.
+local reconcile = require("_reconcile")
+
+return {
+  name = "storage-reconcile-disk-errors",
+  about = "Reconciliation keeps an entry whose file it cannot look for, and counts a failed removal as an error.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-2")
+    reconcile.orphans(c, writer)
+    c:sleep("3m")
+    writer:disk{ stat_error = 1, write_error = 1 }
+    local ill = c:reconcile(writer, { act = true })
+    c:check(ill.deleted_manifest == 0, "an entry went though its file could not be looked for")
+    c:check(ill.deleted_storage == 0, "a removal that failed counts as done")
+    c:check(ill.errors == 2, "the report has " .. ill.errors .. " errors instead of 2")
+    writer:disk{ list_error = 1 }
+    c:reconcile(writer, { act = true })
+    writer:disk{}
+    local well = c:reconcile(writer, { act = true })
+    c:check(well.deleted == 2 and well.errors == 0, "the errors have outlasted their cause")
+  end,
+}

@@ -1,0 +1,40 @@
+-- Manifest and disk are read in pages of 1,000 names. Orphans lie at both ends and on both sides of a page's border, more
+-- of them than fit into one command or are looked at together. Copies of deleted files also lie in databases of which the
+-- manifest has nothing left, before and behind the one that it has.
+local reconcile = require("_reconcile")
+
+local cluster = reconcile.cluster
+cluster.writers, cluster.files = 1, { count = 1100, bytes = 100 }
+cluster.config["reconciliation.batch_size"] = 3
+cluster.config["reconciliation.recheck_concurrency"] = 2
+
+local LOST, DELETED = { 1, 2, 999, 1001, 1002, 1003, 1099 }, { 3, 1050, 1100 }
+
+return {
+  name = "storage-reconcile-many-files",
+  about = "Reconciliation finds exactly the orphans among more files than a page holds, and in several databases.",
+  cluster = cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer, files, copies = c:node("writer-1"), c:manifest(), {}
+    for _, row in ipairs(DELETED) do copies[#copies + 1] = files[row].path end
+    for _, database in ipairs{ "a", "d", "db-old", "db0", "z" } do
+      copies[#copies + 1] = writer:flush{ database = database }[1]
+    end
+    for _, path in ipairs(copies) do c:delete(path) end
+    c:sleep("5s")
+    for _, path in ipairs(copies) do writer:put(path, 100) end
+    for _, row in ipairs(LOST) do
+      for _, node in ipairs(c:nodes{}) do node:remove(files[row].path) end
+    end
+
+    local first = c:reconcile(writer, { act = true })
+    c:check(first.orphan_manifest == #LOST, first.orphan_manifest .. " entries are taken for orphans")
+    c:sleep("3m")
+    local second = c:reconcile(writer, { act = true })
+    c:check(second.deleted_manifest == #LOST, second.deleted_manifest .. " entries were deleted")
+    c:check(second.deleted_storage == #copies, second.deleted_storage .. " files were removed")
+    c:check(#writer:files() == #c:manifest() and writer:holds_all(), "disk and manifest still differ")
+  end,
+}

@@ -1,0 +1,30 @@
+-- Nobody asks for a run: the schedule has one every five minutes. The first one sees the orphans and the second deletes
+-- them, and so it goes on with later ones. A writer that is configured to report only does not delete on schedule either.
+local reconcile = require("_reconcile")
+
+reconcile.cluster.config["reconciliation.schedule"] = "*/5 * * * *"
+reconcile.cluster.configs = { ["writer-1"] = { ["reconciliation.manifest_only_dry_run"] = true } }
+
+return {
+  name = "storage-reconcile-on-schedule",
+  about = "Reconciliation runs again and again by its schedule, and deletes only where it is configured to.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local acting, reporting = c:node("writer-2"), c:node("writer-1")
+    local deleted = acting:flush{}[1]
+    c:delete(deleted)
+    c:sleep("5s")
+    reporting:put(deleted, "1KiB")
+    for round = 1, 2 do
+      acting:put(deleted, "1KiB")
+      c:sleep("5m")
+      c:check(#acting:files() == 1, "the orphan went with the first run that saw it, in round " .. round)
+      c:sleep("5m")
+      c:check(#acting:files() == 0, "the orphan has outlasted two runs, in round " .. round)
+    end
+    c:check(#reporting:files() == 1, "a dry run has removed a file")
+    reporting:remove(deleted)
+  end,
+}

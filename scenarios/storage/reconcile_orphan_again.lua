@@ -1,0 +1,44 @@
+-- A name is an orphan more than once in a life. An entry gets a new version, which is lost too; a deleted file is copied
+-- back a second time, with the same size. Later a file that was missing is found, and lost once more. Each time the grace
+-- begins anew: what was seen of the former orphan says nothing of this one.
+local reconcile = require("_reconcile")
+
+local function lose(c, path)
+  for _, node in ipairs(c:nodes{}) do node:remove(path) end
+end
+
+local function check_grace(c, writer, count)
+  local early = c:reconcile(writer, { act = true })
+  c:check(early.young == count and early.deleted == 0, "an orphan has the age of an earlier one")
+  c:sleep("3m")
+  c:check(c:reconcile(writer, { act = true }).deleted == count, "an orphan has outlasted its own grace")
+end
+
+return {
+  name = "storage-reconcile-orphan-again",
+  about = "The grace of an orphan begins anew with each version, and after a run that found it to be none.",
+  cluster = reconcile.cluster,
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-2")
+    local lost, deleted = reconcile.orphans(c, writer)
+    c:sleep("3m")
+    writer:flush{ path = lost }
+    c:sleep("5s")
+    lose(c, lost)
+    writer:remove(deleted)
+    writer:put(deleted, "1KiB")
+    check_grace(c, writer, 2)
+
+    local path = writer:flush{}[1]
+    c:settle("1m")
+    writer:remove(path)
+    c:check(c:reconcile(writer).orphan_manifest == 1, "the file was not missed")
+    c:settle("1m")
+    c:sleep("3m")
+    c:check(c:reconcile(writer).orphan_manifest == 0, "the file has not come back")
+    lose(c, path)
+    check_grace(c, writer, 1)
+  end,
+}
