@@ -201,6 +201,7 @@ static void on_published(void *owner, int error)
         return;
     }
     note_presence(flush);
+    node_flush_note_stored(flush->node, flush->request->path);
     node_delete_replaced(flush->node, flush->request->path);
     struct rp_observation seen = {
         .kind = RP_SEE_PUBLISHED,

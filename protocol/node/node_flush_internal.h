@@ -43,6 +43,8 @@ bool node_flush_is_registered_later(const struct rp_node *node);
 /* Would the next life not know what to do with this flush? Then its note is written first. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
+/* A flush has put a new version under `path`. */
+void node_flush_note_stored(struct rp_node *node, struct rp_view path);
 /* This version needs no note any more. */
 void node_flush_note_over(struct rp_node *node, const struct rp_file_record *record);
 

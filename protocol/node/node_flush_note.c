@@ -23,6 +23,7 @@
 struct noted_flush {
     struct noted_flush *next;
     bool is_over; /* nobody needs it any more */
+    bool is_own;  /* of a flush of this life, whose file may still be to come */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
 };
 
@@ -43,6 +44,7 @@ struct node_flush_notes {
     struct rp_arena arena; /* of `left` */
     struct rp_flush_note left;
     const struct rp_file_entry *checked; /* owned reference */
+    bool is_written_over;                /* a flush has replaced `checked` since its check began */
     struct node_check check;
 };
 
@@ -73,21 +75,30 @@ static struct noted_flush *find_noted(struct node_flush_notes *notes,
     return noted;
 }
 
-/* Out of memory: the next life removes it. */
-void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
+/* NULL: out of memory, and the next life removes the note. */
+static struct noted_flush *open_noted(struct node_flush_notes *notes,
+                                      const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
-    struct node_flush_notes *notes = node->flushes->notes;
     struct noted_flush *noted = find_noted(notes, name);
     if (noted == NULL) {
-        noted = rp_allocate_zeroed(node->ports.alloc, sizeof *noted);
+        noted = rp_allocate_zeroed(notes->node->ports.alloc, sizeof *noted);
         if (noted == NULL) {
-            return;
+            return NULL;
         }
         memcpy(noted->name, name, sizeof noted->name);
         noted->next = notes->noted;
         notes->noted = noted;
     }
-    noted->is_over = false;
+    return noted;
+}
+
+void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct noted_flush *noted = open_noted(node->flushes->notes, name);
+    if (noted != NULL) {
+        noted->is_over = false;
+        noted->is_own = true;
+    }
 }
 
 static void forget_noted(struct node_flush_notes *notes, struct noted_flush *noted)
@@ -187,12 +198,12 @@ static void note_failed(struct node_flush_notes *notes)
     }
 }
 
-/* The one at the cursor. */
+/* The one at the cursor. The end of a note of this life is told by the registrar. */
 static void drop_note(struct node_flush_notes *notes)
 {
     struct noted_flush *noted =
         find_noted(notes, (const char *)rp_buffer_view(&notes->cursor).bytes);
-    if (noted != NULL) {
+    if (noted != NULL && !noted->is_own) {
         noted->is_over = true;
         tidy(notes);
     }
@@ -218,6 +229,16 @@ static void recover(struct node_flush_notes *notes)
     }
 }
 
+/* A check would read on in the file that it has opened, and find the former version there. */
+void node_flush_note_stored(struct rp_node *node, struct rp_view path)
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    if (notes->checked != NULL && rp_view_equal(notes->checked->path, path)) {
+        notes->is_written_over = true;
+        node_check_cancel(&notes->check);
+    }
+}
+
 /* What was written over since, or never got its name, is nowhere any more. */
 static void on_checked(void *owner, bool is_present)
 {
@@ -227,7 +248,7 @@ static void on_checked(void *owner, bool is_present)
     if (notes->node->phase != NODE_RUNNING) {
         return;
     }
-    if (!is_present && notes->check.has_failed) {
+    if (!is_present && notes->check.has_failed && !notes->is_written_over) {
         note_failed(notes);
         return;
     }
@@ -254,6 +275,7 @@ static int begin_check(struct node_flush_notes *notes)
         error = rp_file_entry_new(node->ports.alloc, &record, 0, &notes->checked);
     }
     if (error == 0) {
+        notes->is_written_over = false;
         node_check_begin(&notes->check, notes->checked);
     }
     return error;
@@ -294,7 +316,7 @@ static void on_note_listed(void *owner, int error)
     } else if (name.length_bytes != RP_FLUSH_NOTE_NAME_BYTES) {
         read_next_note(notes); /* somebody else's */
     } else {
-        node_flush_noted(notes->node, (const char *)name.bytes);
+        (void)open_noted(notes, (const char *)name.bytes);
         node_note_read(&notes->note, rp_buffer_view(&notes->cursor), on_flush_note);
     }
 }
