@@ -390,6 +390,11 @@ static int take_recovered(struct rp_registrar *registrar, const struct rp_regist
     return 0;
 }
 
+static void widen_window(struct rp_registrar *registrar)
+{
+    registrar->window += registrar->window < WINDOW_MAX ? 1 : 0;
+}
+
 static void take_answer_for(struct rp_registrar *registrar, const struct rp_registrar_event *event,
                             struct item *item)
 {
@@ -398,7 +403,7 @@ static void take_answer_for(struct rp_registrar *registrar, const struct rp_regi
             finish(registrar, item, RP_REGISTER_DONE);
             return;
         }
-        registrar->window += registrar->window < WINDOW_MAX ? 1 : 0;
+        widen_window(registrar);
         wait_until(registrar, item, ANSWERED, registrar->now_ns + RP_PROPOSE_TIMEOUT_NS);
         return;
     }
@@ -433,7 +438,10 @@ static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry
          item = older) {
         older = older_than(item);
         if (rp_file_entry_is_of(entry, &item->file)) {
-            registrar->quiet_ns = 0; /* somebody leads */
+            registrar->quiet_ns = 0;       /* somebody leads */
+            if (item->state == PROPOSED) { /* a leader sees its own before it gets the answer */
+                widen_window(registrar);
+            }
             finish(registrar, item, RP_REGISTER_DONE);
         }
     }

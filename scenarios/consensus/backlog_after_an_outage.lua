@@ -1,0 +1,22 @@
+-- While nobody leads, a writer proposes one registration at a time, and lets the others wait. With a leader it must return
+-- to many at once: one for each round trip would take a long line minutes to work off what has piled up.
+return {
+  name = "consensus-backlog-after-an-outage",
+  about = "Files that were flushed without a leader are registered many at a time once there is one.",
+  params = { files = 300 },
+  cluster = { writers = 1, readers = 2 },
+  network = { latency = "50ms" },
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-1")
+    for _, reader in ipairs(c:readers()) do reader:kill{} end
+    c:sleep("10s")
+    writer:flush{ files = c.params.files, bytes = 100 }
+    c:sleep("30s")
+    c:readers()[1]:start()
+    c:transfer_leader(writer) -- a follower forwards one command at a time
+    c:sleep("5s")
+    c:check(#c:manifest() == c.params.files, "only " .. #c:manifest() .. " files are registered after 5 s")
+  end,
+}
