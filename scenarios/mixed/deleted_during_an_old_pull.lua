@@ -1,0 +1,22 @@
+-- `arc-26.09` does not end a pull when its file is deleted. The deletion takes the part file away, so the attempt fails
+-- behind its last byte. Before the next one the node looks at the manifest: else it would ask all peers in vain, and
+-- report a failure where nothing is missing.
+return {
+  name = "mixed-deleted-during-an-old-pull",
+  about = "A node of `arc-26.09` gives up the pull of a deleted file before the next attempt, and counts no failure.",
+  cluster = { writers = 1, readers = 1, release = "arc-26.09" },
+  network = { bandwidth = "100KiB/s" },
+  closing = "short",
+  expect = { accept = { "arc-26.09" } },
+
+  run = function(c)
+    local reader = c:node("reader-1")
+    local path = c:flush{ bytes = "1MiB" }[1]
+    c:sleep("2s")
+    c:delete(path)
+    c:sleep("30s")
+    c:check(reader:stats().body_bytes == 1024 * 1024, "the pull was cut short: nothing is shown")
+    c:check(#reader:files() == 0, "the deleted file stays")
+    c:check(reader:stats().failed == 0, "the pull counts as failed")
+  end,
+}

@@ -1,0 +1,30 @@
+-- A writer begins with many notes of unregistered files, without a leader, on a disk that fails now and then. Each failure
+-- makes it read the notes from the first. What it has queued already must not be queued once more each time: the
+-- registrar would be full in minutes, and new files refused.
+return {
+  name = "storage-notes-read-again-and-again",
+  about = "Notes that are read many times take one place each in the queue of registrations.",
+  params = { files = 150 },
+  cluster = function(p) return { writers = 2, readers = 1, files = { count = p.files, bytes = 100 } } end,
+  closing = "short",
+
+  run = function(c)
+    local writer, newest = c:node("writer-2"), {}
+    c.net:isolate(writer)
+    for _, file in ipairs(c:manifest()) do
+      writer:rewrite(file.path)
+      newest[file.path] = writer:sha256(file.path)
+    end
+    writer:kill{ host = true }
+    writer:disk{ stat_error = 0.1 }
+    writer:start()
+    c:sleep("3m")
+    writer:disk{}
+    c:check(#writer:flush{ bytes = 100 } == 1, "a new file is refused")
+    c.net:heal()
+    c:settle("2m")
+    for path, sha256 in pairs(newest) do
+      c:check(c:node("reader-1"):sha256(path) == sha256, "the rewrite of " .. path .. " is lost")
+    end
+  end,
+}

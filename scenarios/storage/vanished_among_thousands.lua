@@ -1,0 +1,38 @@
+-- The names on a disk are compared with the manifest in pages of 1000, and the pages of the two need not end at the same
+-- name: files that are gone make the listing reach further, those that nobody registered less far. More files may be gone
+-- than the queue takes, and a listing may fail. None of this may end the comparison, or those that follow.
+return {
+  name = "storage-vanished-among-thousands",
+  about = "Files that vanish from a running node are pulled again wherever they stand in a manifest of several pages.",
+  params = { files = 2100 },
+  cluster = function(p)
+    return { writers = 1, readers = 1, files = { count = p.files, bytes = 100 },
+      config = { replication_queue_size = 8, health_check_interval = "60s" } }
+  end,
+  closing = "short",
+  limit = "2h",
+
+  run = function(c)
+    local reader, files = c:node("reader-1"), c:manifest()
+    local function vanish(rows, when)
+      for _, row in ipairs(rows) do reader:remove(files[row].path) end
+      c:sleep("5m")
+      c:check(reader:holds_all(), "files are still missing " .. when)
+    end
+
+    vanish({ 1001, 2000, 2001, #files }, "behind the first page")
+    vanish({ 1, 1000, 1001, 1002 }, "at the end of a page")
+
+    local many = {}
+    for row = 950, 1050 do many[#many + 1] = row end
+    vanish(many, "when more are gone than the queue takes")
+
+    for row = 1, 10 do reader:put(files[row].path .. ".bak", 100) end
+    vanish({ 992, 1000, 1995, #files }, "beside files that nobody registered")
+
+    reader:disk{ list_error = 1 }
+    c:sleep("5m")
+    reader:disk{}
+    vanish({ 1, #files }, "after a listing has failed")
+  end,
+}
