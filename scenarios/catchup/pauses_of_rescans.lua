@@ -1,6 +1,6 @@
--- The only holder of a file cannot read it for a long time, and nothing tells the reader when that is over. So it walks the
--- manifest again and again, each time to its end: after a minute, then ever more seldom, and at least every four minutes.
--- Once it has all files the walks end, and the next trouble begins with a short pause.
+-- The only holder of a file cannot read it for a long time, and nothing tells the reader when that is over. So it walks
+-- the manifest again and again, each time to its end: after a minute, then ever more seldom, and at least every four
+-- minutes. Once it has all files the walks end, and the next trouble begins with a short pause.
 local PAUSES_S = { 60, 120, 240, 240 }
 
 return {

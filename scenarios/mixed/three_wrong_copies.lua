@@ -1,6 +1,6 @@
--- `arc-26.09` asks the next peer after a wrong checksum, and gives an attempt up at the third. It begins each attempt with
--- the origin. Here all of the origin's files are damaged, and a reader has them intact: a count of wrong copies that went
--- on from file to file would soon end every attempt at the origin.
+-- `arc-26.09` asks the next peer after a wrong checksum, and gives an attempt up at the third. It begins each attempt
+-- with the origin. Here all of the origin's files are damaged, and a reader has them intact: a count of wrong copies
+-- that went on from file to file would soon end every attempt at the origin.
 return {
   name = "mixed-three-wrong-copies",
   about = "A node of `arc-26.09` gets each file from the second peer when the first has damaged copies of all.",

@@ -1,6 +1,7 @@
--- A writer is killed with new files that nobody else knows of, three times. The next life finds them by listing its disk, on
--- which they come after more than a page of others. The disk fails at that listing, and then at the reading of the files,
--- and is well again later. The last time catch-up is off, so nothing else asks whether the manifest is current.
+-- A writer is killed with new files that nobody else knows of, three times. The next life finds them by listing its
+-- disk, on which they come after more than a page of others. The disk fails at that listing, and then at the reading of
+-- the files, and is well again later. The last time catch-up is off, so nothing else asks whether the manifest is
+-- current.
 return {
   name = "storage-left-among-thousands",
   about = "Files that a killed writer left behind a page of others are registered, although its disk fails at first.",

@@ -1,6 +1,6 @@
 -- A note is written before its file. A writer that has just started goes through the notes on its disk, and drops those
--- whose version is not there. It comes to that late, and meets the note of a rewrite that it is storing just now. If that
--- went too, a crash would leave the new version without a note, and the next life would fetch the old one over it.
+-- whose version is not there. It comes to that late, and meets the note of a rewrite that it is storing just now. If
+-- that went too, a crash would leave the new version without a note, and the next life would fetch the old one over it.
 return {
   name = "storage-note-of-a-flush-under-way",
   about = "A rewrite that is stored while the notes of an earlier process are read survives the next crash.",

@@ -1,6 +1,6 @@
--- A writer was killed with a rewrite that only its note tells of. The next life hashes the file to see whether that version
--- is still there, which takes a while, and meanwhile the file is rewritten once more. The reading goes on in the old bytes
--- and finds them right. Registered, they would take the place of the newest version, and be on no disk.
+-- A writer was killed with a rewrite that only its note tells of. The next life hashes the file to see whether that
+-- version is still there, which takes a while, and meanwhile the file is rewritten once more. The reading goes on in
+-- the old bytes and finds them right. Registered, they would take the place of the newest version, and be on no disk.
 return {
   name = "storage-rewritten-while-its-note-is-checked",
   about = "A version that an earlier process left unregistered is not registered when the file is rewritten while "

@@ -1,6 +1,6 @@
--- The names on a disk are compared with the manifest in pages of 1000, and the pages of the two need not end at the same
--- name: files that are gone make the listing reach further, those that nobody registered less far. More files may be gone
--- than the queue takes, and a listing may fail. None of this may end the comparison, or those that follow.
+-- The names on a disk are compared with the manifest in pages of 1000, and the pages of the two need not end at the
+-- same name: files that are gone make the listing reach further, those that nobody registered less far. More files may
+-- be gone than the queue takes, and a listing may fail. None of this may end the comparison, or those that follow.
 return {
   name = "storage-vanished-among-thousands",
   about = "Files that vanish from a running node are pulled again wherever they stand in a manifest of several pages.",

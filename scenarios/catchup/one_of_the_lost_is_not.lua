@@ -1,0 +1,25 @@
+-- A new reader could not pull a dozen files. All but one are on no disk; that one lies at a writer which cannot read it
+-- for now. The reader may be ready without files that nobody has, but has to ask for each of them, and to ask again
+-- after an answer that gave hope.
+return {
+  name = "catchup-one-of-the-lost-is-not",
+  about = "A node stays unready while one of the files that it lacks still has a holder, however many others are lost.",
+  params = { files = 12 },
+  cluster = { writers = 1, readers = 0 },
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-1")
+    local paths = c:flush{ files = c.params.files, bytes = 100 }
+    c:settle("1m")
+    local kept = table.remove(paths, #paths // 2)
+    for _, path in ipairs(paths) do writer:remove(path) end
+    writer:disk{ read_error = 1 }
+    local fresh = c:add{ role = "reader" }
+    c:sleep("2m")
+    c:check(not fresh:ready(), "ready without a file that the writer has")
+    writer:disk{}
+    c:wait(function() return fresh:ready() end, "5m", "not ready although all that it lacks is lost")
+    c:check(fresh:has(kept) and fresh:status().catchup_failed == #paths, "it does not tell how many files it lacks")
+  end,
+}

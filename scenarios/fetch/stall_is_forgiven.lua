@@ -1,0 +1,28 @@
+-- The origin lets a pull run into its time-out, and is asked after all others from then on. That ends after five
+-- minutes, or the one node that surely has each new file would be asked last for good. A second stall counts from its
+-- own time.
+return {
+  name = "fetch-stall-is-forgiven",
+  about = "A peer at which a pull timed out is asked last for five minutes, and then in its old place.",
+  cluster = { writers = 1, readers = 2, config = { replication_fetch_timeout_ms = 2000 } },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local line = c:attacker{ on_path = { reader, "all" } }
+    local function first_asked_after(pause)
+      line:drop{ type = "FetchFile", from = reader, to = writer }
+      c:flush{ bytes = 100 }
+      c:settle("1m")
+      line:stop()
+      c:sleep(pause)
+      c:go(function() c:flush{ bytes = 100 } end)
+      local asked = line:capture{ type = "FetchFile", from = reader }.to
+      c:settle("1m")
+      return asked
+    end
+
+    c:check(first_asked_after("5m10s") == writer.id, "the origin is still asked last after five minutes")
+    c:check(first_asked_after("4m50s") ~= writer.id, "the origin is asked first within five minutes of its stall")
+  end,
+}
