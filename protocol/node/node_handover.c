@@ -484,29 +484,39 @@ void node_handover_end(struct rp_node *node)
 /* ---- The other side ------------------------------------------------------------------------------- */
 
 #define PAGE_MAX 128
+/* Of all paths in an answer. It has to fit into a frame, where JSON may take six bytes for one. */
+#define PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
 
-static void add_file(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view path)
+/* How far an answer has come. */
+struct listing {
+    struct rp_view cursor; /* borrowed from the manifest */
+    size_t paths_bytes;
+};
+
+static void add_file(struct rp_node *node, struct rp_heartbeat_ack *ack, struct listing *listing)
 {
+    listing->paths_bytes += listing->cursor.length_bytes;
     if (ack->lacking == NULL) {
         ack->lacking = rp_arena_allocate(&node->scratch, RP_LACKING_MAX * sizeof *ack->lacking);
     }
-    if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX) {
+    if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX ||
+        listing->paths_bytes > PATHS_BYTES_MAX) {
         ack->is_lacking_more = true;
     } else {
         ack->has_lacking = true;
-        ack->lacking[ack->lacking_count++].path = path;
+        ack->lacking[ack->lacking_count++].path = listing->cursor;
     }
 }
 
 /* Adds what is missing of a page. False: the manifest has come to its end, or there is no room. */
-static bool add_page(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view *cursor)
+static bool add_page(struct rp_node *node, struct rp_heartbeat_ack *ack, struct listing *listing)
 {
     const struct rp_file_entry *page[PAGE_MAX];
-    size_t count = rp_manifest_page(node->manifest, *cursor, page, PAGE_MAX);
+    size_t count = rp_manifest_page(node->manifest, listing->cursor, page, PAGE_MAX);
     for (size_t row = 0; row < count; row += 1) {
-        *cursor = page[row]->path; /* the manifest keeps it */
+        listing->cursor = page[row]->path;
         if (!rp_presence_holds(node->presence, page[row])) {
-            add_file(node, ack, *cursor);
+            add_file(node, ack, listing);
         }
         rp_file_entry_release(page[row]);
     }
@@ -516,7 +526,7 @@ static bool add_page(struct rp_node *node, struct rp_heartbeat_ack *ack, struct 
 /* Also who takes nothing over says so with a MAC. An answer that cannot get one counts for none. */
 void node_handover_answer(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
-    struct rp_view cursor = rp_view_make(NULL, 0);
+    struct listing listing = {0};
     if (node->auth == NULL) {
         return;
     }
@@ -524,7 +534,7 @@ void node_handover_answer(struct rp_node *node, struct rp_heartbeat_ack *ack)
         /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
-        while (add_page(node, ack, &cursor)) {
+        while (add_page(node, ack, &listing)) {
         }
     }
     rp_ignore(sign(node, ack));

@@ -1,0 +1,21 @@
+-- A successor lacks only a few hundred files, but their paths together are longer than a frame. It must cut its answer
+-- short: without one the node that stops would take it for gone, and leave with the only copies.
+return {
+  name = "rotation-long-names-handed-over",
+  about = "A node hands over all its files although their paths do not fit into one answer.",
+  params = { files = 400 },
+  cluster = { writers = 1, readers = 0 },
+  network = { latency = "50ms" },
+  closing = "short",
+  expect = { lost = 0 },
+
+  run = function(c)
+    local old, folder = c:node("writer-1"), ("x"):rep(199) .. "/"
+    for i = 1, c.params.files do old:flush{ path = folder:rep(20) .. i .. ".parquet", bytes = 100 } end
+    c:settle("1m")
+    local new = c:add{ role = "writer" }
+    c:wait(function() return old:members()[new.id] == "healthy" end, "10s", "the successor joins")
+    old:stop{ grace = "2m", volume = "lost" }
+    c:check(new:holds_all(), "the successor lacks files")
+  end,
+}

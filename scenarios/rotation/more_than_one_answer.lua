@@ -1,0 +1,20 @@
+-- The only node of a cluster is stopped as soon as its successor has joined, and its disk goes with it. The successor
+-- lacks more files than an answer can name, so the first answers tell only of the beginning of the manifest. The stop
+-- has to go on until the last file is over there, and no longer.
+return {
+  name = "rotation-more-than-one-answer",
+  about = "A node hands over all its files to a peer that lacks more than a thousand of them.",
+  params = { files = 1200 },
+  cluster = function(p) return { writers = 1, readers = 0, files = { count = p.files, bytes = 100 } } end,
+  network = { latency = "10ms" },
+  closing = "short",
+  expect = { lost = 0 },
+
+  run = function(c)
+    local old, new = c:node("writer-1"), c:add{ role = "writer" }
+    c:wait(function() return old:members()[new.id] == "healthy" end, "10s", "the successor joins")
+    c:go(function() old:stop{ grace = "2m", volume = "lost" } end)
+    c:wait(function() return new:stats().pulled == c.params.files end, "1m", "the successor gets every file")
+    c:wait(function() return not old:up() end, "2s", "the stop ends when all is handed over")
+  end,
+}
