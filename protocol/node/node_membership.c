@@ -140,6 +140,7 @@ static void look(struct rp_node *node, enum rp_command_type type, const char *ro
     const struct rp_peer *heir = find_heir(node, role);
     bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
     if (is_other && !node->membership->role.is_pending) {
+        vacancy->absent_count = 0; /* the heir has missed no check */
         give(node, type, heir, holder);
     }
 }
