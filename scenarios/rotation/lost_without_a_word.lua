@@ -1,6 +1,7 @@
 -- The machine of a reader loses its power, so nobody hears a goodbye. Only its silence tells the others, and as long as
 -- they take it for healthy, pulls may wait for it. When it is back, its first heartbeats undo that verdict; so do those
--- of a node that was only cut off, and does not join again.
+-- of a node that was only cut off, and does not join again. Neither an earlier goodbye nor an earlier silence counts
+-- the next time.
 return {
   name = "rotation-lost-without-a-word",
   about = "A silent node counts as unhealthy and then as dead, and as healthy again when it is heard.",
@@ -13,15 +14,18 @@ return {
       return function() return writer:members()[lost.id] == state and writer:members()[cut_off.id] == state end
     end
     c:flush{}
-    c:sleep("10s")
-    lost:kill{ host = true }
-    c.net:isolate(cut_off)
-    c:sleep("11900ms") -- the last heartbeat counts for three intervals, then five checks have to fail
-    c:check(count_as("healthy")(), "a node counts as unhealthy too soon")
-    c:wait(count_as("unhealthy"), "5s", "both count as unhealthy")
-    c:wait(count_as("dead"), "11s", "both count as dead")
-    c.net:heal()
-    lost:start{}
-    c:wait(count_as("healthy"), "20s", "both count as healthy again")
+    lost:restart()
+    for _ = 1, 2 do
+      c:sleep("10s")
+      lost:kill{ host = true }
+      c.net:isolate(cut_off)
+      c:sleep("11900ms") -- the last heartbeat counts for three intervals, then five checks have to fail
+      c:check(count_as("healthy")(), "a node counts as unhealthy too soon")
+      c:wait(count_as("unhealthy"), "5s", "both count as unhealthy")
+      c:wait(count_as("dead"), "11s", "both count as dead")
+      c.net:heal()
+      lost:start{}
+      c:wait(count_as("healthy"), "20s", "both count as healthy again")
+    end
   end,
 }

@@ -1,0 +1,33 @@
+-- A cluster that has run for long has most of its manifest, and its list of members, in a snapshot. A survivor that is
+-- forced has to begin with that and add the entries behind it, if there are any. The second time the snapshot is all
+-- that it has.
+return {
+  name = "consensus-forced-from-a-snapshot",
+  about = "A cluster that is forced from a snapshot, with or without entries behind it, keeps its manifest and its members.",
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+  expect = { lost = 0 },
+
+  run = function(c)
+    local survivor = c:node("reader-1")
+    local function force()
+      local before = c:manifest()
+      for _, n in ipairs(c:nodes{}) do n:kill{ host = false } end
+      survivor:start{ force_new_cluster = true }
+      c:wait(function() return survivor:ready() end, "30s", "the survivor goes on alone")
+      c:check(#c:manifest() == #before, "the forced cluster has " .. #c:manifest() .. " files of " .. #before)
+      for _, n in ipairs(c:nodes{ up = false }) do n:start() end
+      c:wait(function() return #c:nodes{ votes = true } == 3 end, "1m", "the others vote again")
+      c:settle("1m")
+    end
+    local paths = c:flush{ files = 5, bytes = "1KiB" }
+    c:settle("1m")
+    c:truncate_log()
+    c:delete(paths[1])
+    c:flush{ files = 2, bytes = "1KiB" }
+    c:settle("1m")
+    force()
+    c:truncate_log()
+    force()
+  end,
+}

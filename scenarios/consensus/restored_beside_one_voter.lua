@@ -1,0 +1,21 @@
+-- A member whose volume was restored gets entries again only from a new leadership. The only voter has nobody to hand
+-- over to, so it has to step down and be elected again; and once more when the same happens later.
+return {
+  name = "consensus-restored-beside-one-voter",
+  about = "A reader whose volume is restored twice catches up each time, although nobody can take over from the leader.",
+  cluster = { writers = 1, readers = 1, voters = 1 },
+  closing = "short",
+
+  run = function(c)
+    local reader = c:node("reader-1")
+    local early = reader:snapshot_volume()
+    for _ = 1, 2 do
+      c:flush{ files = 3, bytes = "1KiB" }
+      c:settle("1m")
+      reader:kill()
+      reader:restore_volume(early)
+      reader:start()
+      c:wait(function() return reader:ready() and reader:holds_all() end, "20s", "the reader catches up")
+    end
+  end,
+}

@@ -1,0 +1,26 @@
+-- The port of the leader is closed again and again, each time for two health checks at most. Those do not add up to the
+-- three in a row after which it hands over. When it is closed for longer it does, and also in its next leadership.
+return {
+  name = "consensus-undialled-for-moments",
+  about = "A leader that often cannot be dialled for a moment leads on, and hands over each time that it lasts.",
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+
+  run = function(c)
+    local leader = c:leader()
+    for _ = 1, 4 do
+      c.net:refuse(leader)
+      c:sleep("9s")
+      c.net:heal()
+      c:sleep("11s")
+      c:check(c:leader() == leader, "the leader has given way after a moment")
+    end
+    for _ = 1, 2 do
+      c.net:refuse(leader)
+      c:wait(function() return c:leader() and c:leader() ~= leader end, "25s", "the leader gives way")
+      c.net:heal()
+      c:sleep("10s")
+      c:transfer_leader(leader)
+    end
+  end,
+}

@@ -1,0 +1,21 @@
+-- A writer is to take the vote of a reader, and is cut off just before. The leader has not missed it yet, and the reader
+-- helps to commit its promotion. If the reader lost its vote now, the majority would depend on a node that is away and
+-- does not even know that it votes.
+return {
+  name = "rotation-cut-off-before-its-vote",
+  about = "A voter keeps its vote until its successor has confirmed its own, so registrations go on when that one is cut off.",
+  cluster = { writers = 1, readers = 1, voters = 2 },
+  closing = "short",
+
+  run = function(c)
+    local first, second = c:node("writer-1"), c:add{ role = "writer" }
+    c:wait(function() return second:ready() end, "10s", "the second writer joins")
+    c:sleep("9500ms") -- votes move after ten seconds of calm
+    c.net:isolate(second)
+    c:sleep("5s")
+    first:flush{}
+    c:wait(function() return #c:manifest() == 1 end, "5s", "a file is registered without the second writer")
+    c.net:heal()
+    c:wait(function() return #c:nodes{ role = "reader", votes = true } == 0 end, "30s", "the vote moves at last")
+  end,
+}

@@ -1,0 +1,19 @@
+-- A new pod reaches nobody for minutes, as behind a network policy that is mended late. Its pauses between two tries
+-- grow, but not beyond five seconds. The same holds later in its life, when it was cut off until the leader removed it.
+return {
+  name = "rotation-joins-after-a-long-wait",
+  about = "A node that could not join for minutes does so within seconds when the way is free, also the second time.",
+  cluster = { writers = 1, readers = 0, voters = 1 },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:add{ role = "reader" }
+    for _ = 1, 2 do
+      c.net:isolate(reader)
+      c:sleep("150s..200s")
+      local path = writer:flush{ bytes = "1KiB" }[1]
+      c.net:heal()
+      c:wait(function() return reader:ready() and reader:has(path) end, "15s", "the reader joins")
+    end
+  end,
+}

@@ -1,0 +1,23 @@
+-- The machine of a reader is lost. After a minute it is no member of consensus any more, but its record stays for a day:
+-- it may come back with the last copy of a file. Only when the node table grows long do ten minutes of silence suffice.
+return {
+  name = "rotation-remembered-until-crowded",
+  about = "The record of a lost node outlasts ten minutes of silence, unless the node table is crowded.",
+  params = { records = 750 },
+  cluster = { writers = 1, readers = 1, voters = 1 },
+  closing = "short",
+
+  run = function(c)
+    local leader, lost = c:node("writer-1"), c:node("reader-1")
+    local function add_job(number)
+      leader:propose{ type = "AddNode", id = "job-" .. number, role = "reader", address = "", raft_id = 0 }
+    end
+    lost:kill()
+    c:sleep("11m")
+    for number = 3, c.params.records - 1 do add_job(number) end
+    c:sleep("10s")
+    c:check(leader:members()[lost.id], "the lost node is forgotten too soon")
+    add_job(c.params.records)
+    c:wait(function() return not leader:members()[lost.id] end, "15s", "the node that was silent longest is forgotten")
+  end,
+}
