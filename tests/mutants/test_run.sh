@@ -42,12 +42,13 @@ sed 's/^-#define/-#undef/' harmless.patch >stale.patch
 bench --no-unit hmac-replay-accepted
 expect 0 '' "a defect that a scenario finds"
 says 'found by no-replay in reference/fetch_replay, seed 1; run 1,' "the first run finds it"
-grep -q '^hmac-replay-accepted	2	library	reference/fetch_replay	1	1	' results/score.tsv || fail "the table lacks it"
+grep -q '^hmac-replay-accepted	2	library	reference/fetch_replay	1	1	' results/last.tsv || fail "the table lacks it"
+says 'repeat: .* --build hmac-replay-accepted. run scenarios/reference/fetch_replay.lua --seed 1' "the next command"
 grep -q 'difficulty 2 (1)' results/survival.svg || fail "the survival curve lacks it"
 
 sed -i 's/"runs": 1, "seconds": [0-9.e-]*}/"runs": 77, "seconds": 1}/' results/hmac-replay-accepted.json
 bench --no-unit hmac-replay-accepted
-says 'run 77,' "a second call takes the result of the first"
+says 'run 77,.*from an earlier call' "a second call takes the result of the first"
 bench --no-unit --all --budget 1 hmac-replay-accepted
 says '^    reference/fetch_replay, seed 1: no-replay' "other options begin anew, and --all lists"
 [ "$(sed 's/.*"runs": \([0-9]*\), "seconds": [0-9.]*, "notices".*/\1/' results/hmac-replay-accepted.json)" -gt 1 ] ||
@@ -59,6 +60,7 @@ says 'found by the test protocol.alias; run 1,' "the unit test of the changed fi
 bench --no-unit --budget 1 harmless.patch
 expect 1 '' "a change that nothing notices"
 says 'harmless: SURVIVED' "a change that nothing notices"
+says 'seed 1 of the scenarios .* but not to the sanitizers' "how far the search came"
 bench --named harmless.patch
 expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
@@ -81,6 +83,6 @@ bench stale.patch
 expect 2 'stale.patch does not apply' "a patch of other sources"
 bench misrated.patch
 expect 2 'misrated.patch:1: the difficulty' "a wrong head"
-bench no-such-defect
-expect 2 'no-such-defect: there is no such patch' "an unknown name"
+bench hmac-replay-acepted
+expect 2 'there is no such patch; did you mean hmac-replay-accepted' "an unknown name"
 finish

@@ -1,12 +1,13 @@
 """The bench of planted defects: what each option of run.sh does."""
 import json
+import shlex
 import shutil
 import signal
 import sys
 import tempfile
 from argparse import Namespace
 from concurrent.futures import ThreadPoolExecutor, as_completed
-from dataclasses import asdict
+from dataclasses import asdict, dataclass
 from functools import cache
 from pathlib import Path
 from typing import Callable, Iterator, TypeVar
@@ -14,7 +15,7 @@ from typing import Callable, Iterator, TypeVar
 import claims
 import process
 import score
-from defect import QUICK_KINDS, ROOT, Defect, Refusal, every_name, read_defect
+from defect import FOLDER, QUICK_KINDS, ROOT, Defect, Refusal, every_name, read_defect
 from files import hash_of, write_whole
 from options import read_options
 from planting import apply
@@ -98,23 +99,43 @@ def try_canary(options: Namespace) -> bool:
     return found.stage != "survived"
 
 
-def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str,
-                     options: Namespace) -> tuple[score.Row, list[Notice]]:
+@dataclass(frozen=True)
+class Searched:
+    defect: Defect
+    row: score.Row
+    notices: list[Notice]
+    seeds: dict[str, int]
+    is_recalled: bool
+
+
+def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str, options: Namespace) -> Searched:
     """A kept result counts if the patch and `setting` are the same."""
     file = options.out / f"{trial.defect.name}.json"
     key = f"{setting} {hash_of([trial.defect.patch])}"
     kept = json.loads(file.read_text()) if file.exists() and not options.fresh else {}
-    if kept.get("key") != key:
+    is_recalled = kept.get("key") == key
+    if not is_recalled:
         notices = search(trial, library, plan)
-        kept = {"key": key, "runs": trial.count, "seconds": trial.seconds, "notices": [asdict(one) for one in notices]}
+        kept = {"key": key, "seeds": trial.seeds, "runs": trial.count, "seconds": trial.seconds,
+                "notices": [asdict(one) for one in notices]}
         write_whole(file, json.dumps(kept))
     notices = [Notice(**one) for one in kept["notices"]]
-    return score.row_of(trial.defect, notices, kept["runs"], kept["seconds"]), notices
+    row = score.row_of(trial.defect, notices, kept["runs"], kept["seconds"])
+    return Searched(trial.defect, row, notices, kept["seeds"], is_recalled)
+
+
+def tell_one(done: Searched, place: str, options: Namespace) -> None:
+    print(f"[{place}] {score.describe(done.row)}{' (from an earlier call)' if done.is_recalled else ''}")
+    for notice in done.notices if options.all else []:
+        print(f"    {notice.name}" + (f", seed {notice.seed}: {' '.join(notice.causes)}" if notice.seed else ""))
+    if options.defects or done.row.stage == "survived":
+        patch = done.defect.name if done.defect.patch.parent == FOLDER else shlex.quote(str(done.defect.patch))
+        print(f"    {score.next_step(done.row, patch, done.seeds)}")
+    sys.stdout.flush()
 
 
 def search_all(defects: list[Defect], options: Namespace) -> bool:
-    plan = Plan("never" if options.no_unit else "last" if options.record else "by cost", options.all,
-                options.budget)
+    plan = Plan("never" if options.no_unit else "last" if options.record else "by cost", options.all, options.budget)
     builds = Builds(not options.no_unit, options.no_build)
     library = Library(builds.plain, options.out / "costs.json")
 
@@ -124,35 +145,35 @@ def search_all(defects: list[Defect], options: Namespace) -> bool:
         return f"{plan} {hash_of([builds.plain.make(), ROOT / 'scenarios', *tests])}"
 
     rows = []
-    for row, notices in each_trial(defects, builds, options.jobs,
-                                   lambda trial: search_or_recall(trial, library, plan, setting(), options)):
-        rows.append(row)
-        print(f"[{len(rows)}/{len(defects)}] {score.describe(row)}", flush=True)
-        for notice in notices if options.all else []:
-            print(f"    {notice.name}" + (f", seed {notice.seed}: {' '.join(notice.causes)}" if notice.seed else ""))
+    for done in each_trial(defects, builds, options.jobs,
+                           lambda trial: search_or_recall(trial, library, plan, setting(), options)):
+        rows.append(done.row)
+        tell_one(done, f"{len(rows)}/{len(defects)}", options)
     tell_results(rows, options)
     return all(row.stage != "survived" for row in rows)
 
 
 def tell_results(rows: list[score.Row], options: Namespace) -> None:
-    table = score.SCORE if options.record else options.out / "score.tsv"
+    table = score.SCORE if options.record else options.out / "last.tsv"
     if options.record:
         names = set(every_name())
         rows = list({row.defect: row for row in score.read_table(table) + rows if row.defect in names}.values())
     score.write_table(table, rows)
     curve = score.draw_survival(rows, options.out / "survival.svg")
-    print(f"\n{score.sums(rows)}\n\ntable: {table}\nsurvival curve: {curve or 'none; it needs gnuplot'}")
+    print(f"\n{score.sums(rows, not options.no_unit)}\n\ntable: {table}\nsurvival curve: {curve or 'none; it needs gnuplot'}")
 
 
 def run(options: Namespace) -> bool:
     if options.canary:
         return try_canary(options)
+    if options.sanitize and not options.build:
+        raise Refusal("--sanitize goes with --build; a search comes to the sanitizers by itself")
     if options.build and not options.defects:
         raise Refusal("--build needs the ID of a defect; --list shows them")
     defects = [read_defect(word) for word in dict.fromkeys(options.defects or every_name())]
     if options.list:
         for defect in defects:
-            print(f"{defect.name}: {defect.about}")
+            print(f"{defect.name}: {defect.about}" + (f" (difficulty {defect.difficulty})" if defect.difficulty else ""))
         return True
     if options.named:
         return check_claims(defects, options)

@@ -1,4 +1,5 @@
 """A planted defect: a patch, and what its head says."""
+import difflib
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -30,9 +31,12 @@ def every_name() -> list[str]:
 
 def read_defect(word: str) -> Defect:
     """`word` is the name of one of our patches, or the path of any other."""
-    patch = Path(word).resolve() if word.endswith((".patch", ".diff")) else FOLDER / f"{word}.patch"
+    is_path = "/" in word or "." in word
+    patch = Path(word).resolve() if is_path else FOLDER / f"{word}.patch"
     if not patch.is_file():
-        raise Refusal(f"{word}: there is no such patch; --list shows ours")
+        near = difflib.get_close_matches(patch.stem, every_name(), 1, 0.85)
+        hint = f"; did you mean {near[0]}?" if near else "" if is_path else "; --list shows all"
+        raise Refusal(f"{word}: there is no such {'file' if is_path else 'patch'}{hint}")
     text = patch.read_text(errors="replace")
     about, difficulty, claims = "", None, []
     for number, line in enumerate(text.splitlines(), 1):

@@ -21,7 +21,8 @@ of their cost until one fails. The same command goes on where it was interrupted
   --budget S     gives up after S seconds of processor time for a defect; default 600
   --jobs N       tries N defects at a time; default: one for each processor
   --fresh        does not use the results of earlier calls
-  --out DIR      for results, table and survival curve; default build/mutants
+  --out DIR      for results, and the table and survival curve of the last call; default
+                 build/mutants
   --no-build     takes build/check as it is
 
 instead:
@@ -29,8 +30,8 @@ instead:
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
                  without IDs all patches. KIND: scenario, sanitized, conform, listen; or only,
                  which takes half a minute for each patch and runs only when it is asked for
-  --build        prints the path of a program with the defect, to run by hand; --sanitize with
-                 sanitizers
+  --build        prints the path of a program with the defect, to run by hand
+  --sanitize     with --build: a program with sanitizers
   --canary       tries one defect that is known to be found within a minute, chosen by the hash
                  of the sources
   --record       searches with unit tests last, and writes the results into tests/mutants/score.tsv

@@ -39,7 +39,7 @@ class Build:
         """Returns the honest program."""
         with self._lock:
             if self._targets:
-                print(f"building build/{self.preset} without defects", file=sys.stderr, flush=True)
+                print(f"bringing build/{self.preset} up to date", file=sys.stderr, flush=True)
                 failure = "the sources do not build without defects"
                 if not (self.folder / "build.ninja").exists():
                     must(["cmake", "--preset", self.preset], ROOT, failure)

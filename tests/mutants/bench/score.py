@@ -53,7 +53,18 @@ def describe(row: Row) -> str:
     return f"{row.defect}: found by {where}; run {row.runs}, {row.seconds} s"
 
 
-def sums(rows: list[Row]) -> str:
+def next_step(row: Row, patch: str, seeds: dict[str, int]) -> str:
+    """How to see a defect that was found; of a survivor, how far the search came."""
+    if row.stage == "survived":
+        return (f"it came to seed {seeds.get('library', 0)} of the scenarios and seed {seeds.get('random', 0)} of random "
+                f"faults, {'and' if 'sanitized' in seeds else 'but not'} to the sanitizers")
+    if row.stage == "unit":
+        return f"next: sh tests/mutants/run.sh --no-unit {patch}"
+    build = "--build --sanitize" if row.stage == "sanitized" else "--build"
+    return f"repeat: $(sh tests/mutants/run.sh {build} {patch}) run scenarios/{row.run}.lua --seed {row.seed}"
+
+
+def sums(rows: list[Row], has_unit_tests: bool) -> str:
     lines = ["| difficulty | planted | found by scenarios and random faults | by unit tests | survived |",
              "| --- | --- | --- | --- | --- |"]
     for difficulty in sorted({row.difficulty for row in rows}, key=lambda text: (text == NONE, text)):
@@ -61,7 +72,8 @@ def sums(rows: list[Row]) -> str:
         unit, survived = stages.count("unit"), stages.count("survived")
         found = len(stages) - unit - survived
         lines.append(f"| {'none given' if difficulty == NONE else difficulty} | {len(stages)} | "
-                     f"{found} ({100 * found // len(stages)} %) | {unit} | {survived} |")
+                     f"{found} ({100 * found // len(stages)} %) | {unit if has_unit_tests else 'not run'} | "
+                     f"{survived} |")
     return "\n".join(lines)
 
 

@@ -88,6 +88,7 @@ class Trial:
         self.scratch = scratch
         self.seconds = 0.0  # of the processor, for runs with the defect
         self.count = 0  # of those runs
+        self.seeds: dict[str, int] = {}  # by stage, the last one that it came to
 
     @cached_property
     def plain(self) -> Planted:
@@ -99,6 +100,7 @@ class Trial:
 
     def notice(self, run: Run) -> list[str]:
         """What notices the defect in this run. A run that fails without the defect too notices nothing."""
+        self.seeds[run.stage] = run.seed
         if run.stage == "unit":
             return self._by_unit_test(self.builds.unit_tests[run.name])
         if run.stage == "sanitized":
