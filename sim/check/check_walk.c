@@ -16,7 +16,7 @@
 struct walk {
     bool is_started, has_known_leader, has_barrier_ended;
     bool has_begun, has_ended;
-    rp_time_ns started_ns; /* by check_clock */
+    rp_time_ns started_ns; /* by the node's clock, which goes on while it is frozen */
     struct check_marks owed;
 };
 
@@ -55,7 +55,7 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
     struct walk *walk = pod->life_state[CHECK_WALK];
     (void)seen;
     walk->is_started = true;
-    walk->started_ns = check_clock(pod);
+    walk->started_ns = sim_pod_clock_ns(pod->pod);
 }
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
@@ -76,8 +76,8 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
 static bool is_early(const struct check_pod *pod)
 {
     const struct walk *walk = pod->life_state[CHECK_WALK];
-    bool has_waited =
-        walk->has_known_leader || check_clock(pod) - walk->started_ns >= RP_WALK_LEADER_WAIT_NS;
+    bool has_waited = walk->has_known_leader ||
+                      sim_pod_clock_ns(pod->pod) - walk->started_ns >= RP_WALK_LEADER_WAIT_NS;
     return check_traits(pod)->barrier == RP_BARRIER_READ_INDEX && walk->is_started &&
            !pod->life.has_barrier && !(has_waited && walk->has_barrier_ended);
 }

@@ -10,6 +10,17 @@ static void close_down(struct sim_world *world)
     story_stop_all(world);
 }
 
+static void frozen_while_it_waits_for_a_leader(struct sim_world *world)
+{
+    fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
+    fake_pass(world, RP_WALK_LEADER_WAIT_NS);
+    world->pods[READER].frozen_ns = RP_WALK_LEADER_WAIT_NS / 2;
+    fake_see_value(world, READER, RP_SEE_BARRIER_BEGIN, 0, 0);
+    const struct rp_observation failed = {.kind = RP_SEE_BARRIER_END, .error = RP_ERR_NO_LEADER};
+    fake_see(world, READER, &failed);
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
+}
+
 static void one_file_everywhere(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -835,6 +846,7 @@ static void goodbye_of_the_life_before(struct sim_world *world)
 static const struct good_story good[] = {
     {"goodbye of the life before", goodbye_of_the_life_before},
     {"one left and one crashed", one_left_and_one_crashed},
+    {"frozen while it waits for a leader", frozen_while_it_waits_for_a_leader},
     {"one file everywhere", one_file_everywhere},
     {"retries and fallback", retries_and_fallback},
     {"retry after a slow look", retry_after_a_slow_look},
