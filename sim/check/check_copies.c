@@ -112,7 +112,8 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
                       CHECK_TEXT(path));
         return true;
     }
-    if (check_flush_is_unheard_of(pod, path)) {
+    if (check_flush_is_unheard_of(pod, path) &&
+        sim_recover_reaches_leader(pod->checks->world, pod->pod)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "stopped",
                       "the node has stopped before its time was over, and %.*s is not registered",
                       CHECK_TEXT(path));

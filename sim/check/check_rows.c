@@ -45,6 +45,19 @@ static void check_once(struct check_pod *pod, struct rp_view path,
     }
 }
 
+/* The scenario has damaged or removed another file with these rows, and the node still counts on that one. */
+static bool were_taken_by_hand(const struct check_pod *pod, struct rp_view path,
+                               const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view other = rows->holders[row]->path;
+        if (!rp_view_equal(other, path) && check_store_is_exempt(pod, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_still_here(struct check_pod *pod, struct rp_view path,
                              const struct sim_version *version)
 {
@@ -52,7 +65,8 @@ static void check_still_here(struct check_pod *pod, struct rp_view path,
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
-        if (sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0) {
+        if (sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
+            !were_taken_by_hand(pod, path, rows)) {
             check_violate(cause_of(pod, rows), SIM_PROP_ROWS_STAY, "gone",
                           "queries lose the rows of %.*s, which nobody has deleted",
                           CHECK_TEXT(path));

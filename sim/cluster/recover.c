@@ -329,6 +329,12 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod)
     return has_taker(world, pod, false);
 }
 
+bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)
+{
+    const struct sim_pod *leader = sim_world_leader(world);
+    return leader == NULL || leader == pod || is_partner(world, pod, leader);
+}
+
 /* ---- What if --------------------------------------------------------------------------------- */
 
 #define PAGE_FILES 1024

@@ -58,6 +58,9 @@ bool sim_recover_has_taker(struct sim_world *world, struct sim_pod *pod);
 /* Likewise, one that has joined, so that the pod can know of it. */
 bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
 
+/* False: a fault keeps the pod from the node that leads now. */
+bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod);
+
 /* ---- What if --------------------------------------------------------------------------------- */
 
 enum sim_recover_loss {

@@ -40,6 +40,11 @@ foreach(scenario IN LISTS found)
     endif()
 endforeach()
 
+# Stories in which an honest node looks guilty: no check may fail.
+foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader)
+    seeds_test(scenarios.quiet.${name} tests/scenarios/quiet/${name}.lua 1 ${few} sim)
+endforeach()
+
 # Only few seeds make the leader change between two voters' leaves.
 seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_together.lua 3 40 slow)
 

@@ -133,6 +133,13 @@ bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
     return pod->number != WRITER && sim_truth_holds(&world->truth, &world->pods[WRITER], file);
 }
 
+bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)
+{
+    (void)world;
+    (void)pod;
+    return true;
+}
+
 bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod)
 {
     return sim_recover_has_taker(world, pod);
