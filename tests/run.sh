@@ -60,6 +60,8 @@ if [ "$preset" != check ]; then
 elif [ -n "$only" ]; then
     left_out='^$'
 fi
+# Tests of real nodes mostly wait, so one test more than there are processors keeps these busy.
+[ "$only" = bench ] || jobs=$((jobs + 1))
 report=$root/build/$preset/tests.xml
 rm -f "$report"
 status=0
