@@ -40,7 +40,8 @@ struct sim_world;
       "a node touches only files that were registered, and never one file or folder for two",      \
       SIM_BROKEN_UP_TO_ARC("8: two paths may be stored as one file"))                              \
     X(SIM_PROP_EXACT_STREAM, "exact-stream",                                                       \
-      "a node sends and reads exactly as many bytes of a file as were announced",                  \
+      "a node sends well-formed frames, and sends and reads exactly the announced bytes of a "     \
+      "file",                                                                                      \
       SIM_BROKEN("5.1: the whole local file is sent, even when it is longer than announced"))      \
     X(SIM_PROP_PUBLISH_CURRENT, "publish-current",                                                 \
       "a downloaded file is published only while it is the version in the manifest",               \
@@ -58,9 +59,10 @@ struct sim_world;
                     "late deletion removes newer files",                                           \
                     "12.2: a compactor removes what it has merged before the manifest does"))      \
     X(SIM_PROP_MANIFEST_AGREEMENT, "manifest-agreement",                                           \
-      "after the same log entry all nodes have the same manifest", NULL)                           \
+      "after the same log entry all nodes have the same manifest: the one that the commands give", \
+      NULL)                                                                                        \
     X(SIM_PROP_APPLY_DETERMINISTIC, "apply-deterministic",                                         \
-      "a snapshot restores exactly the manifest that it was taken from", NULL)                     \
+      "restoring a snapshot, or replaying the log, gives exactly the same manifest again", NULL)   \
     X(SIM_PROP_ALL_OR_NOTHING, "all-or-nothing",                                                   \
       "a command or snapshot that is refused changes nothing", NULL)                               \
     X(SIM_PROP_APPLY_NONBLOCKING, "apply-nonblocking",                                             \
@@ -87,7 +89,7 @@ struct sim_world;
     X(SIM_PROP_MISMATCH_STOPS_ATTEMPT, "mismatch-stops-attempt",                                   \
       "a wrong checksum ends the attempt, or the third one in `arc-26.09`", NULL)                  \
     X(SIM_PROP_CANCEL_STOPS_WORK, "cancel-stops-work",                                             \
-      "a cancelled transfer opens no connection, sends nothing and publishes nothing",             \
+      "a cancelled or obsolete transfer opens no connection, sends nothing and publishes nothing", \
       SIM_BROKEN("5.1, 6.2: a cancellation does not end a transfer in progress"))                  \
     X(SIM_PROP_QUERY_COMPLETE, "query-complete",                                                   \
       "a node that reports ready has every file that its catch-up had to bring, intact",           \
@@ -103,13 +105,13 @@ struct sim_world;
       SIM_BROKEN_OLD(NULL,                                                                         \
                      "12.3: an entry is deleted when only the node that wrote the file lacks it")) \
     X(SIM_PROP_CRASH_DURABLE, "crash-durable",                                                     \
-      "after a crash the next start notices lost files; a failed sync is no success",              \
+      "what counts as stored survives a loss of power, and the next start notices lost files",     \
       SIM_BROKEN("7.2, 8: files are not synced, and files that a node wrote are never checked"))   \
     X(SIM_PROP_AUTH_BEFORE_EFFECT, "auth-before-effect",                                           \
-      "a node sends a file only after it has authenticated a request for it",                      \
+      "a request causes nothing but a refusal unless the node has authenticated it",               \
       SIM_BROKEN_OLD("wire 8.1: heartbeats have no MAC", NULL))                                    \
     X(SIM_PROP_MAC_BINDS_ALL, "mac-binds-all",                                                     \
-      "an accepted request arrived exactly as its sender signed it",                               \
+      "MACs cover what they should, and an accepted request arrived exactly as it was signed",     \
       SIM_BROKEN_OLD("wire 8.1: a MAC does not cover the type of a message, and fields are "       \
                      "separated by a byte that names may contain",                                 \
                      "wire 8.1: the MACs of fetches and forwarded commands do not cover their "    \
@@ -127,9 +129,11 @@ struct sim_world;
       SIM_BROKEN_UP_TO_ARC("wire 5: a join with a wrong cluster name gets an answer of its own, "  \
                            "before its MAC is checked"))                                           \
     X(SIM_PROP_ACK_CODE_FIXED, "ack-code-fixed",                                                   \
-      "the code in a refusal decides alone what the node that asked does next", NULL)              \
+      "a refusal has the code of its reason, which alone decides what the asking node does next",  \
+      NULL)                                                                                        \
     X(SIM_PROP_FAIL_CLOSED_START, "fail-closed-start",                                             \
-      "a node without a shared_secret joins no cluster, and neither sends nor fetches files",      \
+      "a node without a shared_secret, or with clustering off, joins no cluster and moves no "     \
+      "file",                                                                                      \
       SIM_BROKEN_OLD("13.2: a node without a secret starts unless it replicates files", NULL))     \
     X(SIM_PROP_HOSTILE_CONTAINED, "hostile-contained",                                             \
       "hostile members cost limited time and traffic, and no forged byte becomes visible",         \
@@ -145,7 +149,7 @@ struct sim_world;
       "no byte is fetched twice, beyond the file's size, or of a file that is already there",      \
       NULL)                                                                                        \
     X(SIM_PROP_BOUNDED_STATE, "bounded-state",                                                     \
-      "queues, remembered nonces and the list of peers stay within their limits", NULL)            \
+      "queues, buffers, connections, nonces and the list of peers stay within their limits", NULL) \
     X(SIM_PROP_STEP_BUDGET, "step-budget",                                                         \
       "the work of a node stays within a limit for each second and each file of its catch-up",     \
       NULL)                                                                                        \
@@ -164,10 +168,13 @@ struct sim_world;
                     "deleted or has arrived",                                                      \
                     NULL))                                                                         \
     X(SIM_PROP_STAYS_READY, "stays-ready",                                                         \
-      "a node that has reported ready stays ready until it stops", NULL)                           \
+      "a ready node stays ready until its stop begins, and is not ready while it hands files "     \
+      "over",                                                                                      \
+      NULL)                                                                                        \
     X(SIM_PROP_WALK_ENDS, "walk-ends", "catch-up comes to its end after every start", NULL)        \
     X(SIM_PROP_STAYS_AVAILABLE, "stays-available",                                                 \
-      "requests that a node refuses do not keep it from accepting honest heartbeats", NULL)        \
+      "a node accepts requests that are signed, fresh and new, however many others it refuses",    \
+      NULL)                                                                                        \
     X(SIM_PROP_REGISTERS_ALL, "registers-all",                                                     \
       "every file that a node flushed is registered in the manifest, unless the node crashed",     \
       SIM_BROKEN_BUT("2: a registration is tried once",                                            \
@@ -181,11 +188,12 @@ struct sim_world;
       SIM_BROKEN_BUT("13.4: a stop may flush for 15 s, and delete files for 10 s",                 \
                      "7.9, 13.4: a stop waits for transfers without a limit"))                     \
     X(SIM_PROP_NO_LEAKS, "no-leaks",                                                               \
-      "an idle node keeps no unused connection or partial file, and a stopped one none at all",    \
+      "an idle node keeps no unused connection, slot or partial file, and a stopped one nothing",  \
       SIM_BROKEN("13.4: a stop does not wait for transfers to peers"))                             \
     X(SIM_PROP_TIMEOUTS_AS_CONFIGURED, "timeouts-as-configured",                                   \
       "no timeout ends a wait earlier than its configuration key says", NULL)                      \
-    X(SIM_PROP_CONSENSUS_SAFE, "consensus-safe", "consensus elects at most one leader in a term",  \
+    X(SIM_PROP_CONSENSUS_SAFE, "consensus-safe",                                                   \
+      "a term has at most one leader, a voter one vote in it, and no committed entry is lost",     \
       NULL)                                                                                        \
     X(SIM_PROP_MEMORY_SAFE, "memory-safe", "nothing that a peer sends crashes a node",             \
       SIM_BROKEN_OLD("5.1: a fetch that arrives before consensus has started crashes the node; "   \
@@ -211,7 +219,7 @@ struct sim_world;
           "7.3, 10.4: a download that was given up is not tried again, and nobody looks "          \
           "for files that vanish"))                                                                \
     X(SIM_PROP_LISTS_MEMBERS, "lists-members",                                                     \
-      "every running node is in the lists of all others, and nobody who has left in good order",   \
+      "running nodes are listed as healthy, silent ones are not, and those that left are removed", \
       SIM_BROKEN("5.3, 13.3: nobody takes a leader out that leaves, and a node that knows a "      \
                  "leader does not ask to be listed again"))                                        \
     X(SIM_PROP_ROLES_HOLD, "roles-hold",                                                           \
