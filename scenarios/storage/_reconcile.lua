@@ -13,6 +13,11 @@ reconcile.cluster = {
   },
 }
 
+-- Takes the file off every disk.
+function reconcile.lose(c, path)
+  for _, node in ipairs(c:nodes{}) do node:remove(path) end
+end
+
 -- Gives the node one orphan of each kind, and lets it see them. Returns the path of an entry whose file no disk has, and
 -- that of a deleted file which somebody has copied back.
 function reconcile.orphans(c, node)
@@ -21,8 +26,15 @@ function reconcile.orphans(c, node)
   c:delete(deleted)
   c:sleep("5s")
   node:put(deleted, "1KiB")
-  for _, each in ipairs(c:nodes{}) do each:remove(lost) end
+  reconcile.lose(c, lost)
   c:check(c:reconcile(node, { act = true }).young == 2, "there are not two young orphans")
+  return lost, deleted
+end
+
+-- Likewise, and their grace passes: the node's next run may delete both.
+function reconcile.ripe_orphans(c, node)
+  local lost, deleted = reconcile.orphans(c, node)
+  c:sleep("3m")
   return lost, deleted
 end
 

@@ -12,8 +12,7 @@ return {
 
   run = function(c)
     local writer = c:node("writer-2")
-    reconcile.orphans(c, writer)
-    c:sleep("3m")
+    reconcile.ripe_orphans(c, writer)
     local first = c:reconcile(writer, { act = true })
     c:check(first.deleted_manifest == 1 and first.deleted_storage == 0, "the first run did not stop at its limit")
     c:check(c:reconcile(writer, { act = true }).deleted_storage == 1, "the next run did not go on")

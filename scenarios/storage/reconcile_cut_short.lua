@@ -18,8 +18,7 @@ return {
 
   run = function(c)
     local writer = c:node("writer-2")
-    reconcile.orphans(c, writer)
-    c:sleep("3m")
+    reconcile.ripe_orphans(c, writer)
     writer:disk{ stuck = "1500ms" }
     check_end(c, writer, "list_timeout")
     c:sleep("5s")
@@ -31,8 +30,7 @@ return {
     c:sleep("5s")
     c:check(c:reconcile(writer, { act = true }).deleted == 2, "a run that was cut short hinders the next")
 
-    reconcile.orphans(c, writer)
-    c:sleep("3m")
+    reconcile.ripe_orphans(c, writer)
     c.net:link(writer, "reader-1", { latency = "300ms" })
     c:at(c:now() + 0.1, function() writer:stop{} end)
     check_end(c, writer, "cancelled")

@@ -10,8 +10,7 @@ return {
 
   run = function(c)
     local writer = c:node("writer-2")
-    reconcile.orphans(c, writer)
-    c:sleep("3m")
+    reconcile.ripe_orphans(c, writer)
     writer:disk{ stat_error = 1, write_error = 1 }
     local ill = c:reconcile(writer, { act = true })
     c:check(ill.deleted_manifest == 0, "an entry went though its file could not be looked for")

@@ -25,9 +25,7 @@ return {
     for _, path in ipairs(copies) do c:delete(path) end
     c:sleep("5s")
     for _, path in ipairs(copies) do writer:put(path, 100) end
-    for _, row in ipairs(LOST) do
-      for _, node in ipairs(c:nodes{}) do node:remove(files[row].path) end
-    end
+    for _, row in ipairs(LOST) do reconcile.lose(c, files[row].path) end
 
     local first = c:reconcile(writer, { act = true })
     c:check(first.orphan_manifest == #LOST, first.orphan_manifest .. " entries are taken for orphans")

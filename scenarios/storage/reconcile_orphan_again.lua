@@ -3,10 +3,6 @@
 -- begins anew: what was seen of the former orphan says nothing of this one.
 local reconcile = require("_reconcile")
 
-local function lose(c, path)
-  for _, node in ipairs(c:nodes{}) do node:remove(path) end
-end
-
 local function check_grace(c, writer, count)
   local early = c:reconcile(writer, { act = true })
   c:check(early.young == count and early.deleted == 0, "an orphan has the age of an earlier one")
@@ -22,11 +18,10 @@ return {
 
   run = function(c)
     local writer = c:node("writer-2")
-    local lost, deleted = reconcile.orphans(c, writer)
-    c:sleep("3m")
+    local lost, deleted = reconcile.ripe_orphans(c, writer)
     writer:flush{ path = lost }
     c:sleep("5s")
-    lose(c, lost)
+    reconcile.lose(c, lost)
     writer:remove(deleted)
     writer:put(deleted, "1KiB")
     check_grace(c, writer, 2)
@@ -38,7 +33,7 @@ return {
     c:settle("1m")
     c:sleep("3m")
     c:check(c:reconcile(writer).orphan_manifest == 0, "the file has not come back")
-    lose(c, path)
+    reconcile.lose(c, path)
     check_grace(c, writer, 1)
   end,
 }

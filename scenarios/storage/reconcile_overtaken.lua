@@ -11,8 +11,7 @@ return {
 
   run = function(c)
     local writer, other = c:node("writer-2"), c:node("writer-1")
-    local lost, deleted = reconcile.orphans(c, writer)
-    c:sleep("3m")
+    local lost, deleted = reconcile.ripe_orphans(c, writer)
     c.net:link(writer, "reader-1", { latency = "700ms" })
     c:go(function()
       c:sleep("500ms")

@@ -11,8 +11,7 @@ return {
 
   run = function(c)
     local writer, others = c:node("writer-2"), { c:node("writer-1"), c:node("reader-1") }
-    local _, deleted = reconcile.orphans(c, writer)
-    c:sleep("3m")
+    local _, deleted = reconcile.ripe_orphans(c, writer)
     for _, node in ipairs(others) do node:disk{ write_error = 1 } end
     local failed = c:reconcile(writer, { act = true })
     c:check(failed.reason == "propose_failed", "the run ended as " .. failed.reason)
