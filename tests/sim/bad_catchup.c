@@ -98,10 +98,7 @@ static void newest_first(struct sim_world *world)
 static void next_peer_after_a_success(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
     fake_publish(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISHED, file, 0, 0);
@@ -119,9 +116,7 @@ static void former_version_pulled(struct sim_world *world)
 static void peer_asked_for_a_deleted_file(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_delete(world, "db/cpu/a");
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
 }

@@ -78,9 +78,7 @@ static void one_entry_visited_for_another(struct sim_world *world)
 static void attempted_too_late(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     fake_pass(world, 2 * RP_NS_PER_S); /* where half a second was to be waited */
     story_attempt(world, READER, file, 2);
@@ -89,9 +87,7 @@ static void attempted_too_late(struct sim_world *world)
 static const struct fake_file *fail_and_pause(struct sim_world *world, const char *path)
 {
     const struct fake_file *file = story_flushed(world, path);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     fake_see_file(world, READER, RP_SEE_PULL_PAUSED, file, 0, 0);
     return file;

@@ -72,6 +72,16 @@ static void forwarded_file_of_another(struct sim_world *world)
         "{\"type\":11,\"payload\":\"eyJmaWxlIjp7Im9yaWdpbl9ub2RlX2lkIjoid3JpdGVyLTEifX0=\"}");
 }
 
+/* The name in the request is neither on record nor that of any pod. */
+static void forwarded_by_nobody(struct sim_world *world)
+{
+    story_message(world, WRITER, 1, RP_MSG_FORWARD_APPLY);
+    fake_see_request(world, WRITER, "forward", 'f', FAKE_WALL_S);
+    world->pods[OTHER].id = "reader-3";
+    SIM_CHECK_PORT.proposes(world->pods[WRITER].checked, rp_view_text("{\"type\":8}"));
+    SIM_CHECK_PORT.call_ends(world->pods[WRITER].checked);
+}
+
 static void forwarded_before_it_was_judged(struct sim_world *world)
 {
     story_message(world, READER, 1, RP_MSG_FORWARD_APPLY);
@@ -256,6 +266,7 @@ const struct bad_story bad_of_messages[] = {
     {"command of an unknown role", SIM_PROP_ROLES_HOLD, command_of_an_unknown_role},
     {"forwarded removal of a node", SIM_PROP_ROLES_HOLD, forwarded_removal_of_a_node},
     {"forwarded file of another", SIM_PROP_ROLES_HOLD, forwarded_file_of_another},
+    {"forwarded by nobody", SIM_PROP_ROLES_HOLD, forwarded_by_nobody},
     {"forwarded before it was judged", SIM_PROP_AUTH_BEFORE_EFFECT, forwarded_before_it_was_judged},
     {"membership changed by a leave", SIM_PROP_AUTH_BEFORE_EFFECT, membership_changed_by_a_leave},
     {"store asked by a stranger", SIM_PROP_AUTH_BEFORE_EFFECT, store_asked_by_a_stranger},

@@ -103,6 +103,13 @@ static void merge_not_noted(struct sim_world *world)
              (struct command){RP_CMD_DELETE_FILE, "{\"path\":\"db/c\"}"});
 }
 
+static void state_of_a_node_lost(struct sim_world *world)
+{
+    apply_as(world, READER,
+             (struct command){RP_CMD_ADD_NODE, "{\"node\":{\"id\":\"n\",\"state\":\"healthy\"}}"},
+             ADD_NODE);
+}
+
 static void role_not_given(struct sim_world *world)
 {
     apply(world, READER, ADD_NODE);
@@ -159,6 +166,7 @@ const struct bad_story bad_of_model[] = {
     {"field lost", SIM_PROP_MANIFEST_AGREEMENT, field_lost},
     {"zone lost", SIM_PROP_MANIFEST_AGREEMENT, zone_lost},
     {"merge not noted", SIM_PROP_MANIFEST_AGREEMENT, merge_not_noted},
+    {"state of a node lost", SIM_PROP_MANIFEST_AGREEMENT, state_of_a_node_lost},
     {"role not given", SIM_PROP_MANIFEST_AGREEMENT, role_not_given},
     {"rewrite not told", SIM_PROP_CALLBACK_ORDER, rewrite_not_told},
     {"exchange by snapshot not told", SIM_PROP_CALLBACK_ORDER, exchange_by_snapshot_not_told},

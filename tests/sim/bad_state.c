@@ -106,6 +106,15 @@ static void index_differs_from_entry(struct sim_world *world)
     story_rest(world);
 }
 
+/* The cluster never comes to rest. */
+static void index_differs_between_two_commands(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    (void)story_flushed(world, "db/cpu/b");
+    entry_of(world)->path = rp_view_text("db/cpu/c");
+    fake_apply_node(world, READER, 100, &(struct rp_node_record){.id = rp_view_text("reader-2")});
+}
+
 static void snapshot_of_another_state(struct sim_world *world)
 {
     all_have_a_file(world);
@@ -171,10 +180,7 @@ static void loss_that_nobody_noticed(struct sim_world *world)
 static void pulled_though_the_sync_failed(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
     fake_publish(world, READER, file);
     struct rp_observation seen = {
@@ -204,9 +210,7 @@ static void rewrite_undone_after_a_crash(struct sim_world *world)
     story_crash(world, WRITER);
     fake_life_begins(world, WRITER);
     fake_apply(world, WRITER, 1, file);
-    story_announce(world, WRITER, file);
-    story_pull_begin(world, WRITER, file);
-    story_attempt(world, WRITER, file, 1);
+    story_first_attempt(world, WRITER, file);
     story_try_peer(world, WRITER, file, "reader-1", 1, RP_FETCH_OK);
     story_finish_pull(world, WRITER, file, 1);
 }
@@ -300,6 +304,8 @@ const struct bad_story bad_of_state[] = {
     {"told out of order", SIM_PROP_CALLBACK_ORDER, told_out_of_order},
     {"told of what is not", SIM_PROP_CALLBACK_ORDER, told_of_what_is_not},
     {"index differs from entry", SIM_PROP_INDEX_CONSISTENT, index_differs_from_entry},
+    {"index differs between two commands", SIM_PROP_INDEX_CONSISTENT,
+     index_differs_between_two_commands},
     {"snapshot of another state", SIM_PROP_APPLY_DETERMINISTIC, snapshot_of_another_state},
     {"second walk", SIM_PROP_WALK_COMPLETE, second_walk},
     {"walk where none is configured", SIM_PROP_WALK_COMPLETE, walk_where_none_is_configured},

@@ -7,9 +7,7 @@
 static const struct fake_file *begin_attempt(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     return file;
 }
 
@@ -24,9 +22,7 @@ static void asked_for_what_is_here(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, READER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
 }
 
 static void took_more_than_there_is(struct sim_world *world)

@@ -56,9 +56,7 @@ static void staged_after_deletion(struct sim_world *world)
 static void dialed_in_the_stop(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_CANCELLED);
 }
@@ -66,9 +64,7 @@ static void dialed_in_the_stop(struct sim_world *world)
 static void dialed_for_an_obsolete_pull(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_delete(world, "db/cpu/a");
     story_pull_end(world, READER, file, RP_PULL_OBSOLETE, 1);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
@@ -93,10 +89,7 @@ static void served_after_its_end(struct sim_world *world)
 static void published_in_the_stop(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
     story_finish_pull(world, READER, file, 1);
 }
@@ -106,9 +99,7 @@ static void published_in_the_stop(struct sim_world *world)
 static void fetch_for(struct sim_world *world, rp_time_ns duration_ns, int error, const char *class)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     fake_pass(world, duration_ns);
     struct rp_observation seen = {
@@ -169,9 +160,7 @@ static void fetch_still_open_at_rest(struct sim_world *world)
     story_pull(world, OTHER, file);
     story_become_ready(world, WRITER);
     story_become_ready(world, OTHER);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     fake_pass(world, 61 * RP_NS_PER_S);
     world->pods[READER].node.inspection.is_idle = false;

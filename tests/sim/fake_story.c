@@ -84,12 +84,22 @@ void story_finish_pull(struct sim_world *world, int pod, const struct fake_file 
     story_pull_end(world, pod, file, RP_PULL_PULLED, attempts);
 }
 
-void story_pull(struct sim_world *world, int pod, const struct fake_file *file)
+void story_first_attempt(struct sim_world *world, int pod, const struct fake_file *file)
 {
     story_announce(world, pod, file);
     story_pull_begin(world, pod, file);
     story_attempt(world, pod, file, 1);
+}
+
+void story_fetch(struct sim_world *world, int pod, const struct fake_file *file)
+{
+    story_first_attempt(world, pod, file);
     story_try_peer(world, pod, file, "writer-1", 1, RP_FETCH_OK);
+}
+
+void story_pull(struct sim_world *world, int pod, const struct fake_file *file)
+{
+    story_fetch(world, pod, file);
     story_finish_pull(world, pod, file, 1);
 }
 
@@ -253,9 +263,7 @@ void story_refusal(struct sim_world *world, int number, const char *kind, uint64
 
 void story_dial(struct sim_world *world, int pod, const struct fake_file *file, uint64_t conn)
 {
-    story_announce(world, pod, file);
-    story_pull_begin(world, pod, file);
-    story_attempt(world, pod, file, 1);
+    story_first_attempt(world, pod, file);
     fake_see_peer(world, pod, RP_SEE_DIAL, file, "writer-1", 1);
     SIM_CHECK_PORT.conn_opened(world->pods[pod].checked, conn, false);
 }

@@ -23,6 +23,10 @@ void story_pull_end(struct sim_world *world, int pod, const struct fake_file *fi
 /* From the fetch that went well to the outcome. */
 void story_finish_pull(struct sim_world *world, int pod, const struct fake_file *file,
                        uint64_t attempts);
+/* From the announcement to the beginning of the first attempt. */
+void story_first_attempt(struct sim_world *world, int pod, const struct fake_file *file);
+/* And on until writer-1 has sent the whole file. */
+void story_fetch(struct sim_world *world, int pod, const struct fake_file *file);
 /* From announcement to outcome, at the first try. */
 void story_pull(struct sim_world *world, int pod, const struct fake_file *file);
 /* A file that the writer flushed and queued for registration. */
@@ -68,10 +72,10 @@ void story_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
 void story_end_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
 void story_crash(struct sim_world *world, int number);
 void story_stop_all(struct sim_world *world);
-/* Leaves a staging object on the disk. */
 /* The checkers see a staging object for the file grow, from nothing to these bytes. */
 void story_staged(struct sim_world *world, int pod, const struct fake_file *file, sim_body_key key,
                   uint64_t length_bytes);
+/* Leaves a staging object on the disk. */
 void story_stage_one(struct sim_world *world, int number);
 /* And of that file, with so many bytes written to it. */
 void story_stage(struct sim_world *world, int number, const struct fake_file *file,

@@ -8,10 +8,7 @@
 static void bytes_wrong_when_published(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
     fake_publish_as(world, READER, file, file->version.key + 1, FAKE_LENGTH_BYTES);
 }
@@ -48,10 +45,7 @@ static void published_without_asking(struct sim_world *world)
 static void published_in_part(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
     fake_publish_as(world, READER, file, file->version.key, FAKE_LENGTH_BYTES - 1);
 }
@@ -59,9 +53,7 @@ static void published_in_part(struct sim_world *world)
 static void published_after_a_failed_fetch(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     story_finish_pull(world, READER, file, 1);
 }
@@ -69,10 +61,7 @@ static void published_after_a_failed_fetch(struct sim_world *world)
 static void published_for_an_earlier_life(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
     story_crash(world, READER);
     fake_life_begins(world, READER);
@@ -96,10 +85,7 @@ static void served_what_is_not_visible(struct sim_world *world)
 static void published_after_deletion(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
-    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, file);
     fake_delete(world, "db/cpu/a");
     story_finish_pull(world, READER, file, 1);
 }
@@ -107,10 +93,7 @@ static void published_after_deletion(struct sim_world *world)
 static void published_an_old_version(struct sim_world *world)
 {
     const struct fake_file *old = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, old);
-    story_pull_begin(world, READER, old);
-    story_attempt(world, READER, old, 1);
-    story_try_peer(world, READER, old, "writer-1", 1, RP_FETCH_OK);
+    story_fetch(world, READER, old);
     (void)story_flushed(world, "db/cpu/a");
     story_finish_pull(world, READER, old, 1);
 }
@@ -195,9 +178,7 @@ static void outcome_owed_after_the_stop(struct sim_world *world)
 static void dialed_on_after_a_mismatch(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_CHECKSUM_MISMATCH);
     story_try_peer(world, READER, file, "reader-2", 1, RP_FETCH_OK);
 }
@@ -320,18 +301,14 @@ static void dialed_an_unhealthy_peer(struct sim_world *world)
 static void dialed_itself(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "reader-1", 1, RP_FETCH_FAILED);
 }
 
 static void dialed_a_peer_twice(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
 }
@@ -339,9 +316,7 @@ static void dialed_a_peer_twice(struct sim_world *world)
 static void dialed_more_than_the_candidates(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     story_try_peer(world, READER, file, "reader-2", 1, RP_FETCH_FAILED);
     story_try_peer(world, READER, file, "reader-3", 1, RP_FETCH_FAILED);
@@ -350,9 +325,7 @@ static void dialed_more_than_the_candidates(struct sim_world *world)
 static void attempted_at_once_again(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     fake_pass(world, 400 * RP_NS_PER_MS);
     story_attempt(world, READER, file, 2);
@@ -372,9 +345,7 @@ static void attempted_too_often(struct sim_world *world)
 static void gave_up_early(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_pull_end(world, READER, file, RP_PULL_FAILED, 2);
 }
 
@@ -439,9 +410,7 @@ static void flush_replaced_by_a_pull(struct sim_world *world)
 {
     const struct fake_file *former = story_flushed(world, "db/cpu/a");
     (void)story_flush(world, "db/cpu/a");
-    story_announce(world, WRITER, former);
-    story_pull_begin(world, WRITER, former);
-    story_attempt(world, WRITER, former, 1);
+    story_first_attempt(world, WRITER, former);
     story_try_peer(world, WRITER, former, "reader-1", 1, RP_FETCH_OK);
     fake_see_file(world, WRITER, RP_SEE_PUBLISH_BEGIN, former, 0, 0);
 }

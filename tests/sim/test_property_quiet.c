@@ -37,9 +37,7 @@ static void retries_and_fallback(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     story_try_peer(world, READER, file, "reader-2", 1, RP_FETCH_CHECKSUM_MISMATCH);
     fake_pass(world, 500 * RP_NS_PER_MS);
@@ -56,9 +54,7 @@ static void retry_after_a_slow_look(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
     fake_pass(world, 600 * RP_NS_PER_MS);
     story_slow_look(world, READER, file);
@@ -90,9 +86,7 @@ static void replaced_while_under_way(struct sim_world *world)
 {
     const struct fake_file *first = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, first);
-    story_announce(world, READER, first);
-    story_pull_begin(world, READER, first);
-    story_attempt(world, READER, first, 1);
+    story_first_attempt(world, READER, first);
     const struct fake_file *second = story_flushed(world, "db/cpu/a");
     story_announce(world, READER, second);
     const struct fake_file *third = story_flushed(world, "db/cpu/a");
@@ -291,9 +285,7 @@ static void stopped_in_the_middle(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     story_serve(world, WRITER, file, 1);
     fake_see_file(world, WRITER, RP_SEE_SERVE_BYTES, file, 100, 1);
@@ -331,9 +323,7 @@ static void waits_to_the_limit(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     fake_pass(world, RP_FETCH_DIAL_TIMEOUT_NS);
     end_fetch(world, file, RP_ERR_TIMEOUT, "dial");
@@ -370,9 +360,7 @@ static void resumed_and_refused(struct sim_world *world)
     world->pods[READER].release = RP_RELEASE_ARC; /* whose part files are not staging objects */
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, OTHER, file);
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     story_ack(world, READER, file, "", true);
     story_fetch_end(world, READER, file, RP_FETCH_FAILED, 2000);
@@ -398,9 +386,7 @@ static void resumed_and_refused(struct sim_world *world)
 static void resumed_where_it_was_staged(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
-    story_announce(world, READER, file);
-    story_pull_begin(world, READER, file);
-    story_attempt(world, READER, file, 1);
+    story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     story_ack(world, READER, file, "", true);
     story_fetch_end(world, READER, file, RP_FETCH_FAILED, 2000);
