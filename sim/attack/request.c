@@ -67,7 +67,7 @@ enum flaw {
     FLAW_NONE
 };
 
-/* Whoever signs it: the request is refused before anybody looks at what it asks. */
+/* With such a flaw every release refuses the request before it looks at what is asked. */
 static bool is_fatal(enum flaw flaw)
 {
     return flaw < FLAW_FOR_ANOTHER;

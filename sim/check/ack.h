@@ -5,7 +5,7 @@
 #include "protocol/base/buffer.h"
 #include "protocol/wire/message.h"
 
-/* The size of the frame that begins with these bytes, with its length field; SIZE_MAX: they are too few to tell. */
+/* As check_frame_size, of the frame that begins with these bytes. SIZE_MAX: they are too few to tell. */
 size_t check_ack_frame_bytes(struct rp_view bytes);
 /* The texts are borrowed from `bytes` and `arena`. False: the bytes do not begin with a whole ack. */
 bool check_ack_read(struct rp_view bytes, struct rp_arena *arena,

@@ -119,6 +119,32 @@ void check_forget_all(struct rp_table *table)
     }
 }
 
+static void turn_page(struct check_files *files, struct rp_view cursor)
+{
+    files->count = rp_manifest_page(files->manifest, cursor, files->page, CHECK_PAGE_MAX);
+    files->next_index = 0;
+    for (size_t row = 0; row < files->count; row += 1) {
+        rp_file_entry_release(files->page[row]); /* the manifest keeps it */
+    }
+}
+
+void check_files_begin(struct check_files *files, const struct rp_manifest *manifest)
+{
+    files->manifest = manifest;
+    files->count = files->next_index = 0;
+    if (manifest != NULL) {
+        turn_page(files, rp_view_make(NULL, 0));
+    }
+}
+
+const struct rp_file_entry *check_files_next(struct check_files *files)
+{
+    if (files->next_index == CHECK_PAGE_MAX) {
+        turn_page(files, files->page[CHECK_PAGE_MAX - 1]->path);
+    }
+    return files->next_index < files->count ? files->page[files->next_index++] : NULL;
+}
+
 uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *marks,
                         struct rp_view path)
 {

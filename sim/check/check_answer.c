@@ -6,8 +6,8 @@
 #include "sim/check/ack.h"
 #include "sim/check/check_internal.h"
 
-/* behaviour.md 5.1, wire.md 6: 5 s for a registration that is on its way, 5 s for the disk, and as in check_wait.c what a
- * few events at one instant may add. */
+/* behaviour.md 5.1, wire.md 6: 5 s for a registration that is on its way, 5 s for the disk, and the slack of
+ * check_wait.c. */
 #define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
 
 /* What may follow an ack; all zero after a refusal. */
@@ -165,7 +165,8 @@ static bool is_next_piece(const struct body *body, const struct sim_content *sto
     struct sim_content sent;
     sim_content_init(&sent, stored->bodies);
     sim_content_set_body(&sent, body->version->key, body->next_bytes);
-    RP_ASSERT(sim_content_append(&sent, bytes) == 0);
+    int error = sim_content_append(&sent, bytes);
+    RP_ASSERT(error == 0);
     bool is_next = sim_content_goes_on_as(&sent, body->version->key, body->next_bytes);
     sim_content_clear(&sent);
     return is_next;

@@ -3,13 +3,12 @@
 #include "protocol/release.h"
 #include "sim/check/check_internal.h"
 
-#define TOLERANCE_S 300
 /* So many refusals of a life are looked into: a flood would cost more time than it shows. */
 #define REVIEW_COUNT_MAX 200u
 
 /* State for a life of a pod. */
 struct auth {
-    /* Of the life's memory: its configuration is the next life's as soon as that is ordered. */
+    /* Copies in the life's memory: the pod's configuration changes as soon as a restart is ordered. */
     struct rp_view secret, second_secret, cluster;
     uint32_t review_count;
     uint64_t refused_count, fetch_accepted_count, serve_begun_count;
@@ -103,7 +102,7 @@ static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
         }
         stamp_s = stamp_s * 10 + (stamp.bytes[at] - '0');
     }
-    return stamp_s >= wall_s - TOLERANCE_S && stamp_s <= wall_s + TOLERANCE_S;
+    return stamp_s >= wall_s - CHECK_TOLERANCE_S && stamp_s <= wall_s + CHECK_TOLERANCE_S;
 }
 
 /* wire.md 8: it is signed for this node, fresh and new. */
@@ -125,8 +124,9 @@ static bool is_faultless(struct check_pod *pod, struct rp_view kind,
             is_signed_with(pod, auth->second_secret, frame->type, &members));
 }
 
-/* Its sender would try again, or elsewhere, so nothing else shows such a refusal. Stale ones are judged by
- * check_wire.c. A node with an alias has two names, and a connection keeps the one under which it began. */
+/* The sender of a request that is wrongly refused tries again, or elsewhere, so nothing else shows the mistake. Stale
+ * requests are judged by check_wire.c. A node with an alias is left out: it has two names, and a connection keeps the
+ * one under which it began. */
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->life_state[CHECK_AUTH];

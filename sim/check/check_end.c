@@ -47,8 +47,8 @@ static void check_stop_time(struct check_pod *pod, const char *what)
     }
 }
 
-/* Registrations are drained first; a second for timers that follow each other. A stop that is killed at the end of
- * its grace may be too short for check_stop_time to tell. */
+/* Handing over may take its own time, that for draining registrations, and a second for timers that follow each other.
+ * It is judged by itself, since a stop that is killed at the end of its grace may be too short for check_stop_time. */
 static void check_handover_time(struct check_pod *pod)
 {
     const struct stop *stop = pod->life_state[CHECK_END];

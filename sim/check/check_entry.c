@@ -16,7 +16,7 @@ struct survey_memory {
     struct rp_digest surveyed; /* the manifest that was looked at last */
     uint64_t surveyed_index;   /* of the last survey between two commands */
     struct rp_table databases; /* all that ever had an entry -> struct database */
-    struct database *last;     /* of them, that was asked for */
+    struct database *last;     /* of them, the one that was asked for last */
 };
 
 /* The files that a life has been told of. */
@@ -31,12 +31,10 @@ struct changes {
     bool has_digest;
     uint64_t refused_count, callback_index;
     struct told told;
-    bool has_told_nothing_new; /* some callback has */
+    bool has_told_nothing_new; /* a callback has repeated what the node knew */
     /* Paths whose last callback did not agree with the manifest: a later one of the same command must. */
     struct rp_table unsettled; /* -> struct rp_view */
 };
-
-#define PAGE_MAX 256u
 
 /* ---- Entries ---------------------------------------------------------------------------------- */
 
@@ -134,32 +132,27 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- Commands and snapshots ------------------------------------------------------------------- */
 
-/* Goes on from what the manifest has. True: the node was told of all that, and of nothing else. */
+/* True: the node was told of all that the manifest has, and of nothing else. Either way `told` is set to the manifest,
+ * so that one mistake is reported once. */
 static bool is_all_told(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     struct changes *changes = pod->life_state[CHECK_ENTRY];
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0);
     struct told before = changes->told;
     bool is_told = before.count == rp_manifest_file_count(manifest);
     changes->told = (struct told){0};
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            const struct rp_file_entry *entry = page[row];
-            uint32_t number = check_path_number(pod, entry->path);
-            uint32_t stamp = stamp_of(entry, rp_manifest_is_waiting(manifest, entry->path));
-            is_told = is_told && number < before.max && before.stamps[number] == stamp;
-            (void)note_told(pod, number, stamp);
-            cursor = entry->path; /* the manifest keeps it through this call */
-            rp_file_entry_release(entry);
-        }
+    struct check_files files;
+    check_files_begin(&files, manifest);
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        uint32_t number = check_path_number(pod, entry->path);
+        uint32_t stamp = stamp_of(entry, rp_manifest_is_waiting(manifest, entry->path));
+        is_told = is_told && number < before.max && before.stamps[number] == stamp;
+        (void)note_told(pod, number, stamp);
     }
     rp_release(&pod->memory.alloc, before.stamps);
     return is_told;
 }
 
-/* What a command should tell, check_model.c knows. A snapshot tells the difference, path by path. */
+/* The callbacks of a command are judged by check_model.c. Those of a snapshot tell its difference, path by path. */
 static void check_told(struct check_pod *pod, const struct rp_manifest *manifest, bool is_snapshot)
 {
     const struct changes *changes = pod->life_state[CHECK_ENTRY];
@@ -221,30 +214,27 @@ struct survey {
 static void survey_all(struct check_pod *pod, const struct rp_manifest *manifest,
                        struct survey *survey)
 {
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0);
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            bool is_next = rp_view_compare(cursor, page[row]->path) < 0;
-            bool is_found = rp_manifest_file(manifest, page[row]->path) == page[row];
-            survey->is_sound = survey->is_sound && is_next && is_found;
-            note_database(pod, page[row]->database)->count += 1;
-            cursor = page[row]->path; /* the manifest keeps it through this call */
-            rp_file_entry_release(page[row]);
-        }
-        survey->count += count;
+    struct rp_view last_path = rp_view_make(NULL, 0);
+    struct check_files files;
+    check_files_begin(&files, manifest);
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        bool is_next = rp_view_compare(last_path, entry->path) < 0;
+        bool is_found = rp_manifest_file(manifest, entry->path) == entry;
+        survey->is_sound = survey->is_sound && is_next && is_found;
+        note_database(pod, entry->database)->count += 1;
+        last_path = entry->path;
+        survey->count += 1;
     }
 }
 
 static uint64_t count_in(const struct rp_manifest *manifest, struct rp_view database,
                          bool *is_sound)
 {
-    const struct rp_file_entry *page[PAGE_MAX];
+    const struct rp_file_entry *page[CHECK_PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
     uint64_t total = 0;
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_database_page(manifest, database, cursor, page, PAGE_MAX);
+    for (size_t count = CHECK_PAGE_MAX; count == CHECK_PAGE_MAX;) {
+        count = rp_manifest_database_page(manifest, database, cursor, page, CHECK_PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
             *is_sound = *is_sound && rp_view_equal(page[row]->database, database) &&
                         rp_manifest_file(manifest, page[row]->path) == page[row];
@@ -283,7 +273,7 @@ static bool check_index(struct check_pod *pod, const struct rp_manifest *manifes
     return is_sound;
 }
 
-/* The more a survey costs, the more commands pass before the next, so that each of them pays for half an entry. */
+/* A survey looks at every entry, so twice as many commands as there are entries pass between two. */
 static void survey_if_due(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];

@@ -109,6 +109,9 @@ CHECKERS(CHECKER_DECLARE)
 
 /* ---- What several checkers ask for -------------------------------------------------------------- */
 
+/* wire.md 8.2: how far a stamp may be off. It is not taken from the code that is judged. */
+#define CHECK_TOLERANCE_S 300
+
 /* What an ack says, as it was read from the connection. */
 enum check_ack_says {
     CHECK_ACK_UNREAD,
@@ -134,8 +137,7 @@ struct check_pull {
     rp_time_ns look_took_ns;
     rp_time_ns dialed_ns; /* of the try under way, by check_clock */
     rp_time_ns dialed_frozen_ns;
-    rp_time_ns
-        asked_ns; /* check_wait.c, by check_clock: its ack is awaited since then; 0: none is */
+    rp_time_ns asked_ns; /* by check_clock: its ack is awaited since then; 0: none is */
     /* check_transfer.c: of the try under way, and where the last one left off */
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
@@ -278,6 +280,18 @@ struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t n
 /* NULL: down, or standalone. */
 const struct rp_manifest *check_manifest_of(struct check_pod *pod);
 const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path);
+
+/* A pass over the entries of a manifest, in the order of their paths. The manifest must not change meanwhile. */
+#define CHECK_PAGE_MAX 256u
+struct check_files {
+    const struct rp_manifest *manifest;               /* borrowed */
+    const struct rp_file_entry *page[CHECK_PAGE_MAX]; /* borrowed from the manifest */
+    size_t count, next_index;
+};
+void check_files_begin(struct check_files *files, const struct rp_manifest *manifest); /* or NULL */
+/* Borrowed from the manifest. NULL: that was all. */
+const struct rp_file_entry *check_files_next(struct check_files *files);
+
 /* For "%.*s": the length as an int, cut where a message would be unreadable. */
 int check_length(struct rp_view view);
 #define CHECK_TEXT(view) check_length(view), (const char *)(view).bytes

@@ -32,8 +32,6 @@ struct given_up {
     struct rp_view path;
 };
 
-#define PAGE_MAX 256u
-
 /* ---- Agreement -------------------------------------------------------------------------------- */
 
 static bool is_equal(struct rp_digest left, struct rp_digest right)
@@ -239,17 +237,12 @@ static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, ui
 static void check_entries(struct check_pod *pod, const struct rp_manifest *manifest, uint64_t index,
                           const char *what)
 {
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0);
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            if (is_owed(pod, page[row], index)) {
-                check_violate(pod, SIM_PROP_QUERY_COMPLETE, what,
-                              "the node reports ready without %.*s", CHECK_TEXT(page[row]->path));
-            }
-            cursor = page[row]->path; /* the manifest keeps it through this call */
-            rp_file_entry_release(page[row]);
+    struct check_files files;
+    check_files_begin(&files, manifest);
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        if (is_owed(pod, entry, index)) {
+            check_violate(pod, SIM_PROP_QUERY_COMPLETE, what, "the node reports ready without %.*s",
+                          CHECK_TEXT(entry->path));
         }
     }
 }

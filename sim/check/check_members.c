@@ -53,7 +53,7 @@ static rp_time_ns silence_limit(const struct check_pod *pod)
            pod->config->health_check_interval_ns;
 }
 
-/* Of heartbeats without a MAC no observation tells that they came. */
+/* Releases that do not sign heartbeats are left out: no observation tells when one of theirs comes. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0 || check_traits(pod)->heartbeat_auth != RP_HEARTBEAT_SIGNED ||

@@ -10,8 +10,6 @@
 #include "sim/check/check_internal.h"
 #include "sim/check/model.h"
 
-#define PAGE_MAX 256u
-
 /* The state of a manifest, in short. */
 struct footing {
     uint64_t index;
@@ -121,15 +119,10 @@ void check_model_history(struct sim_checks *checks)
 
 static void take_files(struct model *model, const struct rp_manifest *manifest)
 {
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0);
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            model_take_file(model, page[row]);
-            cursor = page[row]->path; /* the manifest keeps it through this call */
-            rp_file_entry_release(page[row]);
-        }
+    struct check_files files;
+    check_files_begin(&files, manifest);
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        model_take_file(model, entry);
     }
 }
 

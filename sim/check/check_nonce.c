@@ -4,10 +4,9 @@
  * anybody tries one; with more, its memory grows with its age. */
 #include "sim/check/check_internal.h"
 
-#define TOLERANCE_S 300
 /* For so long a nonce may outlast its stamp. */
 #define SWEEP_S 60
-/* Requests between two counts, besides half as many as are remembered. */
+/* The nonces are counted after so many requests, plus half as many as are remembered. */
 #define PAUSE_COUNT 16u
 
 /* Requests that were accepted one after the other, with one stamp. */
@@ -20,9 +19,8 @@ struct run {
 struct nonces {
     struct run *runs; /* of the life's memory */
     size_t run_count, run_max;
-    uint64_t due_count; /* requests until the next count */
-    uint32_t
-        count_max; /* of its configuration, which may be the next life's before this one ends */
+    uint64_t due_count;    /* requests until the next count */
+    uint32_t count_max;    /* as configured when this life began */
     int64_t latest_wall_s; /* the highest that its clock showed at a request */
     bool was_set_back;
 };
@@ -76,8 +74,8 @@ static uint64_t count_since(const struct nonces *nonces, int64_t stamp_s)
 static void check_count(struct check_pod *pod, const struct rp_node *node, int64_t wall_s)
 {
     struct nonces *nonces = pod->life_state[CHECK_NONCE];
-    drop_before(nonces, wall_s - TOLERANCE_S - SWEEP_S);
-    uint64_t least = count_since(nonces, nonces->latest_wall_s - TOLERANCE_S);
+    drop_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
+    uint64_t least = count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
     uint64_t recent = count_since(nonces, INT64_MIN);
     uint64_t most = recent < nonces->count_max ? recent : nonces->count_max;
     size_t count = rp_node_nonce_count(node);
@@ -118,8 +116,8 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 bool check_nonce_may_refuse(const struct check_pod *pod)
 {
     const struct nonces *nonces = pod->life_state[CHECK_NONCE];
-    return nonces->was_set_back ||
-           count_since(nonces, nonces->latest_wall_s - TOLERANCE_S - SWEEP_S) >= nonces->count_max;
+    return nonces->was_set_back || count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S -
+                                                           SWEEP_S) >= nonces->count_max;
 }
 
 static void life_begins(struct check_pod *pod)

@@ -31,8 +31,8 @@ static const struct kind {
     {CHECK_LEAVE, 0, {"node_id"}},
 };
 
-/* State for a life of a pod: the last request that was signed for somebody, who is not named in its frame. That for the
- * cluster is the set of the forms that were read. */
+/* State for a life of a pod: the addressee of the last request that had one, since its frame does not name it. The
+ * state for the cluster is the set of the forms that were read. */
 struct addressed {
     char nonce[NONCE_HEX];
     struct rp_buffer addressee;

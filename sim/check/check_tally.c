@@ -100,7 +100,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-/* Where handles are used again, that is another connection's end. */
+/* Where handles are used again, such a close would end another connection. */
 void check_tally_stale_close(struct check_pod *pod)
 {
     check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",

@@ -6,8 +6,6 @@
 #include "protocol/limits.h"
 #include "sim/check/check_internal.h"
 
-#define PAGE_MAX 256u
-
 /* The marks of a path. */
 #define NAME_IS_OWED    1u
 #define VERSION_IS_OWED 2u
@@ -35,16 +33,10 @@ static void forget_marks(struct check_pod *pod)
 static void for_each_file(struct check_pod *pod,
                           void (*visit)(struct check_pod *pod, struct rp_view path))
 {
-    const struct rp_manifest *manifest = check_manifest_of(pod);
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0);
-    for (size_t count = manifest == NULL ? 0 : PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            visit(pod, page[row]->path);
-            cursor = page[row]->path; /* the manifest keeps it through this call */
-            rp_file_entry_release(page[row]);
-        }
+    struct check_files files;
+    check_files_begin(&files, check_manifest_of(pod));
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        visit(pod, entry->path);
     }
 }
 

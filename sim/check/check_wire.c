@@ -14,9 +14,7 @@
 
 /* Clusters up to this size have their heartbeats' signatures kept. */
 #define SIGNED_HEARTBEAT_PODS 64u
-/* What the page of invariants says, and not what the protocol was built with. */
-#define TOLERANCE_S   300
-#define GENERATION_NS ((2 * TOLERANCE_S + 1) * RP_NS_PER_S)
+#define GENERATION_NS         ((2 * CHECK_TOLERANCE_S + 1) * RP_NS_PER_S)
 
 /* Hashes of two generations. */
 struct remembered {
@@ -435,7 +433,7 @@ static void check_freshness(struct check_pod *pod, const struct rp_observation *
 {
     uint64_t apart_s = seconds_apart(pod, (int64_t)seen->value);
     check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
-    if (apart_s > TOLERANCE_S) {
+    if (apart_s > CHECK_TOLERANCE_S) {
         check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "accepted",
                       "a %.*s request is accepted whose time stamp is %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);
@@ -447,7 +445,7 @@ static void check_staleness(struct check_pod *pod, const struct rp_observation *
 {
     uint64_t apart_s = seconds_apart(pod, (int64_t)seen->lsn);
     check_reached(pod, SIM_PROP_FRESHNESS_WINDOW);
-    if (apart_s <= TOLERANCE_S) {
+    if (apart_s <= CHECK_TOLERANCE_S) {
         check_violate(pod, SIM_PROP_FRESHNESS_WINDOW, "refused",
                       "a %.*s request is refused as stale whose time stamp is %llu s off",
                       CHECK_TEXT(seen->code), (unsigned long long)apart_s);

@@ -203,6 +203,7 @@ static bool is_former(const struct model_file *file, uint64_t registration)
     return former != NULL;
 }
 
+/* `is_so` is what the model remembers, and a reason to refuse. Where its memory has gaps, the node is believed. */
 static bool recalls(const struct step *step, bool is_so)
 {
     return model_remembers(step->model) ? is_so : step->is_refused_by_node;

@@ -102,8 +102,8 @@ struct model {
 struct model_command {
     uint64_t index;
     struct rp_view bytes;
-    bool
-        is_refused_by_node; /* counts only where the verdict rests on what the model does not remember */
+    /* It counts only where the verdict rests on what the model does not remember. */
+    bool is_refused_by_node;
 };
 
 /* ---- Files and commands (model.c) ------------------------------------------------------------- */

@@ -1,7 +1,7 @@
 /* Carrying decisions out, and undoing them: each as the call of the scenario API does that
  * sim_decision_lua writes for it. */
-#include "sim/cluster/pod_snapshot.h"
 #include "sim/attack/flood.h"
+#include "sim/cluster/pod_snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/consensus_control.h"
 
