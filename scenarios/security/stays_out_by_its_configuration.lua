@@ -14,6 +14,7 @@ return {
     local unlicensed = c:cluster{ name = "unlicensed", readers = 1, license = { clustering = false } }
     local path = c:flush{}[1]
     c:sleep("10s")
+    c:settle("1m") -- waits for no file on a node that fetches none
     for _, node in ipairs(refused) do c:check(not node:up(), node.id .. " has started") end
     for _, node in ipairs(idle) do
       c:check(node:up() and not node:has(path), node.id .. " is down, or replicates")

@@ -28,10 +28,16 @@ static bool is_counted(const struct sim_pod *pod)
     return pod->state != SIM_POD_DOWN && !pod->is_frozen && !sim_world_is_outside(pod->world, pod);
 }
 
+/* With replication off a node fetches nothing: only its own work is waited for. */
+static bool lacks_any(const struct sim_pod *pod)
+{
+    return sim_pod_config(pod)->is_replication_enabled &&
+           sim_truth_lacks_any(pod->world->truth, pod);
+}
+
 static bool has_all(const struct sim_pod *pod)
 {
-    return !is_counted(pod) ||
-           (pod->state == SIM_POD_UP && !sim_truth_lacks_any(pod->world->truth, pod));
+    return !is_counted(pod) || (pod->state == SIM_POD_UP && !lacks_any(pod));
 }
 
 static bool pod_is_settled(const struct sim_pod *pod)
@@ -73,7 +79,7 @@ static bool has_all_before(struct sim_settling *settling, const struct sim_pod *
 {
     return !is_counted(pod) ||
            (pod->state == SIM_POD_UP &&
-            (!sim_truth_lacks_any(pod->world->truth, pod) ||
+            (!lacks_any(pod) ||
              !sim_truth_lacks_before(settling->world->truth, pod, settling->mark_ns)));
 }
 
@@ -190,7 +196,7 @@ size_t sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes
                         "has another secret, cluster name or way to sign than the leader, %s",
                         leader->label);
     }
-    if (sim_truth_lacks_any(pod->world->truth, pod)) {
+    if (lacks_any(pod)) {
         return add_missing(pod, text_out, text_bytes, used);
     }
     if (sim_workload_has_registrations(pod)) {
