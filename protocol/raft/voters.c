@@ -78,7 +78,7 @@ void rp_members_heard(struct rp_members *members, uint64_t raft_id)
         }
         contact->heard_ns = now_ns;
     }
-    if (members->is_leave_awaited) {
+    if (members->is_leave_awaited || members->is_answer_awaited) {
         members_run_soon(members); /* it may be the one that was missing */
     }
 }
@@ -317,6 +317,7 @@ void rp_members_run(struct rp_members *members)
     if (members->is_stopped) {
         return;
     }
+    members->is_answer_awaited = false;
     members_go_on_handing(members);
     members_pursue_transfer(members);
     members_pursue_leave(members);

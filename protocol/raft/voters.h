@@ -11,7 +11,7 @@
  * and even: with an even number of reachable voters one silent voter is kept unless a standby can
  * take its place, since it costs no tolerance and may come back. A voter that stops in good order keeps its
  * vote as long as a crashed one does: replaced at once, each rolling update would move the writers' votes to
- * readers. */
+ * readers. A standby whose vote the majority would need gets it only right after it has answered. */
 #ifndef REPLISIM_PROTOCOL_RAFT_VOTERS_H
 #define REPLISIM_PROTOCOL_RAFT_VOTERS_H
 

@@ -39,6 +39,7 @@ struct rp_members {
     bool is_changing;
     uint64_t change_id; /* whom the change concerns */
     bool is_change_promotion;
+    bool is_answer_awaited; /* of a standby that is to get a vote */
     struct raft_transfer transfer;
     bool is_transfer_flying; /* the library has the struct, or the barrier before it */
     struct raft_barrier barrier;

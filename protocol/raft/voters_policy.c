@@ -5,6 +5,7 @@
 #define STANDBY_SILENCE_NS (60 * RP_NS_PER_S)
 #define ADMITTED_GRACE_NS  (2 * RP_JOIN_MEMBER_TIMEOUT_NS)
 #define SETTLED_NS         (10 * RP_NS_PER_S)
+#define ANSWER_HEARTBEATS  3u
 
 /* ---- Who is who ------------------------------------------------------------------------------ */
 
@@ -240,11 +241,30 @@ static uint64_t last_voter(const struct rp_members *members, struct description 
     return last_id;
 }
 
-static bool promote_standby(struct rp_members *members)
+static bool has_just_answered(const struct rp_members *members, uint64_t raft_id)
+{
+    rp_time_ns heartbeat_ns = members->raft->heartbeat_timeout * RP_NS_PER_MS;
+    return members_now(members) - rp_members_last_heard(members, raft_id) <=
+           ANSWER_HEARTBEATS * heartbeat_ns;
+}
+
+/* A vote that the majority will need cannot be taken back without its holder, and a standby counts as reachable for a
+ * while after its end. So it has to answer first; if it does not, it is soon missed, and the next one has its turn. */
+static bool promote(struct rp_members *members, const struct tally *tally, uint64_t raft_id)
+{
+    if (!has_majority(tally->reachable_voters, tally->voters + 1) &&
+        !has_just_answered(members, raft_id)) {
+        members->is_answer_awaited = true;
+        return false;
+    }
+    return members_assign(members, raft_id, RAFT_VOTER);
+}
+
+static bool promote_standby(struct rp_members *members, const struct tally *tally)
 {
     struct description first = {0};
     uint64_t first_id = first_standby(members, false, &first);
-    return first_id != 0 && members_assign(members, first_id, RAFT_VOTER);
+    return first_id != 0 && promote(members, tally, first_id);
 }
 
 /* A leader never gives its own vote away: its successor takes it. While it hands over nothing is registered,
@@ -285,7 +305,7 @@ static bool promote_by_role(struct rp_members *members, const struct tally *tall
     struct description own = description_of(members, members->raft->id);
     bool is_better =
         first.role_order < last.role_order || (own.is_known && first.role_order < own.role_order);
-    return first_id != 0 && is_better && members_assign(members, first_id, RAFT_VOTER);
+    return first_id != 0 && is_better && promote(members, tally, first_id);
 }
 
 static bool tidy_others(struct rp_members *members)
@@ -322,7 +342,7 @@ void members_run_policy(struct rp_members *members)
         return;
     }
     unsigned kept = tally.staying_voters + (is_patient(members, &tally) ? tally.due_voters : 0);
-    if (kept < tally.wanted_voters && promote_standby(members)) {
+    if (kept < tally.wanted_voters && promote_standby(members, &tally)) {
         return;
     }
     if (tally.staying_voters > tally.wanted_voters && demote_surplus(members)) {

@@ -1,0 +1,20 @@
+-- One node votes. The writer that would be next crashes, and a moment later the voter stops in good order. The leader has
+-- not missed the crashed one yet. If that one got a vote, it would be one of two: nobody could lead without it, though a
+-- reader is there to go on.
+return {
+  name = "rotation-heir-is-lost",
+  about = "The only voter that stops passes its vote to a node that still answers, not to one that has just fallen silent.",
+  params = { silence = "400ms..1500ms" },
+  cluster = { writers = 2, readers = 1, voters = 1 },
+  closing = "short",
+
+  run = function(c)
+    local reader = c:node("reader-1")
+    c:node("writer-2"):kill{ host = false } -- its port refuses, so the stop does not wait for it
+    c:sleep(c.params.silence)
+    c:node("writer-1"):stop()
+    c:wait(function() return c:leader() == reader end, "10s", "the reader leads")
+    c:add{ role = "writer" }:flush{}
+    c:wait(function() return #c:manifest() == 1 end, "30s", "a file of a new writer is registered")
+  end,
+}
