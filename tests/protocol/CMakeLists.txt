@@ -8,6 +8,7 @@ replisim_add_test(protocol.command SOURCES test_command.c LINK replisim_protocol
 replisim_add_test(protocol.compaction SOURCES test_compaction.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.config SOURCES test_config.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.config_file SOURCES test_config_file.c LINK replisim_protocol LABELS unit)
+replisim_add_test(protocol.contacts SOURCES test_contacts.c LINK replisim_raft LABELS unit)
 replisim_add_test(protocol.digest SOURCES test_digest.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.digits SOURCES test_digits.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.fetch_client SOURCES test_fetch_client.c LINK replisim_protocol LABELS unit)

@@ -1,0 +1,18 @@
+-- A follower hears of nobody but its leader. When it leads for a second time, it has not heard of most members since the
+-- first time. That is no silence of theirs: a voter whose first answer is a little late keeps its vote.
+return {
+  name = "consensus-leads-again",
+  about = "A node that leads for a second time counts the silence of members from then on, and moves no vote.",
+  cluster = { writers = 3, readers = 1, voters = 3 },
+  closing = "short",
+
+  run = function(c)
+    c:always("the writers vote", function() return #c:nodes{ role = "writer", votes = true } == 3 end)
+    c:transfer_leader("writer-2")
+    c:transfer_leader("writer-1")
+    c:sleep("5s")
+    c:node("writer-3"):pause("1500ms")
+    c:transfer_leader("writer-2")
+    c:sleep("3s")
+  end,
+}
