@@ -17,6 +17,10 @@ return {
     c:flush{ files = c.params.files, bytes = 512 }
     c:settle("30m")
     local fresh = c:add{ role = "reader" }
+    c:go(function()
+      c:wait(function() return fresh:status().entries_walked > 0 or fresh:ready() end, "30m", "the walk never began")
+      fresh:query{} -- its own count of what it lacks goes over all pages
+    end)
     c:flush{ files = 5, every = "500ms" }
     c:wait(function() return fresh:ready() end, "30m", "the walk never ended")
     local status, stats = fresh:status(), fresh:stats()

@@ -376,7 +376,14 @@ static void step(struct check_pod *pod)
     rp_time_ns now_ns = check_now(pod->checks);
     check_budget_step(pod, now_ns);
     check_owed_step(pod);
+    check_query_step(pod);
     check_complete_step(pod->checks, now_ns);
+}
+
+static void query(struct check_pod *pod)
+{
+    check_manifest_query(pod);
+    check_query_ask(pod);
 }
 
 static void damaged(struct check_pod *pod, struct rp_view path)
@@ -466,7 +473,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .step = step,
     .observe = observe,
     .signed_as = check_wire_signed_as,
-    .query = check_manifest_query,
+    .query = query,
     .visible = visible,
     .vanished = vanished,
     .damaged = damaged,

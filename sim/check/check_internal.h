@@ -68,6 +68,7 @@
     X(COPIES, copies)       /* on whose disks committed rows are */                                \
     X(FORGOTTEN, forgotten) /* files that no manifest names */                                     \
     X(COMPLETE, complete)   /* for how long a ready node lacks a file */                           \
+    X(QUERY, query)         /* how many files it says it lacks */                                  \
     X(MEMBERS, members)     /* whom the nodes list */                                              \
     X(ROLE, role)           /* who has the manifest changed */                                     \
     X(ALONE, alone)         /* what a writer without a leader takes in */
@@ -383,6 +384,10 @@ void check_forgotten_vanished(struct check_pod *pod, struct rp_view path,
 /* The pod's disk lost or changed what it showed under that name, whoever did that. */
 void check_complete_lost(struct check_pod *pod, struct rp_view path);
 void check_complete_step(struct sim_checks *checks, rp_time_ns now_ns);
+
+/* Not from within a call into the node. */
+void check_query_ask(struct check_pod *pod);
+void check_query_step(struct check_pod *pod);
 
 void check_owed_step(struct check_pod *pod); /* something is about to call into the node */
 

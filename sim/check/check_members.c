@@ -157,6 +157,17 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
     }
 }
 
+/* behaviour.md 9.2: where there is room, `current` knows each node of its table, also one that it once had to leave out. */
+static void check_all_known(struct check_pod *pod, size_t peer_count)
+{
+    size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
+    if (check_traits(pod)->node_memory == RP_NODES_FORGOTTEN && peer_count < record_count) {
+        check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/left-out",
+                      "the node knows %zu of the %zu nodes of its table, and has room for all",
+                      peer_count, record_count);
+    }
+}
+
 /* A full registry leaves some out (behaviour.md 9.2). */
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
@@ -165,6 +176,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     }
     const struct check_pod *leader = leader_of(pod->checks);
     check_reached(pod, SIM_PROP_LISTS_MEMBERS);
+    check_all_known(pod, rest->inspection.peer_count);
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other != pod) {
             check_other(pod, leader, other);

@@ -104,7 +104,31 @@ static void ready_without_a_file_for_long(struct sim_world *world)
     }
 }
 
+/* ---- What a node says it lacks ----------------------------------------------------------------- */
+
+static void missing_file_not_counted(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_says_missing(world, READER, 0, true);
+}
+
+static void present_file_counted(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    story_become_ready(world, READER);
+    story_says_missing(world, READER, 1, false);
+}
+
+static void complete_with_a_missing_file(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_says_missing(world, READER, 1, true);
+}
+
 const struct bad_story bad_of_rows[] = {
+    {"missing file not counted", SIM_PROP_QUERY_COMPLETE, missing_file_not_counted},
+    {"present file counted", SIM_PROP_QUERY_COMPLETE, present_file_counted},
+    {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, complete_with_a_missing_file},
     {"source gone before the merged file came", SIM_PROP_ROWS_STAY,
      source_gone_before_the_merged_file_came},
     {"merged file beside its source", SIM_PROP_ROWS_STAY, merged_file_beside_its_source},

@@ -263,6 +263,14 @@ static void running_node_is_not_listed(struct sim_world *world)
     story_rest(world);
 }
 
+static void recorded_node_is_left_out(struct sim_world *world)
+{
+    story_all_ready(world);
+    story_recorded(world, READER);
+    world->pods[READER].node.inspection.peer_count = 0;
+    story_rest(world);
+}
+
 static void running_node_counts_as_dead(struct sim_world *world)
 {
     story_all_ready(world);
@@ -291,6 +299,7 @@ static void departed_node_is_listed(struct sim_world *world)
 
 const struct bad_story bad_of_state[] = {
     {"running node is not listed", SIM_PROP_LISTS_MEMBERS, running_node_is_not_listed},
+    {"recorded node is left out", SIM_PROP_LISTS_MEMBERS, recorded_node_is_left_out},
     {"running node counts as dead", SIM_PROP_LISTS_MEMBERS, running_node_counts_as_dead},
     {"silent node counts as healthy", SIM_PROP_LISTS_MEMBERS, silent_node_counts_as_healthy},
     {"departed node is listed", SIM_PROP_LISTS_MEMBERS, departed_node_is_listed},

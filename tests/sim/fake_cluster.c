@@ -274,6 +274,17 @@ enum rp_peer_state rp_node_lists(const struct rp_node *node, struct rp_view node
     return is_odd ? node->odd_state : RP_PEER_HEALTHY;
 }
 
+bool rp_node_is_query_gated(const struct rp_node *node)
+{
+    return !node->has_answer;
+}
+
+struct rp_query_answer rp_node_query(struct rp_node *node, struct rp_view prefix)
+{
+    (void)prefix;
+    return node->answer;
+}
+
 rp_time_ns rp_node_first_frame_wait(const struct rp_node *node)
 {
     return node->first_frame_ns;
@@ -613,6 +624,8 @@ void fake_apply_node(struct sim_world *world, int pod, uint64_t index,
     rp_buffer_init(&command, &world->memory.alloc, 1 << 20);
     ck_assert_int_eq(rp_command_encode_node(&command, RP_CMD_ADD_NODE, record), 0);
     apply(world, pod, index, &command);
+    struct rp_node *node = &pod_of(world, pod)->node;
+    node->inspection.peer_count = rp_manifest_node_count(node->manifest);
     rp_buffer_clear(&command);
 }
 

@@ -31,7 +31,9 @@ struct rp_node {
     struct rp_node_inspection inspection;
     bool has_tally; /* the story keeps `tally` in step */
     struct rp_node_tally tally;
-    const char *odd_id; /* whom its registry does not hold healthy; NULL: nobody */
+    bool has_answer;               /* else its gate refuses queries */
+    struct rp_query_answer answer; /* whatever the prefix */
+    const char *odd_id;            /* whom its registry does not hold healthy; NULL: nobody */
     enum rp_peer_state odd_state;
     uint64_t heard_count;      /* heartbeats that its registry took */
     rp_time_ns first_frame_ns; /* age of the oldest connection without a first frame */

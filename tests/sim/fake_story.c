@@ -196,6 +196,14 @@ void story_join_believed(struct sim_world *world, int pod, const struct rp_join_
     fake_see(world, pod, &seen);
 }
 
+void story_says_missing(struct sim_world *world, int pod, uint64_t count, bool is_complete)
+{
+    struct rp_node *node = &world->pods[pod].node;
+    node->has_answer = true;
+    node->answer = (struct rp_query_answer){.missing_count = count, .is_complete = is_complete};
+    SIM_CHECK_PORT.query(world->pods[pod].checked);
+}
+
 void story_recorded(struct sim_world *world, int pod)
 {
     struct rp_node_record record = {

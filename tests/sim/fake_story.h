@@ -38,6 +38,8 @@ void story_all_ready(struct sim_world *world);
 /* Before the next call into it the node says that catch-up waits for so many files, and has failed at
  * so many. */
 void story_says_owed(struct sim_world *world, int pod, int64_t awaited, int64_t failed);
+/* The story queries the node, which says that it lacks so many files. */
+void story_says_missing(struct sim_world *world, int pod, uint64_t count, bool is_complete);
 /* What reader-2 says of itself when it joins, with or without a second MAC. */
 struct rp_join_request story_join(bool is_bound);
 /* reader-2 says it to that node; "": to whoever answers. */

@@ -61,7 +61,19 @@ static void merge_given_up(struct sim_world *world)
     fake_remove_by_node(world, WRITER, output);
 }
 
+/* The file counts until the node has it; one that it has and has not looked at yet may count. */
+static void missing_file_counted(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_says_missing(world, READER, 1, false);
+    story_pull(world, READER, file);
+    story_says_missing(world, READER, 1, false);
+    story_become_ready(world, READER);
+    story_says_missing(world, READER, 0, true);
+}
+
 const struct good_story good_of_rows[] = {
+    {"missing file counted", missing_file_counted},
     {"merged and rewritten", merged_and_rewritten},
     {"deleted on purpose", deleted_on_purpose},
     {"stopped last", stopped_last},
