@@ -267,6 +267,9 @@ static void adopt(struct sim_controller *controller, size_t place, struct sim_po
         (void)add_member(controller, node->role, node->release, &node->config);
     }
     struct kube_pod *pod = add_pod(controller, ordinal, controller->update, node);
+    for (struct sim_pod *next = node->successor; next != NULL; next = next->successor) {
+        sim_pod_keep(next, &controller->kube->keeper);
+    }
     kube_bind(pod, kube_pick_machine(pod));
     kube_kubelet_adopt(pod);
     controller->update->desired_count += 1;

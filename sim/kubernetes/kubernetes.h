@@ -155,7 +155,9 @@ struct sim_kube_pod_status {
 };
 /* The node of the pod of that name; NULL: there is no such pod. */
 struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_view pod_name);
-/* It runs in a pod, or a controller keeps it for one. */
+/* The node with which the pod of `node` goes on, when those that are being replaced have ended. */
+const struct sim_pod *sim_kube_last_of(const struct sim_pod *node);
+/* It or its successor runs in a pod, or a controller keeps it for one. */
 bool sim_kube_is_taken(const struct sim_pod *node);
 /* False: the node runs in no pod of a controller. */
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out);

@@ -31,6 +31,14 @@ struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_vie
     return pod == NULL ? NULL : pod->node;
 }
 
+const struct sim_pod *sim_kube_last_of(const struct sim_pod *node)
+{
+    while (node->successor != NULL) {
+        node = node->successor;
+    }
+    return node;
+}
+
 bool sim_kube_is_taken(const struct sim_pod *node)
 {
     const struct sim_kubernetes *kube = node->world->kubernetes;
@@ -42,7 +50,7 @@ bool sim_kube_is_taken(const struct sim_pod *node)
             }
         }
     }
-    return node->keeper != NULL;
+    return node->keeper != NULL || sim_kube_last_of(node)->keeper != NULL;
 }
 
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out)

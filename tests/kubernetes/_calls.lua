@@ -93,6 +93,19 @@ return function(t, rule)
     t.same(t.times(set, "BackOff"), "")
   end)
 
+  rule("a node that is being replaced and its successor get one pod", PAGE, function(c)
+    local old = c:node("reader-1")
+    local new = old:replace{ identity = "new" }
+    t.refused("and another of them are one pod", c.deployment, c, { name = "web", nodes = { old, new } })
+    local set = c:deployment{ name = "web" }
+    t.same(set:status().replicas, 3)
+    t.refused("has a controller already", c.deployment, c, { name = "other", nodes = { new } })
+    c:machine(old):power_off{ for_ = 5 }
+    c:sleep(4)
+    t.same(new:up(), false)
+    c:wait(function() return new:up() end, "1m", "its kubelet starts it")
+  end)
+
   rule("of two nodes that replace one, the first is left without a pod", PAGE, function(c)
     local set = c:statefulset(t.timed())
     local old = set:pod(0)

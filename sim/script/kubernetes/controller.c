@@ -90,6 +90,18 @@ struct taking {
     bool is_listed; /* by `nodes` */
 };
 
+/* One of the first `count` that has the same pod as `node`: it is that node, replaces it, or is replaced by it. */
+static const struct sim_pod *find_double(const struct taking *taking, size_t count,
+                                         const struct sim_pod *node)
+{
+    for (size_t row = 0; row < count; row += 1) {
+        if (sim_kube_last_of(taking->nodes[row]) == sim_kube_last_of(node)) {
+            return taking->nodes[row];
+        }
+    }
+    return NULL;
+}
+
 static void take_free_nodes(lua_State *lua, struct taking *taking)
 {
     struct sim_world *world = script_world(lua);
@@ -100,7 +112,8 @@ static void take_free_nodes(lua_State *lua, struct taking *taking)
             struct sim_pod *node = sim_world_pod_at(world, index);
             bool is_free = !sim_pod_is_gone(node) && !sim_kube_is_taken(node);
             if (is_free && rp_view_equal(sim_pod_role(node), rp_view_text(*role)) &&
-                (taking->role == NULL || taking->role == *role)) {
+                (taking->role == NULL || taking->role == *role) &&
+                find_double(taking, taking->count, node) == NULL) {
                 taking->nodes[taking->count++] = node;
             }
         }
@@ -113,8 +126,10 @@ static void check_listed_nodes(lua_State *lua, const char *what, const struct ta
         struct sim_pod *node = taking->nodes[row];
         const char *problem = sim_kube_is_taken(node) ? "has a controller already" : NULL;
         problem = sim_pod_is_gone(node) ? "was replaced by a pod with another name" : problem;
-        for (size_t before = 0; before < row; before += 1) {
-            problem = taking->nodes[before] == node ? "is named twice" : problem;
+        const struct sim_pod *same = find_double(taking, row, node);
+        if (same != NULL && !sim_pod_is_gone(node)) {
+            problem = same == node ? "is named twice"
+                                   : "and another of them are one pod, which is being replaced";
         }
         if (problem != NULL) {
             script_push_view(lua, sim_pod_label(node));
