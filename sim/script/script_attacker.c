@@ -336,7 +336,7 @@ static void push_signed(lua_State *lua, struct sim_attacker *attacker, struct si
 static void encode_command(lua_State *lua, struct sim_pod *author, int fields)
 {
     if (script_get(lua, fields, "command")) {
-        script_push_command(lua, author, lua_gettop(lua));
+        script_push_command(lua, author, lua_gettop(lua), "a:send: command");
         lua_setfield(lua, fields, "command_json");
         lua_pushnil(lua);
         lua_setfield(lua, fields, "command");

@@ -28,8 +28,8 @@ void script_take_message(lua_State *lua, uint8_t type, int fields, const char *w
                          struct rp_message *message_out);
 void script_push_encoded(lua_State *lua, const struct rp_message *message, const char *what);
 /* Pushes the bytes of the command that the table describes, with what it leaves out made up as by that pod
- * (script_propose.c). Raises an error as n:propose does. */
-void script_push_command(lua_State *lua, struct sim_pod *pod, int fields);
+ * (script_propose.c). Its errors begin with the name of the call. */
+void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call);
 /* Pushes a table with those fields that messages of that type have. */
 void script_push_known_fields(lua_State *lua, uint8_t type, int fields);
 /* Pushes a table with the fields of both, those of `changes` over the others. */

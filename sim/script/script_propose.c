@@ -12,6 +12,7 @@
 
 #define COMMAND_BYTES_MAX ((size_t)16 << 20)
 #define BATCH_DEPTH_MAX   4
+#define CALL_TEXT_BYTES   40
 
 /* ---- Answers -------------------------------------------------------------------------------------- */
 
@@ -153,12 +154,14 @@ static const struct command_name command_names[] = {
 };
 
 /* The command that the value on top of the stack names. */
-static struct command_name take_type(lua_State *lua)
+static struct command_name take_type(lua_State *lua, const char *call)
 {
+    char what[CALL_TEXT_BYTES];
+    (void)snprintf(what, sizeof what, "%s: type", call);
     struct command_name raw = {"", 0, PAYLOAD_RAW, raw_keys};
     bool is_text = lua_type(lua, -1) == LUA_TSTRING;
     if (!is_text) {
-        raw.type = (uint8_t)script_take_count(lua, -1, "n:propose: type", UINT8_MAX);
+        raw.type = (uint8_t)script_take_count(lua, -1, what, UINT8_MAX);
     }
     for (size_t row = 0; row < sizeof command_names / sizeof command_names[0]; row += 1) {
         const struct command_name *known = &command_names[row];
@@ -173,7 +176,7 @@ static struct command_name take_type(lua_State *lua)
         for (size_t row = 0; row < sizeof command_names / sizeof command_names[0]; row += 1) {
             names[row] = command_names[row].name;
         }
-        (void)script_refuse_word(lua, "n:propose: type", lua_tostring(lua, -1), names);
+        (void)script_refuse_word(lua, what, lua_tostring(lua, -1), names);
     }
     return raw;
 }
@@ -199,6 +202,7 @@ static bool push_inner(lua_State *lua, int fields, const struct command_name *co
  * it holds anything: they are kept, and raised at the end. */
 struct payload {
     lua_State *lua;
+    const char *call; /* which errors name */
     struct sim_pod *pod;
     struct rp_buffer *json; /* in Lua's memory */
     bool is_first;
@@ -262,10 +266,9 @@ static void append_value(struct payload *payload, const char *key)
         payload->error = rp_json_append_int(payload->json, lua_tointeger(lua, -1));
     } else if (payload->error == 0) {
         payload->error = RP_ERR_TYPE;
-        (void)snprintf(
-            payload->note, sizeof payload->note,
-            "n:propose: %.40s: expected a string, a whole number or a boolean, got %.20s", key,
-            luaL_typename(lua, -1));
+        (void)snprintf(payload->note, sizeof payload->note,
+                       "%s: %.40s: expected a string, a whole number or a boolean, got %.20s",
+                       payload->call, key, luaL_typename(lua, -1));
     }
 }
 
@@ -298,12 +301,14 @@ static void append_default(struct payload *payload, const char *key)
 /* What the sender knows of the node that the fields name; NULL: nothing. */
 static const struct rp_node_record *known_record(const struct payload *payload, int fields)
 {
+    char what[CALL_TEXT_BYTES];
+    (void)snprintf(what, sizeof what, "%s: id", payload->call);
     const struct rp_node_record *record = NULL;
     struct rp_node *node = sim_pod_node(payload->pod);
     const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
     if (script_get(payload->lua, fields, "id") && lua_type(payload->lua, -1) == LUA_TSTRING &&
         manifest != NULL) {
-        record = rp_manifest_node(manifest, script_take_path(payload->lua, -1, "n:propose: id"));
+        record = rp_manifest_node(manifest, script_take_path(payload->lua, -1, what));
     }
     lua_pop(payload->lua, 1);
     return record;
@@ -380,15 +385,16 @@ static void append_payload(struct payload *payload, int fields, const struct com
 static void append_operation(struct payload *payload, int fields, int depth)
 {
     lua_State *lua = payload->lua;
-    struct payload inner = {.lua = lua, .pod = payload->pod, .is_first = true};
+    struct payload inner = {
+        .lua = lua, .call = payload->call, .pod = payload->pod, .is_first = true};
     if (!lua_istable(lua, fields) || depth > BATCH_DEPTH_MAX) {
         payload->error = RP_ERR_TYPE;
-        (void)snprintf(payload->note, sizeof payload->note,
-                       "n:propose: ops: expected a list of tables");
+        (void)snprintf(payload->note, sizeof payload->note, "%s: ops: expected a list of tables",
+                       payload->call);
         return;
     }
     (void)script_get(lua, fields, "type");
-    struct command_name command = take_type(lua);
+    struct command_name command = take_type(lua, payload->call);
     lua_pop(lua, 1);
     inner.json = script_push_buffer(lua, COMMAND_BYTES_MAX);
     append_payload(&inner, fields, &command, depth);
@@ -452,56 +458,56 @@ static void append_payload(struct payload *payload, int fields, const struct com
 /* ---- n:propose ------------------------------------------------------------------------------------ */
 
 /* Every table is judged before anything is made, so that no error is raised over a full buffer. */
-static void check_fields(lua_State *lua, int fields, int depth)
+static void check_fields(lua_State *lua, int fields, int depth, const char *call)
 {
     fields = lua_absindex(lua, fields);
     if (!lua_istable(lua, fields) || !script_get(lua, fields, "type")) {
-        luaL_error(lua, "n:propose: expected a table with a type");
+        luaL_error(lua, "%s: expected a table with a type", call);
     }
-    luaL_checkstack(lua, 16, "n:propose");
-    struct command_name command = take_type(lua);
+    luaL_checkstack(lua, 16, call);
+    struct command_name command = take_type(lua, call);
     lua_pop(lua, 1);
     if (push_inner(lua, fields, &command)) {
         static const char *const outer_keys[] = {"type", "file", "node", NULL};
-        script_check_keys(lua, fields, "n:propose", outer_keys);
+        script_check_keys(lua, fields, call, outer_keys);
         fields = lua_gettop(lua);
     }
-    script_check_keys(lua, fields, "n:propose", command.keys);
+    script_check_keys(lua, fields, call, command.keys);
     if (command.kind != PAYLOAD_BATCH || !script_get(lua, fields, "ops")) {
         return;
     }
     if (!lua_istable(lua, -1) || depth >= BATCH_DEPTH_MAX) {
-        luaL_error(lua, "n:propose: ops: expected a list of tables");
+        luaL_error(lua, "%s: ops: expected a list of tables", call);
     }
     lua_Integer count = (lua_Integer)lua_rawlen(lua, -1);
     script_spend(lua, (uint64_t)count * 8);
     for (lua_Integer row = 1; row <= count; row += 1) {
         lua_rawgeti(lua, -1, row);
-        check_fields(lua, -1, depth + 1);
-        lua_settop(lua, lua_gettop(lua));
+        check_fields(lua, -1, depth + 1, call);
         lua_pop(lua, 1);
     }
     lua_pop(lua, 1);
 }
 
-void script_push_command(lua_State *lua, struct sim_pod *pod, int fields)
+void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call)
 {
     int top = lua_gettop(lua);
-    check_fields(lua, fields, 0);
+    check_fields(lua, fields, 0, call);
     lua_settop(lua, top);
-    struct payload payload = {.lua = lua, .pod = pod, .is_first = true};
+    struct payload payload = {.lua = lua, .call = call, .pod = pod, .is_first = true};
     struct rp_buffer *command = script_push_buffer(lua, COMMAND_BYTES_MAX);
     payload.json = script_push_buffer(lua, COMMAND_BYTES_MAX);
     (void)script_get(lua, fields, "type");
-    struct command_name name = take_type(lua);
+    struct command_name name = take_type(lua, call);
     lua_pop(lua, 1);
     append_payload(&payload, fields, &name, 0);
     if (payload.error == 0) {
         payload.error = rp_command_encode_raw(command, name.type, rp_buffer_view(payload.json));
     }
-    if (payload.error != 0) {
-        luaL_error(lua, "%s",
-                   payload.note[0] != '\0' ? payload.note : "n:propose: the command is too large");
+    if (payload.note[0] != '\0') {
+        luaL_error(lua, "%s", payload.note);
+    } else if (payload.error != 0) {
+        luaL_error(lua, "%s: the command is too large", call);
     }
     lua_pop(lua, 1);
     script_finish_buffer(lua, command);
@@ -512,7 +518,7 @@ int script_node_propose(lua_State *lua)
     struct script_task *task = script_running_task(lua, "n:propose");
     struct sim_pod *pod = script_take_node(lua, 1, "n:propose");
     lua_settop(lua, 2);
-    script_push_command(lua, pod, 2);
+    script_push_command(lua, pod, 2, "n:propose");
     size_t length_bytes = 0;
     const char *command = lua_tolstring(lua, -1, &length_bytes);
     struct sim_propose_wait wait = {propose_done, task};

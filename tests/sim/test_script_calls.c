@@ -394,6 +394,8 @@ static const struct story_row mistakes[] = {
      "c:add: config.health_check_interval: '5M' is not a duration such as "},
     {"a path to itself", "c:attacker{on_path = {w, w}}", NULL,
      "c:attacker: on_path: from a node to"},
+    {"a number for a command", "c:attacker{}:send(w, {type = 'ForwardApply', command = 5})", NULL,
+     "a:send: command: expected a table with a type"},
     {"a number for bytes", "c:attacker{}:send(w, 5)", NULL, "a:send: expected bytes, or a table"},
     {"a plural forgotten", "c:cluster{name = 'o', reader = 3}", NULL,
      "c:cluster.reader: unknown key (did you mean 'readers'?)"},
