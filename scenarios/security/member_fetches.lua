@@ -32,6 +32,9 @@ return {
       expect("auth", 0, path .. "\0/../../x") -- no MAC holds over a NUL
     end
 
+    local early = c:attacker{ member = c:add() }:send(server, { type = "FetchFile", path = path })
+    c:check(early and early.body_bytes == SIZE, "the secret of a pod that has yet to start is refused")
+
     rogue:flood(server, { kind = "fetches", rate = 50, for_ = "4s" })
     c:flush{ files = 8, bytes = "1B..100KiB", every = "500ms" }
     server:remove(unregistered)

@@ -178,7 +178,7 @@ void sim_attacker_sign(struct sim_attacker *attacker, const struct sim_pod *targ
     const struct request_kind *kind = kind_of(request->type);
     struct sim_proof_fields fields = sim_proof_fields_of(request);
     struct rp_auth_tuple tuple = tuple_of(request);
-    tuple.cluster = rp_view_text(config->cluster_name);
+    tuple.cluster = rp_view_text(sim_pod_cluster_name(attacker->member));
     tuple.addressee = addressee;
     *fields.hmac = mac_of(auth, tuple, kind->first, texts->hmac);
     if (fields.bound_hmac != NULL) {

@@ -133,8 +133,8 @@ static void make_join(struct sim_request *request, enum flaw flaw)
     message.as.join_request = (struct rp_join_request){
         .node_id = rp_view_text(REQUEST_NOBODY),
         .role = rp_view_text(flaw == FLAW_FOR_ANOTHER && is_binding ? "reader" : "intruder"),
-        .cluster_name = rp_view_text(
-            is_of_other_cluster ? "elsewhere" : sim_pod_config(request->target)->cluster_name),
+        .cluster_name =
+            rp_view_text(is_of_other_cluster ? "elsewhere" : sim_pod_cluster_name(request->target)),
         .is_bound_fetch = is_binding,
     };
     finish(request, flaw, &message);

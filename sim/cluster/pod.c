@@ -173,6 +173,11 @@ static const char *told(const char *key, const char *set, const char *placed)
     return strcmp(set, rp_config_key_at(row)->default_text) == 0 ? placed : set;
 }
 
+const char *sim_pod_cluster_name(const struct sim_pod *pod)
+{
+    return told("cluster_name", pod->config.cluster_name, pod->world->spec.cluster.name);
+}
+
 /* What the pod's place in the cluster decides, whatever the scenario's configuration says. */
 int sim_pod_place_config(struct sim_pod *pod)
 {
@@ -185,8 +190,7 @@ int sim_pod_place_config(struct sim_pod *pod)
     } texts[] = {
         {&config->node_id, pod->id},
         {&config->role, told("role", config->role, pod->role)},
-        {&config->cluster_name,
-         told("cluster_name", config->cluster_name, pod->world->spec.cluster.name)},
+        {&config->cluster_name, sim_pod_cluster_name(pod)},
         {&config->seeds, seeds},
         {&config->advertise_addr, pod->address},
         {&config->raft_advertise_addr, pod->raft_address},

@@ -48,6 +48,8 @@ rp_time_ns sim_pod_frozen_ns(const struct sim_pod *pod);
 int64_t sim_pod_wall_s(const struct sim_pod *pod);
 /* Of the present or last life; of the next one before the first. */
 const struct rp_config *sim_pod_config(const struct sim_pod *pod);
+/* The configuration has this only once the pod has started with it. */
+const char *sim_pod_cluster_name(const struct sim_pod *pod);
 struct sim_world *sim_pod_world(struct sim_pod *pod);
 bool sim_pod_is_gone(
     const struct sim_pod *pod); /* replaced by a new identity: never starts again */
