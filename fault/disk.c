@@ -378,10 +378,19 @@ struct disk_op *disk_op_of(struct fault_disk *disk, enum op_kind kind,
     return op;
 }
 
+static rp_time_ns delay_of(const struct fault_disk_spec *spec)
+{
+    return spec->slow_ns + spec->uninterruptible_ns;
+}
+
 void disk_op_start(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
-    op->due_ns = now(disk) + disk->spec.slow_ns;
+    op->due_ns = now(disk) + delay_of(&disk->spec);
+    op->is_uninterruptible = disk->spec.uninterruptible_ns != 0;
+    if (op->is_uninterruptible) {
+        acted(disk, FAULT_DISK_UNINTERRUPTIBLE);
+    }
     if (disk->spec.slow_ns != 0) {
         acted(disk, FAULT_DISK_SLOW);
     }
@@ -407,6 +416,9 @@ bool disk_op_cancel(struct fault_disk *disk, struct rp_store_request *request)
     op = op != NULL ? op : list_find(&disk->held, request);
     if (op == NULL) {
         return false;
+    }
+    if (op->is_uninterruptible) {
+        return true;
     }
     if (op->stage == OP_HELD) {
         become_passed(op);
@@ -485,7 +497,7 @@ bool fault_disk_is_healthy(const struct fault_disk_spec *spec)
 
 bool fault_disk_is_delayed(const struct fault_disk_spec *spec)
 {
-    return spec->slow_ns != 0 || spec->stuck_ns != 0;
+    return delay_of(spec) != 0 || spec->stuck_ns != 0;
 }
 
 /* What is held already when the disk gets stuck is held back by it, too. */
@@ -521,7 +533,7 @@ void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
     if (spec->has_free_bytes && medium_free_bytes > spec->free_bytes) {
         disk->hidden_bytes = medium_free_bytes - spec->free_bytes;
     }
-    shorten_waits(disk, now_ns + spec->slow_ns);
+    shorten_waits(disk, now_ns + delay_of(spec));
     pump(disk);
 }
 

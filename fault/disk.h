@@ -11,7 +11,8 @@
  * A read that fails is asked for all the same and its result thrown away. A write that fails never
  * reaches the port; the port is asked for its space in its place. A publish that fails is a discard,
  * since the writer is gone whatever the result. A call that is cancelled while it is held is passed on
- * and cancelled there, so that the port's own rules for it hold.
+ * and cancelled there, so that the port's own rules for it hold. One that began on an `uninterruptible`
+ * disk goes on as if nobody had cancelled it, as one does that a real store has given to the kernel.
  *
  * What was passed on before a fault was set completes as if there were none. Out of memory here, a
  * call passes without its fault.
@@ -70,7 +71,11 @@ enum fault_value {
       "The next start finds files missing and fetches them again.",                                \
       "n:disk{ lie_about_sync = true }")                                                           \
     X(NO_APPEND, "no_append", FLAG, has_no_append, "partial files cannot be appended to",          \
-      "An interrupted download starts again from its beginning.", "n:disk{ no_append = true }")
+      "An interrupted download starts again from its beginning.", "n:disk{ no_append = true }")    \
+    X(UNINTERRUPTIBLE, "uninterruptible", DURATION, uninterruptible_ns,                            \
+      "each operation takes longer, and cannot be cancelled",                                      \
+      "A write, a rename or a removal takes effect though the node has given it up.",              \
+      "n:disk{ uninterruptible = \"200ms\" }")
 
 #define FAULT_DISK_ENUM(name, key, value, member, about, explanation, example)   FAULT_DISK_##name,
 #define FAULT_DISK_MEMBER(name, key, value, member, about, explanation, example) uint64_t member;
@@ -128,7 +133,7 @@ void fault_disk_drop(struct fault_disk *disk);
 
 /* From now on; a copy is kept. `medium_free_bytes`: what the port's store has free at this moment,
  * from which free_bytes is counted. `stuck_ns` counts from here unless it is what was set already; 0
- * lets go at once what is stuck, and a smaller slow_ns what has waited so long. */
+ * lets go at once what is stuck, and a smaller delay what has waited so long. */
 void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
                     uint64_t medium_free_bytes);
 const struct fault_disk_spec *fault_disk_spec(const struct fault_disk *disk); /* as it was set */

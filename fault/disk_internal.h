@@ -28,7 +28,7 @@ struct disk_op {
     struct fault_disk *disk;
     enum op_kind kind;
     enum op_stage stage;
-    bool is_cancelled;
+    bool is_cancelled, is_uninterruptible;
     int verdict; /* what the node is told in place of a success; 0: the port's own word */
     rp_time_ns due_ns;
     struct rp_store_request *outer; /* the node's */

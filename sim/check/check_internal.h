@@ -155,6 +155,7 @@ struct check_pull {
     bool is_doubtful;                   /* the disk was in trouble when the file was looked for */
     bool is_paused;                     /* it waits for its next attempt without a worker */
     bool is_retry;                      /* it paused, and goes on */
+    bool is_deleted;                    /* its file was, while it ran */
 };
 
 /* A path that an announcement was accepted for, while anything of it is open. */
@@ -167,6 +168,7 @@ struct check_path {
     uint64_t begun_max; /* likewise: its turn has come when so many pulls have begun */
     struct check_pull *pulls;
     bool is_publishing;
+    bool is_past_cancelling; /* that publication began on an uninterruptible disk */
     char publish_sha256[RP_SHA256_HEX];
 };
 

@@ -88,6 +88,25 @@ static void recount(struct check_pod *pod, struct check_path *record, uint64_t w
 
 /* ---- Announcements and outcomes --------------------------------------------------------------- */
 
+static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct check_pull *pull = check_pull_of(pod, seen->path);
+    if (pull != NULL && check_traits(pod)->pull_membership == RP_PULL_MEMBERSHIP_HEARD) {
+        pull->is_deleted = true;
+    }
+}
+
+/* behaviour.md 7.8: a deletion ends the pull, so that one does not fetch what is registered under the name again. */
+static void check_duplicate(struct check_pod *pod, struct rp_view path)
+{
+    const struct check_path *record = check_path_find(pod, path);
+    if (record != NULL && record->owed_count == 1 && record->pulls != NULL &&
+        record->pulls->is_deleted) {
+        check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "announced/duplicate-of-nothing",
+                      "%.*s is left to a download that its deletion has ended", CHECK_TEXT(path));
+    }
+}
+
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value > RP_ANNOUNCE_STOPPED) {
@@ -103,6 +122,8 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
         record->owed_count += 1;
         pod->life.owed_count += 1;
         recount(pod, record, waited);
+    } else if (seen->value == RP_ANNOUNCE_DUPLICATE) {
+        check_duplicate(pod, seen->path);
     }
 }
 
@@ -500,6 +521,7 @@ const struct checker checker_pull = {
     .on =
         {
             [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_FILE_DELETED] = on_deleted,
             [RP_SEE_PULL_BEGIN] = on_pull_begin,
             [RP_SEE_PULL_PAUSED] = on_pull_paused,
             [RP_SEE_ATTEMPT_BEGIN] = on_attempt,

@@ -33,8 +33,17 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
+static bool is_uninterruptible(const struct check_pod *pod)
+{
+    return sim_store_faults(sim_pod_store(pod->pod)).uninterruptible_ns != 0;
+}
+
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct check_path *record = check_path_find(pod, seen->path);
+    if (record != NULL) {
+        record->is_past_cancelling = is_uninterruptible(pod);
+    }
     if (pod->life.is_stopping) {
         violate(pod, "stop/publish", "its publication is requested", seen->path);
     }
@@ -50,7 +59,9 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
 
 void check_stop_visible(struct check_pod *pod, struct rp_view path)
 {
-    if (pod->life.is_stopping) {
+    const struct check_path *record = check_path_find(pod, path);
+    bool is_too_late = is_uninterruptible(pod) || (record != NULL && record->is_past_cancelling);
+    if (pod->life.is_stopping && !is_too_late) {
         violate(pod, "stop/visible", "the file appears", path);
     }
 }

@@ -1,5 +1,6 @@
 #include "sim/consensus/secrets.h"
 
+#include <string.h>
 #include <xxhash.h>
 
 /* Never 0. */
@@ -8,9 +9,18 @@ static uint64_t digest_of(struct rp_view secret)
     return XXH3_64bits(secret.bytes, secret.length_bytes) | 1;
 }
 
+/* Not by the node's own function, whose mistakes the checkers would share. */
+static struct rp_view second_of(const struct rp_config *config, enum rp_release release)
+{
+    const char *text = config->second_shared_secret;
+    bool is_blank = text == NULL || text[strspn(text, " \t\r\n\v\f")] == '\0';
+    bool has_two = rp_release_traits(release)->secrets_accepted == RP_SECRETS_TWO;
+    return rp_view_text(has_two && !is_blank ? text : "");
+}
+
 struct sim_secrets sim_secrets_of(const struct rp_config *config, enum rp_release release)
 {
-    const struct rp_view second = rp_config_second_secret(config, rp_release_traits(release));
+    const struct rp_view second = second_of(config, release);
     return (struct sim_secrets){digest_of(rp_view_text(config->shared_secret)),
                                 second.length_bytes == 0 ? 0 : digest_of(second)};
 }

@@ -677,6 +677,26 @@ START_TEST(cancel_ends_a_call_wherever_it_is)
 }
 END_TEST
 
+/* The call is not cut short, and tells what it did. That holds for one that began before the fault ended. */
+START_TEST(uninterruptible_call_outlasts_its_cancel)
+{
+    struct call call;
+    setup();
+    set((struct fault_disk_spec){.uninterruptible_ns = 1000});
+    begin(&call, FAKE_STAGE_WRITE);
+    port->cancel(port->state, &call.request);
+    run();
+    ck_assert_int_eq(call.done_count, 0);
+    set((struct fault_disk_spec){0});
+    port->cancel(port->state, &call.request);
+    run();
+    ck_assert_int_eq(call.done_count, 1);
+    ck_assert_int_eq(call.error, 0);
+    ck_assert_uint_gt(call.request.taken_bytes, 0);
+    teardown();
+}
+END_TEST
+
 /* A life that ends in the middle of everything: nothing completes, nothing leaks, and the next life
  * meets the same faults. */
 START_TEST(drop_forgets_what_is_under_way)
@@ -765,6 +785,7 @@ int main(void)
     tcase_add_loop_test(tcase, waiting_ends_with_its_fault, 0, 2);
     tcase_add_test(tcase, later_call_waits_behind_a_held_one);
     tcase_add_test(tcase, cancel_ends_a_call_wherever_it_is);
+    tcase_add_test(tcase, uninterruptible_call_outlasts_its_cancel);
     tcase_add_test(tcase, drop_forgets_what_is_under_way);
     tcase_add_test(tcase, turn_comes_in_the_order_of_calls);
     tcase_add_test(tcase, without_memory_a_call_passes);

@@ -121,6 +121,14 @@ static void peer_asked_for_a_deleted_file(struct sim_world *world)
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
 }
 
+static void left_to_a_deleted_pull(struct sim_world *world)
+{
+    story_first_attempt(world, READER, story_flushed(world, "db/cpu/a"));
+    fake_delete(world, "db/cpu/a");
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
+                  RP_ANNOUNCE_DUPLICATE, RP_ANNOUNCE_APPLIED);
+}
+
 const struct bad_story bad_of_catchup[] = {
     {"rewritten file passed over", SIM_PROP_WALK_COMPLETE, rewritten_file_passed_over},
     {"new file announced by nobody", SIM_PROP_WALK_COMPLETE, new_file_announced_by_nobody},
@@ -134,5 +142,6 @@ const struct bad_story bad_of_catchup[] = {
     {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, next_peer_after_a_success},
     {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, former_version_pulled},
     {"peer asked for a deleted file", SIM_PROP_CANCEL_STOPS_WORK, peer_asked_for_a_deleted_file},
+    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, left_to_a_deleted_pull},
 };
 const size_t bad_of_catchup_count = sizeof bad_of_catchup / sizeof bad_of_catchup[0];
