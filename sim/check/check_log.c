@@ -179,42 +179,49 @@ static bool has_durably(const struct sim_pod *pod, uint64_t index)
     return sim_pod_log(pod, &log) && log.durable_index >= index;
 }
 
-/* Of the voters that this pod's disk knows of. */
-static bool has_majority(struct sim_world *world, const struct sim_pod *witness, uint64_t index,
-                         size_t *durable_out, size_t *count_out)
+struct voters {
+    uint64_t ids[VOTERS_MAX];
+    size_t count, durable_count;
+};
+
+static bool has_majority(struct sim_world *world, uint64_t index, struct voters *voters)
 {
-    uint64_t voters[VOTERS_MAX];
-    *count_out = sim_pod_voters(witness, voters, VOTERS_MAX);
-    if (*count_out > VOTERS_MAX) {
+    if (voters->count > VOTERS_MAX) {
         return true; /* too many to be judged */
     }
-    *durable_out = durable_count(world, index, voters, *count_out);
-    return *durable_out * 2 > *count_out;
+    voters->durable_count = durable_count(world, index, voters->ids, voters->count);
+    return voters->durable_count * 2 > voters->count;
 }
 
 /* invariants.md, consensus-safe: nothing is acknowledged before it is durable: what is applied
  * anywhere is on the disks of a majority. While the voters change, the leader may count by the new ones, and
- * some disks that have the entry tell of the old ones still: a majority of either will do. A volume
+ * some or all disks that have the entry tell of the old ones still: a majority of either will do. A volume
  * that was lost since takes its share along, so one missing disk is none. */
 static void check_durable(struct check_pod *pod, uint64_t index)
 {
     struct sim_world *world = pod->checks->world;
     const struct log *log = pod->checks->state[CHECK_LOG];
     struct sim_pod_log own;
-    size_t durable = 0, count = 0;
+    struct voters voters;
     if (log->has_lost_disks || !sim_pod_log(pod->pod, &own)) {
         return;
     }
     check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
     for (size_t row = 0; row < sim_world_pod_count(world); row += 1) {
         const struct sim_pod *witness = sim_world_pod_at(world, row);
-        if (has_durably(witness, index) && has_majority(world, witness, index, &durable, &count)) {
+        voters.count =
+            has_durably(witness, index) ? sim_pod_voters(witness, voters.ids, VOTERS_MAX) : 0;
+        if (has_majority(world, index, &voters)) {
             return;
         }
     }
+    voters.count = sim_pod_counted_voters(pod->pod, voters.ids, VOTERS_MAX);
+    if (has_majority(world, index, &voters)) {
+        return;
+    }
     check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "applied/durable",
                   "log entry %llu is applied, but only %zu of %zu voters have it on disk",
-                  (unsigned long long)index, durable, count);
+                  (unsigned long long)index, voters.durable_count, voters.count);
 }
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/raft/bridge.h"
 #include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
@@ -315,6 +316,26 @@ size_t sim_pod_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max)
 {
     struct sim_pod_log log;
     return sim_pod_log(pod, &log) ? sim_raft_folder_voters(pod->folder, ids_out, max) : 0;
+}
+
+size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max)
+{
+    if (pod->raft == NULL) {
+        return 0;
+    }
+    const struct rp_bridge *bridge = sim_consensus_raft_bridge(pod->raft);
+    size_t member_count = rp_bridge_members(bridge, NULL, 0), count = 0;
+    struct rp_member_view *members =
+        rp_allocate(sim_libc_alloc(), (member_count + 1) * sizeof *members);
+    RP_ASSERT(members != NULL);
+    (void)rp_bridge_members(bridge, members, member_count);
+    for (size_t row = 0; row < member_count; row += 1) {
+        if (members[row].rank == RP_MEMBER_VOTER && count++ < max) {
+            ids_out[count - 1] = members[row].raft_id;
+        }
+    }
+    rp_release(sim_libc_alloc(), members);
+    return count;
 }
 
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text)

@@ -173,6 +173,8 @@ struct sim_pod_log {
 bool sim_pod_log(const struct sim_pod *pod, struct sim_pod_log *log_out);
 /* Raft ids of the voters in the latest configuration there; returns the whole count. */
 size_t sim_pod_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max);
+/* Likewise, of those by which its process counts: a change is in force before any disk has it. 0: none runs. */
+size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max);
 
 /* The puller's counters, by the names of behaviour.md 7.7; all lives added up. */
 struct sim_counter {

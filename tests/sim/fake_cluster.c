@@ -188,12 +188,18 @@ bool sim_pod_log(const struct sim_pod *pod, struct sim_pod_log *log_out)
     return pod->has_log;
 }
 
-size_t sim_pod_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max)
+size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max)
 {
     size_t count = 0;
     for (size_t row = 0; pod->has_log && row < FAKE_POD_COUNT && row < max; row += 1) {
         ids_out[count++] = pod->world->pods[row].log.raft_id;
     }
+    return count;
+}
+
+size_t sim_pod_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max)
+{
+    size_t count = sim_pod_counted_voters(pod, ids_out, max);
     for (size_t row = 0; row < pod->former_voter_count && count < max; row += 1) {
         ids_out[count++] = UINT64_MAX - row;
     }

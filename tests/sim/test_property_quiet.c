@@ -696,6 +696,15 @@ static void committed_by_the_new_voters(struct sim_world *world)
     (void)story_flushed(world, "db/cpu/a");
 }
 
+/* Only the memory of the leader has that change so far. */
+static void committed_by_voters_on_no_disk(struct sim_world *world)
+{
+    for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
+        world->pods[pod].former_voter_count = 1;
+    }
+    committed_by_the_new_voters(world);
+}
+
 /* Votes that were long on their way make a leader of term 4 when one of term 5 has gone ahead. */
 static void leader_of_a_former_term(struct sim_world *world)
 {
@@ -875,6 +884,7 @@ static const struct good_story good[] = {
     {"staged as it came", staged_as_it_came},
     {"leader of a former term", leader_of_a_former_term},
     {"committed by the new voters", committed_by_the_new_voters},
+    {"committed by voters on no disk", committed_by_voters_on_no_disk},
     {"joins of a member", joins_of_a_member},
     {"first join that was stripped", first_join_that_was_stripped},
     {"owed until settled", owed_until_settled},
