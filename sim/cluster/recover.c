@@ -312,6 +312,7 @@ static bool has_taker(struct sim_world *world, struct sim_pod *pod, bool is_newc
     size_t index = 0;
     while (index < world->pod_count &&
            !(is_partner(world, pod, world->pods[index]) &&
+             sim_pod_config(world->pods[index])->is_replication_enabled &&
              (is_newcomer_one || has_joined(world, world->pods[index])))) {
         index += 1;
     }

@@ -53,7 +53,7 @@ enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct
 bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
                                  const struct sim_truth_file *file, uint64_t *rate_out);
 
-/* Is there another such pod, to which it could hand its files now? Without a leader nobody may know of them. */
+/* Is there another such pod that replicates, and could take its files now? Without a leader nobody may know of them. */
 bool sim_recover_has_taker(struct sim_world *world, struct sim_pod *pod);
 /* Likewise, one that has joined, so that the pod can know of it. */
 bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
