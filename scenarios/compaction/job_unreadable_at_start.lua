@@ -1,14 +1,17 @@
 -- A compactor dies while its output waits for a second copy. When it is back, its disk can at first not be listed, and then
--- not be read. It must not conclude that it has no job: it would take the output back, or never finish it.
+-- not be read. It must not conclude that it has no job: it would take the output back, or never finish it. A
+-- third time it finds the job at once and is cut off, so that its manifest shows neither sources nor output yet. It must
+-- not conclude that the job is in vain, and remove the only copy of the output.
 return {
   name = "compaction-job-unreadable-at-start",
-  about = "A restarted compactor finishes its merge though its disk fails while it looks for completion files.",
+  about = "A restarted compactor finishes its merge though its disk fails while it looks for completion files, "
+    .. "or its manifest is behind.",
   cluster = { writers = 1, readers = 1, compactors = 1 },
   closing = "short",
 
   run = function(c)
     local compactor = c:node("compactor-1")
-    for _, fault in ipairs{ "list_error", "read_error" } do
+    for _, fault in ipairs{ "list_error", "read_error", "partition" } do
       c:flush{ files = 3, bytes = "100KiB" }
       c:settle("1m")
       local count = #c:manifest()
@@ -18,10 +21,11 @@ return {
       compactor:kill{ host = false }
       c.net:heal()
       c:check(#c:manifest() == count, "the merge is in force already: nothing is shown")
-      compactor:disk{ [fault] = 1 }
+      if fault == "partition" then c.net:isolate(compactor) else compactor:disk{ [fault] = 1 } end
       compactor:start()
       c:sleep("10s")
       compactor:disk{}
+      c.net:heal()
       c:wait(function() return #c:manifest() == 1 end, "2m", "the merge is finished after a " .. fault)
     end
   end,
