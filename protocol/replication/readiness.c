@@ -212,7 +212,7 @@ void rp_readiness_lost(struct rp_readiness *readiness, struct rp_view path)
     }
 }
 
-/* behaviour.md 11: a failure counts only for a tagged path, a success clears whatever
+/* behaviour.md 11: a failure counts only for a path that catch-up owes, a success clears whatever
  * was recorded for it. */
 void rp_readiness_pull_ended(struct rp_readiness *readiness, struct rp_view path,
                              enum rp_pull_outcome outcome, bool is_replaced)
@@ -225,6 +225,10 @@ void rp_readiness_pull_ended(struct rp_readiness *readiness, struct rp_view path
     set_tagged(readiness, mark, false);
     if (outcome == RP_PULL_PULLED || outcome == RP_PULL_PRESENT) {
         clear_trouble(readiness, mark);
+    } else if (outcome == RP_PULL_FAILED && mark->was_dropped && is_careful(readiness)) {
+        /* It has had its turn. Only of a failed path does the node ask whether the file is lost. */
+        set(&mark->was_dropped, &readiness->dropped_count, false);
+        set(&mark->has_failed, &readiness->failed_count, true);
     } else if (outcome == RP_PULL_FAILED && was_tagged) {
         set(&mark->has_failed, &readiness->failed_count, true);
     } else if (outcome == RP_PULL_DROPPED && was_tagged) {

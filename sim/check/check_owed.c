@@ -3,8 +3,9 @@
  * The account is made from observations alone. A path is awaited from its announcement by the walk, or
  * by the log before the barrier has passed, or by the scrub or a merge before the node is ready, until
  * its pull ends; a failed or refused one is remembered until the file comes after all, is found here, or is
- * deleted. The node's numbers are looked at before the next call into it: within a call they may be
- * ahead of what it has told. Older releases keep other sets, or none (behaviour.md 11). */
+ * deleted. A refused one whose next pull fails is a failed one. The node's numbers are looked at before the
+ * next call into it: within a call they may be ahead of what it has told. Older releases keep other sets, or
+ * none (behaviour.md 11). */
 #include "protocol/release.h"
 #include "sim/check/check_internal.h"
 
@@ -103,8 +104,11 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
         settle(pod, seen->path);
     } else if (!is_replaced) {
         bool is_awaited = has(pod, seen->path, OWED_AWAITED);
-        if (is_awaited && (seen->value == RP_PULL_FAILED || seen->value == RP_PULL_DROPPED)) {
-            set(pod, seen->path, seen->value == RP_PULL_FAILED ? OWED_FAILED : OWED_DROPPED, true);
+        if (seen->value == RP_PULL_FAILED) {
+            set(pod, seen->path, OWED_FAILED, true);
+            set(pod, seen->path, OWED_DROPPED, false);
+        } else if (seen->value == RP_PULL_DROPPED && is_awaited) {
+            set(pod, seen->path, OWED_DROPPED, true);
         }
         set(pod, seen->path, OWED_AWAITED, false);
     }

@@ -47,6 +47,9 @@ static const struct {
     {"drop (q)", "btqw", true, true, false, false, false},
     {"drop heals by a later pull", "btqwp", true, true, true, true, true},
     {"drop heals when a rescan finds the file here (h)", "btqwh", true, true, false, false, true},
+    {"pushed out of the queue (e)", "btwe", true, true, false, false, false},
+    {"drop, and the next pull fails", "btqwf", true, true, false, false, false},
+    {"drop, the next pull fails, and nobody has it", "btqwfn", true, true, false, false, true},
     {"untagged failure is steady state", "bwf", true, true, true, true, true},
     {"obsolete (o) settles", "btwo", true, true, true, true, true},
     {"replaced by another version (v) is still owed", "btwv", true, true, true, true, false},
@@ -92,6 +95,7 @@ static void tell(char letter)
     case 'p': end(RP_PULL_PULLED); break;
     case 'l': end(RP_PULL_PRESENT); break;
     case 'f': end(RP_PULL_FAILED); break;
+    case 'e': end(RP_PULL_DROPPED); break;
     case 'o': end(RP_PULL_OBSOLETE); break;
     case 'v': rp_readiness_pull_ended(readiness, PATH, RP_PULL_OBSOLETE, true); break;
     case 'x': end(RP_PULL_CANCELLED); break;

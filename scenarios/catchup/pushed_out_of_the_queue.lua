@@ -1,0 +1,28 @@
+-- The pulls of a fresh reader fail, and while they pause, new files take their places in its short queue. Catch-up owes
+-- them all the same: the reader is not ready before a rescan has brought them. One of them is lost, and the reader has
+-- to find that out as it does for any other file.
+return {
+  name = "catchup-pushed-out-of-the-queue",
+  about = "Files whose pulls lose their places in a full queue delay readiness until they come, or are known to be "
+    .. "lost.",
+  phase = 3,
+  cluster = { writers = 1, readers = 0, config = { replication_queue_size = 8 } },
+  closing = "short",
+
+  run = function(c)
+    local writer = c:node("writer-1")
+    local owed = writer:flush{ files = 3, bytes = "1KiB" }
+    c:settle("1m")
+    writer:remove(owed[1])
+    writer:disk{ read_error = 1 }
+    local fresh = c:add{ role = "reader" }
+    c:wait(function() return fresh:status().completed_at ~= 0 end, "1m", "the walk never ended")
+    c:sleep("200ms") -- the first attempts fail
+    writer:flush{ files = 20, bytes = "1KiB" }
+    c:wait(function() return fresh:status().catchup_dropped == #owed end, "1s", "what lost its place is not counted")
+    writer:disk{}
+    c:wait(function() return fresh:ready() end, "10m", "the reader is not ready")
+    c:check(fresh:has(owed[2]) and fresh:has(owed[3]), "the reader is ready without a file that lost its place")
+    c:check(fresh:status().catchup_failed == 1, "the reader does not tell that it lacks a file")
+  end,
+}
