@@ -1,0 +1,34 @@
+-- A pod is replaced in the midst of a body, and its address goes before the connection is closed. The reader's disk is
+-- behind, so it still takes bytes after the goodbye. The next candidate has left meanwhile, and its address answers
+-- nobody. Each of the two costs the reader a second of silence, not a time-out.
+return {
+  name = "fetch-bytes-after-a-goodbye",
+  about = "A try at a peer that has said goodbye ends soon, also if bytes follow the goodbye or the try begins after it.",
+  cluster = {
+    writers = 1,
+    readers = 4,
+    leader = "reader-3",
+    zones = { ["writer-1"] = "a", ["reader-1"] = "a", ["reader-2"] = "a", ["reader-3"] = "b", ["reader-4"] = "b" },
+  },
+  network = { bandwidth = "1Mbit/s" },
+  closing = "short",
+
+  run = function(c)
+    local writer, reader, neighbour = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    local path = writer:flush{ bytes = "512KiB" }[1]
+    c:settle("1m")
+    reader:remove(path)
+    reader:query{}
+    c:sleep("1s")
+    neighbour:stop{}
+    c.net:blackhole(neighbour)
+
+    reader:disk{ stuck = "800ms" }
+    c:sleep("300ms")
+    writer:replace{ identity = "new", volume = "keep", start_delay = "20s" }
+    c:wait(function() return reader:members()[writer.id] == "leaving" end, "1s", "the goodbye was lost")
+    c:wait(function() return reader:has(path) end, "10s", "the reader waits for peers that have said goodbye")
+    c.net:heal()
+    neighbour:start()
+  end,
+}
