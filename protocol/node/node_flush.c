@@ -99,7 +99,7 @@ void node_flush_room_made(struct rp_node *node)
 {
     for (struct node_flush *flush = node->flushes->first, *next; flush != NULL; flush = next) {
         next = flush->next;
-        if (flush->is_room_coming && !flush->call.is_in_flight) {
+        if (flush->is_room_coming && !flush->call.is_in_flight && !flush->note.call.is_in_flight) {
             end_try(flush);
         }
     }
@@ -111,8 +111,17 @@ static void on_discarded(void *owner, int error)
     end_try(owner);
 }
 
-/* When the disk is full, partial downloads are removed, since peers have those files, and the body is stored
- * again. */
+/* When the disk is full, partial downloads are removed, since peers have those files, and the note or the body
+ * is stored again. */
+static void ask_for_room(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    if (node_file_make_room(flush->node, error)) {
+        flush->is_room_coming = !flush->has_asked_room;
+        flush->has_asked_room = true;
+    }
+}
+
 static void give_up(struct node_flush *flush, int error)
 {
     struct rp_node *node = flush->node;
@@ -122,10 +131,7 @@ static void give_up(struct node_flush *flush, int error)
     flush->offset_bytes = 0;
     flush->writer = 0;
     flush->error = error;
-    if (node_file_make_room(node, error)) {
-        flush->is_room_coming = !flush->has_asked_room;
-        flush->has_asked_room = true;
-    }
+    ask_for_room(flush, error);
     if (writer == 0 || node->is_dead) {
         end_try(flush);
         return;
@@ -340,6 +346,7 @@ static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
     RP_LIST_ADD(node->flushes->first, flush);
     node_call_init(&flush->call, node, on_staged, flush);
     node_note_init(&flush->note, node, 0, flush);
+    flush->note.refused = ask_for_room;
     store_body(flush);
 }
 
