@@ -432,12 +432,16 @@ static int take_former(struct reader *reader, struct restored *restored)
                : rp_state_remember_former(restored->state, restored->traits, identity, index);
 }
 
+/* A record that is_of_merge denies could not be written again, and the next snapshot would be unreadable. */
 static struct rp_file_record take_merged(struct reader *reader)
 {
     struct rp_file_record record = {.path = take_text(reader)};
     record.sha256 = take_text(reader);
     record.size_bytes = take_signed(reader);
     record.origin_node_id = take_text(reader);
+    if (record.origin_node_id.length_bytes == 0 && record.size_bytes <= 0) {
+        reader->error = RP_ERR_SYNTAX;
+    }
     return record;
 }
 
