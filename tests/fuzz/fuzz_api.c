@@ -485,6 +485,8 @@ static void put_call(struct story *story, int depth)
 
 /* ---- Functions and statements ------------------------------------------------------------------------ */
 
+/* Functions with statements of their own run twenty times in all. One that adds a node every 200 us is no finding, but
+ * would take hours. */
 static void put_function(struct story *story, int depth)
 {
     static const char *const bodies[] = {
@@ -502,6 +504,7 @@ static void put_function(struct story *story, int depth)
     };
     put(story, "function(...) ");
     if (depth < DEPTH_MAX && fuzz_below(story->input, 3) == 2) {
+        put(story, "if is_spent() then return true end ");
         put_statements(story, depth + 1);
         put(story, " return true");
     } else {
@@ -661,6 +664,7 @@ static void put_head(struct story *story)
         "local TEXT = setmetatable({}, {__tostring = function() return 5 end, __name = 'c'})\n"
         "local PAIRS = setmetatable({}, {__pairs = function() return next, {a = 1}, nil end})\n"
         "local H, P, A, B, CAP, n = {}, {}\n"
+        "local calls = 0 local function is_spent() calls = calls + 1 return calls > 20 end\n"
         "return { name = 'fuzz', limit = '20s', closing = ");
     put(story, fuzz_below(story->input, 4) == 3 ? "'full'," : "'short',");
     put(story, " storage = { read = '4MiB/s', write = '4MiB/s', capacity = '32MiB' },");
