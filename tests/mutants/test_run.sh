@@ -37,13 +37,14 @@ plant in-a-header protocol/replication/query_gate.h 's/^#define RP_QUERY_GATE_HT
 plant for-a-unit-test $alias.c "s/'~'/'-'/"
 plant of-no-code README.md '1s/^/ /'
 plant misrated $alias.c "s/'~'/'-'/" 'difficulty: 9'
+sed '1s/^/ /' "$sources/README.md" >changed-readme.txt
 sed 's/^-#define/-#undef/' harmless.patch >stale.patch
 
 bench --no-unit hmac-replay-accepted
 expect 0 '' "a defect that a scenario finds"
 says 'found by no-replay in reference/fetch_replay, seed 1; run 1,' "the first run finds it"
 grep -q '^hmac-replay-accepted	2	library	reference/fetch_replay	1	1	' results/last.tsv || fail "the table lacks it"
-says 'repeat: .* --build hmac-replay-accepted. run scenarios/reference/fetch_replay.lua --seed 1' "the next command"
+says 'repeat: .* --build --no-build hmac-replay-accepted. run scenarios/reference/fetch_replay.lua --seed 1' "the next command"
 grep -q 'difficulty 2 (1)' results/survival.svg || fail "the survival curve lacks it"
 
 sed -i 's/"runs": 1, "seconds": [0-9.e-]*}/"runs": 77, "seconds": 1}/' results/hmac-replay-accepted.json
@@ -56,11 +57,14 @@ says '^    reference/fetch_replay, seed 1: no-replay' "other options begin anew,
 
 bench for-a-unit-test.patch
 says 'found by the test protocol.alias; run 1,' "the unit test of the changed file runs first"
+sed 's/$/\r/' harmless.patch >from-windows.patch
+bench --build from-windows.patch
+expect 0 '' "a patch with other line ends"
 
 bench --no-unit --budget 1 harmless.patch
 expect 1 '' "a change that nothing notices"
 says 'harmless: SURVIVED' "a change that nothing notices"
-says 'seed 1 of the scenarios .* but not to the sanitizers' "how far the search came"
+says '0 of unit tests, [1-9][0-9]* of scenarios, 0 of random faults, 0 under sanitizers' "how far the search came"
 bench --named harmless.patch
 expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
@@ -81,6 +85,9 @@ bench --build of-no-code.patch
 expect 2 'changes nothing that goes into the program' "a patch of the README"
 bench stale.patch
 expect 2 'stale.patch does not apply' "a patch of other sources"
+diff -U1 --label a/README.md --label b/README.md changed-readme.txt "$sources/README.md" >applied.patch || true
+bench applied.patch
+expect 2 'the change is still in the sources' "a change that was not taken back"
 bench misrated.patch
 expect 2 'misrated.patch:1: the difficulty' "a wrong head"
 bench hmac-replay-acepted

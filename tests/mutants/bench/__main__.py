@@ -104,7 +104,7 @@ class Searched:
     defect: Defect
     row: score.Row
     notices: list[Notice]
-    seeds: dict[str, int]
+    counts: dict[str, int]  # of runs, by stage
     is_recalled: bool
 
 
@@ -113,15 +113,15 @@ def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str, o
     file = options.out / f"{trial.defect.name}.json"
     key = f"{setting} {hash_of([trial.defect.patch])}"
     kept = json.loads(file.read_text()) if file.exists() and not options.fresh else {}
-    is_recalled = kept.get("key") == key
+    is_recalled = kept.get("key") == key and "counts" in kept
     if not is_recalled:
         notices = search(trial, library, plan)
-        kept = {"key": key, "seeds": trial.seeds, "runs": trial.count, "seconds": trial.seconds,
+        kept = {"key": key, "counts": trial.counts, "runs": trial.count, "seconds": trial.seconds,
                 "notices": [asdict(one) for one in notices]}
         write_whole(file, json.dumps(kept))
     notices = [Notice(**one) for one in kept["notices"]]
     row = score.row_of(trial.defect, notices, kept["runs"], kept["seconds"])
-    return Searched(trial.defect, row, notices, kept["seeds"], is_recalled)
+    return Searched(trial.defect, row, notices, kept["counts"], is_recalled)
 
 
 def tell_one(done: Searched, place: str, options: Namespace) -> None:
@@ -130,7 +130,8 @@ def tell_one(done: Searched, place: str, options: Namespace) -> None:
         print(f"    {notice.name}" + (f", seed {notice.seed}: {' '.join(notice.causes)}" if notice.seed else ""))
     if options.defects or done.row.stage == "survived":
         patch = done.defect.name if done.defect.patch.parent == FOLDER else shlex.quote(str(done.defect.patch))
-        print(f"    {score.next_step(done.row, patch, done.seeds)}")
+        for line in score.next_steps(done.row, f"--no-build {patch}" if options.no_build else patch, done.counts):
+            print(f"    {line}")
     sys.stdout.flush()
 
 

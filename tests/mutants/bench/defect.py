@@ -37,7 +37,7 @@ def read_defect(word: str) -> Defect:
         near = difflib.get_close_matches(patch.stem, every_name(), 1, 0.85)
         hint = f"; did you mean {near[0]}?" if near else "" if is_path else "; --list shows all"
         raise Refusal(f"{word}: there is no such {'file' if is_path else 'patch'}{hint}")
-    text = patch.read_text(errors="replace")
+    text = patch.read_text(encoding="utf-8-sig", errors="replace")
     about, difficulty, claims = "", None, []
     for number, line in enumerate(text.splitlines(), 1):
         if line.startswith("--- "):

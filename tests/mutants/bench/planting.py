@@ -8,6 +8,7 @@ import shlex
 import shutil
 import sys
 import threading
+from codecs import BOM_UTF8
 from collections import defaultdict
 from functools import cached_property
 from itertools import groupby
@@ -127,7 +128,12 @@ def apply(defect: Defect, sources: Path) -> None:
     for file in defect.files:
         (sources / file).parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(ROOT / file, sources / file)
+    patch = sources / "defect.patch"
+    patch.write_bytes(defect.patch.read_bytes().removeprefix(BOM_UTF8).replace(b"\r\n", b"\n"))
     # Whether the scratch folder lies in a repository must make no difference.
-    ended = call(["git", "apply", defect.patch], sources, {"GIT_DIR": "/dev/null/none"})
+    outside = {"GIT_DIR": "/dev/null/none"}
+    ended = call(["git", "apply", patch], sources, outside)
+    if ended.code != 0 and call(["git", "apply", "--reverse", "--check", patch], sources, outside).code == 0:
+        raise Refusal(f"{defect.patch}: the change is still in the sources; take it back with `git apply -R`")
     if ended.code != 0:
         raise Refusal(f"{defect.patch} does not apply to the sources:\n{ended.err.strip()}")

@@ -11,6 +11,8 @@ from search import Notice
 
 SCORE = FOLDER / "score.tsv"
 NONE = "-"
+STAGE_NAMES = {"unit": "of unit tests", "library": "of scenarios", "random": "of random faults",
+               "sanitized": "under sanitizers"}
 
 
 @dataclass(frozen=True)
@@ -53,15 +55,16 @@ def describe(row: Row) -> str:
     return f"{row.defect}: found by {where}; run {row.runs}, {row.seconds} s"
 
 
-def next_step(row: Row, patch: str, seeds: dict[str, int]) -> str:
+def next_steps(row: Row, patch: str, counts: dict[str, int]) -> list[str]:
     """How to see a defect that was found; of a survivor, how far the search came."""
     if row.stage == "survived":
-        return (f"it came to seed {seeds.get('library', 0)} of the scenarios and seed {seeds.get('random', 0)} of random "
-                f"faults, {'and' if 'sanitized' in seeds else 'but not'} to the sanitizers")
+        made = ", ".join(f"{counts.get(stage, 0)} {name}" for stage, name in STAGE_NAMES.items())
+        return [f"runs within the --budget: {made}"]
     if row.stage == "unit":
-        return f"next: sh tests/mutants/run.sh --no-unit {patch}"
-    build = "--build --sanitize" if row.stage == "sanitized" else "--build"
-    return f"repeat: $(sh tests/mutants/run.sh {build} {patch}) run scenarios/{row.run}.lua --seed {row.seed}"
+        return [f"next: sh tests/mutants/run.sh --no-unit {patch}"]
+    program = f"$(sh tests/mutants/run.sh {'--build --sanitize' if row.stage == 'sanitized' else '--build'} {patch})"
+    case = f"scenarios/{row.run}.lua --seed {row.seed}"
+    return [f"repeat: {program} run {case}", f"explain: {program} explain {case}"]
 
 
 def sums(rows: list[Row], has_unit_tests: bool) -> str:

@@ -1,11 +1,12 @@
 """The runs that one defect is put to: unit tests and scenarios, in the ordinary build or under sanitizers."""
 import json
 import signal
+from collections import Counter
 from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
 
-from defect import ROOT, Defect
+from defect import ROOT, Defect, Refusal
 from planting import Build, Planted, must
 from process import Ended, call
 
@@ -43,7 +44,9 @@ class Builds:
         listed = must(["ctest", "--show-only=json-v1", "-L", "unit"], self.plain.folder, "ctest lists no tests")
         tests = {}
         for test in json.loads(listed)["tests"]:
-            program, *arguments = test.get("command", [""])
+            if "command" not in test:
+                raise Refusal(f"the unit test {test['name']} is not built: leave out --no-build, or add --no-unit")
+            program, *arguments = test["command"]
             has = {row["name"]: row["value"] for row in test["properties"]}
             if Path(program).is_relative_to(self.plain.folder):
                 tests[test["name"]] = UnitTest(str(Path(program).relative_to(self.plain.folder)), arguments,
@@ -87,8 +90,11 @@ class Trial:
         self.builds = builds
         self.scratch = scratch
         self.seconds = 0.0  # of the processor, for runs with the defect
-        self.count = 0  # of those runs
-        self.seeds: dict[str, int] = {}  # by stage, the last one that it came to
+        self.counts: Counter[str] = Counter()  # of those runs, by stage
+
+    @property
+    def count(self) -> int:
+        return sum(self.counts.values())
 
     @cached_property
     def plain(self) -> Planted:
@@ -100,26 +106,25 @@ class Trial:
 
     def notice(self, run: Run) -> list[str]:
         """What notices the defect in this run. A run that fails without the defect too notices nothing."""
-        self.seeds[run.stage] = run.seed
         if run.stage == "unit":
             return self._by_unit_test(self.builds.unit_tests[run.name])
         if run.stage == "sanitized":
             planted, honest = self.sanitized, self.builds.sanitized
         else:
             planted, honest = self.plain, self.builds.plain
-        ended = self._counted(run_scenario(planted.program(), run))
+        ended = self._counted(run.stage, run_scenario(planted.program(), run))
         return causes(ended) if ended.code != 0 and honest_passes(honest.make(), run) else []
 
     def _by_unit_test(self, test: UnitTest) -> list[str]:
         if not self.plain.has_defect(test.output):
             return []
         program = self.plain.made(test.output)
-        has_failed = self._counted(run_unit_test(program, test)).code != 0
+        has_failed = self._counted("unit", run_unit_test(program, test)).code != 0
         return ["(test)"] if has_failed and run_unit_test(self.builds.plain.folder / test.output, test).code == 0 else []
 
-    def _counted(self, ended: Ended) -> Ended:
+    def _counted(self, stage: str, ended: Ended) -> Ended:
         self.seconds += ended.seconds
-        self.count += 1
+        self.counts[stage] += 1
         return ended
 
 
