@@ -326,7 +326,8 @@ int cli_describe(int argc, char **argv)
     bool is_found = describe_property(name) || describe_sweep_property(name) ||
                     describe_release(name) || describe_fault(name) || cli_describe_group(name) ||
                     cli_describe_config(name) || cli_describe_code(name) || describe_limits(name) ||
-                    describe_scenario(name, &code) || describe_command(name);
+                    describe_scenario(name, &code) || describe_command(name) ||
+                    cli_describe_trouble(name);
     if (!is_found) { /* some names of figures are other words, too */
         is_found = cli_describe_figure(name);
         is_found = cli_describe_docs(name) || is_found;

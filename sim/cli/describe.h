@@ -16,6 +16,7 @@ const char *cli_code_about(size_t index);
 
 /* Groups of faults: `disk`, `hostile`, `nemesis`, `attacker`. */
 bool cli_describe_group(const char *name);
+bool cli_describe_trouble(const char *name); /* a kind of random fault */
 size_t cli_group_count(void);
 const char *cli_group_name(size_t index);
 

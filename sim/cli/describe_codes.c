@@ -102,35 +102,55 @@ static bool begins_with(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* What the nemesis draws, with the variants of each kind. */
-static void print_troubles(void)
+/* A kind that the nemesis draws, with its variants. */
+static void print_trouble(enum sim_trouble kind)
+{
+    size_t count = sim_variant_count(kind);
+    printf("    %-12s %s", sim_trouble_name(kind), sim_trouble_about(kind));
+    for (size_t variant = 0; count > 1 && variant < count; variant++) {
+        printf("%s%s", variant % 5 == 0 ? "\n                   " : ", ",
+               sim_variant_at(kind, variant)->name);
+    }
+    printf("\n");
+}
+
+bool cli_describe_trouble(const char *name)
 {
     for (int row = 0; row < SIM_TROUBLE_COUNT; row++) {
-        enum sim_trouble kind = (enum sim_trouble)row;
-        size_t count = sim_variant_count(kind);
-        printf("    %-12s %s", sim_trouble_name(kind), sim_trouble_about(kind));
-        for (size_t variant = 0; count > 1 && variant < count; variant++) {
-            printf("%s%s", variant % 5 == 0 ? "\n                   " : ", ",
-                   sim_variant_at(kind, variant)->name);
+        if (strcmp(name, sim_trouble_name((enum sim_trouble)row)) == 0) {
+            cli_describe_heading(name, "random fault");
+            print_trouble((enum sim_trouble)row);
+            printf("  in a scenario: c:nemesis{ faults = { \"%s\" } }\n", name);
+            return true;
         }
-        printf("\n");
     }
+    return false;
+}
+
+static bool is_listed(const char *const *names, const char *name)
+{
+    while (*names != NULL && strcmp(*names, name) != 0) {
+        names++;
+    }
+    return *names != NULL;
 }
 
 static void print_members(size_t group)
 {
-    if (groups[group].members == NULL && groups[group].prefix == NULL) {
-        print_troubles();
+    const char *const *members = groups[group].members;
+    const char *prefix = groups[group].prefix;
+    if (members == NULL && prefix == NULL) {
+        for (int row = 0; row < SIM_TROUBLE_COUNT; row++) {
+            print_trouble((enum sim_trouble)row);
+        }
+        return;
     }
-    for (size_t i = 0; groups[group].members != NULL && groups[group].members[i] != NULL; i++) {
-        printf("    %s\n", groups[group].members[i]);
-    }
-    for (size_t i = 0; groups[group].prefix != NULL && i < fault_catalog_count(); i++) {
+    for (size_t i = 0; i < fault_catalog_count(); i++) {
         const struct fault_kind *kind = fault_catalog_at(i);
-        if (begins_with(kind->name, groups[group].prefix)) {
+        if (members != NULL ? is_listed(members, kind->name) : begins_with(kind->name, prefix)) {
             printf("    %-24s %s\n", kind->name, kind->about);
-        } else if (begins_with(kind->about, groups[group].prefix)) {
-            printf("    %-24s %s\n", kind->name, kind->about + strlen(groups[group].prefix));
+        } else if (prefix != NULL && begins_with(kind->about, prefix)) {
+            printf("    %-24s %s\n", kind->name, kind->about + strlen(prefix));
         }
     }
 }

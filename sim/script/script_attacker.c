@@ -279,7 +279,7 @@ static uint8_t push_fields(lua_State *lua, const char *name, int fields, const c
 {
     uint8_t type = 0;
     if (!script_message_type(name, &type)) {
-        luaL_error(lua, "%s: there is no message type '%s'", what, name);
+        (void)script_refuse_message_type(lua, what, name);
     }
     fields = lua_absindex(lua, fields);
     lua_newtable(lua);
@@ -404,7 +404,7 @@ static void push_changed(lua_State *lua, int changes)
     if (script_get(lua, changes, "type")) {
         name = script_take_text(lua, -1, "a:replay: fields.type");
         if (!script_message_type(name, &type)) {
-            luaL_error(lua, "a:replay: there is no message type '%s'", name);
+            (void)script_refuse_message_type(lua, "a:replay", name);
         }
         script_push_known_fields(lua, type, fields);
         fields = lua_gettop(lua);

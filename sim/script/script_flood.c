@@ -32,7 +32,7 @@ static uint64_t take_number(lua_State *lua, const char *key, const char *what, u
     if (script_get(lua, 3, key)) {
         number = script_draw_count_to(lua, -1, what, max);
         if (number == 0) {
-            luaL_error(lua, "%s: is above 0", what);
+            luaL_error(lua, "%s: must be above 0", what);
         }
     }
     lua_pop(lua, 1);

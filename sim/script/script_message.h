@@ -18,6 +18,8 @@ void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer);
 
 /* The type byte of that name (wire.md 2: "FetchFile"). False: there is none. */
 bool script_message_type(const char *name, uint8_t *type_out);
+/* Raises the error for such a name, with the nearest that there is (script_rule.c). */
+int script_refuse_message_type(lua_State *lua, const char *what, const char *name);
 /* Pushes the fields of a frame's payload; an empty table for what does not decode. */
 void script_push_message(lua_State *lua, uint8_t type, struct rp_view payload);
 /* Pushes the bytes of a frame of that type, with the fields of the table. Raises an error for unknown

@@ -83,7 +83,7 @@ static int capture_ended(lua_State *lua, int status, lua_KContext context)
     return 1;
 }
 
-static int refuse_type(lua_State *lua, const char *what, const char *name)
+int script_refuse_message_type(lua_State *lua, const char *what, const char *name)
 {
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
@@ -106,7 +106,7 @@ static uint16_t take_type(lua_State *lua, int options, const char *what)
     (void)script_get(lua, options, "type");
     const char *name = script_take_text(lua, -1, what);
     if (!script_any_type(name, &type)) {
-        (void)refuse_type(lua, what, name);
+        (void)script_refuse_message_type(lua, what, name);
     }
     lua_pop(lua, 1);
     return type;

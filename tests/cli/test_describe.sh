@@ -13,7 +13,7 @@ for topic in faults properties config releases codes; do
         [ "$(wc -l <out.txt)" -ge 3 ] || fail "describe $name is short: $(cat out.txt)"
     done <names.txt
 done
-for name in limits disk hostile nemesis attacker; do
+for name in limits disk hostile nemesis attacker rogue bad_snapshot; do
     run describe $name
     expect 0 '' "describe $name"
     [ "$(wc -l <out.txt)" -ge 3 ] || fail "describe $name is short"

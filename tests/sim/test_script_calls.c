@@ -396,6 +396,8 @@ static const struct story_row mistakes[] = {
      "c:attacker: on_path: from a node to"},
     {"a number for a command", "c:attacker{}:send(w, {type = 'ForwardApply', command = 5})", NULL,
      "a:send: command: expected a table with a type"},
+    {"a type to send misspelt", "c:attacker{}:send(w, {type = 'Fetchfile'})", NULL,
+     "a:send: there is no message type 'Fetchfile' (did you mean 'FetchFile'?)"},
     {"a number for bytes", "c:attacker{}:send(w, 5)", NULL, "a:send: expected bytes, or a table"},
     {"a plural forgotten", "c:cluster{name = 'o', reader = 3}", NULL,
      "c:cluster.reader: unknown key (did you mean 'readers'?)"},
