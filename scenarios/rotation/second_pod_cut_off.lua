@@ -8,7 +8,7 @@ return {
 
   run = function(c)
     local first, second = c:node("writer-1"), c:add{ role = "writer" }
-    c:sleep("50ms..150ms")
+    c:wait(function() return #c:nodes{ votes = true } == 2 end, "10s", "the leader gives the second node a vote")
     c.net:isolate(second, { for_ = "10s" })
     c:sleep("10s")
     c:wait(function() return second:ready() end, "1m", "the second node gets ready")
