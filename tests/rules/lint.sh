@@ -1,11 +1,12 @@
 #!/bin/sh
-# Lints C, C++, shell and Python, except those from before lint began (unlinted.txt).
+# Lints C, C++, shell, Python and Lua, except those from before lint began (unlinted.txt).
 #
-# usage: lint.sh list|c|shell|python ROOT [BUILD]
+# usage: lint.sh list|c|shell|python|lua ROOT [BUILD]
 #   list   unlinted.txt names files that exist, and the files of its beginning only
 #   c      clang-tidy with ROOT/.clang-tidy; BUILD holds compile_commands.json
 #   shell  shellcheck
 #   python pyflakes, and mypy for types
+#   lua    luacheck with ROOT/.luacheckrc
 # Exit codes: 0 nothing found, 1 findings, 77 (skipped) the linter is not installed.
 set -eu
 
@@ -22,7 +23,7 @@ trap 'rm -rf "$work"' EXIT INT TERM
 # files PATTERN: those that are linted, in order
 files()
 {
-    find .ci sim protocol fault reports tests docs -type f | grep -E "$1" | LC_ALL=C sort >"$work/all"
+    find .ci sim protocol fault reports scenarios tests docs -type f | grep -E "$1" | LC_ALL=C sort >"$work/all"
     sed '/^#/d;s/ .*//' "$list" | LC_ALL=C sort >"$work/unlinted"
     LC_ALL=C comm -23 "$work/all" "$work/unlinted"
 }
@@ -92,8 +93,14 @@ python)
     # Libraries need not be installed, and some have no types.
     xargs mypy --strict --ignore-missing-imports --cache-dir=/dev/null <"$work/scripts" || exit 1
     ;;
+lua)
+    need luacheck
+    files '\.lua$' >"$work/scripts"
+    [ -s "$work/scripts" ] || exit 0
+    xargs luacheck --config .luacheckrc --codes --no-color --quiet <"$work/scripts" || exit 1
+    ;;
 *)
-    sed -n '2,9s/^# \{0,1\}//p' "$0" >&2
+    sed -n '2,10s/^# \{0,1\}//p' "$0" >&2
     exit 2
     ;;
 esac

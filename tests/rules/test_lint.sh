@@ -7,9 +7,9 @@ lint=$1
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT INT TERM
 cd "$root"
-mkdir -p .ci protocol fault reports docs tests/rules sim/engine build
+mkdir -p .ci protocol fault reports scenarios docs tests/rules sim/engine build
 cp "$(dirname "$lint")/unlinted.txt" tests/rules/
-cp "$(dirname "$lint")/../../.clang-tidy" .
+cp "$(dirname "$lint")/../../.clang-tidy" "$(dirname "$lint")/../../.luacheckrc" .
 failures=0
 
 # expect CODE PATTERN WHAT NAME: lint ends so, and says that.
@@ -78,6 +78,14 @@ printf 'import os\n' >sim/planted.py
 expect 1 'planted.py.*imported but unused' python "a defect in Python"
 printf 'def one() -> int:\n    return "1"\n' >sim/planted.py
 expect 1 'planted.py.*Incompatible return value' python "a wrong type in Python"
+
+echo 'return { run = function(c) c:sleep(math.max(1, 2)) end }' >scenarios/planted.lua
+expect 0 '' lua "a correct scenario"
+echo 'return { run = function(c) c:check(raeder) end }' >scenarios/planted.lua
+expect 1 "planted.lua.*undefined variable 'raeder'" lua "a misspelled variable in Lua"
+echo 'return { run = function(c) c:check(os.time(), string.dump) end }' >scenarios/planted.lua
+expect 1 "planted.lua.*undefined variable 'os'" lua "a library that the sandbox lacks"
+expect 1 "planted.lua.*undefined field 'dump'" lua "a function that the sandbox lacks"
 
 expect 1 'no file sim/cluster/address.c' list "a file that moved"
 sed 's/^[^#][^ ]* /- /' tests/rules/unlinted.txt >list && mv list tests/rules/unlinted.txt

@@ -194,7 +194,7 @@ local function rotation(row)
   end)
   rotated("identity", "reader-3", "reader-1", { identity = "new" }, function(c) return c:readers()[1].id end)
   row("c:rotate volume", true, false, function(c, with)
-    local paths = flushed(c)
+    flushed(c)
     local reader = c:node("reader-1")
     c:rotate{ nodes = "reader-1", volume = with and "lost" or "keep" }
     c:settle("1m")

@@ -119,7 +119,7 @@ end
 
 -- Messages without a MAC, or with a wrong one, of every kind: refused, and nothing changes.
 function stories.send(c)
-  local writer, reader = nodes(c)
+  local writer = nodes(c)
   local a = c:attacker{}
   local bad = string.rep("0", 64)
   c:flush{ files = 2, bytes = "10KiB" }
@@ -170,7 +170,7 @@ end
 
 -- More connections than a node takes: the cluster is slower, not stopped.
 function stories.flood(c)
-  local writer, reader = nodes(c)
+  local writer = nodes(c)
   local a = c:attacker{}
   a:flood(writer, { connections = c.params.connections, rate = 1000, kind = c.params.kind })
   c:sleep("20s")

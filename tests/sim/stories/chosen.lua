@@ -115,7 +115,7 @@ function stories.compact(c)
   c:settle("1m")
   local path = c:compact{ inputs = 4 }
   c:check(path ~= nil, "compacted")
-  local lsns, origin, size = 0, nil, 0
+  local origin, size = nil, 0
   for _, row in ipairs(c:manifest()) do
     if row.path == path then origin, size = row.origin_node_id, row.size_bytes end
   end
@@ -139,7 +139,6 @@ function stories.compact_without_leader(c)
   local compactor = c:node("compactor-1")
   c:flush{ files = 4, bytes = "10KiB" }
   c:settle("1m")
-  local lsn = {}
   c.net:isolate(compactor)
   c:sleep("6s")
   local path
@@ -364,7 +363,7 @@ function stories.propose(c)
   is(reader:propose{ type = "DeleteFile", path = string.rep("a", 3000000) }, "error", "beyond a frame")
   is(c:delete(string.rep("a", 3000000)), "error", "a deletion beyond a frame")
   is(writer:propose{ type = "RegisterFile", file = { path = "../evil" } }, "error", "a bad path inside")
-  local answer = is(writer:propose{ type = "BatchFileOps", ops = {
+  is(writer:propose{ type = "BatchFileOps", ops = {
     { type = "DeleteFile", path = path }, { type = "RegisterFile", path = "bad" } } }, "error", "all or nothing")
   c:check(count(c:manifest()) == 2, "a batch with one bad operation changes nothing")
   is(writer:propose{ type = "BatchFileOps", ops = {

@@ -73,7 +73,7 @@ end
 
 -- The node whose log is gone but for a snapshot starts from it: what it has is told by what it is sent.
 function stories.snapshot(c)
-  local x, y = c:node("writer-1"), c:node("reader-1")
+  local y = c:node("reader-1")
   c:flush{ files = 3, bytes = "1KiB" }
   c:settle("1m")
   local before = c:events(y)

@@ -30,7 +30,7 @@ return {
 
     -- Nodes, at times that were drawn.
     c:every("7s", function() pcall(w.flush, w, { bytes = "2KiB" }) end)
-    for i = 1, 2 do
+    for _ = 1, 2 do
       local node = c.rng:pick(c:readers())
       node:pause(c.rng:duration("10ms..50ms"))
       node:clock{ skew = "-1s..1s", drift_ppm = 20 }

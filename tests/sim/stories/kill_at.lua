@@ -15,7 +15,6 @@ return {
       elseif p.how == "kill" then node:kill_at{ event = p.event }
       else
         c:go(function()
-          local from = c:events(node)
           c:wait(function() return not node:up() or c:events(node) >= p.event end, "5m", "events")
           if node:up() then node:kill{ host = true } end
         end)

@@ -5,7 +5,7 @@ return {
   limit = "4h",
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 1 } },
   run = function(c)
-    local origin, reader = c:node("writer-1"), c:node("reader-1")
+    local origin = c:node("writer-1")
     origin:hostile{ kind = "stall", for_ = "2h" }
     origin:flush{ files = 1, bytes = "1MiB" }
     c:sleep("10s")

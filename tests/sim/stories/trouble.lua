@@ -1,10 +1,8 @@
 -- One kind of trouble during ingest, then it ends and the cluster converges.
 local kinds = {}
-local function busy(c, seconds)
-  local done = false
+local function busy(c)
   c:go(function()
     c:flush{ files = c.params.files, bytes = "1B..300KiB", every = "50ms" }
-    done = true
   end)
 end
 function kinds.cut(c, n) c.net:isolate(n, { for_ = c.params.for_ }) c:sleep(c.params.for_) end
