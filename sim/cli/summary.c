@@ -256,6 +256,14 @@ static void print_without(const struct sim_result *result, FILE *file)
     fputs(between[0] == ',' ? " (--without)\n" : "", file);
 }
 
+static void print_warnings(const struct sim_warnings *warnings, FILE *file)
+{
+    for (size_t i = 0; i < warnings->count; i++) {
+        fprintf(file, "  %swarning%s      %s\n", cli_colour(file, CLI_YELLOW),
+                cli_colour(file, CLI_PLAIN), warnings->texts[i]);
+    }
+}
+
 static void print_head(const struct sim_result *result, const char *path, FILE *file)
 {
     char virtual_time[32], wall_time[32], bytes[32];
@@ -263,6 +271,7 @@ static void print_head(const struct sim_result *result, const char *path, FILE *
     cli_format_seconds(result->wall_seconds, wall_time);
     cli_format_bytes(result->bytes_replicated, bytes);
     print_verdict(result, file);
+    print_warnings(&result->warnings, file);
     fprintf(file, "  scenario     %s\n", path);
     if (result->params_json != NULL && strcmp(result->params_json, "{}") != 0) {
         fprintf(file, "  parameters   %s\n", result->params_json);

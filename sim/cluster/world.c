@@ -721,6 +721,11 @@ void sim_world_missed(struct sim_world *world, const char *name)
     }
 }
 
+void sim_world_warn(struct sim_world *world, const char *text)
+{
+    sim_warnings_add(&world->run->result.warnings, text, false);
+}
+
 void sim_world_log(struct sim_world *world, struct rp_view node_id, const char *text)
 {
     sim_trace_note(world->trace, "log-of", node_id.bytes, node_id.length_bytes);

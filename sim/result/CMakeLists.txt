@@ -7,4 +7,5 @@ target_sources(replisim_sim PRIVATE
     novelty.c
     property.c
     reach.c
-    result.c)
+    result.c
+    warning.c)

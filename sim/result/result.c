@@ -396,6 +396,8 @@ int sim_result_write_json(const struct sim_result *result, FILE *file)
         {"bytes_replicated", sim_json_count(result->bytes_replicated)},
         {"bytes_hashed", sim_json_count(result->bytes_hashed)},
         {"violations", make_violations(result)},
+        {"warnings", make_names(result->warnings.texts, result->warnings.count)},
+        {"warnings_first", sim_json_count(result->warnings.first_count)},
         {"reached", make_names(result->reached, result->reached_count)},
         {"missed", make_names(result->missed, result->missed_count)},
         {"reach", make_reach(&result->reach)},

@@ -9,6 +9,7 @@
 #include "sim/lag/lag.h"
 #include "sim/result/decision.h"
 #include "sim/result/reach.h"
+#include "sim/result/warning.h"
 
 struct sim_world;
 
@@ -104,6 +105,7 @@ struct sim_result {
     uint64_t seed;
     enum sim_verdict verdict;
     char *error; /* of verdict `error`, else NULL */
+    struct sim_warnings warnings;
     struct sim_fingerprint fingerprint;
     double virtual_seconds, wall_seconds; /* wall: set by the CLI */
     uint64_t events, nodes, files, bytes_replicated, bytes_hashed;

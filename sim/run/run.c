@@ -101,6 +101,7 @@ static void clear_result(struct sim_result *result)
         free(result->cut_offs[row].colon.node);
         free(result->cut_offs[row].nul.node);
     }
+    sim_warnings_clear(&result->warnings);
     sim_lag_report_clear(&result->lag);
     sim_recover_notes_free(result);
     sim_run_lost_free(result);

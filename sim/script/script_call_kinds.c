@@ -18,6 +18,7 @@ static const struct {
     {"c", "eventually", SCRIPT_CALL_JUDGE},
     {"c", "check", SCRIPT_CALL_JUDGE},
     {"c", "sometimes", SCRIPT_CALL_LOOK},
+    {"c", "warn", SCRIPT_CALL_LOOK},
     {"c", "metric", SCRIPT_CALL_LOOK},
     {"c", "window", SCRIPT_CALL_LOOK},
     {"c", "node", SCRIPT_CALL_LOOK},

@@ -46,6 +46,23 @@ static int call_sometimes(lua_State *lua)
     return 0;
 }
 
+static int call_warn(lua_State *lua)
+{
+    static const char *const keys[] = {"first", NULL};
+    script_check_self(lua, "c:warn");
+    const char *text = script_take_text(lua, 2, "c:warn: text");
+    if (text[0] == '\0') {
+        return luaL_error(lua, "c:warn: the text is empty");
+    }
+    lua_settop(lua, 3);
+    if (!lua_isnil(lua, 3)) {
+        script_check_keys(lua, 3, "c:warn", keys);
+    }
+    bool is_first = script_get(lua, 3, "first") && script_take_bool(lua, -1, "c:warn: first");
+    sim_warnings_add(&sim_world_result(script_of(lua)->world)->warnings, text, is_first);
+    return 0;
+}
+
 static int call_metric(lua_State *lua)
 {
     script_check_self(lua, "c:metric");
@@ -92,9 +109,6 @@ static int call_window(lua_State *lua)
 }
 
 const luaL_Reg script_check_methods[] = {
-    {"check", call_check},
-    {"sometimes", call_sometimes},
-    {"metric", call_metric},
-    {"window", call_window},
-    {NULL, NULL},
+    {"check", call_check},   {"sometimes", call_sometimes}, {"warn", call_warn},
+    {"metric", call_metric}, {"window", call_window},       {NULL, NULL},
 };

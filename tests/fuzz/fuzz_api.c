@@ -305,6 +305,7 @@ static const struct {
     {"c", "eventually", "tfd"},
     {"c", "check", "qt"},
     {"c", "sometimes", "tq"},
+    {"c", "warn", "t{first:b}"},
     {"c", "metric", "tc"},
     {"c", "window", "t"},
     {"c", "node", "n"},

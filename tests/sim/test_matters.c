@@ -102,6 +102,9 @@ START_TEST(samples_and_states_are_in_the_result)
         ck_assert_uint_eq(outcome.result->lag.window_count, 1 + (size_t)is_with);
         fingerprints[is_with] = outcome.result->fingerprint.low;
         script_outcome_clear(&outcome);
+        run_row("c:warn", is_with != 0, &outcome);
+        ck_assert_uint_eq(outcome.result->warnings.count, (size_t)is_with);
+        script_outcome_clear(&outcome);
         run_row("c:sometimes", is_with != 0, &outcome);
         ck_assert_uint_eq(outcome.result->reached_count, (size_t)is_with);
         script_outcome_clear(&outcome);

@@ -102,6 +102,7 @@ local function checks(row)
     c:sleep(3)
   end, { violates = "liveness" })
   row("c:sometimes", 1, 0, function(c, with) c:sometimes("seen", with) end, { elsewhere = true })
+  row("c:warn", 1, 0, function(c, with) if with then c:warn("a guess") end end, { elsewhere = true })
   row("c:window", 1, 0, function(c, with) if with then c:window("update") end end, { elsewhere = true })
   row("c:metric", 1, 0, function(c, with) if with then c:metric("backlog", 7) end end, { elsewhere = true })
 end

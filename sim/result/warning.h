@@ -1,0 +1,25 @@
+/* Warnings: what the reader of a verdict must know about the run, such as an assumption that it rests on.
+ * A warning changes neither the verdict nor the fingerprint. */
+#ifndef REPLISIM_SIM_RESULT_WARNING_H
+#define REPLISIM_SIM_RESULT_WARNING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define SIM_WARNING_COUNT_MAX 32
+#define SIM_WARNING_BYTES_MAX 1000
+
+/* A zeroed struct is an empty list. */
+struct sim_warnings {
+    char *texts[SIM_WARNING_COUNT_MAX + 1]; /* owned; printable, one line each */
+    size_t count;
+    size_t first_count; /* this many, at the front, precede everything else that a verdict says */
+};
+
+/* Adds a copy of the text, cut at SIM_WARNING_BYTES_MAX, unless the list has it already. In a full list a warning
+ * with `is_first` displaces the last one, and one further entry says that warnings were dropped.
+ * Out of memory is a panic. */
+void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first);
+void sim_warnings_clear(struct sim_warnings *warnings);
+
+#endif
