@@ -5,7 +5,6 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/nearest.h"
-#include "protocol/base/toml.h"
 
 #define KEY_BYTES 128
 #define SEEN_MAX  128
@@ -113,6 +112,15 @@ static int find_key(const char *key, const char **name_out, const struct rp_conf
                                                                 : judge_foreign(key, note);
 }
 
+int rp_config_file_check_key(struct rp_view key, char note_out[160])
+{
+    char lowered[KEY_BYTES];
+    const char *name = NULL;
+    const struct rp_config_key *known = NULL;
+    lower(key, lowered);
+    return find_key(lowered, &name, &known, note_out);
+}
+
 /* ---- Reading ------------------------------------------------------------------------------------- */
 
 /* TOML allows a key once; of two names of one key, too, only one can count. */
@@ -134,8 +142,9 @@ static int note_seen(struct reading *reading, const struct rp_config_key *key, u
     return 0;
 }
 
-static int take_entry(struct reading *reading, const struct rp_toml_entry *entry, char note[160])
+static int take_entry(void *context, const struct rp_toml_entry *entry, char note[160])
 {
+    struct reading *reading = context;
     char key[KEY_BYTES];
     const char *name = NULL;
     const struct rp_config_key *known = NULL;
@@ -145,36 +154,30 @@ static int take_entry(struct reading *reading, const struct rp_toml_entry *entry
         return error;
     }
     error = note_seen(reading, known, entry->line, note);
-    return error != 0 ? error
-                      : reading->take(reading->context, rp_view_text(name), entry->value, note);
+    return error != 0 ? error : reading->take(reading->context, name, entry, note);
 }
 
 int rp_config_file_read(struct rp_view text, const struct rp_alloc *alloc, rp_config_take take,
                         void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
     struct reading reading = {.take = take, .context = context};
-    struct rp_toml toml;
-    struct rp_toml_entry entry;
-    char note[160] = "out of memory";
-    int error = rp_toml_init(&toml, alloc, text);
-    uint32_t line = 1;
-    for (bool has_entry = error == 0; has_entry;) {
-        error = rp_toml_next(&toml, &entry, &has_entry, note);
-        line = toml.line;
-        if (has_entry) {
-            line = entry.line;
-            error = take_entry(&reading, &entry, note);
-        }
-        has_entry = has_entry && error == 0;
-    }
-    (void)snprintf(note_out, RP_CONFIG_FILE_NOTE_BYTES, "%" PRIu32 ": %s", line, note);
-    rp_toml_clear(&toml);
-    return error;
+    return rp_toml_read(text, alloc, take_entry, &reading, note_out);
 }
 
-static int set(void *context, struct rp_view key, struct rp_view value, char note_out[160])
+int rp_config_file_set(struct rp_config *config, const char *key, const struct rp_toml_entry *entry,
+                       char note_out[160])
 {
-    return rp_config_set_text(context, key, value, note_out);
+    if (entry->kind == RP_TOML_NESTED) {
+        (void)snprintf(note_out, 160, "%s: cannot be a list of lists or tables", key);
+        return RP_ERR_TYPE;
+    }
+    return rp_config_set_text(config, rp_view_text(key), entry->value, note_out);
+}
+
+static int set(void *context, const char *key, const struct rp_toml_entry *entry,
+               char note_out[160])
+{
+    return rp_config_file_set(context, key, entry, note_out);
 }
 
 int rp_config_file_apply(struct rp_config *config, struct rp_view text,

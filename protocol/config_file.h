@@ -6,25 +6,31 @@
 #ifndef REPLISIM_PROTOCOL_CONFIG_FILE_H
 #define REPLISIM_PROTOCOL_CONFIG_FILE_H
 
+#include "protocol/base/toml.h"
 #include "protocol/config.h"
 
-#define RP_CONFIG_FILE_NOTE_BYTES 192
+#define RP_CONFIG_FILE_NOTE_BYTES RP_TOML_NOTE_BYTES
 #define RP_CONFIG_VARIABLE_BYTES  80
 
-/* One key with its value, both as rp_config_set_text takes them; borrowed for the call. An error ends the reading,
- * and `note_out` then says why. */
-typedef int (*rp_config_take)(void *context, struct rp_view key, struct rp_view value,
+/* `key` is the entry's name in config.h. Both are borrowed for the call. An error ends the reading, and `note_out` then
+ * says why. */
+typedef int (*rp_config_take)(void *context, const char *key, const struct rp_toml_entry *entry,
                               char note_out[160]);
 
-/* Every key of the file that concerns replication, in its order. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX (no TOML, or more
- * of it than toml.h reads; an unknown key, or one that is set twice), and those of `take`. `note_out` begins with the
- * number of the line ("12: ..."), and repeats no value of a secret. */
+/* Calls `take` for every key of the file that concerns replication, in order. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX (the
+ * text is not TOML; a key is unknown or set twice), and those of `take`. `note_out` begins with the line number, as in
+ * "12: ...", and never quotes a secret. */
 RP_MUST_USE int rp_config_file_read(struct rp_view text, const struct rp_alloc *alloc,
                                     rp_config_take take, void *context,
                                     char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
 /* The same into a configuration. */
 RP_MUST_USE int rp_config_file_apply(struct rp_config *config, struct rp_view text,
                                      char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
+/* Sets one key from its entry. Errors: as rp_config_set_text. */
+RP_MUST_USE int rp_config_file_set(struct rp_config *config, const char *key,
+                                   const struct rp_toml_entry *entry, char note_out[160]);
+/* Checks the full key of an entry. Errors: RP_ERR_SYNTAX (it is probably misspelled or misplaced). */
+RP_MUST_USE int rp_config_file_check_key(struct rp_view key, char note_out[160]);
 
 /* "ARC_CLUSTER_NODE_ID", "ARC_RECONCILIATION_ENABLED": the variable of a key, by any of its names. */
 void rp_config_variable(const char *key, char name_out[RP_CONFIG_VARIABLE_BYTES]);

@@ -12,16 +12,17 @@
 
 struct field_rule {
     const char *name;
-    unsigned low, high;
-    const char *words; /* three letters each, from `low` on; NULL: none */
+    unsigned low, high; /* a star or an open range ends at `high` */
+    unsigned max;       /* the greatest number that may be written */
+    const char *words;  /* three letters each, from `low` on; NULL: none */
 };
 
 static const struct field_rule FIELDS[FIELD_COUNT] = {
-    {"minute", 0, 59, NULL},
-    {"hour", 0, 23, NULL},
-    {"day of month", 1, 31, NULL},
-    {"month", 1, 12, "janfebmaraprmayjunjulaugsepoctnovdec"},
-    {"day of week", 0, 7, "sunmontuewedthufrisat"},
+    {"minute", 0, 59, 59, NULL},
+    {"hour", 0, 23, 23, NULL},
+    {"day of month", 1, 31, 31, NULL},
+    {"month", 1, 12, 12, "janfebmaraprmayjunjulaugsepoctnovdec"},
+    {"day of week", 0, 6, 7, "sunmontuewedthufrisat"},
 };
 
 struct field {
@@ -52,11 +53,10 @@ static bool take_digits(struct rp_view *text, unsigned *value_out)
 {
     unsigned value = 0;
     size_t count = 0;
+    (void)take_byte(text, '+');
     while (count < text->length_bytes && is_digit(text->bytes[count])) {
-        if (count == 4) {
-            return false; /* no field has numbers that long */
-        }
-        value = value * 10 + (unsigned)(text->bytes[count] - '0');
+        /* Beyond the range of every field, all numbers mean the same. */
+        value = value > 1000 ? value : value * 10 + (unsigned)(text->bytes[count] - '0');
         count += 1;
     }
     *text = without_first(*text, count);
@@ -83,8 +83,8 @@ static bool take_word(struct rp_view *text, const struct field_rule *rule, unsig
 
 static bool take_value(struct rp_view *text, const struct field_rule *rule, unsigned *value_out)
 {
-    if (text->length_bytes > 0 && is_digit(text->bytes[0])) {
-        return take_digits(text, value_out) && *value_out >= rule->low && *value_out <= rule->high;
+    if (text->length_bytes > 0 && (is_digit(text->bytes[0]) || text->bytes[0] == '+')) {
+        return take_digits(text, value_out) && *value_out >= rule->low && *value_out <= rule->max;
     }
     return take_word(text, rule, value_out);
 }
@@ -93,8 +93,13 @@ static bool take_value(struct rp_view *text, const struct field_rule *rule, unsi
 static bool take_item(struct rp_view *text, const struct field_rule *rule, struct field *field)
 {
     unsigned low = rule->low, high = rule->high, step = 1;
-    bool is_star = take_byte(text, '*'), is_range = is_star;
-    if (!is_star) {
+    bool is_star = take_byte(text, '*') || take_byte(text, '?'), is_range = is_star;
+    if (is_star && take_byte(text, '-')) {
+        /* Arc's parser ignores the end of a range that begins with a star. */
+        while (text->length_bytes > 0 && text->bytes[0] != '/' && text->bytes[0] != ',') {
+            *text = without_first(*text, 1);
+        }
+    } else if (!is_star) {
         if (!take_value(text, rule, &low)) {
             return false;
         }
@@ -108,7 +113,8 @@ static bool take_item(struct rp_view *text, const struct field_rule *rule, struc
         if (!take_digits(text, &step) || step == 0) {
             return false;
         }
-        high = is_range ? high : rule->high; /* "5/15": from 5 on, as cron has it */
+        high = is_range || low > rule->high ? high
+                                            : rule->high; /* "5/15": from 5 on, as cron has it */
     }
     for (unsigned value = low; value <= high; value += step) {
         field->bits |= UINT64_C(1) << value;
@@ -121,7 +127,8 @@ static bool read_field(struct rp_view text, const struct field_rule *rule, struc
 {
     *field = (struct field){0};
     do {
-        if (!take_item(&text, rule, field)) {
+        bool is_empty = text.length_bytes == 0 || text.bytes[0] == ',';
+        if (!is_empty && !take_item(&text, rule, field)) {
             return false;
         }
     } while (take_byte(&text, ','));
@@ -130,7 +137,7 @@ static bool read_field(struct rp_view text, const struct field_rule *rule, struc
 
 static bool is_blank(uint8_t byte)
 {
-    return byte == ' ' || byte == '\t';
+    return byte == ' ' || (byte >= '\t' && byte <= '\r');
 }
 
 /* The next word of the text; empty at its end. */
@@ -162,10 +169,32 @@ static int refuse(char note_out[NOTE_BYTES], const char *first, const char *seco
     return RP_ERR_SYNTAX;
 }
 
+/* Takes a leading "CRON_TZ=ZONE" or "TZ=ZONE". Returns true if the zone is not UTC. */
+static bool take_time_zone(struct rp_view *text)
+{
+    static const char *const prefixes[] = {"CRON_TZ=", "TZ="};
+    static const char *const utc_names[] = {"", "UTC", "Etc/UTC", "GMT", "Etc/GMT"};
+    for (size_t row = 0; row < sizeof prefixes / sizeof prefixes[0]; row += 1) {
+        size_t length = strlen(prefixes[row]);
+        if (text->length_bytes < length || memcmp(text->bytes, prefixes[row], length) != 0) {
+            continue;
+        }
+        struct rp_view zone = without_first(next_word(text), length);
+        for (size_t index = 0; index < sizeof utc_names / sizeof utc_names[0]; index += 1) {
+            if (rp_view_equal(zone, rp_view_text(utc_names[index]))) {
+                return false;
+            }
+        }
+        return true;
+    }
+    return false;
+}
+
 int rp_schedule_parse(struct rp_view text, struct rp_schedule *schedule_out,
                       char note_out[NOTE_BYTES])
 {
     struct field fields[FIELD_COUNT];
+    bool has_time_zone = take_time_zone(&text);
     if (text.length_bytes == 0) {
         return refuse(note_out, "expected five fields, as in ", "\"17 4 * * *\"");
     }
@@ -190,6 +219,8 @@ int rp_schedule_parse(struct rp_view text, struct rp_schedule *schedule_out,
         .week_days = (uint8_t)((week_days | week_days >> 7) & 0x7f),
         .is_any_month_day = fields[2].is_star,
         .is_any_week_day = fields[4].is_star,
+        .has_time_zone = has_time_zone,
+        .has_week_day_7 = week_days >> 7 != 0,
     };
     return 0;
 }

@@ -118,6 +118,33 @@ int rp_quantity_count(struct rp_view text, uint64_t *count_out)
     return is_negative ? RP_ERR_TYPE : scale_whole(&decimal, 1, 1, count_out);
 }
 
+int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out)
+{
+    static const char DIGITS[] = "0123456789abcdef";
+    bool is_negative = !take_word(&text, "+", 0) && take_word(&text, "-", 0);
+    size_t base = take_word(&text, "0x", 0)                       ? 16
+                  : take_word(&text, "0o", 0)                     ? 8
+                  : take_word(&text, "0b", 0)                     ? 2
+                  : text.length_bytes > 0 && text.bytes[0] == '0' ? 8
+                                                                  : 10;
+    wide_uint magnitude = 0;
+    /* An underscore stands between two digits, or after the prefix of the base. */
+    bool is_after_digit = false, is_underscore_allowed = base != 10;
+    for (; text.length_bytes > 0; skip(&text, 1)) {
+        const char *digit = memchr(DIGITS, lower(text.bytes[0]), base);
+        if (digit == NULL && (text.bytes[0] != '_' || !is_underscore_allowed)) {
+            return RP_ERR_SYNTAX;
+        }
+        is_after_digit = is_underscore_allowed = digit != NULL;
+        magnitude = digit == NULL ? magnitude : magnitude * base + (size_t)(digit - DIGITS);
+        if (magnitude > INT64_MAX) {
+            return RP_ERR_TYPE;
+        }
+    }
+    *integer_out = is_negative ? -(int64_t)magnitude : (int64_t)magnitude;
+    return is_after_digit ? 0 : RP_ERR_SYNTAX;
+}
+
 int rp_quantity_number(struct rp_view text, double *number_out)
 {
     struct decimal decimal;

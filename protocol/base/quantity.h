@@ -24,6 +24,9 @@ RP_MUST_USE int rp_quantity_size(struct rp_view text, uint64_t plain_bytes,
 RP_MUST_USE int rp_quantity_rate(struct rp_view text, uint64_t *bytes_per_s_out);
 /* "12": a whole number. */
 RP_MUST_USE int rp_quantity_count(struct rp_view text, uint64_t *count_out);
+/* "-12", "010" (8), "0x1f", "0o17", "0b11", "1_000": an integer literal of Go, without spaces. Arc reads its
+ * configuration by these rules, and kubectl reads YAML by them. */
+RP_MUST_USE int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out);
 /* "0.25", "-3": any decimal number. */
 RP_MUST_USE int rp_quantity_number(struct rp_view text, double *number_out);
 /* "25%" or "0.25". */

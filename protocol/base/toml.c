@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/quantity.h"
 
 #define NOTE_BYTES   160
 #define NUMBER_BYTES 32
@@ -225,22 +226,15 @@ static bool take_string(struct rp_toml *toml)
 
 /* ---- Numbers and booleans ---------------------------------------------------------------------- */
 
-/* 0x1f, 0o17, 0b11: told in decimal digits. */
-static bool put_based(struct rp_toml *toml, const char *digits, int base)
+/* Rewrites 0x1f, 0o17 or 0b11, which was put at `begin`, in decimal digits. */
+static bool put_decimal(struct rp_toml *toml, size_t begin)
 {
-    uint64_t number = 0;
-    char text[NUMBER_BYTES];
-    for (const char *at = digits; *at != '\0' || at == digits; at += 1) {
-        int digit = digit_of((unsigned char)*at);
-        if (digit >= base || number > (uint64_t)INT64_MAX >> 4) {
-            return refuse(toml, "a number that cannot be read, or too large");
-        }
-        number = number * (uint64_t)base + (uint64_t)digit;
+    int64_t number = 0;
+    char *word = (char *)toml->value + begin;
+    if (rp_quantity_go_integer(rp_view_text(word), &number) != 0) {
+        return refuse(toml, "a number that cannot be read, or too large");
     }
-    int length = snprintf(text, sizeof text, "%" PRIu64, number);
-    for (int row = 0; row < length; row += 1) {
-        put(toml, (uint8_t)text[row]);
-    }
+    toml->value_bytes = begin + (size_t)snprintf(word, NUMBER_BYTES, "%" PRId64, number);
     return true;
 }
 
@@ -267,88 +261,39 @@ static bool is_number(const char *word)
     return whole > 0 && *at == '\0';
 }
 
-static const char *why_no_value(const char *word)
+/* In a shape, "0" stands for any digit. */
+static bool has_shape(const struct rp_toml *toml, const char *shape)
 {
-    const char *after = word + strspn(word, "0123456789");
-    bool is_date = after - word == 4 && *after == '-';
-    bool is_time = after - word == 2 && *after == ':';
-    return is_date || is_time
-               ? "dates and times are not read here; write them as a string, in quotes"
-               : "expected a value: a string in quotes, a number, true or false";
+    for (size_t ahead = 0; shape[ahead] != '\0'; ahead += 1) {
+        int byte = sign_at(toml, ahead);
+        if (shape[ahead] == '0' ? digit_of(byte) > 9 : byte != shape[ahead]) {
+            return false;
+        }
+    }
+    return true;
 }
 
-static bool take_plain(struct rp_toml *toml)
+static bool take_plain(struct rp_toml *toml, enum rp_toml_kind *kind_out)
 {
-    static const struct {
-        char letter;
-        int base;
-    } bases[] = {{'x', 16}, {'o', 8}, {'b', 2}};
-    char word[NUMBER_BYTES + 1];
-    size_t length = 0;
+    const size_t begin = toml->value_bytes;
+    const bool is_date = has_shape(toml, "0000-00-00") || has_shape(toml, "00:00:00");
+    (void)take(toml, '+');
     while (is_word_sign(sign(toml)) || sign(toml) == '.' || sign(toml) == '+' ||
-           sign(toml) == ':') {
-        if (sign(toml) != '_' && length < NUMBER_BYTES) {
-            word[length] = (char)sign(toml);
-            length += 1;
+           sign(toml) == ':' || (is_date && has_shape(toml, " 00:"))) {
+        if (sign(toml) != '_') {
+            put(toml, (uint8_t)sign(toml));
         }
         toml->at += 1;
     }
-    word[length] = '\0';
-    for (size_t row = 0; row < sizeof bases / sizeof bases[0]; row += 1) {
-        if (word[0] == '0' && word[1] == bases[row].letter) {
-            return put_based(toml, word + 2, bases[row].base);
-        }
+    toml->value[toml->value_bytes] = '\0';
+    const char *word = (const char *)toml->value + begin;
+    bool is_boolean = strcmp(word, "true") == 0 || strcmp(word, "false") == 0;
+    *kind_out = is_date ? RP_TOML_DATE : is_boolean ? RP_TOML_BOOLEAN : RP_TOML_NUMBER;
+    if (word[0] == '0' && (word[1] == 'x' || word[1] == 'o' || word[1] == 'b')) {
+        return put_decimal(toml, begin);
     }
-    bool is_known = strcmp(word, "true") == 0 || strcmp(word, "false") == 0 || is_number(word);
-    if (!is_known || length == NUMBER_BYTES) {
-        return refuse(toml, why_no_value(word));
-    }
-    for (size_t row = word[0] == '+' ? 1 : 0; row < length; row += 1) {
-        put(toml, (uint8_t)word[row]);
-    }
-    return true;
-}
-
-/* ---- Values ------------------------------------------------------------------------------------ */
-
-static bool take_scalar(struct rp_toml *toml)
-{
-    if (sign(toml) == '"' || sign(toml) == '\'') {
-        return take_string(toml);
-    }
-    return sign(toml) == '{'   ? refuse(toml, "tables in braces are not read here; write [name]")
-           : sign(toml) == '[' ? refuse(toml, "lists in lists are not read here")
-                               : take_plain(toml);
-}
-
-/* Over any number of lines, with comments, and a comma behind the last element if one likes. */
-static bool take_array(struct rp_toml *toml)
-{
-    toml->at += 1;
-    skip_lines(toml);
-    while (!take(toml, ']')) {
-        if (!take_scalar(toml)) {
-            return false;
-        }
-        skip_lines(toml);
-        bool has_more = take(toml, ',');
-        skip_lines(toml);
-        if (!has_more && sign(toml) != ']') {
-            return refuse(toml, "a list has no closing ], or no comma between two elements");
-        }
-        if (has_more && sign(toml) != ']') {
-            put(toml, ',');
-        }
-    }
-    return true;
-}
-
-static bool take_rest_of_line(struct rp_toml *toml)
-{
-    skip_blanks(toml);
-    skip_comment(toml);
-    return sign(toml) == END || take_line_end(toml) ||
-           refuse(toml, "something follows that is no comment");
+    return is_date || is_boolean || is_number(word) ||
+           refuse(toml, "expected a value: a string in quotes, a number, true or false");
 }
 
 /* ---- Keys -------------------------------------------------------------------------------------- */
@@ -397,40 +342,117 @@ static bool take_key(struct rp_toml *toml)
     return true;
 }
 
+/* Reads "key =". */
+static bool take_key_and_equals(struct rp_toml *toml)
+{
+    bool is_taken =
+        take_key(toml) && (take(toml, '=') || refuse(toml, "expected = behind the key"));
+    skip_blanks(toml);
+    toml->value_bytes = 0;
+    return is_taken;
+}
+
+/* ---- Values ------------------------------------------------------------------------------------ */
+
+#define TOO_DEEP "arrays and inline tables are nested more than 64 levels deep"
+
+/* Reads what follows an element: a comma, which is optional before the closing bracket. */
+static bool take_separator(struct rp_toml *toml, int closing)
+{
+    skip_lines(toml);
+    bool has_comma = take(toml, ',');
+    skip_lines(toml);
+    return has_comma || sign(toml) == closing ||
+           refuse(toml, closing == ']'
+                            ? "a list has no closing ], or no comma between two elements"
+                            : "an inline table has no closing }, or no comma between two keys");
+}
+
+/* An inline table gets here only within an array, where its keys are checked and dropped. */
+static bool take_value(struct rp_toml *toml, size_t depth, enum rp_toml_kind *kind_out)
+{
+    if (sign(toml) == '"' || sign(toml) == '\'') {
+        *kind_out = RP_TOML_STRING;
+        return take_string(toml);
+    }
+    if (sign(toml) != '[' && sign(toml) != '{') {
+        return take_plain(toml, kind_out);
+    }
+    if (depth == RP_TOML_DEPTH_MAX) {
+        return refuse(toml, TOO_DEEP);
+    }
+    const int closing = sign(toml) == '[' ? ']' : '}';
+    const size_t key_bytes = toml->key_bytes;
+    *kind_out = RP_TOML_ARRAY;
+    toml->at += 1;
+    skip_lines(toml);
+    while (!take(toml, closing)) {
+        enum rp_toml_kind kind = RP_TOML_STRING;
+        if ((closing == '}' && !take_key_and_equals(toml)) || !take_value(toml, depth + 1, &kind) ||
+            !take_separator(toml, closing)) {
+            return false;
+        }
+        toml->key_bytes = key_bytes;
+        *kind_out = kind == RP_TOML_ARRAY || kind == RP_TOML_NESTED ? RP_TOML_NESTED : *kind_out;
+        if (sign(toml) != closing) {
+            put(toml, ',');
+        }
+    }
+    return true;
+}
+
 /* ---- Lines ------------------------------------------------------------------------------------- */
+
+/* Reads what follows a value or a table's name. */
+static bool take_end(struct rp_toml *toml)
+{
+    if (toml->inline_count > 0) {
+        return take_separator(toml, '}');
+    }
+    skip_blanks(toml);
+    skip_comment(toml);
+    return sign(toml) == END || take_line_end(toml) ||
+           refuse(toml, "something follows that is no comment");
+}
 
 static bool take_table(struct rp_toml *toml)
 {
     toml->at += 1;
-    if (sign(toml) == '[') {
-        return refuse(toml, "lists of tables, [[name]], are not read here");
-    }
+    bool is_array = take(toml, '[');
     toml->key_bytes = 0;
-    bool is_taken = take_key(toml) &&
-                    (take(toml, ']') || refuse(toml, "a table's name has no closing ]")) &&
-                    take_rest_of_line(toml);
+    if (!take_key(toml) || !take(toml, ']') || (is_array && !take(toml, ']'))) {
+        return refuse(toml, "a table's name has no closing ]");
+    }
+    if (is_array) {
+        put_key(toml, '[');
+        put_key(toml, ']');
+    }
     toml->table_bytes = toml->key_bytes;
-    return is_taken;
+    return take_end(toml);
 }
 
+/* Returns false after an error, and after it has opened an inline table. */
 static bool take_assignment(struct rp_toml *toml, struct rp_toml_entry *entry)
 {
-    toml->key_bytes = toml->table_bytes;
+    toml->key_bytes =
+        toml->inline_count == 0 ? toml->table_bytes : toml->inline_bytes[toml->inline_count - 1];
     entry->line = toml->line;
-    if (!take_key(toml)) {
+    if (!take_key_and_equals(toml)) {
         return false;
     }
-    if (!take(toml, '=')) {
-        return refuse(toml, "expected = behind the key");
+    if (take(toml, '{')) {
+        if (toml->inline_count == RP_TOML_DEPTH_MAX) {
+            return refuse(toml, TOO_DEEP);
+        }
+        toml->inline_bytes[toml->inline_count++] = toml->key_bytes;
+        return false;
     }
-    skip_blanks(toml);
-    toml->value_bytes = 0;
-    if (!(sign(toml) == '[' ? take_array(toml) : take_scalar(toml)) || !take_rest_of_line(toml)) {
+    if (!take_value(toml, 0, &entry->kind) || !take_end(toml)) {
         toml->line = sign(toml) == END ? entry->line : toml->line; /* where it was not closed */
         return false;
     }
     entry->key = rp_view_make(toml->key, toml->key_bytes);
-    entry->value = rp_view_make(toml->value, toml->value_bytes);
+    entry->value = rp_view_make(toml->value, entry->kind == RP_TOML_NESTED ? 0 : toml->value_bytes);
     return true;
 }
 
@@ -461,22 +483,45 @@ int rp_toml_next(struct rp_toml *toml, struct rp_toml_entry *entry_out, bool *ha
                  char note_out[NOTE_BYTES])
 {
     *has_entry_out = false;
-    while (toml->cause == NULL) {
+    while (toml->cause == NULL && !*has_entry_out) {
         skip_lines(toml);
-        if (sign(toml) == END) {
+        if (sign(toml) == END && toml->inline_count == 0) {
             return 0;
         }
-        if (sign(toml) != '[') {
+        if (sign(toml) == END) {
+            (void)refuse(toml, "an inline table has no closing }");
+        } else if (toml->inline_count > 0 && take(toml, '}')) {
+            toml->inline_count -= 1;
+            (void)take_end(toml);
+        } else if (toml->inline_count == 0 && sign(toml) == '[') {
+            (void)take_table(toml);
+        } else {
             *has_entry_out = take_assignment(toml, entry_out);
-            break;
         }
-        (void)take_table(toml);
     }
     if (*has_entry_out) {
         return 0;
     }
     write_note(toml, note_out);
     return RP_ERR_SYNTAX;
+}
+
+int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc, rp_toml_take take_entry,
+                 void *context, char note_out[RP_TOML_NOTE_BYTES])
+{
+    struct rp_toml toml;
+    struct rp_toml_entry entry;
+    char note[NOTE_BYTES] = "out of memory";
+    int error = rp_toml_init(&toml, alloc, text);
+    uint32_t line = 1;
+    for (bool has_entry = true; has_entry && error == 0;) {
+        error = rp_toml_next(&toml, &entry, &has_entry, note);
+        line = has_entry ? entry.line : toml.line;
+        error = has_entry ? take_entry(context, &entry, note) : error;
+    }
+    (void)snprintf(note_out, RP_TOML_NOTE_BYTES, "%" PRIu32 ": %s", line, note);
+    rp_toml_clear(&toml);
+    return error;
 }
 
 /* ---- Life -------------------------------------------------------------------------------------- */

@@ -1,18 +1,30 @@
-/* TOML, as far as configuration files use it: tables, dotted keys, strings in all four forms, numbers, booleans, and
- * arrays of these. Dates, inline tables, arrays of tables and arrays in arrays are refused by name.
+/* A reader of TOML that returns one assignment at a time, with its full key and its value as text, so that a file
+ * says the same as the environment does. The keys of an inline table are returned like those of any table. The keys of
+ * an array of tables have "[]" after its name, as in "rule[].days".
  *
- * Each assignment is given with its key in full and its value as text, so that a file says the same as the
- * environment does. No message repeats a value, which may be a secret. A byte-order mark, tabs and the line ends of
- * other systems mean nothing. */
+ * All valid TOML is read, and some that is not: keys are not checked for duplicates here. No message quotes a value,
+ * which may be a secret. A byte-order mark, tabs and the line ends of other systems are accepted. */
 #ifndef REPLISIM_PROTOCOL_BASE_TOML_H
 #define REPLISIM_PROTOCOL_BASE_TOML_H
 
 #include "protocol/base/types.h"
 
+#define RP_TOML_DEPTH_MAX  64 /* of arrays and inline tables */
+#define RP_TOML_NOTE_BYTES 192
+
+enum rp_toml_kind {
+    RP_TOML_STRING, /* without quotes and escapes */
+    RP_TOML_NUMBER, /* in decimal digits */
+    RP_TOML_BOOLEAN,
+    RP_TOML_DATE,  /* or a time, as written */
+    RP_TOML_ARRAY, /* the elements are joined by commas */
+    RP_TOML_NESTED /* an array that holds arrays or tables; the value is empty */
+};
+
 struct rp_toml_entry {
     struct rp_view key; /* "cluster.seeds": the table's name and the key's, joined by dots */
-    struct rp_view
-        value;     /* strings without quotes and escapes; elements of an array joined by commas */
+    enum rp_toml_kind kind;
+    struct rp_view value;
     uint32_t line; /* of the key; from 1 */
 };
 
@@ -23,6 +35,8 @@ struct rp_toml {
     uint32_t line;
     uint8_t *key, *value; /* owned; wiped on clear */
     size_t table_bytes, key_bytes, value_bytes;
+    size_t inline_bytes[RP_TOML_DEPTH_MAX]; /* length of the key of each open inline table */
+    size_t inline_count;
     const char *cause; /* of the first error */
 };
 
@@ -35,5 +49,13 @@ void rp_toml_clear(struct rp_toml *toml);
  * (`note_out` says what is wrong in line `toml->line`, without that number); nothing can be read after it. */
 RP_MUST_USE int rp_toml_next(struct rp_toml *toml, struct rp_toml_entry *entry_out,
                              bool *has_entry_out, char note_out[160]);
+
+/* The entry is borrowed for the call. An error ends the reading, and `note_out` then says why. */
+typedef int (*rp_toml_take)(void *context, const struct rp_toml_entry *entry, char note_out[160]);
+/* Calls `take_entry` for each assignment. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX and its own. `note_out` then begins
+ * with the line number, as in "12: ...". */
+RP_MUST_USE int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc,
+                             rp_toml_take take_entry, void *context,
+                             char note_out[RP_TOML_NOTE_BYTES]);
 
 #endif

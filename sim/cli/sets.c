@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "protocol/base/toml.h"
 #include "protocol/config_file.h"
 #include "sim/cli/cli.h"
 #include "sim/engine/alloc.h"
@@ -74,42 +73,27 @@ static bool read_file(const char *command, const char *option, const char *path,
 
 /* ---- --set --------------------------------------------------------------------------------------- */
 
-static bool add_entry(const char *command, const char *path, const struct rp_toml_entry *entry,
-                      struct cli_sets *sets)
+struct set_file {
+    const char *command;
+    struct cli_sets *sets;
+};
+
+/* Adds an assignment as if it were given by itself. */
+static int add_entry(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
+    const struct set_file *file = context;
     char text[PAIR_BYTES_MAX];
     int length = snprintf(text, sizeof text, "%.*s=%.*s", (int)entry->key.length_bytes,
                           (const char *)entry->key.bytes, (int)entry->value.length_bytes,
                           (const char *)entry->value.bytes);
-    if (length >= (int)sizeof text) {
-        cli_error("replisim %s: --set %s:%u: is too long", command, path, entry->line);
-        return false;
+    if (length >= (int)sizeof text || entry->kind == RP_TOML_NESTED) {
+        (void)snprintf(note_out, 160, "%s",
+                       entry->kind == RP_TOML_NESTED
+                           ? "a parameter cannot be a list of lists or tables"
+                           : "is too long");
+        return RP_ERR_TYPE;
     }
-    return add(command, sets, text);
-}
-
-/* Each assignment as if it were given by itself. */
-static bool take_assignments(const char *command, const char *path, struct rp_view text,
-                             struct cli_sets *sets)
-{
-    struct rp_toml toml;
-    struct rp_toml_entry entry;
-    char note[160] = "";
-    bool has_entry = true, is_taken = true;
-    if (rp_toml_init(&toml, sim_libc_alloc(), text) != 0) {
-        cli_error("replisim %s: out of memory", command);
-        return false;
-    }
-    while (is_taken && has_entry) {
-        if (rp_toml_next(&toml, &entry, &has_entry, note) != 0) {
-            cli_error("replisim %s: --set %s:%u: %s", command, path, toml.line, note);
-            is_taken = false;
-        } else if (has_entry) {
-            is_taken = add_entry(command, path, &entry, sets);
-        }
-    }
-    rp_toml_clear(&toml);
-    return is_taken;
+    return add(file->command, file->sets, text) ? 0 : RP_ERR_NOMEM;
 }
 
 bool cli_take_set(const char *command, const char *value, struct cli_sets *sets)
@@ -121,10 +105,15 @@ bool cli_take_set(const char *command, const char *value, struct cli_sets *sets)
     if (!read_file(command, "--set", value, "release=arc", &text)) {
         return false;
     }
-    bool is_taken =
-        take_assignments(command, value, rp_view_make(text.bytes, text.length_bytes), sets);
+    struct set_file file = {command, sets};
+    char note[RP_TOML_NOTE_BYTES];
+    int error = rp_toml_read(rp_view_make(text.bytes, text.length_bytes), sim_libc_alloc(),
+                             add_entry, &file, note);
+    if (error != 0) {
+        cli_error("replisim %s: --set %s:%s", command, value, note);
+    }
     sim_text_clear(&text);
-    return is_taken;
+    return error == 0;
 }
 
 /* ---- --config ---------------------------------------------------------------------------------- */
@@ -136,11 +125,13 @@ struct reading {
     struct rp_config scratch; /* so that a bad value is told with its line */
 };
 
-static int take_key(void *context, struct rp_view key, struct rp_view value, char note_out[160])
+static int take_key(void *context, const char *name, const struct rp_toml_entry *entry,
+                    char note_out[160])
 {
+    const struct rp_view key = rp_view_text(name), value = entry->value;
     struct reading *reading = context;
     char text[PAIR_BYTES_MAX];
-    int error = rp_config_set_text(&reading->scratch, key, value, note_out);
+    int error = rp_config_file_set(&reading->scratch, name, entry, note_out);
     if (error != 0 || rp_config_is_of_one_node(key)) {
         return error;
     }

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "protocol/config_file.h"
+#include "protocol/config_arc.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- Fixture ----------------------------------------------------------------------------------- */
@@ -77,6 +77,22 @@ START_TEST(file_of_a_database_is_read)
 }
 END_TEST
 
+START_TEST(foreign_sections_may_hold_any_toml)
+{
+    ck_assert_int_eq(apply("cluster = { role = 'reader', replication_pull_workers = 3 }\n"
+                           "reconciliation.\"schedule\" = 'CRON_TZ=Asia/Tokyo 5 1 * * ?'\n"
+                           "[[retention]]\n"
+                           "since = 2026-01-05T10:00:00Z\n"
+                           "tags = [{ name = 'a', values = [[1], []] }]\n"
+                           "[[retention]]\n"
+                           "role = 'not ours'\n"),
+                     0);
+    ck_assert_str_eq(config.role, "reader");
+    ck_assert_uint_eq(config.replication_pull_workers, 3);
+    ck_assert_str_eq(config.reconciliation_schedule, "CRON_TZ=Asia/Tokyo 5 1 * * ?");
+}
+END_TEST
+
 /* A slip would leave a default in force without a word. */
 START_TEST(slips_are_told_by_line)
 {
@@ -101,6 +117,7 @@ START_TEST(slips_are_told_by_line)
          "2: expected a value: a string in quotes, a number, true or false"},
         {"[cluster]\nshared_secret = \"hid\\u0000den\"", "2: shared_secret: holds a NUL"},
         {"[cluster]\nshared_secret = 'hidden", "2: a string has no closing quote"},
+        {"[cluster]\nseeds = [['a']]", "2: seeds: cannot be a list of lists or tables"},
     };
     ck_assert_int_ne(apply(rows[_i].text), 0);
     ck_assert_str_eq(note, rows[_i].note);
@@ -159,13 +176,107 @@ START_TEST(variables_have_the_names_of_the_database)
 }
 END_TEST
 
+/* ---- Arc's reading ------------------------------------------------------------------------------ */
+
+#define SHOWN_BYTES 512
+
+/* Writes "key=value", and "|warning" if there is one. */
+static void show_setting(void *context, const struct rp_arc_setting *setting)
+{
+    (void)snprintf(context, SHOWN_BYTES, "%s=%.*s%s%s", setting->key == NULL ? "" : setting->key,
+                   (int)setting->value.length_bytes,
+                   setting->key == NULL ? "" : (const char *)setting->value.bytes,
+                   setting->warning[0] == '\0' ? "" : "|", setting->warning);
+    if (setting->key != NULL && rp_config_key_find(rp_view_text(setting->key)) != NULL) {
+        ck_assert_int_eq(
+            rp_config_set_text(&config, rp_view_text(setting->key), setting->value, note), 0);
+    }
+}
+
+#define COUNT   "unhealthy_threshold"
+#define SHARE   "replication_catchup_queue_high_water"
+#define DEFAULT ", which selects the default"
+
+static const struct {
+    const char *text, *shown;
+} arc_rows[] = {
+    {"cluster." COUNT " = 7", COUNT "=7"},
+    {"Cluster.Unhealthy_Threshold = '7.00'", COUNT "=7"},
+    {"cluster." COUNT " = 1e2", COUNT "=100"},
+    {"cluster." COUNT " = '1e+06'", COUNT "=0|" COUNT ": Arc reads \"1e+06\" as 0" DEFAULT},
+    {"cluster." COUNT " = '5s'", COUNT "=0|" COUNT ": Arc reads \"5s\" as 0" DEFAULT},
+    {"cluster." COUNT " = ' 5'", COUNT "=0|" COUNT ": Arc reads \" 5\" as 0" DEFAULT},
+    {"cluster." COUNT " = '09'", COUNT "=0|" COUNT ": Arc reads \"09\" as 0" DEFAULT},
+    {"cluster." COUNT " = '2.5'", COUNT "=0|" COUNT ": Arc reads \"2.5\" as 0" DEFAULT},
+    {"cluster." COUNT " = '1__0'", COUNT "=0|" COUNT ": Arc reads \"1__0\" as 0" DEFAULT},
+    {"cluster." COUNT " = [5]", COUNT "=0|" COUNT ": Arc reads a list as 0" DEFAULT},
+    {"cluster." COUNT " = '017'", COUNT "=15|" COUNT ": Arc reads \"017\" as 15"},
+    {"cluster." COUNT " = '0x1_0'", COUNT "=16|" COUNT ": Arc reads \"0x1_0\" as 16"},
+    {"cluster." COUNT " = 3.9", COUNT "=3|" COUNT ": Arc reads 3.9 as 3"},
+    {"cluster." COUNT " = true", COUNT "=1|" COUNT ": Arc reads true as 1"},
+    {"cluster." SHARE " = 5e-1", SHARE "=0.5"},
+    {"cluster." SHARE " = '50%'", SHARE "=0|" SHARE ": Arc reads \"50%\" as 0" DEFAULT},
+    {"cluster.enabled = 'True'", "enabled=true"},
+    {"cluster.enabled = 2", "enabled=true|enabled: Arc reads 2 as true"},
+    {"cluster.enabled = 'tRUE'", "enabled=false|enabled: Arc reads \"tRUE\" as false"},
+    {"cluster.enabled = 'yes'", "enabled=false|enabled: Arc reads \"yes\" as false"},
+    {"cluster.seeds = 'a:1,b:1'", "seeds=a:1,b:1"},
+    {"cluster.seeds = []", "seeds="},
+    {"cluster.shared_secret = ['hidden']",
+     "shared_secret=|shared_secret: Arc reads a list as an empty string"},
+    {"storage = { backend = 's3' }", "storage.backend=s3"},
+    {"server.shutdown_timeout = 40", "shutdown_timeout=40"},
+    {"server.port = 8000", ""},
+    {"cluster.failover_enabled = true", ""},
+    {"reconciliation.grace_window_hours = 1",
+     "=|reconciliation.grace_window_hours: Arc has no such key, and ignores it"},
+    {"cluster.sedes = 'a'", "=|cluster.sedes: unknown key (did you mean 'seeds'?); Arc ignores it"},
+    {"reconciliation.schedule = 'TZ=UTC 0 3 * * *'", "reconciliation.schedule=TZ=UTC 0 3 * * *"},
+    {"reconciliation.schedule = 'TZ=EST 0 3 * * *'",
+     "reconciliation.schedule=TZ=EST 0 3 * * *|reconciliation.schedule: replisim ignores the time "
+     "zone, and takes the times as UTC"},
+    {"reconciliation.schedule = '0 3 * * 7'",
+     "reconciliation.schedule=0 0 30 2 *|reconciliation.schedule: Arc rejects this schedule (its "
+     "days of the week end at 6) and never reconciles"},
+};
+
+/* The expected values follow from ToIntE, ToBoolE, ToFloat64E and ToStringE of spf13/cast 1.6.0. */
+START_TEST(file_is_read_as_arc_reads_it)
+{
+    char shown[SHOWN_BYTES] = "";
+    ck_assert_int_eq(
+        rp_arc_read_file(rp_view_text(arc_rows[_i].text), &memory.alloc, show_setting, shown, note),
+        0);
+    ck_assert_str_eq(shown, arc_rows[_i].shown);
+}
+END_TEST
+
+START_TEST(variables_are_read_as_arc_reads_them)
+{
+    struct rp_arc_setting setting;
+    char shown[SHOWN_BYTES];
+    ck_assert(!rp_arc_read_variable("ARC_CLUSTER_ENABLED", rp_view_text(""), &setting));
+    ck_assert(!rp_arc_read_variable("ARC_LOG_LEVEL", rp_view_text("info"), &setting));
+    ck_assert(rp_arc_read_variable("ARC_CLUSTER_SHARED_STORAGE_MODE", rp_view_text("1"), &setting));
+    show_setting(shown, &setting);
+    ck_assert_str_eq(shown, "shared_storage_mode=true");
+    ck_assert(rp_arc_read_variable("ARC_CLUSTER_ENABLED", rp_view_text("on"), &setting));
+    show_setting(shown, &setting);
+    ck_assert_str_eq(shown, "enabled=false|enabled: Arc reads \"on\" as false");
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("config_file");
     TCase *tests = tcase_create("config_file");
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, file_of_a_database_is_read);
-    tcase_add_loop_test(tests, slips_are_told_by_line, 0, 11);
+    tcase_add_loop_test(tests, slips_are_told_by_line, 0, 12);
+    tcase_add_test(tests, foreign_sections_may_hold_any_toml);
+    tcase_add_loop_test(tests, file_is_read_as_arc_reads_it, 0,
+                        (int)(sizeof arc_rows / sizeof arc_rows[0]));
+    tcase_add_test(tests, variables_are_read_as_arc_reads_them);
     tcase_add_test(tests, failed_allocation_is_an_error);
     tcase_add_test(tests, variables_have_the_names_of_the_database);
     suite_add_tcase(suite, tests);

@@ -78,6 +78,14 @@ START_TEST(assignments_are_read_with_their_table)
          "1 a=1000|2 b=-0.5|3 c=6e2|4 d=255|5 e=15|6 f=5|7 g=inf|"},
         {"a = []\nb = [ 1, 2 ]\nc = [\n  \"x:1\", # one\n  'y:2',\n]\nd = 1",
          "1 a=|2 b=1,2|3 c=x:1,y:2|7 d=1|"},
+        {"[t]\na = { b = 1, c.d = 'x', e = { f = [1, 2] }, g = {} }\nh = 2",
+         "2 t.a.b=1|2 t.a.c.d=x|2 t.a.e.f=1,2|3 t.h=2|"},
+        {"a = [[1, 2], ['x']]\nb = [{ c = 1, 'd' = [{}] },\n {}]\ne = 1", "1 a=|2 b=|4 e=1|"},
+        {"[[a.b]]\nc = 1\n[[ a.b ]]\nc = 2\n[d]\ne = 3", "2 a.b[].c=1|4 a.b[].c=2|6 d.e=3|"},
+        {"a = 2026-12-20\nb = 07:32:00.5\nc = 2026-12-20 07:32:00+01:00 # x\nd = [2026-12-20 ]",
+         "1 a=2026-12-20|2 b=07:32:00.5|3 c=2026-12-20 07:32:00+01:00|4 d=2026-12-20|"},
+        {"a = 0.123456789012345678901234567890123456789\nb = 0o777777777777777777777",
+         "1 a=0.123456789012345678901234567890123456789|2 b=9223372036854775807|"},
     };
     check_reading(&rows[_i]);
 }
@@ -95,7 +103,7 @@ START_TEST(forms_of_saving_mean_nothing)
 }
 END_TEST
 
-/* What is no TOML, or more than is read here, is refused by line and cause. The value may be a secret: it is not told. */
+/* Invalid TOML is refused with line and cause. The message does not quote the value, which may be a secret. */
 START_TEST(the_rest_is_refused_by_line_and_cause)
 {
     static const char VALUE[] = "expected a value: a string in quotes, a number, true or false";
@@ -119,13 +127,13 @@ START_TEST(the_rest_is_refused_by_line_and_cause)
          "a backslash with nothing that it could mean; in '...' it stands for itself"},
         {"a = \"\\ud800\"", 1, "\\u and \\U name no character"},
         {"a = \"\\u12\"", 1, "\\u needs four digits from 0 to f, and \\U eight"},
-        {"a = { b = 1 }", 1, "tables in braces are not read here; write [name]"},
-        {"a = [[1]]", 1, "lists in lists are not read here"},
-        {"\n[[a]]", 2, "lists of tables, [[name]], are not read here"},
+        {"a = { b = 1\n", 1, "an inline table has no closing }, or no comma between two keys"},
+        {"a = { b = 1,", 1, "an inline table has no closing }"},
+        {"a = [{ b }]", 1, "expected = behind the key"},
+        {"\n[[a]", 2, "a table's name has no closing ]"},
         {"[a\nb = 1", 1, "a table's name has no closing ]"},
-        {"a = 2026-12-20", 1,
-         "dates and times are not read here; write them as a string, in quotes"},
-        {"a = 07:32:00", 1, "dates and times are not read here; write them as a string, in quotes"},
+        {"a = [[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[", 1,
+         "arrays and inline tables are nested more than 64 levels deep"},
         {"a = 0xfffffffffffffffff", 1, "a number that cannot be read, or too large"},
         {"a = \xe2\x80\x9chidden\xe2\x80\x9d", 1,
          "expected a value: a string in quotes, a number, true or false; there is a typographic "
@@ -175,7 +183,7 @@ int main(void)
     Suite *suite = suite_create("toml");
     TCase *tests = tcase_create("toml");
     tcase_add_checked_fixture(tests, setup, NULL);
-    tcase_add_loop_test(tests, assignments_are_read_with_their_table, 0, 13);
+    tcase_add_loop_test(tests, assignments_are_read_with_their_table, 0, 18);
     tcase_add_loop_test(tests, forms_of_saving_mean_nothing, 0, 3);
     tcase_add_loop_test(tests, the_rest_is_refused_by_line_and_cause, 0, 23);
     tcase_add_test(tests, any_beginning_of_a_text_ends_well);

@@ -1,0 +1,288 @@
+#include "protocol/config_arc.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "protocol/base/cron.h"
+#include "protocol/base/error.h"
+#include "protocol/base/quantity.h"
+
+#define ROWS(table)  (sizeof(table) / sizeof((table)[0]))
+#define NUMBER_BYTES 80
+#define SHOWN_BYTES  24
+
+/* ---- Keys -------------------------------------------------------------------------------------- */
+
+/* These keys are not simulated, but decide whether peers replicate at all. */
+static const struct rp_config_key EXTRA_KEYS[] = {
+    {.name = "storage.backend", .kind = RP_CONFIG_TEXT, .rule = ""},
+    {.name = "shared_storage_mode", .kind = RP_CONFIG_BOOL, .rule = ""},
+    {.name = "license.key", .kind = RP_CONFIG_TEXT, .rule = ""},
+};
+
+/* Lists the names of config.h, their aliases and the extra keys. Returns NULL after the last. */
+static const char *name_at(size_t index)
+{
+    if (index < ROWS(EXTRA_KEYS)) {
+        return EXTRA_KEYS[index].name;
+    }
+    index -= ROWS(EXTRA_KEYS);
+    return index < rp_config_key_count() ? rp_config_key_at(index)->name
+                                         : rp_config_alias_at(index - rp_config_key_count());
+}
+
+/* Returns NULL for a name that only replisim knows. */
+static const struct rp_config_key *arc_key(size_t index)
+{
+    static const char *const own_names[] = {"scrub_interval",
+                                            "shutdown_timeout",
+                                            "flush_leader_timeout",
+                                            "nonce_memory_size",
+                                            "zone",
+                                            "shared_secret_file",
+                                            "second_shared_secret",
+                                            "second_shared_secret_file",
+                                            "raft_trailing_logs",
+                                            "control_addr"};
+    if (index < ROWS(EXTRA_KEYS)) {
+        return &EXTRA_KEYS[index];
+    }
+    const char *name = name_at(index);
+    for (size_t row = 0; row < ROWS(own_names); row += 1) {
+        if (strcmp(name, own_names[row]) == 0) {
+            return NULL;
+        }
+    }
+    const struct rp_config_key *key = rp_config_key_find(rp_view_text(name));
+    return strcmp(key->name, name) == 0 || strcmp(name, "server.shutdown_timeout") == 0 ? key
+                                                                                        : NULL;
+}
+
+/* ---- Conversions of the library `cast` --------------------------------------------------------- */
+
+/* Leaves an empty text if the value is too long for a number or contains a NUL. */
+static void copy_number(struct rp_view value, char text_out[NUMBER_BYTES])
+{
+    text_out[0] = '\0';
+    if (value.length_bytes > 0 && value.length_bytes < NUMBER_BYTES &&
+        memchr(value.bytes, 0, value.length_bytes) == NULL) {
+        memcpy(text_out, value.bytes, value.length_bytes);
+        text_out[value.length_bytes] = '\0';
+    }
+}
+
+static double cast_number(enum rp_toml_kind kind, const char *text)
+{
+    if (kind == RP_TOML_BOOLEAN) {
+        return strcmp(text, "true") == 0 ? 1 : 0;
+    }
+    char *end = NULL;
+    double number = strtod(text, &end);
+    bool is_scalar = kind == RP_TOML_STRING || kind == RP_TOML_NUMBER;
+    return is_scalar && *end == '\0' && text[0] > ' ' ? number : 0;
+}
+
+/* A string is an integer literal of Go, which may end in ".0". */
+static int64_t cast_integer(enum rp_toml_kind kind, const char *text)
+{
+    if (kind != RP_TOML_STRING) {
+        double number = cast_number(kind, text);
+        return number > -9e18 && number < 9e18 ? (int64_t)number : INT64_MIN;
+    }
+    char literal[NUMBER_BYTES];
+    size_t length = strcspn(text, ".");
+    const char *zeros = text + length + 1;
+    if (text[length] == '.' && (zeros[0] != '0' || zeros[strspn(zeros, "0")] != '\0')) {
+        return 0;
+    }
+    (void)snprintf(literal, sizeof literal, "%.*s", (int)length, text);
+    int64_t integer = 0;
+    return rp_quantity_go_integer(rp_view_text(literal), &integer) == 0 ? integer : 0;
+}
+
+static bool cast_boolean(enum rp_toml_kind kind, const char *text)
+{
+    static const char *const truths[] = {"1", "t", "T", "TRUE", "true", "True"};
+    for (size_t row = 0; kind == RP_TOML_STRING && row < ROWS(truths); row += 1) {
+        if (strcmp(text, truths[row]) == 0) {
+            return true;
+        }
+    }
+    return kind != RP_TOML_STRING && cast_number(kind, text) != 0;
+}
+
+/* ---- Settings ---------------------------------------------------------------------------------- */
+
+static bool is_list(enum rp_toml_kind kind)
+{
+    return kind == RP_TOML_ARRAY || kind == RP_TOML_NESTED;
+}
+
+static void warn_of_value(struct rp_arc_setting *setting, const struct rp_config_key *key,
+                          enum rp_toml_kind kind, struct rp_view written)
+{
+    char shown[SHOWN_BYTES + 1] = "";
+    for (size_t index = 0; index < written.length_bytes && index < SHOWN_BYTES; index += 1) {
+        uint8_t byte = written.bytes[index];
+        shown[index] = (char)(byte < 0x20 || byte > 0x7e ? '?' : byte);
+    }
+    const char *quote = kind == RP_TOML_STRING ? "\"" : "";
+    bool is_default = strcmp(setting->number, "0") == 0 && strncmp(key->rule, "<= 0", 4) == 0;
+    (void)snprintf(setting->warning, sizeof setting->warning, "%s: Arc reads %s%s%s as %s%s",
+                   key->name, quote, is_list(kind) ? "a list" : shown, quote, setting->number,
+                   is_default ? ", which selects the default" : "");
+}
+
+static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_key *key,
+                        enum rp_toml_kind kind, struct rp_view written)
+{
+    char text[NUMBER_BYTES];
+    double meant = 0;
+    bool is_meant_true = false, is_same = false;
+    copy_number(written, text);
+    bool is_decimal = kind == RP_TOML_NUMBER || rp_quantity_number(written, &meant) == 0;
+    meant = kind == RP_TOML_NUMBER ? cast_number(kind, text) : meant;
+    if (key->kind == RP_CONFIG_BOOL) {
+        bool is_true = cast_boolean(kind, text);
+        (void)snprintf(setting->number, sizeof setting->number, "%s", is_true ? "true" : "false");
+        is_same = rp_quantity_flag(written, &is_meant_true) == 0 && is_meant_true == is_true;
+    } else if (key->kind == RP_CONFIG_INTEGER) {
+        int64_t integer = cast_integer(kind, text);
+        /* rp_config_set_text takes 18 digits. The limits of all keys are far lower. */
+        integer = integer < -INT64_C(999999999999999999) ? -1 : integer;
+        (void)snprintf(setting->number, sizeof setting->number, "%" PRId64, integer);
+        is_same = is_decimal && meant == (double)integer;
+    } else {
+        /* The only key with a fraction is a share, which has its default outside 0 to 1. */
+        double number = cast_number(kind, text);
+        bool is_share = number > 0 && number < 1;
+        int length =
+            snprintf(setting->number, sizeof setting->number, "%.6f", is_share ? number : 0);
+        while (length > 1 && strchr("0.", setting->number[length - 1]) != NULL) {
+            setting->number[--length] = '\0';
+        }
+        is_same = is_decimal && meant == number;
+    }
+    setting->value = rp_view_text(setting->number);
+    if (!is_same) {
+        warn_of_value(setting, key, kind, written);
+    }
+}
+
+/* Arc logs a schedule that it cannot parse, and then runs without reconciliation. */
+static void read_schedule(struct rp_arc_setting *setting)
+{
+    struct rp_schedule schedule;
+    char cause[160] = "its days of the week end at 6";
+    if (rp_schedule_parse(setting->value, &schedule, cause) != 0 || schedule.has_week_day_7) {
+        setting->value = rp_view_text(RP_SCHEDULE_NEVER_TEXT);
+        (void)snprintf(setting->warning, sizeof setting->warning,
+                       "%s: Arc rejects this schedule (%s) and never reconciles", setting->key,
+                       cause);
+    } else if (schedule.has_time_zone) {
+        (void)snprintf(setting->warning, sizeof setting->warning, "%s: " RP_SCHEDULE_ZONE_WARNING,
+                       setting->key);
+    }
+}
+
+static void read_setting(size_t index, enum rp_toml_kind kind, struct rp_view written,
+                         struct rp_arc_setting *setting)
+{
+    const struct rp_config_key *key = arc_key(index);
+    if (key == NULL) {
+        (void)snprintf(setting->warning, sizeof setting->warning,
+                       "%s: Arc has no such key, and ignores it", name_at(index));
+        return;
+    }
+    setting->key = key->name;
+    setting->kind = key->kind;
+    setting->value = written;
+    if (key->kind != RP_CONFIG_TEXT) {
+        read_scalar(setting, key, kind, written);
+    } else if (is_list(kind)) {
+        setting->value = rp_view_text("");
+        if (kind == RP_TOML_NESTED || written.length_bytes > 0) {
+            (void)snprintf(setting->warning, sizeof setting->warning,
+                           "%s: Arc reads a list as an empty string%s", key->name,
+                           strcmp(key->name, "seeds") == 0
+                               ? ", and so has no seeds; it expects one string with commas"
+                               : "");
+        }
+    } else if (strcmp(key->name, "reconciliation.schedule") == 0 && written.length_bytes > 0) {
+        read_schedule(setting);
+    }
+}
+
+/* Compares without regard to case, as Arc does. `name` is in lower case. */
+static bool take_prefix(struct rp_view *key, const char *name)
+{
+    size_t length = strlen(name);
+    for (size_t index = 0; index < length; index += 1) {
+        uint8_t byte = index < key->length_bytes ? key->bytes[index] : 0;
+        if ((byte >= 'A' && byte <= 'Z' ? byte | 0x20 : byte) != name[index]) {
+            return false;
+        }
+    }
+    *key = rp_view_make(key->bytes + length, key->length_bytes - length);
+    return true;
+}
+
+bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out)
+{
+    *setting_out = (struct rp_arc_setting){.line = entry->line};
+    for (size_t index = 0; name_at(index) != NULL; index += 1) {
+        struct rp_view rest = entry->key;
+        const char *name = name_at(index);
+        if ((strchr(name, '.') != NULL || take_prefix(&rest, "cluster.")) &&
+            take_prefix(&rest, name) && rest.length_bytes == 0) {
+            read_setting(index, entry->kind, entry->value, setting_out);
+            return true;
+        }
+    }
+    char note[160];
+    if (rp_config_file_check_key(entry->key, note) == 0) {
+        return false;
+    }
+    (void)snprintf(setting_out->warning, sizeof setting_out->warning, "%s; Arc ignores it", note);
+    return true;
+}
+
+bool rp_arc_read_variable(const char *name, struct rp_view value,
+                          struct rp_arc_setting *setting_out)
+{
+    *setting_out = (struct rp_arc_setting){.key = NULL};
+    for (size_t index = 0; name_at(index) != NULL && value.length_bytes > 0; index += 1) {
+        char variable[RP_CONFIG_VARIABLE_BYTES];
+        rp_config_variable(name_at(index), variable);
+        if (strcmp(name, variable) == 0) {
+            read_setting(index, RP_TOML_STRING, value, setting_out);
+            return true;
+        }
+    }
+    return false;
+}
+
+struct file_reader {
+    rp_arc_take take;
+    void *context;
+};
+
+/* NOLINTNEXTLINE(readability-non-const-parameter): the signature is that of rp_toml_take. */
+static int take_entry(void *context, const struct rp_toml_entry *entry, char note_out[160])
+{
+    const struct file_reader *reader = context;
+    struct rp_arc_setting setting;
+    (void)note_out;
+    if (rp_arc_read_entry(entry, &setting)) {
+        reader->take(reader->context, &setting);
+    }
+    return 0;
+}
+
+int rp_arc_read_file(struct rp_view text, const struct rp_alloc *alloc, rp_arc_take take,
+                     void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
+{
+    struct file_reader reader = {take, context};
+    return rp_toml_read(text, alloc, take_entry, &reader, note_out);
+}
