@@ -251,8 +251,23 @@ struct cli_scenarios {
     char **paths; /* owned; sorted bytewise */
     size_t count;
 };
-/* Of a file, or of all *.lua below a folder but those named "_...". False: told. */
-bool cli_scenarios_find(struct cli_scenarios *scenarios, const char *path);
+/* Returns the path that `word` stands for: `word` if it exists, or else a file or folder of ./scenarios
+ * or of the bundled scenarios, found by name or by its path in the manual and written to `path_out`.
+ * Returns `word` if there is no such path, or more than one. */
+const char *cli_scenarios_locate(const char *word, char path_out[CLI_PATH_MAX]);
+/* The same for a command that takes one scenario: a folder named `word` does not hide it. */
+const char *cli_scenario_locate(const char *word, char path_out[CLI_PATH_MAX]);
+/* Checks that a located path exists. Returns false after printing an error that lists the candidates. */
+bool cli_scenario_check(const char *path);
+/* Prints the `error` of a scenario, or a more helpful one if the located path is missing or a folder. */
+void cli_scenario_error(const char *path, const char *error);
+/* Returns true if several scenarios have the name `word`. */
+bool cli_scenario_is_ambiguous(const char *word);
+/* Finds the name or path that a misspelled `word` resembles. Returns false if there is none. */
+bool cli_scenario_nearest(const char *word, char meant_out[CLI_PATH_MAX]);
+/* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".
+ * Returns false after printing an error. */
+bool cli_scenarios_find(struct cli_scenarios *scenarios, const char *word);
 void cli_scenarios_clear(struct cli_scenarios *scenarios);
 /* The command that was probably meant for a folder in which no scenario is to be found. */
 const char *cli_folder_use(const char *path);

@@ -2,7 +2,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "fault/catalog.h"
 #include "protocol/config.h"
@@ -220,24 +219,18 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
     return is_meant;
 }
 
-static bool describe_scenario(const char *name, int *code_out)
+/* Many file names are also words of the manual. Unless `is_last_resort`, only a path or the declared
+ * name of a scenario counts. */
+static bool describe_scenario(const char *word, bool is_last_resort, int *code_out)
 {
-    struct stat status;
-    size_t length = strlen(name);
-    if (length > 4 && strcmp(name + length - 4, ".lua") == 0 && stat(name, &status) == 0) {
-        return describe_scenario_file(name, NULL, code_out);
+    char located[CLI_PATH_MAX];
+    const char *path = cli_scenario_locate(word, located);
+    if (cli_has_ending(word, ".lua") || (is_last_resort && cli_scenario_is_ambiguous(word))) {
+        *code_out = cli_scenario_check(path) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+        return *code_out != CLI_EXIT_PASS || describe_scenario_file(path, NULL, code_out);
     }
-    struct cli_scenarios scenarios = {NULL, 0};
-    char folder[CLI_PATH_MAX];
-    bool is_found = false;
-    cli_find_folder("scenarios", folder);
-    if (stat(folder, &status) == 0 && cli_scenarios_find(&scenarios, folder)) {
-        for (size_t i = 0; i < scenarios.count && !is_found; i++) {
-            is_found = describe_scenario_file(scenarios.paths[i], name, code_out);
-        }
-    }
-    cli_scenarios_clear(&scenarios);
-    return is_found;
+    return path != word && cli_has_ending(path, ".lua") &&
+           describe_scenario_file(path, is_last_resort ? NULL : word, code_out);
 }
 
 static bool describe_command(const char *name)
@@ -301,6 +294,10 @@ static int describe_nothing(const char *name)
     struct names names;
     names.count = 0;
     add_all(&names);
+    char scenario[CLI_PATH_MAX];
+    if (cli_scenario_nearest(name, scenario)) {
+        add_name(&names, scenario);
+    }
     const char *meant = cli_nearest(name, names.list, names.count);
     return cli_error("replisim describe: there is no \"%s\"; %s%s%s", name,
                      meant != NULL ? "did you mean " : "replisim list names everything",
@@ -326,11 +323,11 @@ int cli_describe(int argc, char **argv)
     bool is_found = describe_property(name) || describe_sweep_property(name) ||
                     describe_release(name) || describe_fault(name) || cli_describe_group(name) ||
                     cli_describe_config(name) || cli_describe_code(name) || describe_limits(name) ||
-                    describe_scenario(name, &code) || describe_command(name) ||
+                    describe_scenario(name, false, &code) || describe_command(name) ||
                     cli_describe_trouble(name);
     if (!is_found) { /* some names of figures are other words, too */
         is_found = cli_describe_figure(name);
         is_found = cli_describe_docs(name) || is_found;
     }
-    return is_found ? code : describe_nothing(name);
+    return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);
 }

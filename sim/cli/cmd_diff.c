@@ -48,6 +48,7 @@ const char cli_help_diff[] =
 struct diff_options {
     const char *words[2]; /* a scenario, or two traces */
     size_t word_count;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     uint64_t seed;
     const char *seed_text; /* NULL: not given */
     struct cli_sets sets;
@@ -142,7 +143,14 @@ static bool read_options(struct diff_options *options, int argc, char **argv)
         .take_option = take_option,
         .take_word = take_word,
     };
-    return cli_read(&reader, argc, argv) && check_words(options);
+    if (!cli_read(&reader, argc, argv) || !check_words(options)) {
+        return false;
+    }
+    if (options->word_count == 2) {
+        return true;
+    }
+    options->words[0] = cli_scenario_locate(options->words[0], options->located);
+    return cli_scenario_check(options->words[0]);
 }
 
 static FILE *open_trace(const char *path)

@@ -74,6 +74,8 @@ static int list_page(const struct list_words *given)
     if (root == NULL) {
         cli_find_folder("scenarios", folder);
         root = folder;
+    } else {
+        root = cli_scenarios_locate(root, folder);
     }
     bool is_found = cli_scenarios_find(&scenarios, root);
     int code = is_found ? cli_print_scenarios_page(&scenarios, root) : CLI_EXIT_WRONG;

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "protocol/base/error.h"
 #include "reports/report.h"
@@ -18,17 +17,21 @@
 #include "sim/store/body.h"
 
 const char cli_help_run[] =
-    "usage: replisim run FILE.lua [OPTION...]\n"
+    "usage: replisim run FILE.lua|NAME [OPTION...]\n"
     "\n"
     "Runs one scenario and checks every property (rule) that a cluster has to keep:\n"
     "\n"
-    "  replisim run scenarios/rotation/pod_rotation.lua\n"
+    "  replisim run pod-rotation\n"
     "\n"
     "It ends with PASS or FAIL. Below FAIL stand the violated properties, the command that "
     "repeats\n"
     "the run, and those that explain it and make it smaller. The same program, scenario, "
     "parameters\n"
-    "and seed give the same run on every machine. `replisim list scenarios` lists scenario files.\n"
+    "and seed give the same run on every machine.\n"
+    "\n"
+    "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
+    "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. Your own file with\n"
+    "that path takes precedence.\n"
     "\n"
     "what is run:\n"
     "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
@@ -76,6 +79,7 @@ const char cli_help_run[] =
 
 struct run_options {
     const char *path;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     uint64_t seed;
     struct cli_sets sets;
     enum sim_property withouts[SIM_PROPERTY_COUNT]; /* checkers that are off */
@@ -193,7 +197,7 @@ static bool take_word(void *context, const char *word)
             options->path, word);
         return false;
     }
-    options->path = word;
+    options->path = cli_scenario_locate(word, options->located);
     return true;
 }
 
@@ -442,10 +446,8 @@ static void print_outcome(const struct run_options *options, const struct run *r
 {
     const struct script_outcome *outcome = &run->outcome;
     bool is_wrong = outcome->end == SCRIPT_END_ERROR;
-    struct stat about;
     if (is_wrong || outcome->end == SCRIPT_END_BROKEN) {
-        bool is_folder = stat(options->path, &about) == 0 && S_ISDIR(about.st_mode);
-        cli_error("%s%s", outcome->error, is_folder ? cli_folder_use(options->path) : "");
+        cli_scenario_error(options->path, outcome->error);
     }
     if (options->is_json) {
         if (print_json(options, outcome) != 0) {

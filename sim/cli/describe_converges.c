@@ -67,6 +67,7 @@ static void print_figures(const struct sim_world_spec *spec)
 
 struct request {
     const char *path;
+    char located[CLI_PATH_MAX];
     struct cli_sets sets;
 };
 
@@ -84,8 +85,8 @@ static bool take_word(void *context, const char *word)
         cli_error("replisim describe converges: takes one scenario file");
         return false;
     }
-    request->path = word;
-    return true;
+    request->path = cli_scenario_locate(word, request->located);
+    return cli_scenario_check(request->path);
 }
 
 static int describe_file(const struct request *request)

@@ -27,8 +27,8 @@ static const struct cli_command commands[] = {
      cli_help_list, cli_list, false},
     {"describe", "explains one of them: replisim describe converges", cli_help_describe,
      cli_describe, false},
-    {"matrix", "checks which properties older releases break, scenario by scenario",
-     cli_help_matrix, cli_matrix, true},
+    {"matrix", "checks which properties the models of Arc's releases violate", cli_help_matrix,
+     cli_matrix, true},
     {"diff", "finds the first event in which two runs differ", cli_help_diff, cli_diff, true},
     {"merge", "joins the result databases of a sweep that ran on several machines", cli_help_merge,
      cli_merge, false},
@@ -99,14 +99,18 @@ static void print_help(FILE *file)
     char version[128];
     cli_version(version);
     fprintf(file, "replisim %s\n", version);
-    fputs(
-        "Simulates clusters that replicate files, breaks things in them, and checks what holds.\n\n"
-        "usage: replisim COMMAND [ARGUMENT...]\n\n"
-        "Begin with one of these:\n"
-        "  replisim list scenarios\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua\n\n"
-        "commands:\n",
-        file);
+    fputs("A simulator and test harness for the peer file replication of the Arc database. It runs "
+          "its\n"
+          "own C implementation of that protocol (release `current`) and models of Arc's releases, "
+          "not\n"
+          "Arc's code.\n\n"
+          "usage: replisim COMMAND [ARGUMENT...]\n\n"
+          "Begin with one of these, in any folder:\n"
+          "  replisim list scenarios\n"
+          "  replisim run pod-rotation\n"
+          "  replisim run pod-rotation --set release=arc\n\n"
+          "commands:\n",
+          file);
     for (size_t i = 0; i < cli_command_count(); i++) {
         fprintf(file, "  %-10s %s\n", commands[i].name, commands[i].about);
     }

@@ -16,7 +16,7 @@ cat <<'HEAD'
 .\" Made by sim/cli/man.sh from the help texts.
 .TH REPLISIM 1 "" "replisim" "User Commands"
 .SH NAME
-replisim \- deterministic simulation and protocol testing of peer file replication
+replisim \- simulator and test harness for the peer file replication of Arc
 .SH SYNOPSIS
 .B replisim
 .I COMMAND
@@ -42,5 +42,7 @@ runs by default.
 .SH FILES
 .TP
 .I PREFIX/share/replisim/scenarios
-The scenarios that come with the program. Commands that are given no path use ./scenarios if there is such a folder, else these.
+The bundled scenarios. Every command finds them from any folder, by name (pod\-rotation) or by the path that the manual
+gives (scenarios/rotation/pod_rotation.lua, rotation/pod_rotation.lua, scenarios/rotation). A file with that path, or a
+scenario in ./scenarios, takes precedence. Commands that are given no path use ./scenarios if there is such a folder, else these.
 TAIL

@@ -88,8 +88,8 @@ static bool take_word(void *context, const char *path)
                   small->request.path, path);
         return false;
     }
-    small->request.path = path;
-    return true;
+    small->request.path = cli_scenario_locate(path, small->located);
+    return cli_scenario_check(small->request.path);
 }
 
 static bool read_all(struct cli_small *small, int argc, char **argv)

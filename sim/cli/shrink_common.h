@@ -8,6 +8,7 @@
 struct cli_small {
     const char *command;
     struct shrink_request request;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     struct cli_sets sets;
     const char *plan;
     const char *out; /* NULL: standard output */

@@ -25,18 +25,21 @@ while read -r line; do
         [ "$found" = "$PWD/build/release/sim/cli/replisim" ] || fail "README: $line: finds '$found'"
         ;;
     replisim)
-        case "$2" in
-        run) [ -f "$sources/$3" ] || fail "README runs $3, which is not there" ;;
-        *)
-            shift
-            run "$@"
-            expect 0 '' "README: $line"
-            ;;
-        esac
+        shift
+        run "$@"
+        expect 0 '' "README: $line"
         ;;
     *) fail "README: $line" ;;
     esac
 done <commands.txt
+
+# The first paragraph and the help say what the program is.
+sed -n '3,/^$/p' "$sources/README.md" >README.txt
+"$program" --help >help.txt
+for file in README.txt help.txt; do
+    tr '\n' ' ' <$file | grep -q "simulator and test harness.*Arc.*own C implementation.*models of Arc's releases" ||
+        fail "$file does not say what replisim is"
+done
 
 # Where the quick start builds is where it says the program is.
 grep -q '^build/release/sim/cli/replisim run' "$sources/sim/quickstart.sh" &&

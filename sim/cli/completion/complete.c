@@ -201,17 +201,22 @@ static void put_parameters(int word_count, char **words)
 {
     for (int i = 1; i < word_count; i++) {
         struct script_about about;
-        if (!cli_has_ending(words[i], ".lua")) {
+        char located[CLI_PATH_MAX];
+        /* Names are slow to look up, so the value of an option is not tried as one. */
+        const char *path = words[i - 1][0] == '-' || words[i][0] == '-'
+                               ? words[i]
+                               : cli_scenario_locate(words[i], located);
+        if (!cli_has_ending(path, ".lua")) {
             continue;
         }
-        if (script_read_about(words[i], &about) == 0 && about.params_json != NULL) {
+        if (script_read_about(path, &about) == 0 && about.params_json != NULL) {
             for (const char *at = about.params_json; (at = strchr(at, '"')) != NULL;) {
                 int length = (int)strcspn(at + 1, "\"");
                 const char *value = at + length + 2;
                 if (*value == ':') {
                     int value_length = (int)strcspn(value + 1, ",}");
                     printf("%.*s=\tdefault: %.*s\n", length, at + 1, value_length, value + 1);
-                    value += value_length;
+                    value += value_length + 1;
                 }
                 at = value;
             }
@@ -294,6 +299,7 @@ static void put_words(const struct cli_command *command, int word_count)
     } else if (strncmp(first, "NAME", 4) == 0 && is_first) {
         put_described();
     } else if (strncmp(first, "FILE.lua", 8) == 0) {
+        put_scenarios();
         puts(":lua");
     } else if (strstr(command->help, "FILE") != NULL || strstr(command->help, "PATH") != NULL) {
         puts(":files");
