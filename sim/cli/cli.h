@@ -137,15 +137,21 @@ bool cli_take_pair(const char *command, const char *name, const char *value, con
                    size_t *count);
 /* What --set and --config gave, in their order, as a run takes them (sim/script/script.h). Zeroed: none. */
 struct cli_sets {
-    const char **list; /* owned; each is the one of `texts` at its place */
-    char **texts;      /* owned */
-    size_t count, room;
+    const char **list; /* owned; the texts are those of `entries` */
+    size_t count;
+    struct cli_set *entries; /* owned */
+    size_t entry_count, room;
 };
 void cli_sets_end(struct cli_sets *sets);
 /* KEY=VALUE, or the name of a file of TOML: then each of its keys. */
 bool cli_take_set(const char *command, const char *value, struct cli_sets *sets);
 /* KEY=VALUE, or the name of a file such as arc.toml: then each of its keys, but those that say who one node is. */
 bool cli_take_config(const char *command, const char *value, struct cli_sets *sets);
+/* Call once, after the options are read and before the list is used. If a scenario runs an Arc release, the keys of
+ * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
+ * error. */
+bool cli_sets_resolve(const char *command, struct cli_sets *sets, const char *const *paths,
+                      size_t path_count);
 /* --without; a property named twice is listed once. The array has room for all of them. */
 bool cli_take_without(const char *command, const char *value, enum sim_property *withouts,
                       size_t *count);

@@ -487,7 +487,8 @@ int cli_diff(int argc, char **argv)
 {
     struct diff_options options = {.seed = 1};
     int code = CLI_EXIT_WRONG;
-    if (read_options(&options, argc, argv)) {
+    if (read_options(&options, argc, argv) &&
+        cli_sets_resolve("diff", &options.sets, options.words, 1)) {
         cli_watch_begin(options.timeout_s);
         code = diff(&options);
         cli_watch_end();

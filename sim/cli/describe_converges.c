@@ -115,7 +115,8 @@ int cli_describe_converges(int argc, char **argv)
     struct request request = {.path = NULL};
     const struct cli_reader reader = {"describe", options, 2, &request, take_option, take_word};
     int code = CLI_EXIT_WRONG;
-    if (cli_read(&reader, argc - 1, argv + 1)) { /* behind the name */
+    if (cli_read(&reader, argc - 1, argv + 1) && /* behind the name */
+        cli_sets_resolve("describe", &request.sets, &request.path, request.path == NULL ? 0 : 1)) {
         code = describe_file(&request);
     }
     cli_sets_end(&request.sets);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "protocol/base/cron.h"
 #include "protocol/base/error.h"
 #include "protocol/config_file.h"
 #include "sim/cli/cli.h"
@@ -133,6 +134,13 @@ bool cli_settings_apply(const struct cli_settings *settings, struct rp_config *c
     }
     for (size_t i = 0; i < settings->key_count && is_right; i++) {
         is_right = apply_key(settings->command, settings->keys[i], settings->values[i], config);
+    }
+    struct rp_schedule schedule;
+    if (is_right &&
+        rp_schedule_parse(rp_view_text(config->reconciliation_schedule), &schedule, NULL) == 0 &&
+        schedule.has_time_zone) {
+        cli_error("replisim %s: warning: reconciliation.schedule: " RP_SCHEDULE_ZONE_WARNING,
+                  settings->command);
     }
     return is_right && cli_secret_read(settings->command, config);
 }

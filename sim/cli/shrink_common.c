@@ -182,6 +182,9 @@ bool cli_small_read(struct cli_small *small, const char *command, const char *pl
         cli_error("replisim %s: no scenario named; see replisim %s --help", command, command);
         return false;
     }
+    if (!cli_sets_resolve(command, &small->sets, &small->request.path, 1)) {
+        return false;
+    }
     small->request.sets = small->sets.list;
     small->request.set_count = small->sets.count;
     if (is_told(small)) {

@@ -91,6 +91,16 @@ run run copy.lua --config slip.toml
 expect 2 "^replisim run: --config slip.toml:2: expected a value" "a value without quotes"
 ! grep -q hidden err.txt || fail "a secret is shown: $(cat err.txt)"
 
+# ---- Files are read as Arc reads them when an Arc release runs ----
+printf '[cluster]\nreplication_fetch_timeout_ms = "2s"\nreplication_pull_workers = 2.5\n' >lenient.toml
+run describe converges copy.lua --config lenient.toml
+expect 2 "lenient.toml:3: replication_pull_workers: expected an integer" "a fraction for current"
+"$program" describe converges copy.lua --config lenient.toml --set release=arc >arc.txt 2>err.txt
+grep -q 'lenient.toml:2: replication_fetch_timeout_ms: Arc reads "2s" as 0.*is simulated' err.txt ||
+    fail "no warning about the duration: $(cat err.txt)"
+run describe converges copy.lua --set release=arc --config replication_pull_workers=2
+cmp -s out.txt arc.txt || fail "the values are not those that Arc reads: $(diff out.txt arc.txt)"
+
 # ---- Wrong ones: one line, before anything runs ----
 while read -r given told; do
     for command in "run copy.lua" "sweep copy.lua $sources/scenarios/clock" "explain copy.lua"; do
