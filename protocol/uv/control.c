@@ -146,21 +146,29 @@ static void tell(struct control_conn *conn, int (*write)(void *context, struct r
     control_answer(conn, 200, type, rp_buffer_view(&conn->text));
 }
 
+static void answer_readiness(struct control_conn *conn, bool is_ready)
+{
+    control_answer(conn, is_ready ? 200 : 503, "text/plain",
+                   rp_view_text(is_ready ? "ready\n" : "not ready\n"));
+}
+
 static void answer_get(struct control_conn *conn, struct rp_view target)
 {
     const struct real_control_host *host = &conn->control->spec.host;
-    if (rp_view_equal(target, rp_view_text("/healthz"))) {
+    if (rp_view_equal(target, rp_view_text("/healthz")) ||
+        rp_view_equal(target, rp_view_text("/health"))) {
         control_answer(conn, 200, "text/plain", rp_view_text("ok\n"));
     } else if (rp_view_equal(target, rp_view_text("/readyz"))) {
-        bool is_ready = host->is_ready(host->context);
-        control_answer(conn, is_ready ? 200 : 503, "text/plain",
-                       rp_view_text(is_ready ? "ready\n" : "not ready\n"));
+        answer_readiness(conn, host->is_ready(host->context));
+    } else if (rp_view_equal(target, rp_view_text("/ready"))) {
+        answer_readiness(conn, !host->is_stopping(host->context));
     } else if (rp_view_equal(target, rp_view_text("/metrics"))) {
         tell(conn, host->write_metrics, "text/plain; version=0.0.4");
     } else if (rp_view_equal(target, rp_view_text("/status"))) {
         tell(conn, host->write_status, "application/json");
     } else {
-        control_refuse(conn, 404, "there are /healthz, /readyz, /metrics and /status");
+        control_refuse(conn, 404,
+                       "there are /healthz, /readyz, /health, /ready, /metrics and /status");
     }
 }
 

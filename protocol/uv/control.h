@@ -2,6 +2,8 @@
  *
  *     GET  /healthz      200 while the process answers
  *     GET  /readyz       200 when the node is ready, else 503
+ *     GET  /health       as /healthz, under Arc's name
+ *     GET  /ready        as in Arc: 200 until the node is told to stop, even during catch-up
  *     GET  /metrics      for Prometheus
  *     GET  /status       the same and the peers, as JSON
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
@@ -24,6 +26,7 @@
 struct real_control_host {
     void *context;
     bool (*is_ready)(void *context);
+    bool (*is_stopping)(void *context);
     /* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
     int (*write_metrics)(void *context, struct rp_buffer *out);
     int (*write_status)(void *context, struct rp_buffer *out);

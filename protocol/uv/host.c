@@ -239,6 +239,12 @@ static bool is_ready(void *context)
     return !host->is_stopping && rp_node_is_ready(host->node);
 }
 
+static bool is_stopping(void *context)
+{
+    const struct host *host = context;
+    return host->is_stopping;
+}
+
 static int write_metrics(void *context, struct rp_buffer *out)
 {
     struct real_subject subject = subject_of(context);
@@ -279,7 +285,7 @@ static int open_control(struct host *host)
         .secret = rp_view_text(config->shared_secret),
         .second_secret = second_secret(host),
         .cluster_name = rp_view_text(config->cluster_name),
-        .host = {host, is_ready, write_metrics, write_status, flush},
+        .host = {host, is_ready, is_stopping, write_metrics, write_status, flush},
         .clock = host->ports.clock,
         .hash = host->ports.hash,
         .log = host->ports.log,

@@ -30,7 +30,7 @@ static uint8_t body[BODY_BYTES];
 /* What the client heard, and what the host was asked. */
 static char heard[4096];
 static size_t heard_bytes;
-static bool is_over, is_host_ready;
+static bool is_over, is_host_ready, is_host_stopping;
 static int flush_error;
 static uint64_t flushed_bytes;
 static char flushed_path[128];
@@ -42,6 +42,12 @@ static bool is_ready(void *context)
 {
     (void)context;
     return is_host_ready;
+}
+
+static bool is_stopping(void *context)
+{
+    (void)context;
+    return is_host_stopping;
 }
 
 static int write_metrics(void *context, struct rp_buffer *out)
@@ -174,7 +180,7 @@ static void setup(void)
         .secret = rp_view_text("secret"),
         .second_secret = rp_view_text("second"),
         .cluster_name = rp_view_text("arc"),
-        .host = {NULL, is_ready, write_metrics, write_status, flush},
+        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, flush},
         .clock = leaping_clock(),
         .hash = rp_hasher_port(hasher),
         .log = {NULL, no_log},
@@ -295,6 +301,17 @@ START_TEST(probes_are_answered)
 }
 END_TEST
 
+/* Arc's /ready ignores catch-up and fails from SIGTERM on. Its /health never fails. */
+START_TEST(arc_probes_ignore_catch_up)
+{
+    is_host_ready = false;
+    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    is_host_stopping = true;
+    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "503 "));
+    ck_assert_ptr_nonnull(strstr(ask("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
+}
+END_TEST
+
 /* The host gets exactly the body, however it was cut on the way. */
 START_TEST(signed_file_reaches_the_host)
 {
@@ -390,6 +407,7 @@ int main(void)
     TCase *tests = tcase_create("control");
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, probes_are_answered);
+    tcase_add_test(tests, arc_probes_ignore_catch_up);
     tcase_add_test(tests, signed_file_reaches_the_host);
     tcase_add_test(tests, client_may_wait_and_not_dawdle);
     tcase_add_test(tests, host_says_why_it_refuses);
