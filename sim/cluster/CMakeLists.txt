@@ -1,6 +1,7 @@
 target_sources(replisim_sim PRIVATE
     address.c
     converge.c
+    discovery.c
     history.c
     loss.c
     pod.c

@@ -183,8 +183,7 @@ const char *sim_pod_cluster_name(const struct sim_pod *pod)
 int sim_pod_place_config(struct sim_pod *pod)
 {
     struct rp_config *config = &pod->config;
-    char seeds[SIM_ADDRESS_BYTES_MAX];
-    (void)snprintf(seeds, sizeof seeds, "%s:9100", pod->world->spec.cluster.name);
+    char *seeds = sim_world_seed_addresses(pod->world);
     const struct {
         char **text;
         const char *value;
@@ -197,13 +196,15 @@ int sim_pod_place_config(struct sim_pod *pod)
         {&config->raft_advertise_addr, pod->raft_address},
         {&config->zone, pod->zone[0] == '\0' ? config->zone : pod->zone},
     };
-    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
-        int error = set_text(texts[row].text, config->alloc, texts[row].value);
-        if (error != 0) {
-            return error;
-        }
+    int error = 0;
+    for (size_t row = 0; error == 0 && row < sizeof texts / sizeof texts[0]; row += 1) {
+        error = set_text(texts[row].text, config->alloc, texts[row].value);
     }
-    config->is_raft_bootstrap = pod->is_bootstrap;
+    rp_release(&pod->world->alloc, seeds);
+    if (error != 0) {
+        return error;
+    }
+    config->is_raft_bootstrap = sim_pod_bootstraps(pod);
     config->voter_max = pod->world->spec.cluster.voter_max;
     sim_world_note_macs(pod->world, pod);
     return 0;

@@ -12,16 +12,42 @@
 
 static void end_life(struct sim_pod *pod, bool is_kill, bool is_host);
 
-/* After whatever may change it. Who is frozen answers nobody. */
-static void note_state(const struct sim_pod *pod)
+static enum sim_serving serving_of(const struct sim_pod *pod)
 {
+    if (pod->keeper == NULL) {
+        return SIM_SERVING_IF_READY;
+    }
+    bool is_serving = pod->is_in_service && pod->node != NULL && !rp_node_is_query_gated(pod->node);
+    return is_serving ? SIM_SERVING_YES : SIM_SERVING_NO;
+}
+
+/* Reports whether the node answers queries, after anything that may change that. A frozen node does not. */
+static void note_state(struct sim_pod *pod)
+{
+    static const char *const TEXTS[] = {
+        [SIM_SERVING_IF_READY] = "", [SIM_SERVING_NO] = "no", [SIM_SERVING_YES] = "yes"};
+    enum sim_serving serving = serving_of(pod);
+    if (serving != pod->serving) {
+        pod->serving = serving;
+        sim_pod_mark(pod, "serving", rp_view_text(TEXTS[serving]));
+    }
+    bool is_ready =
+        serving == SIM_SERVING_IF_READY ? sim_pod_is_ready(pod) : serving == SIM_SERVING_YES;
     enum sim_node_says says = SIM_NODE_NOT_READY;
     if (pod->state == SIM_POD_DOWN) {
         says = SIM_NODE_DOWN;
-    } else if (sim_pod_is_ready(pod) && !pod->is_frozen) {
+    } else if (is_ready && !pod->is_frozen) {
         says = SIM_NODE_READY;
     }
     sim_staleness_says(pod->world->run->staleness, pod->number, says, sim_world_now(pod->world));
+}
+
+void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service)
+{
+    pod->is_in_service = is_in_service;
+    if (pod->state != SIM_POD_DOWN) {
+        note_state(pod);
+    }
 }
 
 static void tell_keeper(const struct sim_pod *pod)
@@ -39,19 +65,6 @@ void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper)
 bool sim_pod_is_kept(const struct sim_pod *pod)
 {
     return pod->keeper != NULL;
-}
-
-void sim_pod_publish(struct sim_pod *pod, const char *host)
-{
-    struct sim_world *world = pod->world;
-    if (host[0] == '\0') {
-        sim_dns_remove(world->dns, sim_world_true_now(world), sim_pod_label(pod));
-        return;
-    }
-    int error =
-        sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(world->spec.cluster.name),
-                    sim_pod_label(pod), rp_view_text(host));
-    RP_ASSERT(error == 0);
 }
 
 /* ---- The gate: everything that calls into the node passes here ------------------------------------ */

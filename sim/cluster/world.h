@@ -54,6 +54,9 @@ struct sim_node_spec {
 struct sim_cluster_spec {
     char *name;
     char *leader; /* node id, or NULL: writer-1 */
+    /* The next two are lists of node ids, each followed by a comma. They apply once the cluster has formed. */
+    char *seeds;     /* NULL: the seed address is the Service of all pods */
+    char *bootstrap; /* nodes that start with raft_bootstrap; NULL: none */
     uint32_t writer_count, reader_count, compactor_count;
     enum sim_consensus_kind consensus;
     struct sim_range consensus_delay_ns; /* ideal only */

@@ -51,6 +51,13 @@ void sim_pod_go_on(struct sim_pod *pod);
 void sim_pod_hashed(void *context, size_t length_bytes); /* struct sim_hasher */
 rp_time_ns sim_pod_free_at(void *context);               /* struct sim_gate */
 
+/* discovery.c */
+void sim_world_mark_formed(struct sim_world *world);
+/* Returns the value of `seeds` for the next start of a pod. The caller releases it. */
+char *sim_world_seed_addresses(const struct sim_world *world);
+/* Returns the value of `raft_bootstrap` for a start of the pod at this moment. */
+bool sim_pod_bootstraps(struct sim_pod *pod);
+
 /* pod.c */
 RP_MUST_USE int sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */

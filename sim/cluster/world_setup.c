@@ -174,8 +174,6 @@ bool sim_world_has_come_up(struct sim_world *world, char note_out[160])
             return false;
         }
     }
-    for (size_t index = 0; index < world->pod_count; index += 1) {
-        world->pods[index]->is_bootstrap = false;
-    }
+    sim_world_mark_formed(world);
     return true;
 }

@@ -77,6 +77,8 @@ void sim_world_spec_clear(struct sim_world_spec *spec)
     free(spec->cluster.exceptions);
     free(spec->cluster.name);
     free(spec->cluster.leader);
+    free(spec->cluster.seeds);
+    free(spec->cluster.bootstrap);
     rp_config_clear(&spec->cluster.config);
     memset(spec, 0, sizeof *spec);
 }
@@ -99,6 +101,8 @@ int sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_sp
     *target = *source;
     target->cluster.name = copy_text(source->cluster.name);
     target->cluster.leader = copy_text(source->cluster.leader);
+    target->cluster.seeds = copy_text(source->cluster.seeds);
+    target->cluster.bootstrap = copy_text(source->cluster.bootstrap);
     target->cluster.exceptions = NULL;
     target->cluster.exception_count = 0;
     int error = rp_config_copy(&source->cluster.config, &target->cluster.config);

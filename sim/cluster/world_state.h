@@ -57,6 +57,8 @@ struct sim_pod {
     bool has_twin;           /* another pod has its id, or had it */
     enum sim_pod_state state;
     bool is_gone, is_bootstrap;
+    bool is_in_service;                  /* its keeper sends it queries */
+    enum sim_serving serving;            /* as last marked in the trace */
     struct sim_pod *successor;           /* of another identity, once one was ordered; borrowed */
     const struct sim_pod_keeper *keeper; /* borrowed; or NULL */
     uint32_t replace_count; /* calls of sim_pod_replace that wait for the end of a life */
@@ -218,6 +220,7 @@ struct sim_world {
     struct rp_table pods_by_id;        /* of twins the first */
     struct sim_raft_founder *founders; /* held; NULL: all come in one by one */
     size_t founder_count;
+    bool is_formed; /* all declared nodes have come up once */
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
     struct sim_alloc_scope held; /* sim_world_hold */
@@ -259,6 +262,8 @@ void sim_pod_heal(struct sim_pod *pod); /* all faults of its own end */
 /* ---- For keepers ------------------------------------------------------------------------------ */
 
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper); /* NULL: no more */
+/* Records whether the pod is ready in Kubernetes and not terminating. */
+void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);
 /* A mark of that node in the trace, for readers. `text` may be empty. */
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text);
 /* Nothing unless it is down and no boot is planned. */

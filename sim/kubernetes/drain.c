@@ -7,30 +7,57 @@
 /* kubectl asks so often for an eviction that was refused. The number is in its source, not in the documentation. */
 #define RETRY_NS (5 * RP_NS_PER_S)
 
-/* Percentages of both kinds are rounded up. */
-int64_t kube_budget_slack(const struct sim_controller *controller)
+static uint32_t count_healthy(const struct sim_controller *controller)
 {
-    const struct sim_disruption_budget *budget = &controller->spec.budget;
-    int64_t healthy = 0, demanded = 0;
+    uint32_t count = 0;
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
-        healthy += pod->is_ready && !pod->is_deleted;
+        count += pod->is_ready && !pod->is_deleted;
     }
-    if (budget->is_set) {
-        int64_t amount = kube_amount_up(budget->amount, controller->spec.replicas);
-        demanded = budget->is_min_available ? amount : controller->spec.replicas - amount;
-    }
-    return healthy - (demanded > 0 ? demanded : 0);
+    return count;
 }
 
-/* "Unhealthy Pod Eviction Policy": a pod that is not ready takes nothing from the budget, but by default it stays
- * while the budget is broken. One that has never run may always go. */
+/* Returns the budget's desiredHealthy. Percentages of both kinds are rounded up. */
+static uint32_t count_required(const struct sim_controller_spec *spec)
+{
+    uint32_t amount = kube_amount_up(spec->budget.amount, spec->replicas);
+    if (spec->budget.count == 0) {
+        return 0;
+    }
+    if (spec->budget.is_min_available) {
+        return amount;
+    }
+    return amount < spec->replicas ? spec->replicas - amount : 0;
+}
+
+uint32_t kube_disruptions_allowed(const struct sim_controller *controller)
+{
+    uint32_t healthy = count_healthy(controller), required = count_required(&controller->spec);
+    return healthy > required && controller->spec.budget.count <= 1 ? healthy - required : 0;
+}
+
+/* The API answers such an eviction with an error that kubectl does not retry. */
+static bool has_ambiguous_budget(const struct kube_pod *pod)
+{
+    return pod->controller->spec.budget.count > 1 && pod->has_run && !pod->is_deleted;
+}
+
+/* A pod that has never run can always be evicted. "Unhealthy Pod Eviction Policy": a pod that is not ready can be
+ * evicted while the budget is met. If the budget requires no healthy pod, the API still demands one. */
 static bool may_evict(const struct kube_pod *pod)
 {
-    if (pod->is_ready) {
-        return kube_budget_slack(pod->controller) > 0;
+    const struct sim_controller *controller = pod->controller;
+    const struct sim_disruption_budget *budget = &controller->spec.budget;
+    if (budget->count == 0 || !pod->has_run) {
+        return true;
     }
-    return !pod->has_run || pod->controller->spec.budget.always_evicts_unhealthy ||
-           kube_budget_slack(pod->controller) >= 0;
+    if (budget->count > 1) {
+        return false;
+    }
+    uint32_t healthy = count_healthy(controller), required = count_required(&controller->spec);
+    if (pod->is_ready) {
+        return healthy > required;
+    }
+    return budget->always_evicts_unhealthy || (healthy >= required && healthy > 0);
 }
 
 static struct kube_pod *next_on(const struct sim_machine *machine, const struct kube_pod *pod)
@@ -42,11 +69,19 @@ static struct kube_pod *next_on(const struct sim_machine *machine, const struct 
     return next;
 }
 
+static bool has_pod_to_wait_for(const struct sim_machine *machine)
+{
+    const struct kube_pod *pod = next_on(machine, NULL);
+    while (pod != NULL && has_ambiguous_budget(pod)) {
+        pod = next_on(machine, pod);
+    }
+    return pod != NULL;
+}
+
 void kube_drain_sync(struct sim_machine *machine)
 {
     struct sim_kubernetes *kube = machine->kube;
-    machine->is_draining = machine->is_draining && !kube->is_over &&
-                           next_on(machine, NULL) != NULL &&
+    machine->is_draining = machine->is_draining && !kube->is_over && has_pod_to_wait_for(machine) &&
                            !kube_is_due(kube, machine->drain_until_ns);
     if (!machine->is_draining || !kube_is_due(kube, machine->evict_at_ns)) {
         return;
@@ -89,6 +124,8 @@ bool sim_machine_say_left(const struct sim_machine *machine, char text_out[SIM_K
     const char *why = "was not evicted yet";
     if (pod->is_deleted) {
         why = "is still terminating";
+    } else if (has_ambiguous_budget(pod)) {
+        why = "cannot be evicted: more than one disruption budget selects it";
     } else if (!may_evict(pod)) {
         why = "cannot be evicted within its disruption budget";
     }

@@ -1,7 +1,9 @@
 /* The headless Service by which nodes find their seeds. It lists the pods that are ready, or with
  * publishNotReadyAddresses all that have an address
  * (https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/). Each change reaches DNS a while later,
- * and none overtakes another. */
+ * and none overtakes another.
+ *
+ * Queries arrive through an ordinary Service, which lists the pods that are ready and not terminating, without delay. */
 #include <stdio.h>
 
 #include "sim/kubernetes/kubernetes_internal.h"
@@ -46,6 +48,7 @@ static bool is_endpoint(const struct kube_pod *pod)
 void kube_endpoint_sync(struct kube_pod *pod)
 {
     bool is_wanted = is_endpoint(pod);
+    sim_pod_set_in_service(pod->node, pod->is_ready && !pod->is_deleted);
     if (pod->published != NULL && (!is_wanted || pod->published != pod->node ||
                                    strcmp(pod->published_host, pod->node->host) != 0)) {
         change_later(pod->controller, pod->published, "");

@@ -39,9 +39,16 @@ struct sim_kube_amount {
 
 enum sim_probe_kind { SIM_PROBE_STARTUP, SIM_PROBE_READINESS, SIM_PROBE_LIVENESS, SIM_PROBE_COUNT };
 
+/* The condition that a probe's path tests. */
+enum sim_probe_test {
+    SIM_PROBE_ANSWERS,  /* /healthz and /health: the process answers */
+    SIM_PROBE_SERVES,   /* /ready: it has also not received SIGTERM */
+    SIM_PROBE_CAUGHT_UP /* /readyz: the node has also finished its catch-up */
+};
+
 struct sim_probe_spec {
     bool is_set;
-    bool needs_ready; /* /readyz; else /healthz, for which it is enough that the process answers */
+    enum sim_probe_test test;
     rp_time_ns initial_delay_ns, period_ns, timeout_ns;
     uint32_t success_threshold, failure_threshold;
 };
@@ -59,7 +66,7 @@ struct sim_pod_template {
 };
 
 struct sim_disruption_budget {
-    bool is_set;
+    size_t count;          /* of budgets that select the pods; the other members apply if it is 1 */
     bool is_min_available; /* else `amount` is maxUnavailable */
     struct sim_kube_amount amount;
     bool always_evicts_unhealthy;

@@ -174,8 +174,8 @@ void kube_unbind(struct kube_pod *pod); /* at its end */
 /* Schedules the pod, and has it bear what its machine does. */
 void kube_placement_sync(struct kube_pod *pod);
 void kube_drain_sync(struct sim_machine *machine);
-/* How many more pods are healthy than the budget demands. Below 0 it is broken. */
-int64_t kube_budget_slack(const struct sim_controller *controller);
+/* Returns how many ready pods can be evicted at this moment. */
+uint32_t kube_disruptions_allowed(const struct sim_controller *controller);
 
 /* ---- kubelet.c, probe.c ----------------------------------------------------------------------- */
 

@@ -7,7 +7,7 @@ struct sim_probe_spec sim_probe_defaults(void)
 {
     return (struct sim_probe_spec){
         .is_set = true,
-        .needs_ready = true,
+        .test = SIM_PROBE_CAUGHT_UP,
         .period_ns = 10 * RP_NS_PER_S,
         .timeout_ns = RP_NS_PER_S,
         .success_threshold = 1,
@@ -86,6 +86,16 @@ static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
+static bool passes(const struct sim_pod *node, enum sim_probe_test test)
+{
+    switch (test) {
+    case SIM_PROBE_SERVES: return sim_pod_state(node) == SIM_POD_UP;
+    case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);
+    case SIM_PROBE_ANSWERS: break;
+    }
+    return true;
+}
+
 /* A frozen process has until the time-out to answer. */
 static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
 {
@@ -103,7 +113,7 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     if (probe->due_ns < kube_now(kube)) {
         probe->due_ns = kube_now(kube);
     }
-    if (answers && (!spec->needs_ready || sim_pod_is_ready(pod->node))) {
+    if (answers && passes(pod->node, spec->test)) {
         succeed(pod, kind);
     } else {
         fail(pod, kind);

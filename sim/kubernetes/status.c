@@ -111,8 +111,7 @@ struct sim_controller_status sim_controller_status(const struct sim_controller *
         status.available_count += kube_is_available(pod);
         status.updated_count += !pod->is_deleted && pod->revision == controller->update;
     }
-    int64_t slack = kube_budget_slack(controller);
-    status.disruptions_allowed = slack > 0 ? (uint32_t)slack : 0;
+    status.disruptions_allowed = kube_disruptions_allowed(controller);
     return status;
 }
 

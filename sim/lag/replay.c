@@ -156,6 +156,11 @@ static void take_mark_of_node(struct sim_replay *replay, struct replay_node *nod
     } else if (is_text(entry->mark, "pause") || is_text(entry->mark, "thaw")) {
         node->is_frozen = node->is_up && is_text(entry->mark, "pause");
         replay_note_state(replay, node);
+    } else if (is_text(entry->mark, "serving")) {
+        node->serving = is_text(entry->text, "yes")  ? SIM_SERVING_YES
+                        : is_text(entry->text, "no") ? SIM_SERVING_NO
+                                                     : SIM_SERVING_IF_READY;
+        replay_note_state(replay, node);
     }
 }
 

@@ -173,9 +173,11 @@ void replay_add_loss(struct sim_replay *replay, struct replay_node *node, struct
 
 void replay_note_state(struct sim_replay *replay, const struct replay_node *node)
 {
-    enum sim_node_says says = !node->is_up                         ? SIM_NODE_DOWN
-                              : node->is_ready && !node->is_frozen ? SIM_NODE_READY
-                                                                   : SIM_NODE_NOT_READY;
+    bool is_ready =
+        node->serving == SIM_SERVING_IF_READY ? node->is_ready : node->serving == SIM_SERVING_YES;
+    enum sim_node_says says = !node->is_up                   ? SIM_NODE_DOWN
+                              : is_ready && !node->is_frozen ? SIM_NODE_READY
+                                                             : SIM_NODE_NOT_READY;
     sim_staleness_says(replay->staleness, node->number, says, replay_story_time(replay));
 }
 

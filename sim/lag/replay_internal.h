@@ -15,6 +15,7 @@ struct replay_node {
     uint64_t number, life;
     rp_time_ns born_ns, ended_ns;
     bool is_up, is_ready, is_frozen, is_gone;
+    enum sim_serving serving;
     char text[];
 };
 

@@ -4,7 +4,10 @@
  * and 0 while it lacks none. It lacks a file from the commit on, or from its own birth or the loss of its copy when that
  * is later. A newer version of a file that it lacks changes nothing: it counts since the first one.
  *
- * So what a node lacks anew stands behind all that it lacked before, and the oldest is found without a search. */
+ * So what a node lacks anew stands behind all that it lacked before, and the oldest is found without a search.
+ *
+ * A node counts as ready while it answers queries. Without a controller that is its own readiness. With one, it is
+ * ready while its pod is in the Service and its queries are not gated, whatever its catch-up says. */
 #ifndef REPLISIM_SIM_LAG_STALENESS_H
 #define REPLISIM_SIM_LAG_STALENESS_H
 
@@ -19,6 +22,9 @@
 
 /* ABSENT: before its first start, and after it was stopped for good. */
 enum sim_node_says { SIM_NODE_ABSENT, SIM_NODE_DOWN, SIM_NODE_NOT_READY, SIM_NODE_READY };
+
+/* The trace mark "serving" says whether a node with a controller answers queries. Its text is empty, "no" or "yes". */
+enum sim_serving { SIM_SERVING_IF_READY, SIM_SERVING_NO, SIM_SERVING_YES };
 
 struct sim_staleness;
 

@@ -217,6 +217,45 @@ static void declare_restart(lua_State *lua, int table)
     lua_pop(lua, 1);
 }
 
+size_t script_take_list(lua_State *lua, int index, const char *what, const char *example)
+{
+    index = lua_absindex(lua, index);
+    size_t key_count = 0;
+    if (lua_istable(lua, index)) {
+        for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
+            key_count += 1;
+        }
+    }
+    if (!lua_istable(lua, index) || key_count != lua_rawlen(lua, index)) {
+        luaL_error(lua, "%s: expected a list, as in %s", what, example);
+    }
+    return key_count;
+}
+
+/* Stores a list of declared nodes as "writer-1,writer-2,". */
+static void declare_node_list(lua_State *lua, const struct declaring *declaring, const char *key,
+                              char **ids)
+{
+    int base = lua_gettop(lua);
+    const char *what = lua_pushfstring(lua, "cluster.%s", key);
+    if (get_table(lua, declaring, key)) {
+        int list = lua_gettop(lua);
+        size_t count = script_take_list(lua, list, what, "{ \"writer-1\", \"writer-2\" }");
+        if (count > SCRIPT_NODE_COUNT_MAX) {
+            luaL_error(lua, "%s: more than %d nodes", what, (int)SCRIPT_NODE_COUNT_MAX);
+        }
+        lua_pushliteral(lua, "");
+        for (size_t row = 1; row <= count; row += 1) {
+            lua_rawgeti(lua, list, (lua_Integer)row);
+            check_declared(lua, declaring->cluster, what, script_take_text(lua, -1, what));
+            lua_pushliteral(lua, ",");
+            lua_concat(lua, 3);
+        }
+        replace_text(lua, ids, lua_tostring(lua, -1));
+    }
+    lua_settop(lua, base);
+}
+
 static void declare_nodes(lua_State *lua, int table, struct sim_cluster_spec *cluster)
 {
     cluster->writer_count = draw_node_count(lua, table, "writers", cluster->writer_count);
@@ -286,13 +325,13 @@ static const char *take_cluster_name(lua_State *lua)
 static void check_cluster_keys(lua_State *lua, int table, bool is_further)
 {
     static const char *const keys[] = {
-        "name",    "writers", "readers",  "compactors", "consensus",  "voters",
-        "config",  "release", "releases", "configs",    "zones",      "tls",
-        "license", "leader",  "files",    "restart",    "capacities", NULL};
+        "name",    "writers",  "readers",    "compactors", "consensus", "voters",  "config",
+        "release", "releases", "configs",    "zones",      "tls",       "license", "leader",
+        "files",   "restart",  "capacities", "seeds",      "bootstrap", NULL};
     static const char *const further_keys[] = {
-        "name",    "writers", "readers",      "compactors", "consensus", "voters",
-        "config",  "release", "releases",     "configs",    "zones",     "tls",
-        "license", "leader",  "share_secret", "capacities", NULL};
+        "name",         "writers",    "readers", "compactors", "consensus", "voters",  "config",
+        "release",      "releases",   "configs", "zones",      "tls",       "license", "leader",
+        "share_secret", "capacities", "seeds",   "bootstrap",  NULL};
     script_check_keys(lua, table, is_further ? "c:cluster" : "cluster",
                       is_further ? further_keys : keys);
 }
@@ -307,6 +346,8 @@ void script_declare_cluster(lua_State *lua, int table, int params, bool is_furth
         replace_text(lua, &cluster->name, take_cluster_name(lua));
     }
     declare_nodes(lua, table, cluster);
+    declare_node_list(lua, &declaring, "seeds", &cluster->seeds);
+    declare_node_list(lua, &declaring, "bootstrap", &cluster->bootstrap);
     declare_restart(lua, table);
     declare_consensus(lua, &declaring);
     bool has_config = get_table(lua, &declaring, "config");

@@ -17,6 +17,8 @@ void script_check_self(lua_State *lua, const char *call);
 void script_check_change(lua_State *lua, const char *call);
 void script_check_sleep(lua_State *lua, const char *call);
 
+/* Returns the length of the list at `index`. Raises an error that shows `example` if it is not a plain list. */
+size_t script_take_list(lua_State *lua, int index, const char *what, const char *example);
 /* Refuses what is no table, and any key that is not in the NULL-terminated list, the first in order. */
 void script_check_keys(lua_State *lua, int index, const char *what, const char *const *keys);
 /* Pushes table[key] (nil when `table` is no table) and says whether it is there. */

@@ -142,6 +142,30 @@ return function(t, rule)
     t.same(node:pod().restarts, 0)
   end, PAIR)
 
+  rule("/ready and /health ignore catch-up", "docs/kubernetes.md", function(c)
+    local set, node = cut_off(c, {
+      readinessProbe = { path = "/ready", initialDelaySeconds = 4 }, livenessProbe = { path = "/health", failureThreshold = 1 },
+    }, 60)
+    c:sleep(50)
+    t.same(t.told(set, "Ready Unhealthy") .. ", " .. tostring(node:ready()), "6 Ready web-0, false")
+  end, PAIR)
+
+  -- The node holds the only copy of a file, and waits for a peer to take it.
+  for path, failures in pairs{ ["/ready"] = "2 4 6", ["/health"] = "" } do
+    rule(path .. " after SIGTERM", "docs/kubernetes.md", function(c)
+      local set, node = one(c, {
+        role = "writer", terminationGracePeriodSeconds = 30, readinessProbe = { path = path, periodSeconds = 2 },
+      })
+      c:node("reader-1"):pause(20)
+      node:flush{}
+      c:sleep(1)
+      node:delete_pod()
+      c:sleep(6)
+      t.same(node:up(), true)
+      t.same(t.times(set, "Unhealthy"), failures)
+    end, PAIR)
+  end
+
   rule("readiness changes after failureThreshold and successThreshold in a row", PROBES .. "#configure-probes", function(c)
     local set, node = one(c, { readinessProbe = { periodSeconds = 10, timeoutSeconds = 2, successThreshold = 2 } })
     node:pause(25) -- two failures, then a success

@@ -65,6 +65,34 @@ return function(t, rule)
     t.same(#set:events(), 0)
   end)
 
+  rule("a list of one budget is that budget", DISRUPTIONS .. "#pod-disruption-budgets", function(c)
+    local set, machine = crowded(c, { { minAvailable = 2 } })
+    t.same(machine:drain(), true)
+    t.same(t.times(set, "Terminating"), "0 10 20")
+  end)
+
+  rule("a pod with two budgets is never evicted, unless it has not started",
+    "https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/#how-api-initiated-eviction-works", function(c)
+    local set, machine = crowded(c, { { maxUnavailable = 3 }, { minAvailable = 0, unhealthyPodEvictionPolicy = "AlwaysAllow" } })
+    local is_done, why = machine:drain{ timeout = 60 }
+    t.same(("%s %g %s"):format(is_done, c:now(), why), "nil 0 pod web-0 cannot be evicted: more than one disruption budget selects it")
+    t.same(#set:events() + set:status().disruptionsAllowed, 0)
+    set:pod(1):delete_pod()
+    t.same(c:machine("b"):drain(), true)
+  end)
+
+  -- The page would allow it. The API's source demands a healthy pod even where the budget does not.
+  for _, budget in ipairs{ { maxUnavailable = 3 }, { minAvailable = 0 } } do
+    rule("no pod is evicted while none is healthy, with " .. next(budget), BUDGET .. "#unhealthy-pod-eviction-policy", function(c)
+      local set, machine = crowded(c, budget)
+      for _, node in ipairs(set:pods()) do node:pause(100) end
+      c:sleep(40)
+      t.same(machine:drain{ timeout = 30 }, nil)
+      set:patch{ podDisruptionBudget = false }
+      t.same(machine:drain{ timeout = 30 }, true)
+    end)
+  end
+
   rule("a rollout is not limited by the budget", DISRUPTIONS .. "#pod-disruption-budgets", function(c)
     crowded(c, { maxUnavailable = 0 }):rollout()
     t.same(c:now(), 21)

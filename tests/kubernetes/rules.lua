@@ -39,7 +39,8 @@ function t.refused(wanted, call, ...)
   end
 end
 
--- `more` may have sections of the scenario.
+-- `more` may have sections of the scenario. With `breaks_cluster` the rule holds if its story raises no error, whatever
+-- the checkers find.
 local function read(params)
   local rules, names = {}, {}
   require("_" .. params.part)(t, function(name, source, story, more)
@@ -68,7 +69,11 @@ return {
   limit = "2h",
   run = function(c)
     local rule, names = read(c.params)
-    if c.params.rule ~= "" then return assert(rule, "no such rule").story(c) end
+    if c.params.rule ~= "" then
+      assert(rule, "no such rule").story(c)
+      if rule.more.breaks_cluster then print("held in a broken cluster") end
+      return
+    end
     for _, name in ipairs(names) do print("rule " .. name) end
   end,
 }

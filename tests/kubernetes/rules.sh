@@ -11,6 +11,7 @@ sed -n 's/^\[.*\] rule //p' err.txt >rules.txt
 [ -s rules.txt ] || fail "no rules in $3"
 while read -r rule; do
     run run "$story" --set "part=$3" --set "rule=$rule" --json
+    if [ "$code" -eq 1 ] && grep -q '] held in a broken cluster$' err.txt; then continue; fi
     [ "$code" -eq 0 ] || fail "$rule: $(cat err.txt; grep -o '"detail":"[^"]*"' out.txt)"
     ! grep -q '"unrecoverable":\[{' out.txt || fail "$rule: the closing could not check everything"
 done <rules.txt

@@ -42,14 +42,20 @@ static bool is_false(const struct reading *reading)
     return lua_isboolean(reading->lua, -1) && !lua_toboolean(reading->lua, -1);
 }
 
-/* Whether it is the second of the two words. */
+/* Returns the index of the value in `words`. */
+static size_t word_of(const struct reading *reading, const char *const *words)
+{
+    const char *what = lua_pushfstring(reading->lua, "%s:", reading->what);
+    size_t index = (size_t)script_take_word(reading->lua, -2, what, words);
+    lua_pop(reading->lua, 1);
+    return index;
+}
+
+/* Returns whether the value is the second of the two words. */
 static bool is_word(const struct reading *reading, const char *first, const char *second)
 {
     const char *const words[] = {first, second, NULL};
-    const char *what = lua_pushfstring(reading->lua, "%s:", reading->what);
-    bool is_second = script_take_word(reading->lua, -2, what, words) == 1;
-    lua_pop(reading->lua, 1);
-    return is_second;
+    return word_of(reading, words) == 1;
 }
 
 static struct sim_kube_amount amount_of(const struct reading *reading)
@@ -135,7 +141,10 @@ static void take_probe(const struct reading *reading, enum sim_probe_kind kind)
     }
     script_check_keys(reading->lua, -1, reading->what, keys);
     if (enter(reading, "path", &inner)) {
-        probe->needs_ready = is_word(&inner, "/healthz", "/readyz");
+        static const char *const paths[] = {"/healthz", "/readyz", "/health", "/ready", NULL};
+        static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS, SIM_PROBE_CAUGHT_UP,
+                                                    SIM_PROBE_ANSWERS, SIM_PROBE_SERVES};
+        probe->test = tests[word_of(&inner, paths)];
         leave(&inner);
     }
     take_probe_time(reading, "initialDelaySeconds", 0, &probe->initial_delay_ns);
@@ -300,17 +309,14 @@ static void take_retention(const struct reading *reading)
     }
 }
 
-static void take_budget(const struct reading *reading)
+static void add_budget(const struct reading *reading)
 {
     static const char *const keys[] = {"minAvailable", "maxUnavailable",
                                        "unhealthyPodEvictionPolicy", NULL};
     lua_State *lua = reading->lua;
     struct sim_disruption_budget *budget = &reading->spec->budget;
     struct reading inner;
-    *budget = (struct sim_disruption_budget){.is_set = !is_false(reading)};
-    if (!budget->is_set) {
-        return;
-    }
+    budget->count += 1;
     script_check_keys(lua, -1, reading->what, keys);
     budget->is_min_available = script_get(lua, -1, "minAvailable");
     if (script_get(lua, -2, "maxUnavailable") == budget->is_min_available) {
@@ -322,6 +328,30 @@ static void take_budget(const struct reading *reading)
     if (enter(reading, "unhealthyPodEvictionPolicy", &inner)) {
         budget->always_evicts_unhealthy = is_word(&inner, "IfHealthyBudget", "AlwaysAllow");
         leave(&inner);
+    }
+}
+
+/* Accepts one budget, a list of budgets, or false. */
+static void take_budgets(const struct reading *reading)
+{
+    lua_State *lua = reading->lua;
+    reading->spec->budget = (struct sim_disruption_budget){0};
+    if (is_false(reading)) {
+        return;
+    }
+    if (!lua_istable(lua, -1) || lua_rawlen(lua, -1) == 0) {
+        add_budget(reading);
+        return;
+    }
+    size_t count = script_take_list(lua, -1, reading->what,
+                                    "{ { maxUnavailable = 1 }, { minAvailable = 2 } }");
+    for (size_t row = 1; row <= count; row += 1) {
+        struct reading inner = *reading;
+        inner.what = lua_pushfstring(lua, "%s[%d]", reading->what, (int)row);
+        lua_rawgeti(lua, -2, (lua_Integer)row);
+        add_budget(&inner);
+        leave(&inner);
+        script_spend(lua, 100);
     }
 }
 
@@ -410,7 +440,7 @@ static const struct field {
     {"release", BOTH, TEMPLATE, take_release},
     {"config", BOTH, TEMPLATE, take_config},
     {"crash_after", BOTH, TEMPLATE, take_crash_after},
-    {"podDisruptionBudget", BOTH, SETTING, take_budget},
+    {"podDisruptionBudget", BOTH, SETTING, take_budgets},
     {"publishNotReadyAddresses", BOTH, SETTING, take_publishing},
     {"start_delay", BOTH, SETTING, take_start_delay},
     {"dns_delay", BOTH, SETTING, take_dns_delay},

@@ -1,0 +1,119 @@
+/* How a starting node finds its cluster: DNS names, seed addresses and raft_bootstrap.
+ *
+ * A cluster always forms through its Service, whose name resolves to any other pod. With `cluster.seeds` that name
+ * stops resolving once the cluster has formed, and each pod is published as "ID.CLUSTER" instead. */
+#include <stdio.h>
+
+#include "sim/cluster/world_internal.h"
+
+#define PORT ":9100"
+
+void sim_pod_publish(struct sim_pod *pod, const char *host)
+{
+    struct sim_world *world = pod->world;
+    const struct sim_cluster_spec *cluster = &world->spec.cluster;
+    if (host[0] == '\0') {
+        sim_dns_remove(world->dns, sim_world_true_now(world), sim_pod_label(pod));
+        return;
+    }
+    /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
+    char own_name[2 * SIM_ADDRESS_BYTES_MAX];
+    (void)snprintf(own_name, sizeof own_name, "%s.%s", pod->id, cluster->name);
+    const char *service = world->is_formed && cluster->seeds != NULL ? own_name : cluster->name;
+    int error = sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service),
+                            sim_pod_label(pod), rp_view_text(host));
+    RP_ASSERT(error == 0);
+}
+
+void sim_world_mark_formed(struct sim_world *world)
+{
+    bool has_new_names = !world->is_formed && world->spec.cluster.seeds != NULL;
+    world->is_formed = true;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *pod = world->pods[index];
+        pod->is_bootstrap = false;
+        if (has_new_names && sim_pod_is_up(pod)) {
+            sim_pod_publish(pod, pod->host);
+        }
+    }
+}
+
+/* A node that starts during set-up gets both kinds of address, because it keeps them for as long as it runs. */
+char *sim_world_seed_addresses(const struct sim_world *world)
+{
+    const struct sim_cluster_spec *cluster = &world->spec.cluster;
+    const char *ids = cluster->seeds != NULL ? cluster->seeds : "";
+    size_t count = 1;
+    for (const char *at = ids; *at != '\0'; at += 1) {
+        count += *at == ',';
+    }
+    size_t size = strlen(ids) + count * (strlen(cluster->name) + sizeof "." PORT), used = 0;
+    char *text = rp_allocate_zeroed(&world->alloc, size);
+    RP_ASSERT(text != NULL);
+    if (!world->is_formed || cluster->seeds == NULL) {
+        used = (size_t)snprintf(text, size, "%s" PORT, cluster->name);
+    }
+    for (const char *id = ids; *id != '\0'; id += strcspn(id, ",") + 1) {
+        used += (size_t)snprintf(text + used, size - used, "%s%.*s.%s" PORT, used == 0 ? "" : ",",
+                                 (int)strcspn(id, ","), id, cluster->name);
+    }
+    return text;
+}
+
+static bool is_listed(const char *ids, const struct sim_pod *pod)
+{
+    for (const char *id = ids; id != NULL && *id != '\0'; id += strcspn(id, ",") + 1) {
+        if (rp_view_equal(rp_view_make(id, strcspn(id, ",")), sim_pod_id(pod))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_running(const struct sim_world *world, uint64_t raft_id)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_up(pod) && !sim_raft_folder_is_empty(pod->folder) &&
+            sim_raft_folder_raft_id(pod->folder) == raft_id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether most voters that this member knows are running, so that it has a leader or will soon have one. */
+static bool has_majority(const struct sim_pod *member)
+{
+    uint64_t voters[SIM_NODE_COUNT_MAX];
+    size_t count = sim_pod_counted_voters(member, voters, SIM_NODE_COUNT_MAX), running_count = 0;
+    for (size_t row = 0; row < count && row < SIM_NODE_COUNT_MAX; row += 1) {
+        running_count += is_running(member->world, voters[row]);
+    }
+    return 2 * running_count > count;
+}
+
+static bool is_cluster_reachable(struct sim_pod *pod)
+{
+    struct sim_world *world = pod->world;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *other = world->pods[index];
+        if (other != pod && !sim_world_is_cut(world, other, pod) && has_majority(other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Both consensus libraries ignore raft_bootstrap on a volume that has a log. On an empty volume libraft leads a new
+ * cluster at once. Arc's library first waits for a heartbeat timeout, during which the node joins through its seeds,
+ * and later it still yields to a leader with a higher term. libraft can do neither, so a node of an Arc release
+ * bootstraps only if it cannot reach a cluster that is able to elect a leader. */
+bool sim_pod_bootstraps(struct sim_pod *pod)
+{
+    if (!pod->world->is_formed) {
+        return pod->is_bootstrap;
+    }
+    return is_listed(pod->world->spec.cluster.bootstrap, pod) &&
+           (pod->release == RP_RELEASE_CURRENT || !is_cluster_reachable(pod));
+}
