@@ -13,6 +13,7 @@ struct sim_controller_spec sim_controller_defaults(enum sim_controller_kind kind
                      .toleration_ns = 300 * RP_NS_PER_S,
                      .crash_after_ns = RP_TIME_NEVER},
         .is_rolling = true,
+        .has_rolling_update = true,
         .max_unavailable = kind == SIM_DEPLOYMENT ? quarter : one,
         .max_surge = quarter,
         .progress_deadline_ns = 600 * RP_NS_PER_S,
@@ -209,7 +210,6 @@ static void want(struct sim_controller *controller, struct kube_revision *revisi
         controller->update = revision;
         controller->is_progressing = true;
         controller->progressed_ns = kube_now(controller->kube);
-        controller->progress_count = 0;
     }
     controller->spec.template = revision->template;
 }
@@ -227,6 +227,7 @@ static void take_spec(struct sim_controller *controller, const struct sim_contro
     rp_release(&controller->kube->world->alloc, (void *)controller->machines);
     controller->spec = *spec;
     controller->spec.machines = controller->machines = machines;
+    controller->kube->has_max_unavailable_gate |= spec->has_max_unavailable;
     want(controller, revision);
 }
 
@@ -272,7 +273,7 @@ static void adopt(struct sim_controller *controller, size_t place, struct sim_po
     }
     kube_bind(pod, kube_pick_machine(pod));
     kube_kubelet_adopt(pod);
-    controller->update->desired_count += 1;
+    kube_deployment_adopt(controller);
 }
 
 int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char *role,
@@ -294,6 +295,7 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
     (void)snprintf(controller->name, sizeof controller->name, "%s", name);
     take_spec(controller, spec, true);
     controller->current = controller->update;
+    controller->last_replicas = spec->replicas;
     for (size_t place = 0; place < node_count; place += 1) {
         adopt(controller, place, nodes[place]);
     }

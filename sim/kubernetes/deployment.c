@@ -23,21 +23,24 @@ static struct tally count_pods(const struct sim_controller *deployment,
 
 /* ---- ReplicaSets ------------------------------------------------------------------------------ */
 
-static int worth_of(const struct kube_pod *pod)
-{
-    return (pod->machine != NULL) + pod->has_run + pod->is_ready + kube_is_available(pod);
-}
-
+/* Returns whether a scale-down takes the younger pod first. Pending pods go first, then those that are not ready, those
+ * on crowded machines, those that became ready last, those with most restarts, and the youngest. */
 static bool goes_before(const struct kube_pod *younger, const struct kube_pod *older)
 {
-    if (worth_of(younger) != worth_of(older) || younger->machine == NULL ||
-        older->machine == NULL) {
-        return worth_of(younger) <= worth_of(older);
+    int younger_stage = (younger->machine != NULL) + younger->has_run + younger->is_ready;
+    int older_stage = (older->machine != NULL) + older->has_run + older->is_ready;
+    if (younger_stage != older_stage || younger->machine == NULL || older->machine == NULL) {
+        return younger_stage <= older_stage;
     }
-    return younger->machine->rival_count >= older->machine->rival_count;
+    if (younger->machine->rival_count != older->machine->rival_count) {
+        return younger->machine->rival_count > older->machine->rival_count;
+    }
+    if (younger->is_ready && younger->ready_since_ns != older->ready_since_ns) {
+        return younger->ready_since_ns > older->ready_since_ns;
+    }
+    return younger->restart_count >= older->restart_count;
 }
 
-/* Pods that are pending go first, then those that are not ready, then those on crowded machines, then the youngest. */
 static struct kube_pod *pick_surplus(const struct sim_controller *deployment,
                                      const struct kube_revision *revision)
 {
@@ -65,15 +68,27 @@ static void sync_replica_set(struct sim_controller *deployment, struct kube_revi
     }
 }
 
+/* "Max Surge" is rounded up. */
+static uint32_t total_max_of(const struct sim_controller_spec *spec)
+{
+    return spec->replicas + kube_amount_up(spec->max_surge, spec->replicas);
+}
+
 static void resize(struct sim_controller *deployment, struct kube_revision *revision, int64_t count)
 {
     RP_ASSERT(count >= 0);
     if (revision->desired_count != count) {
         revision->desired_count = (uint32_t)count;
-        deployment->progressed_ns = kube_now(deployment->kube);
+        revision->total_max = total_max_of(&deployment->spec);
         deployment->kube->has_changed = true;
         sync_replica_set(deployment, revision);
     }
+}
+
+void kube_deployment_adopt(struct sim_controller *deployment)
+{
+    deployment->update->desired_count += 1;
+    deployment->update->total_max = total_max_of(&deployment->spec);
 }
 
 /* ---- Strategies ------------------------------------------------------------------------------- */
@@ -93,6 +108,68 @@ static int64_t desired_total(const struct sim_controller *deployment)
     return total;
 }
 
+/* Lists the revisions that are to have pods, largest first. Ties go to the newer one when growing, else to the older.
+ * The caller releases the list. */
+static struct kube_revision **list_active(struct sim_controller *deployment, bool is_growing,
+                                          size_t *count_out)
+{
+    struct kube_revision **active = NULL;
+    size_t count = 0;
+    for (struct kube_revision *each = deployment->revisions; each != NULL; each = each->next) {
+        if (each->desired_count == 0) {
+            continue;
+        }
+        active = kube_resize(deployment->kube, (void *)active,
+                             (count + 1) * sizeof(struct kube_revision *));
+        size_t place = count++;
+        for (; place > 0 && active[place - 1]->desired_count < each->desired_count + is_growing;
+             place -= 1) {
+            active[place] = active[place - 1];
+        }
+        active[place] = each;
+    }
+    *count_out = count;
+    return active;
+}
+
+/* Returns the revision's share of a change of the total, rounded to the nearest pod. It never goes beyond `rest`. */
+static int64_t share_of(const struct kube_revision *revision, int64_t total, int64_t rest)
+{
+    int64_t count = revision->desired_count, former = revision->total_max;
+    int64_t share = (2 * count * total + former) / (2 * former) - count;
+    if (rest == 0) {
+        return 0;
+    }
+    return rest > 0 ? least(share, rest) : -least(-share, -rest);
+}
+
+/* "Proportional scaling". A change of replicas goes before a rollout, even one that the same patch starts. */
+static void scale(struct sim_controller *deployment)
+{
+    const struct sim_controller_spec *spec = &deployment->spec;
+    int64_t total = spec->replicas == 0 ? 0 : total_max_of(spec);
+    int64_t rest = total - desired_total(deployment), first_share = 0;
+    size_t count = 0;
+    struct kube_revision **active = list_active(deployment, rest > 0, &count);
+    if (count == 1) {
+        resize(deployment, active[0], spec->replicas);
+    } else if (count > 1 && spec->is_rolling) {
+        for (size_t place = 0; place < count; place += 1) {
+            int64_t share = share_of(active[place], total, rest);
+            rest -= share;
+            active[place]->total_max = total_max_of(spec);
+            if (place == 0) {
+                first_share = share;
+            } else {
+                resize(deployment, active[place], active[place]->desired_count + share);
+            }
+        }
+        int64_t largest = active[0]->desired_count + first_share + rest;
+        resize(deployment, active[0], largest > 0 ? largest : 0);
+    }
+    rp_release(&deployment->kube->world->alloc, (void *)active);
+}
+
 /* Takes up to `count` pods from the older revisions, the oldest first. */
 static void shrink_old(struct sim_controller *deployment, int64_t count, bool spares_available)
 {
@@ -107,13 +184,13 @@ static void shrink_old(struct sim_controller *deployment, int64_t count, bool sp
     }
 }
 
-/* "Max Surge" is rounded up and "Max Unavailable" down. Where both come to 0, one pod may be unavailable. */
+/* "Max Unavailable" is rounded down. If it and the surge both come to 0, one pod may be unavailable. */
 static void roll(struct sim_controller *deployment)
 {
     const struct sim_controller_spec *spec = &deployment->spec;
     struct kube_revision *update = deployment->update;
     int64_t replicas = spec->replicas;
-    int64_t surge = kube_amount_up(spec->max_surge, spec->replicas);
+    int64_t surge = total_max_of(spec) - replicas;
     int64_t unavailable = kube_amount_down(spec->max_unavailable, spec->replicas);
     int64_t available_min = replicas - least(replicas, unavailable + (surge + unavailable == 0));
     int64_t room = replicas + surge - desired_total(deployment);
@@ -141,15 +218,20 @@ static void recreate(struct sim_controller *deployment)
     }
 }
 
-/* "Progressing Deployment": a revision is resized, or one more of the new pods is available. */
+/* "Progressing Deployment": there are more new pods or fewer old ones, or more pods are ready or available. */
 static void note_progress(struct sim_controller *deployment)
 {
-    uint32_t count = count_pods(deployment, deployment->update).available_count;
-    if (count > deployment->progress_count) {
+    const struct sim_controller_status now = sim_controller_status(deployment);
+    const struct sim_controller_status *last = &deployment->last_status;
+    if (now.updated_count > last->updated_count ||
+        now.replicas - now.updated_count < last->replicas - last->updated_count ||
+        now.ready_count > last->ready_count || now.available_count > last->available_count) {
         deployment->progressed_ns = kube_now(deployment->kube);
     }
-    deployment->progress_count = count;
-    if (count == deployment->spec.replicas && count == desired_total(deployment)) {
+    deployment->last_status = now;
+    uint32_t replicas = deployment->spec.replicas;
+    if (now.replicas == replicas && now.updated_count == replicas &&
+        now.available_count == replicas) {
         deployment->is_progressing = false;
     }
     (void)sim_controller_is_late(deployment); /* so that whoever waits looks at that moment */
@@ -161,6 +243,10 @@ void kube_deployment_sync(struct sim_controller *deployment)
         if (each->desired_count > 0) {
             sync_replica_set(deployment, each);
         }
+    }
+    if (deployment->last_replicas != deployment->spec.replicas) {
+        deployment->last_replicas = deployment->spec.replicas;
+        scale(deployment);
     }
     if (!deployment->spec.is_rolling) {
         recreate(deployment);

@@ -47,6 +47,7 @@ static void begin_life(struct kube_pod *pod)
     pod->life = pod->node->life;
     pod->restart_count += pod->has_run;
     pod->is_running = pod->has_run = true;
+    pod->is_backing_off = false;
     pod->began_ns = kube_now(kube_of(pod));
     pod->measure_at_ns = pod->began_ns + MEASURE_NS;
     pod->start_at_ns = RP_TIME_NEVER;
@@ -65,17 +66,20 @@ void kube_kubelet_adopt(struct kube_pod *pod)
     kube_endpoint_adopt(pod);
 }
 
+/* The first restart comes at once. The waits before later ones double. */
 static void back_off(struct kube_pod *pod)
 {
     rp_time_ns now_ns = kube_now(kube_of(pod));
-    if (pod->back_off_ns == 0 || now_ns - pod->began_ns >= BACK_OFF_RESET_NS) {
-        pod->back_off_ns = BACK_OFF_FIRST_NS;
-    } else {
-        pod->back_off_ns =
-            2 * pod->back_off_ns < BACK_OFF_MAX_NS ? 2 * pod->back_off_ns : BACK_OFF_MAX_NS;
+    rp_time_ns wait_ns = now_ns - pod->began_ns > BACK_OFF_RESET_NS ? 0 : pod->back_off_ns;
+    pod->back_off_ns = wait_ns == 0 ? BACK_OFF_FIRST_NS : 2 * wait_ns;
+    if (pod->back_off_ns > BACK_OFF_MAX_NS) {
+        pod->back_off_ns = BACK_OFF_MAX_NS;
     }
-    pod->start_at_ns = now_ns + pod->back_off_ns;
-    kube_tell(pod, "BackOff", "");
+    pod->start_at_ns = now_ns + wait_ns;
+    pod->is_backing_off = wait_ns > 0;
+    if (pod->is_backing_off) {
+        kube_tell(pod, "BackOff", "");
+    }
 }
 
 static void end_life(struct kube_pod *pod)
@@ -202,8 +206,11 @@ static void measure_volume(struct kube_pod *pod)
 
 /* ---- The pod ---------------------------------------------------------------------------------- */
 
+/* The back-off does not outlive a power failure, because the kubelet keeps it in memory. */
 static void keep_down(struct kube_pod *pod)
 {
+    pod->back_off_ns = 0;
+    pod->is_backing_off = false;
     pod->start_at_ns = RP_TIME_NEVER;
     sim_pod_cancel_boot(pod->node);
     if (sim_pod_is_up(pod->node)) {

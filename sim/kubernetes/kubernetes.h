@@ -9,7 +9,7 @@
  * due at that moment.
  *
  * Not modelled: the latency of the API server and of controllers, CPU and memory, images, more than one container in
- * a pod, proportional scaling of a Deployment during a rollout, and rate limits of evictions. */
+ * a pod, and rate limits of evictions. The rules are those of Kubernetes 1.34 with its default feature gates. */
 #ifndef REPLISIM_SIM_KUBERNETES_KUBERNETES_H
 #define REPLISIM_SIM_KUBERNETES_KUBERNETES_H
 
@@ -81,7 +81,9 @@ struct sim_controller_spec {
     bool is_rolling; /* else OnDelete of a StatefulSet, Recreate of a Deployment */
     struct sim_kube_amount max_unavailable, max_surge;
     uint32_t partition;
-    bool is_parallel; /* podManagementPolicy */
+    bool has_rolling_update;  /* StatefulSet: false if its strategy has a type and nothing else */
+    bool has_max_unavailable; /* StatefulSet: this implies the gate MaxUnavailableStatefulSet */
+    bool is_parallel;         /* podManagementPolicy */
     rp_time_ns min_ready_ns, progress_deadline_ns;
     bool has_claim; /* else the volume is an emptyDir */
     bool is_claim_pinned, is_claim_deleted_when_scaled;

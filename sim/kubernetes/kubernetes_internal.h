@@ -21,7 +21,8 @@ struct sim_kubernetes {
     sim_event sync_event;
     rp_time_ns sync_at_ns; /* the earliest moment that a sync has asked for */
     bool is_syncing, has_changed;
-    bool is_over; /* sim_kubernetes_end */
+    bool has_max_unavailable_gate; /* MaxUnavailableStatefulSet, for all StatefulSets */
+    bool is_over;                  /* sim_kubernetes_end */
 };
 
 struct sim_machine {
@@ -46,6 +47,7 @@ struct kube_revision {
     struct sim_pod_template template;
     struct rp_config config; /* owned when the template points to it */
     uint32_t desired_count;  /* Deployment */
+    uint32_t total_max;      /* Deployment: replicas plus surge when the count was last set */
 };
 
 /* What outlives pods: an ordinal of a StatefulSet, or all of a Deployment. */
@@ -73,13 +75,15 @@ struct sim_controller {
     struct kube_revision *update;   /* the one that is wanted */
     struct kube_revision *previous; /* the one before, or NULL */
     struct kube_revision *current;  /* StatefulSet: the last that all pods had */
+    uint32_t current_count;         /* StatefulSet: status.currentReplicas */
     struct kube_member **members;   /* owned array */
     size_t member_count;
     bool is_out_of_nodes; /* the run has as many as it may */
 
     bool is_progressing; /* Deployment: a rollout is under way, and last got further at ... */
     rp_time_ns progressed_ns;
-    uint32_t progress_count; /* available pods of `update` then */
+    struct sim_controller_status last_status; /* Deployment: as of the last sync */
+    uint32_t last_replicas;                   /* Deployment: spec.replicas as of the last sync */
 
     struct kube_endpoint_change *first_change, *last_change;
     struct sim_kube_event *events; /* owned array */
@@ -117,7 +121,8 @@ struct kube_pod {
     uint64_t life; /* of the node, when it was last looked at */
     uint32_t restart_count;
     rp_time_ns began_ns;
-    rp_time_ns back_off_ns; /* the latest; 0: none yet */
+    rp_time_ns back_off_ns; /* the wait before the next restart; 0 before the first */
+    bool is_backing_off;
     /* RP_TIME_NEVER: not planned. SIGTERM comes after the preStop hook. */
     rp_time_ns start_at_ns, term_at_ns, kill_at_ns, measure_at_ns;
     struct kube_probe probes[SIM_PROBE_COUNT];
@@ -159,6 +164,8 @@ void kube_controller_free(struct sim_controller *controller);
 void kube_statefulset_sync(struct sim_controller *set);
 /* Has every pod the revision that the controller will give it? */
 bool kube_statefulset_is_updated(const struct sim_controller *set);
+/* Counts a pod that the Deployment takes over as one of its newest revision. */
+void kube_deployment_adopt(struct sim_controller *deployment);
 void kube_deployment_sync(struct sim_controller *deployment);
 
 /* ---- machine.c, drain.c ----------------------------------------------------------------------- */

@@ -7,10 +7,12 @@ static struct kube_pod *pod_at(const struct sim_controller *set, size_t ordinal)
     return ordinal < set->member_count ? set->members[ordinal]->pod : NULL;
 }
 
-/* "Partitioned rolling updates": a pod below the partition keeps its revision, also when it is deleted. */
+/* "Partitioned rolling updates": a pod below the partition keeps its revision, also when it is deleted. A strategy with
+ * a type alone has no partition, and the number of pods that still have the current revision takes its place. */
 static struct kube_revision *revision_for(const struct sim_controller *set, size_t ordinal)
 {
-    return set->spec.is_rolling && ordinal < set->spec.partition ? set->current : set->update;
+    size_t boundary = set->spec.has_rolling_update ? set->spec.partition : set->current_count;
+    return set->spec.is_rolling && ordinal < boundary ? set->current : set->update;
 }
 
 static bool is_ordered(const struct sim_controller *set)
@@ -67,56 +69,72 @@ static bool is_outdated(const struct sim_controller *set, const struct kube_pod 
     return pod->revision != set->update && !pod->is_deleted;
 }
 
-/* Replaces outdated pods from the highest ordinal down, those that are available or the others. */
-static void replace_outdated(struct sim_controller *set, bool is_available, int64_t count_max)
+/* "Rolling Updates": replaces the highest outdated pod once all above it are available. The pods below it do not
+ * matter, but only with Parallel can any of them be unavailable here. */
+static void update_next_pod(struct sim_controller *set)
 {
-    uint32_t count = 0;
-    for (size_t ordinal = set->spec.replicas;
-         ordinal-- > set->spec.partition && count < count_max;) {
+    for (size_t ordinal = set->spec.replicas; ordinal-- > set->spec.partition;) {
         struct kube_pod *pod = pod_at(set, ordinal);
-        if (is_outdated(set, pod) && kube_is_available(pod) == is_available) {
+        if (is_outdated(set, pod)) {
             kube_delete_pod(pod, "rolling update");
-            count += 1;
+        }
+        if (!kube_is_available(pod)) {
+            return;
         }
     }
 }
 
-/* "Rolling Updates" and "Maximum unavailable Pods". Every pod that is unavailable counts, for whatever reason.
- * Replacing such a pod costs nothing and may mend it, so it goes first; only with Parallel can there be any. */
-static void update_pods(struct sim_controller *set)
+/* "Maximum unavailable Pods": every unavailable pod counts, even one that a replacement would repair. Contrary to the
+ * page, the controller rounds a percentage down, to no less than 1. */
+static void update_pods_within_limit(struct sim_controller *set)
 {
-    int64_t allowed = kube_amount_up(set->spec.max_unavailable, set->spec.replicas);
-    int64_t unavailable = 0, in_progress = 0;
+    int64_t allowed = kube_amount_down(set->spec.max_unavailable, set->spec.replicas);
+    allowed += allowed == 0;
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
-        const struct kube_pod *pod = pod_at(set, ordinal);
-        unavailable += !kube_is_available(pod);
-        in_progress += !kube_is_available(pod) && !is_outdated(set, pod);
+        allowed -= !kube_is_available(pod_at(set, ordinal));
     }
-    replace_outdated(set, false, allowed - in_progress);
-    replace_outdated(set, true, allowed - unavailable);
-}
-
-static bool are_updated_from(const struct sim_controller *set, size_t first)
-{
-    size_t ordinal = first;
-    while (ordinal < set->spec.replicas && pod_at(set, ordinal) != NULL &&
-           pod_at(set, ordinal)->revision == set->update) {
-        ordinal += 1;
+    for (size_t ordinal = set->spec.replicas; ordinal-- > set->spec.partition && allowed > 0;) {
+        if (is_outdated(set, pod_at(set, ordinal))) {
+            kube_delete_pod(pod_at(set, ordinal), "rolling update");
+            allowed -= 1;
+        }
     }
-    return ordinal >= set->spec.replicas;
 }
 
 bool kube_statefulset_is_updated(const struct sim_controller *set)
 {
-    return !set->spec.is_rolling || are_updated_from(set, set->spec.partition);
+    size_t ordinal = set->spec.partition;
+    while (ordinal < set->spec.replicas && pod_at(set, ordinal) != NULL &&
+           pod_at(set, ordinal)->revision == set->update) {
+        ordinal += 1;
+    }
+    return !set->spec.is_rolling || ordinal >= set->spec.replicas;
+}
+
+/* A rolling update ends when all pods are updated and ready, whatever minReadySeconds says. With OnDelete the
+ * current revision never advances. */
+static void update_status(struct sim_controller *set)
+{
+    struct sim_controller_status status = sim_controller_status(set);
+    uint32_t replicas = set->spec.replicas;
+    if (set->spec.is_rolling && status.replicas + status.terminating_count == replicas &&
+        status.updated_count == replicas && status.ready_count == replicas) {
+        set->current = set->update;
+    }
+    set->current_count = 0;
+    for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(set, pod)) != NULL;) {
+        set->current_count += pod->revision == set->current && !pod->is_deleted;
+    }
 }
 
 void kube_statefulset_sync(struct sim_controller *set)
 {
-    if (are_updated_from(set, 0) && !is_any_below_unavailable(set, set->spec.replicas)) {
-        set->current = set->update;
-    }
+    update_status(set);
     if (create_missing(set) && delete_surplus(set) && set->spec.is_rolling && !set->kube->is_over) {
-        update_pods(set);
+        if (set->kube->has_max_unavailable_gate) {
+            update_pods_within_limit(set);
+        } else {
+            update_next_pod(set);
+        }
     }
 }

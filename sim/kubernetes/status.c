@@ -19,7 +19,7 @@ static const char *state_of(const struct kube_pod *pod)
     if (pod->is_running) {
         return "Running";
     }
-    return pod->back_off_ns != 0 ? "CrashLoopBackOff" : "ContainerCreating";
+    return pod->is_backing_off ? "CrashLoopBackOff" : "ContainerCreating";
 }
 
 struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_view pod_name)

@@ -77,12 +77,14 @@ return function(t, rule)
     local set = c:statefulset(t.timed())
     local node = set:pod(0)
     node:kill()
+    c:sleep(1)
+    node:kill()
     node:start()
-    c:sleep(5)
+    c:sleep(4)
     node:kill() -- nothing runs, and the back-off goes on
     c:sleep(15)
     node:restart{ grace = 0, down = 1 }
-    t.same(t.times(set, "Started") .. (", %g"):format(c:now()), "10 40, 40")
+    t.same(t.times(set, "Started") .. (", %g"):format(c:now()), "0 11 40, 40")
   end)
 
   rule("a pod goes on with the node that replaces its own", PAGE, function(c)

@@ -91,6 +91,58 @@ return function(t, rule)
     t.same(#set:pods(), 2)
   end)
 
+  -- The sizes of the old and the broken ReplicaSet. The first row is the example of the page. Each scaling is followed
+  -- by the steps of the rollout that the limits allow.
+  for _, case in ipairs{
+    { from = 10, surge = 3, unavailable = 2, to = 15, before = "8 5", after = "11 7" },
+    { from = 10, surge = 3, unavailable = 2, to = 5, before = "8 5", after = "3 5" },
+    { from = 4, surge = 2, unavailable = 0, to = 2, before = "4 2", after = "2 2" },
+    { from = 2, surge = 2, unavailable = 0, to = 3, before = "2 2", after = "2 3" },
+    { from = 4, surge = 1, unavailable = 1, to = 0, before = "3 2", after = "0 0" },
+  } do
+    rule(("a stalled rollout is scaled from %d to %d in proportion"):format(case.from, case.to), PAGE .. "#proportional-scaling", function(c)
+      local set = c:deployment(t.timed{ strategy = rolling{ maxSurge = case.surge, maxUnavailable = case.unavailable } })
+      local function sizes()
+        local status = set:status()
+        return (status.replicas - status.updatedReplicas) .. " " .. status.updatedReplicas
+      end
+      set:rollout{ crash_after = 1, wait = false }
+      c:sleep(20)
+      t.same(sizes(), case.before)
+      set:scale(case.to, { wait = false })
+      c:sleep(20)
+      t.same(sizes(), case.after)
+    end, { cluster = { writers = 1, readers = case.from, consensus = "ideal" } })
+  end
+
+  -- The page is silent. The controller handles a change of replicas before it looks at the template.
+  rule("a patch of replicas and template first scales the old revision", PAGE .. "#proportional-scaling", function(c)
+    local set = c:deployment(t.timed{ strategy = rolling{ maxSurge = 1, maxUnavailable = 0 } })
+    set:rollout{ replicas = 5, crash_after = 1, wait = false }
+    c:sleep(20)
+    t.same(set:status().availableReplicas .. " " .. set:status().updatedReplicas, "5 1")
+  end)
+
+  rule("maxSurge may exceed 100%", PAGE .. "#max-surge", function(c)
+    t.same(extremes(c, c:deployment(t.timed{ strategy = rolling{ maxSurge = "200%" } })), "6 3")
+  end)
+
+  rule("any pod that becomes ready is progress", PAGE .. "#progressing-deployment", function(c)
+    local set = c:deployment(t.timed{ progressDeadlineSeconds = 60 })
+    set:rollout{ crash_after = 1, wait = false }
+    c:at(40, function() set:pod(0):kill{ host = false } end)
+    c:wait(function() return set:status().progressDeadlineExceeded end, "5m")
+    t.same(c:now(), 103)
+  end)
+
+  rule("a scale-down takes the pod that became ready last", SCALING, function(c)
+    local set = c:deployment(t.timed())
+    set:pod(0):kill{ host = false }
+    c:sleep(20)
+    set:scale(2)
+    t.same(told(set, "Terminating"), "20 Terminating 1")
+  end)
+
   rule("a second rollout does not wait for the first", PAGE .. "#rollover-aka-multiple-updates-in-flight", function(c)
     local set = c:deployment(t.timed())
     set:rollout{ wait = false }

@@ -20,29 +20,38 @@ return function(t, rule)
     return set, node
   end
 
-  -- By "#container-restarts" the first restart comes at once, and 10 s is the second wait. Here it is the first.
-  rule("the back-off is 10 s and doubles up to 5 min", LIFE .. "#restart-policy", function(c)
+  rule("the first restart is immediate, and then the back-off doubles from 10 s to 5 min", LIFE .. "#container-restarts", function(c)
     local set, node = one(c)
     set:rollout{ crash_after = 0, wait = false }
     c:sleep(1000)
-    t.same(t.times(set, "Started"), "2 12 32 72 152 312 612 912")
-    t.same(node:pod().restarts .. " " .. node:pod().state, "7 CrashLoopBackOff")
+    t.same(t.times(set, "Started"), "2 2 12 32 72 152 312 612 912")
+    t.same(node:pod().restarts .. " " .. node:pod().state, "8 CrashLoopBackOff")
   end, PAIR)
 
   rule("ten minutes without a crash reset the back-off", LIFE .. "#restart-policy", function(c)
     local set, node = one(c)
-    for _, at in ipairs{ 0, 609, 1229 } do -- after 599 s of running, then after 600 s
+    for _, at in ipairs{ 0, 599, 1210, 1215 } do -- after 599 s of running, then after 601 s
       c:at(at, function() node:kill{ host = false } end)
     end
     c:sleep(1250)
-    t.same(t.times(set, "Started"), "10 629 1239")
+    t.same(t.times(set, "Started"), "0 609 1210 1225")
+  end, PAIR)
+
+  -- The page is silent. The kubelet keeps the back-off in memory.
+  rule("a power failure resets the back-off", LIFE .. "#restart-policy", function(c)
+    local set, node = one(c)
+    node:kill{ host = false }
+    c:at(1, function() c:machine(node):power_off{ for_ = 5 } end)
+    c:at(20, function() node:kill{ host = false } end)
+    c:sleep(40)
+    t.same(t.times(set, "Started"), "0 8 20")
   end, PAIR)
 
   rule("a node that refuses its configuration is in a crash loop", LIFE .. "#container-restarts", function(c)
     local set = one(c)
     set:rollout{ config = { shared_secret = "" }, wait = false }
     c:sleep(40)
-    t.same(t.times(set, "Exited"), "0 2 12 32")
+    t.same(t.times(set, "Exited"), "0 2 2 12 32")
   end, PAIR)
 
   -- The page is about the volume. The address belongs to the pod, not to its container.
@@ -188,13 +197,14 @@ return function(t, rule)
     node:pause(1000)
     c:sleep(60)
     t.same(t.told(set, "Unhealthy Killing Exited Started"),
-      "11 Unhealthy web-0, 21 Unhealthy web-0, 31 Unhealthy web-0, 31 Killing web-0, 38 Exited web-0, 48 Started web-0")
+      "11 Unhealthy web-0, 21 Unhealthy web-0, 31 Unhealthy web-0, 31 Killing web-0, 38 Exited web-0, 38 Started web-0")
   end, PAIR)
 
   rule("a liveness probe on /readyz restarts a node that is not ready", PROBES .. "#configure-probes", function(c)
     local set = cut_off(c, { livenessProbe = { initialDelaySeconds = 5, periodSeconds = 5 } }, 100)
     c:sleep(50)
-    t.same(t.told(set, "Started Killing"), "0 Killing web-0, 2 Started web-0, 17 Killing web-0, 27 Started web-0, 42 Killing web-0")
+    t.same(t.told(set, "Started Killing"), "0 Killing web-0, 2 Started web-0, 17 Killing web-0, 17 Started web-0, "
+      .. "32 Killing web-0, 42 Started web-0")
   end, PAIR)
 
   rule("a liveness probe does not wait for readiness", PROBES .. "#liveness-probe", function(c)
@@ -202,7 +212,7 @@ return function(t, rule)
       readinessProbe = { initialDelaySeconds = 60 }, livenessProbe = { initialDelaySeconds = 5, failureThreshold = 1 },
     }, 10)
     c:sleep(8)
-    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 7 Killing web-0")
+    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 7 Killing web-0, 7 Started web-0")
   end, PAIR)
 
   rule("a start-up probe that has succeeded is not repeated", PROBES .. "#startup-probe", function(c)
@@ -217,7 +227,7 @@ return function(t, rule)
   rule("a container has failureThreshold times periodSeconds to start", PROBING .. "#define-startup-probes", function(c)
     local set = cut_off(c, { startupProbe = { failureThreshold = 30, periodSeconds = 10 }, livenessProbe = { failureThreshold = 1 } }, 400)
     c:sleep(305)
-    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 302 Killing web-0")
+    t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 302 Killing web-0, 302 Started web-0")
   end, PAIR)
 
   -- So the page says. The kubelet's source counts their initial delay from the start of the container.

@@ -262,6 +262,6 @@ return function(t, rule)
     c:machine(set:pod(0)):disconnect{ for_ = 100 }
     set:pod(0):kill{ host = false }
     c:sleep(101)
-    t.same(t.told(set, "Started NotReady Ready"), "10 Started web-0, 50 NotReady web-0, 100 Ready web-0")
+    t.same(t.told(set, "Started NotReady Ready"), "0 Started web-0, 50 NotReady web-0, 100 Ready web-0")
   end)
 end

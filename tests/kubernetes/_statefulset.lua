@@ -73,8 +73,14 @@ return function(t, rule)
   end)
 
   -- The page says up. The controller's source rounds down, to no less than 1.
-  rule("maxUnavailable replaces several, and a percentage is rounded up", PAGE .. "#maximum-unavailable-pods", function(c)
-    local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = "21%" } })
+  rule("a percentage that comes to less than one pod allows one", PAGE .. "#maximum-unavailable-pods", function(c)
+    local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = "1%" } })
+    set:rollout()
+    t.same(t.times(set, "Terminating"), "0 5 10")
+  end)
+
+  rule("maxUnavailable replaces several, and a percentage is rounded down", PAGE .. "#maximum-unavailable-pods", function(c)
+    local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = "59%" } })
     set:rollout()
     t.same(t.told(set, "Terminating"),
       "0 Terminating web-4, 0 Terminating web-3, 5 Terminating web-2, 5 Terminating web-1, 10 Terminating web-0")
@@ -87,22 +93,71 @@ return function(t, rule)
       .. "5 Created web-2, 10 Terminating web-0, 10 Created web-0")
   end)
 
-  -- With the feature gate MaxUnavailableStatefulSet. Without it the controller's source would end web-2 at once, and so
-  -- would leave two pods down.
-  rule("any pod that is unavailable counts towards maxUnavailable", PAGE .. "#maximum-unavailable-pods", function(c)
-    local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ partition = 1 } })
-    set:pod(0):kill{ host = false } -- back after 10 s, ready after 13 s
-    set:rollout()
-    t.same(t.told(set, "Terminating"), "13 Terminating web-2, 18 Terminating web-1")
-  end)
+  -- The expected events of the next rules follow the source of the controller in Kubernetes 1.34.
+  for _, case in ipairs{
+    { "without the feature gate Parallel ignores a lower pod that is down", {}, "0 web-2, 5 web-1, 10 web-0" },
+    { "with maxUnavailable any pod that is down counts", { maxUnavailable = 1 }, "23 web-2, 28 web-1, 33 web-0" },
+    { "a pod below the partition counts too", { maxUnavailable = 1, partition = 1 }, "23 web-2, 28 web-1" },
+    { "a pod that is down is replaced in its turn", { maxUnavailable = 2 }, "0 web-2, 5 web-1, 10 web-0" },
+  } do
+    rule(case[1], PAGE .. "#maximum-unavailable-pods", function(c)
+      local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling(case[2]), start_delay = 20 })
+      set:pod(0):delete_pod() -- ready after 23 s
+      set:rollout{ start_delay = 2 }
+      t.same(t.told(set, "Terminating"):gsub(" Terminating", ""), "0 web-0, " .. case[3])
+    end)
+  end
 
-  -- The page is silent. This follows the controller's source.
-  rule("with Parallel an outdated pod that is unavailable is replaced first", PAGE .. "#maximum-unavailable-pods", function(c)
+  rule("the feature gate holds for all StatefulSets", PAGE .. "#maximum-unavailable-pods", function(c)
+    c:statefulset{ name = "other", role = "writer", updateStrategy = rolling{ maxUnavailable = 1 } }
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel" })
     set:pod(0):kill{ host = false }
     set:rollout()
-    t.same(t.told(set, "Terminating"), "0 Terminating web-0, 5 Terminating web-2, 10 Terminating web-1")
+    t.same(t.times(set, "Terminating"), "3 8 13")
   end)
+
+  rule("with the feature gate a broken pod stops a Parallel rollback", PAGE .. "#forced-rollback", function(c)
+    local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = 1 } })
+    set:rollout{ crash_after = 1, wait = false }
+    c:sleep(100)
+    set:undo{ wait = false }
+    c:sleep(100)
+    t.same(t.told(set, "Terminating"), "0 Terminating web-2")
+  end)
+
+  -- Pod 2 is broken, and Parallel recreates the deleted pod at once.
+  for _, case in ipairs{
+    { "without a strategy a deleted pod gets the new revision", nil, 0, 2 },
+    { "with an empty rollingUpdate a deleted pod gets the new revision", { type = "RollingUpdate", rollingUpdate = {} }, 0, 2 },
+    { "with a type alone a pod below currentReplicas keeps its revision", { type = "RollingUpdate" }, 0, 1 },
+    { "with a type alone the highest old pod gets the new revision", { type = "RollingUpdate" }, 1, 2 },
+  } do
+    rule(case[1], PAGE .. "#rolling-updates", function(c)
+      local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = case[2] })
+      set:rollout{ crash_after = 1, wait = false }
+      c:sleep(20)
+      set:pod(case[3]):delete_pod()
+      t.same(set:status().updatedReplicas, case[4])
+    end)
+  end
+
+  -- The second revision is told from the first by its probe: its pod is ready after 9 s instead of 5 s.
+  for _, case in ipairs{
+    { "a revision becomes current when its pods are ready, before they are available", { minReadySeconds = 100 }, "9 29" },
+    { "with OnDelete no revision becomes current", { updateStrategy = { type = "OnDelete" } }, "9 25" },
+  } do
+    rule(case[1], PAGE .. "#partitions", function(c)
+      case[2].replicas = 1
+      local set = c:statefulset(t.timed(case[2]))
+      set:rollout{ readinessProbe = { path = "/healthz", initialDelaySeconds = 7 }, wait = false }
+      set:pod(0):delete_pod()
+      c:sleep(20)
+      set:rollout{ updateStrategy = { type = "RollingUpdate", rollingUpdate = { partition = 1 } }, readinessProbe = false, wait = false }
+      set:pod(0):delete_pod()
+      c:sleep(20)
+      t.same(t.times(set, "Ready"), case[3])
+    end)
+  end
 
   rule("a new minReadySeconds holds for pods that are ready already", PAGE .. "#minimum-ready-seconds", function(c)
     local set = c:statefulset(t.timed{ minReadySeconds = 100 })
@@ -154,9 +209,9 @@ return function(t, rule)
 
   rule("new pods come in order, each after all before it are ready", PAGE .. "#deployment-and-scaling-guarantees", function(c)
     local set = c:statefulset(t.timed())
-    c:at(7, function() set:pod(0):kill{ host = false } end) -- ready again at 20
+    c:at(9, function() set:pod(0):kill{ host = false } end) -- ready again at 12
     set:scale(6)
-    t.same(t.told(set, "Created"), "0 Created web-3, 5 Created web-4, 20 Created web-5")
+    t.same(t.told(set, "Created"), "0 Created web-3, 5 Created web-4, 12 Created web-5")
   end)
 
   rule("pods go in reverse order, each after its successor is gone", PAGE .. "#deployment-and-scaling-guarantees", function(c)
@@ -170,7 +225,7 @@ return function(t, rule)
     local set = c:statefulset(t.timed())
     set:pod(0):kill{ host = false }
     set:scale(1)
-    t.same(t.told(set, "Terminating"), "13 Terminating web-2, 13 Terminating web-1")
+    t.same(t.told(set, "Terminating"), "3 Terminating web-2, 3 Terminating web-1")
   end)
 
   rule("a scale-down halts when a pod that stays fails", PAGE .. "#deployment-and-scaling-guarantees", function(c)

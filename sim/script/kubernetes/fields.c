@@ -3,13 +3,15 @@
 #include "protocol/base/quantity.h"
 #include "sim/script/kubernetes/binding_internal.h"
 
-#define KEY_COUNT_MAX 40
+#define KEY_COUNT_MAX     40
+#define SURGE_PERCENT_MAX 10000
 
 /* The value of a field is on top of the stack; `what` names it. */
 struct reading {
     lua_State *lua;
     const char *what;
     struct sim_controller_spec *spec;
+    bool is_new; /* the controller is being created, not patched */
 };
 
 /* ---- Values ----------------------------------------------------------------------------------- */
@@ -58,7 +60,7 @@ static bool is_word(const struct reading *reading, const char *first, const char
     return word_of(reading, words) == 1;
 }
 
-static struct sim_kube_amount amount_of(const struct reading *reading)
+static struct sim_kube_amount amount_of(const struct reading *reading, int percent_max)
 {
     lua_State *lua = reading->lua;
     size_t length = 0;
@@ -68,20 +70,25 @@ static struct sim_kube_amount amount_of(const struct reading *reading)
         return (struct sim_kube_amount){(uint32_t)count, false};
     }
     uint64_t percent = 0;
-    if (rp_quantity_count(rp_view_make(text, length - 1), &percent) != 0 || percent > 100) {
-        luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to 100%%", reading->what, text);
+    if (rp_quantity_count(rp_view_make(text, length - 1), &percent) != 0 ||
+        percent > (uint64_t)percent_max) {
+        luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to %d%%", reading->what, text,
+                   percent_max);
     }
     return (struct sim_kube_amount){(uint32_t)percent, true};
 }
 
-static void take_amount(const struct reading *outer, const char *key,
+/* Returns whether the key is there. */
+static bool take_amount(const struct reading *outer, const char *key, int percent_max,
                         struct sim_kube_amount *amount)
 {
     struct reading inner;
-    if (enter(outer, key, &inner)) {
-        *amount = amount_of(&inner);
-        leave(&inner);
+    if (!enter(outer, key, &inner)) {
+        return false;
     }
+    *amount = amount_of(&inner, percent_max);
+    leave(&inner);
+    return true;
 }
 
 static void take_size(const struct reading *outer, const char *key, uint64_t *size_bytes)
@@ -248,8 +255,11 @@ static void take_rolling_update(const struct reading *reading)
     if (!spec->is_rolling) {
         luaL_error(reading->lua, "%s: it needs type = \"RollingUpdate\"", reading->what);
     }
-    take_amount(reading, "maxUnavailable", &spec->max_unavailable);
-    take_amount(reading, "maxSurge", &spec->max_surge);
+    spec->has_rolling_update = true;
+    if (take_amount(reading, "maxUnavailable", 100, &spec->max_unavailable) && is_set) {
+        spec->has_max_unavailable = true;
+    }
+    (void)take_amount(reading, "maxSurge", SURGE_PERCENT_MAX, &spec->max_surge);
     if (enter(reading, "partition", &inner)) {
         spec->partition = (uint32_t)script_take_count(inner.lua, -1, inner.what, INT32_MAX);
         leave(&inner);
@@ -269,6 +279,12 @@ static void take_strategy(const struct reading *reading)
     if (enter(reading, "type", &inner)) {
         const char *other = spec->kind == SIM_STATEFULSET ? "OnDelete" : "Recreate";
         spec->is_rolling = !is_word(&inner, "RollingUpdate", other);
+        if (spec->kind == SIM_STATEFULSET && (reading->is_new || !spec->is_rolling)) {
+            /* The API server fills in rollingUpdate only if the type is missing too. */
+            spec->has_rolling_update = false;
+            spec->partition = 0;
+            spec->max_unavailable = sim_controller_defaults(SIM_STATEFULSET).max_unavailable;
+        }
         leave(&inner);
     }
     if (enter(reading, "rollingUpdate", &inner)) {
@@ -323,8 +339,8 @@ static void add_budget(const struct reading *reading)
         luaL_error(lua, "%s: it has either minAvailable or maxUnavailable", reading->what);
     }
     lua_pop(lua, 2);
-    take_amount(reading, budget->is_min_available ? "minAvailable" : "maxUnavailable",
-                &budget->amount);
+    (void)take_amount(reading, budget->is_min_available ? "minAvailable" : "maxUnavailable", 100,
+                      &budget->amount);
     if (enter(reading, "unhealthyPodEvictionPolicy", &inner)) {
         budget->always_evicts_unhealthy = is_word(&inner, "IfHealthyBudget", "AlwaysAllow");
         leave(&inner);
@@ -490,7 +506,8 @@ bool script_take_controller_fields(lua_State *lua, const char *call, const char 
     luaL_checkstack(lua, 3 * FIELD_COUNT + LUA_MINSTACK, NULL);
     for (size_t row = 0; row < FIELD_COUNT; row += 1) {
         const struct field *field = &FIELDS[row];
-        const struct reading reading = {lua, lua_pushfstring(lua, "%s.%s", call, field->key), spec};
+        const struct reading reading = {lua, lua_pushfstring(lua, "%s.%s", call, field->key), spec,
+                                        is_new};
         if (!script_get(lua, 2, field->key)) {
             continue;
         }
