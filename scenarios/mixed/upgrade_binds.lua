@@ -11,12 +11,13 @@ return {
   expect = { accept = { "arc" } },
 
   run = function(c)
-    local writer, reader, other = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    local writer = c:node("writer-1")
     c:check(c:leader().id == writer.id, "the older writer does not lead")
     c:rotate{ release = "current", nodes = { "reader-1", "reader-2", "reader-3" }, grace = "30s" }
     c:check(c:leader().release == "arc", "no older node leads the upgraded ones")
     c:rotate{ release = "current", nodes = { "writer-1" }, grace = "30s" }
-    writer, reader, other = c:node("writer-1"), c:node("reader-1"), c:node("reader-2")
+    writer = c:node("writer-1")
+    local reader, other = c:node("reader-1"), c:node("reader-2")
     c:settle("1m")
     c:sleep("20s")
     local a = c:attacker{ on_path = { writer, reader } }

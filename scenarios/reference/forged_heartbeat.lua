@@ -9,7 +9,7 @@ return {
   breaks = { phase3 = "auth-before-effect", phase2 = "auth-before-effect" },
 
   run = function(c)
-    local reader, fine = c:node("reader-1"), c:node("reader-2")
+    local reader = c:node("reader-1")
     local a = c:attacker{}
     c:flush{ files = c.params.files }
     c:settle("1m")

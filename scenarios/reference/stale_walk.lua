@@ -11,7 +11,7 @@ return {
   breaks = { arc = "query-complete", phase3 = "query-complete" },
 
   run = function(c)
-    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local reader = c:node("reader-1")
     c:flush{ files = 5 }
     c:settle("1m")
     reader:stop{}

@@ -18,7 +18,6 @@ return {
     c:node("reader-1"):kill{} -- the third vote
     c.net:link(leader, writer, { latency = c.params.distance })
     writer:rewrite(path, { bytes = "20KiB" })
-    local newest = writer:sha256(path)
     c:sleep("200ms")
     writer:kill{ host = true }
     c:sleep("300ms")
