@@ -20,6 +20,7 @@ replisim_room(replisim_raft
         raft/routes.c
         raft/stored_log.c
         raft/voters.c
+        raft/voters_by_join.c
         raft/voters_leave.c
         raft/voters_policy.c
         raft/voters_transfer.c)

@@ -197,6 +197,13 @@ static const struct row ROWS[] = {
      AT(flush_leader_timeout_ns),
      RP_NS_PER_S,
      0},
+    {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's own",
+      "log entries that are kept behind a snapshot; 0 stands for raft_snapshot_threshold, in Arc's "
+      "releases for 10240"},
+     FIELD_COUNT,
+     AT(raft_trailing_logs),
+     0,
+     1000000000},
     ROW_COUNT("nonce_memory_size", nonce_count_max, "1000000", RP_NONCE_COUNT_MAX,
               "how many nonces the node remembers; with so many it refuses further requests"),
     ROW_TEXT("zone", zone, "", "empty: none",
@@ -438,7 +445,8 @@ static int set_count(struct rp_config *config, const struct row *row, double val
     if (value != value || value > (double)row->count_max) {
         return refuse(row, note, ": not a number, or too large");
     }
-    if (value < 1) {
+    bool is_default = value == 0 && strcmp(row->key.default_text, "0") == 0;
+    if (value < 1 && !is_default) {
         return value == 0 || value <= -1 ? set_default(config, row, note)
                                          : refuse(row, note, ": expected an integer");
     }

@@ -130,8 +130,14 @@ enum rp_forward_identity { RP_FORWARD_IDENTITY_REGISTRY, RP_FORWARD_IDENTITY_NOD
 #define RP_FORWARDED(type) (1u << (type))
 /* behaviour.md 4: what a role means that nobody knows. REFUSED: such a node neither starts nor joins. */
 enum rp_unknown_role { RP_UNKNOWN_ROLE_STANDALONE, RP_UNKNOWN_ROLE_REFUSED };
-/* behaviour.md 15.2: whom the leader gives a vote. */
-enum rp_suffrage { RP_SUFFRAGE_EVERYBODY, RP_SUFFRAGE_WRITERS };
+/* behaviour.md 15.2: who votes. With EVERYBODY and WRITERS, a node gets its vote by joining and keeps it until it is
+ * removed. With MANAGED, the leader moves a bounded number of votes to reachable nodes. */
+enum rp_suffrage { RP_SUFFRAGE_EVERYBODY, RP_SUFFRAGE_WRITERS, RP_SUFFRAGE_MANAGED };
+/* behaviour.md 15.1: what identifies a member of consensus. With NODE_ID, a node that returns on an empty volume is the
+ * same voter, although it has forgotten its log and its votes. */
+enum rp_member_identity { RP_MEMBER_IS_NODE_ID, RP_MEMBER_IS_LOG_FOLDER };
+/* behaviour.md 10.1: how the catch-up learns that there is a leader. */
+enum rp_leader_wait { RP_LEADER_POLLED, RP_LEADER_NOTIFIED };
 /* behaviour.md 15.4: does a node that hears no leader ask the others first whether they would vote for it?
  * If not, each of its tries is a new term, and the leader steps down when it hears of that. */
 enum rp_candidacy { RP_CANDIDACY_AT_ONCE, RP_CANDIDACY_ASKS_FIRST };
@@ -261,6 +267,7 @@ struct rp_traits {
     enum rp_store_names store_names;
     enum rp_unusable_names unusable_names;
     enum rp_catchup_rule catchup;
+    enum rp_leader_wait leader_wait;
     enum rp_barrier barrier;
     uint32_t barrier_timeout_s; /* unless it is configured */
     enum rp_ready_rule ready_rule;
@@ -274,6 +281,9 @@ struct rp_traits {
     enum rp_forward_identity forward_identity;
     enum rp_unknown_role unknown_role;
     enum rp_suffrage suffrage;
+    enum rp_member_identity member_identity;
+    uint32_t trailing_log_count; /* entries kept behind a snapshot; 0: the snapshot threshold */
+    uint32_t handshake_limit_ms; /* of a new consensus connection; 0: none */
     enum rp_candidacy candidacy;
     enum rp_lost_majority lost_majority;
     enum rp_stalled_port stalled_port;
@@ -289,6 +299,7 @@ struct rp_traits {
     enum rp_resume resume;
     enum rp_mismatch_removes mismatch_removes;
     enum rp_cancel_rule cancel_rule;
+    uint32_t stop_delay_s; /* the node keeps working this long after SIGTERM */
     enum rp_stop_order stop_order;
     enum rp_start_order start_order;
     enum rp_callbacks callbacks;
@@ -314,6 +325,11 @@ const char *rp_release_name(enum rp_release release);
 const char *rp_release_about(enum rp_release release);
 /* False when the name is none of RP_RELEASE_NAMES. */
 bool rp_release_parse(struct rp_view name, enum rp_release *release_out);
+
+static inline bool rp_release_manages_votes(const struct rp_traits *traits)
+{
+    return traits->suffrage == RP_SUFFRAGE_MANAGED;
+}
 
 static inline bool rp_release_can_force(const struct rp_traits *traits)
 {

@@ -167,11 +167,11 @@ static void on_vote_settled(void *context)
     node_kick(context);
 }
 
-/* A vote that a node has already stays with it. */
+/* behaviour.md 15.2 */
 static enum rp_vote vote_of(const struct rp_node *node, struct rp_view role)
 {
-    if (node->traits->suffrage == RP_SUFFRAGE_EVERYBODY) {
-        return RP_VOTE_IF_NEEDED;
+    if (node->traits->suffrage != RP_SUFFRAGE_WRITERS) {
+        return rp_release_manages_votes(node->traits) ? RP_VOTE_IF_NEEDED : RP_VOTE_ALWAYS;
     }
     bool is_writer = rp_view_equal(role, rp_view_text("writer")) ||
                      rp_view_equal(role, rp_view_text("standalone"));

@@ -27,6 +27,7 @@ struct node_stop {
     void (*done)(void *context);
     void *context;
     struct rp_timer timer;
+    struct rp_timer delay_timer; /* from SIGTERM to the first step */
     struct node_consensus_call call;
     bool is_call_done;
     bool is_closing;   /* consensus was asked to stop */
@@ -333,6 +334,19 @@ void rp_node_limit_handover(struct rp_node *node, rp_time_ns limit_ns)
     node->config.shutdown_timeout_ns = limit_ns;
 }
 
+static void begin_stop(void *context)
+{
+    struct rp_node *node = context;
+    struct node_stop *stop = node->stop;
+    NODE_SEE(node, .kind = RP_SEE_STOP_BEGIN);
+    node->is_stopping = node->phase == NODE_RUNNING; /* else never started, or standalone */
+    stop->step = node->is_stopping ? 0 : stop->step_count;
+    begin_step(node);
+    advance(node);
+}
+
+/* behaviour.md 13.4: Arc gives load balancers time to see that it is not ready. The delay counts towards
+ * HOOKS_TOTAL_NS. */
 int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *context)
 {
     struct node_stop *stop = node->stop;
@@ -341,12 +355,12 @@ int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *contex
     }
     stop->done = done;
     stop->context = context;
-    NODE_SEE(node, .kind = RP_SEE_STOP_BEGIN);
-    node->is_stopping = node->phase == NODE_RUNNING; /* else never started, or standalone */
     stop->began_ns = node_now(node);
-    stop->step = node->is_stopping ? 0 : stop->step_count;
-    begin_step(node);
-    advance(node);
+    if (node->phase == NODE_RUNNING && node->traits->stop_delay_s != 0) {
+        node_arm_after(node, &stop->delay_timer, node->traits->stop_delay_s * RP_NS_PER_S);
+    } else {
+        begin_stop(node);
+    }
     return 0;
 }
 
@@ -370,6 +384,7 @@ int node_stop_init(struct rp_node *node)
     stop->steps = ORDERS[node->traits->stop_order].steps;
     stop->step_count = ORDERS[node->traits->stop_order].count;
     node_timer_init(&stop->timer, on_timer, node);
+    node_timer_init(&stop->delay_timer, begin_stop, node);
     node_consensus_call_init(&stop->call, node, on_stop_call, node);
     node->stop = stop;
     node->advance_stop = advance;

@@ -641,7 +641,17 @@ static void host_finish(void *context, struct rp_consensus_request *request, int
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
 
-void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp_config *config)
+static uint32_t trailing_count(const struct rp_config *config, const struct rp_traits *traits)
+{
+    if (config->raft_trailing_logs != 0) {
+        return config->raft_trailing_logs;
+    }
+    return traits->trailing_log_count != 0 ? traits->trailing_log_count
+                                           : config->raft_snapshot_threshold;
+}
+
+void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp_config *config,
+                                const struct rp_traits *traits)
 {
     uint64_t election_ms = config->raft_election_timeout_ns / RP_NS_PER_MS;
     uint64_t heartbeat_ms = config->raft_heartbeat_timeout_ns / RP_NS_PER_MS;
@@ -656,8 +666,9 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
     params->heartbeat_interval_ms = (uint32_t)(tick_ms < 10 ? 10 : tick_ms);
     params->snapshot_interval_ns = config->raft_snapshot_interval_ns;
     params->snapshot_threshold = config->raft_snapshot_threshold;
-    params->snapshot_trailing = config->raft_snapshot_threshold;
+    params->snapshot_trailing = trailing_count(config, traits);
     params->voter_max = config->voter_max;
+    params->is_vote_by_join = !rp_release_manages_votes(traits);
 }
 
 static int create_helpers(struct rp_bridge *bridge)
@@ -670,6 +681,7 @@ static int create_helpers(struct rp_bridge *bridge)
         .host = {bridge, host_events, port_route, host_finish, host_leader, host_send_aux},
         .raft = &bridge->raft,
         .voter_max = params->voter_max,
+        .is_vote_by_join = params->is_vote_by_join,
         .election_timeout_ns = election_ns,
     };
     struct rp_read_index_params read_index = {

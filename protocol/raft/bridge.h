@@ -61,13 +61,15 @@ struct rp_bridge_params {
     uint32_t snapshot_timeout_ms; /* before the leader sends one again; 0: two election time-outs */
     bool is_candidate_at_once;    /* it does not ask others first whether they would vote for it */
     uint32_t voter_max;           /* reachable voters that the leader keeps */
+    bool is_vote_by_join;         /* voters_by_join.c decides who votes, and voter_max is ignored */
     struct rp_bridge_force force;
     struct rp_log_port log; /* for what an operator must know; `write` may be NULL */
 };
 
-/* The numbers of a configuration; the rest of `params` stays as it was. A configured heartbeat
+/* Sets what the configuration and the release decide; the rest of `params` stays as it was. A configured heartbeat
  * time-out is five of libraft's ticks. */
-void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp_config *config);
+void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp_config *config,
+                                const struct rp_traits *traits);
 
 /* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (raft id 0, address too long). */
 RP_MUST_USE int rp_bridge_new(const struct rp_bridge_params *params, struct rp_bridge **bridge_out);

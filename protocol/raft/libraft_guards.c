@@ -381,6 +381,33 @@ static void receive_candidacy(struct rp_guards *guards, struct raft_message *mes
     seat->role = role;
 }
 
+/* The library promotes a member only once it has caught up. It does submit whatever remains of its configuration after
+ * a removal, so the vote is written there, beside an extra server that is then removed. */
+int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
+                         raft_change_cb done)
+{
+    struct raft_configuration *members = &raft->configuration;
+    const raft_id extra_id = UINT64_MAX;
+    unsigned at = 0;
+    while (at < members->n && members->servers[at].id != id) {
+        at += 1;
+    }
+    int status = at == members->n ? RAFT_NOTFOUND
+                                  : raft_configuration_add(members, extra_id, "#", RAFT_SPARE);
+    if (status != 0) {
+        return status;
+    }
+    const int role = members->servers[at].role;
+    members->servers[at].role = RAFT_VOTER;
+    status = raft_remove(raft, request, extra_id, done);
+    if (members->servers[members->n - 1].id == extra_id) { /* the change was refused */
+        members->servers[at].role = role;
+        members->n -= 1;
+        raft_free(members->servers[members->n].address);
+    }
+    return status;
+}
+
 /* ---- Receiving ------------------------------------------------------------------------------- */
 
 /* The term in which the sender leads; 0: the message is none of a leader. */

@@ -30,6 +30,9 @@ int rp_guards_started(const struct rp_guards *guards);
 void rp_guards_tick(const struct rp_guards *guards);
 /* Hands a message to the library, which takes over its payload. */
 void rp_guards_receive(struct rp_guards *guards, struct raft_message *message);
+/* As raft_assign with RAFT_VOTER, but the change is submitted at once, whatever the member's log lacks. */
+int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
+                         raft_change_cb done);
 /* A leader becomes a follower, in a new term. Not from inside the library. */
 void rp_guards_step_down(struct rp_guards *guards);
 /* Does a leader send other entries than those that are committed here? The library must not get them. */

@@ -1,13 +1,12 @@
-#include <stdio.h>
-
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "protocol/raft/bridge.h"
+#include "protocol/raft/libraft_guards.h"
 #include "protocol/raft/voters_internal.h"
 
 #define POLICY_INTERVAL_NS RP_NS_PER_S
 #define PROMOTION_PAUSE_NS (5 * RP_NS_PER_S)
-#define CONFIGURED_BYTES   (ADDRESS_BYTES_MAX + 20)
 
 /* ---- Small helpers --------------------------------------------------------------------------- */
 
@@ -154,10 +153,12 @@ static bool changed(struct rp_members *members, int status, uint64_t raft_id, bo
     return status == 0;
 }
 
-static bool add(struct rp_members *members, uint64_t raft_id, const char *address)
+bool members_add(struct rp_members *members, uint64_t raft_id, struct rp_view address)
 {
-    char configured[CONFIGURED_BYTES];
-    snprintf(configured, sizeof configured, "%s#%016llx", address, (unsigned long long)raft_id);
+    char configured[RP_BRIDGE_ADDRESS_BYTES];
+    if (rp_bridge_address_make(address, raft_id, configured) != 0) {
+        return false;
+    }
     members->change.data = members;
     int status = raft_add(members->raft, &members->change, raft_id, configured, on_changed);
     return changed(members, status, raft_id, false);
@@ -168,6 +169,13 @@ bool members_assign(struct rp_members *members, uint64_t raft_id, int role)
     members->change.data = members;
     int status = raft_assign(members->raft, &members->change, raft_id, role, on_changed);
     return changed(members, status, raft_id, role == RAFT_VOTER);
+}
+
+bool members_grant_vote(struct rp_members *members, uint64_t raft_id)
+{
+    members->change.data = members;
+    int status = rp_guards_grant_vote(members->raft, &members->change, raft_id, on_changed);
+    return changed(members, status, raft_id, true);
 }
 
 bool members_remove(struct rp_members *members, uint64_t raft_id)
@@ -217,13 +225,29 @@ static uint64_t predecessor_of(const struct rp_members *members, const struct wi
     return 0;
 }
 
+static bool has_other_voter(const struct rp_members *members, uint64_t raft_id)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        if (configuration->servers[i].role == RAFT_VOTER &&
+            configuration->servers[i].id != raft_id) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_server *server = server_of(members, raft_id);
-    if (server == NULL || (server->role == RAFT_VOTER && !members_may_lose(members, raft_id))) {
+    if (server == NULL) {
         return false;
     }
-    return members_remove(members, raft_id);
+    /* Arc does not ask whether the remaining voters are reachable. */
+    bool is_allowed = server->role != RAFT_VOTER ||
+                      (members->is_vote_by_join ? has_other_voter(members, raft_id)
+                                                : members_may_lose(members, raft_id));
+    return is_allowed && members_remove(members, raft_id);
 }
 
 /* True: a change is under way. */
@@ -239,7 +263,7 @@ static bool pursue_admit(struct rp_members *members, struct wish *wish)
         contact->admitted_ns = members_now(members);
     }
     if (server == NULL) {
-        return add(members, wish->raft_id, wish->address);
+        return members_add(members, wish->raft_id, rp_view_text(wish->address));
     }
     if (server->role == RAFT_SPARE) {
         return members_assign(members, wish->raft_id, RAFT_STANDBY);
@@ -324,7 +348,9 @@ void rp_members_run(struct rp_members *members)
     if (!members_lead(members)) {
         end_wishes(members, RP_ERR_NOT_LEADER);
     } else if (may_change(members)) {
-        if (!members_give_leave(members) && !pursue_wishes(members)) {
+        if (members->is_vote_by_join) {
+            (void)(members_run_by_join(members) || pursue_wishes(members));
+        } else if (!members_give_leave(members) && !pursue_wishes(members)) {
             members_run_policy(members);
         }
     } else {
@@ -351,6 +377,7 @@ void rp_members_leader_changed(struct rp_members *members)
     if (is_leader && !members->was_leader) {
         members->leader_since_ns = members_now(members);
         members->leader_from_index = raft_last_index(members->raft);
+        members->renewed_id = 0;
     }
     if (!is_leader && members->was_leader) {
         end_wishes(members, RP_ERR_LEADERSHIP_LOST);
@@ -456,6 +483,7 @@ int rp_members_new(const struct rp_members_params *params, struct rp_members **m
     members->host = params->host;
     members->raft = params->raft;
     members->voter_max = params->voter_max == 0 ? 1 : params->voter_max;
+    members->is_vote_by_join = params->is_vote_by_join;
     members->election_timeout_ns = params->election_timeout_ns;
     members->timer.fire = on_timer;
     members->timer.context = members;

@@ -11,7 +11,9 @@
  * and even: with an even number of reachable voters one silent voter is kept unless a standby can
  * take its place, since it costs no tolerance and may come back. A voter that stops in good order keeps its
  * vote as long as a crashed one does: replaced at once, each rolling update would move the writers' votes to
- * readers. A standby whose vote the majority would need gets it only right after it has answered. */
+ * readers. A standby whose vote the majority would need gets it only right after it has answered.
+ *
+ * Arc's releases have a simpler rule instead (voters_by_join.c). */
 #ifndef REPLISIM_PROTOCOL_RAFT_VOTERS_H
 #define REPLISIM_PROTOCOL_RAFT_VOTERS_H
 
@@ -35,6 +37,7 @@ struct rp_members_params {
     struct rp_members_host host;
     struct raft *raft; /* borrowed; initialised before the first call but new and free */
     uint32_t voter_max;
+    bool is_vote_by_join;
     rp_time_ns election_timeout_ns;
 };
 
@@ -55,6 +58,10 @@ void rp_members_leave(struct rp_members *members, struct rp_consensus_request *r
                       rp_time_ns deadline_ns);
 /* One try, for a chosen point; bridge.h. Not from inside the library. */
 RP_MUST_USE int rp_members_hand_over(struct rp_members *members, uint64_t raft_id);
+
+/* Removes the member and adds it again, so that the leader forgets which entries it had. Returns false if the policy does
+ * not do that, or if the cluster needs the member's vote meanwhile. */
+bool rp_members_renew(struct rp_members *members, uint64_t raft_id);
 
 /* A message of our own from a member; what is not about leaving is passed over. */
 void rp_members_received(struct rp_members *members, uint64_t source_raft_id, struct rp_view bytes);

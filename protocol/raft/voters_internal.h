@@ -30,6 +30,9 @@ struct rp_members {
     struct rp_members_host host;
     struct raft *raft;
     uint32_t voter_max;
+    bool is_vote_by_join;
+    uint64_t renewed_id; /* a member that is to be removed and added again; 0: none */
+    bool is_renewed_removed;
     rp_time_ns election_timeout_ns;
 
     struct wish *wishes; /* owned, in order */
@@ -74,6 +77,9 @@ rp_time_ns members_silence_of(const struct rp_members *members, uint64_t raft_id
 /* One change is begun; on_changed ends it. False: the library does not take it. */
 bool members_assign(struct rp_members *members, uint64_t raft_id, int role);
 bool members_remove(struct rp_members *members, uint64_t raft_id);
+bool members_add(struct rp_members *members, uint64_t raft_id, struct rp_view address);
+/* As members_assign with RAFT_VOTER, without waiting until the member has caught up. */
+bool members_grant_vote(struct rp_members *members, uint64_t raft_id);
 /* As members_remove, unless it votes and its vote is needed, or it is no member. */
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id);
 /* The node waits for its admission. */
@@ -95,6 +101,9 @@ bool members_demote(struct rp_members *members, uint64_t raft_id);
 bool members_may_lose(const struct rp_members *members, uint64_t raft_id);
 /* At most one change; only while none is on its way. */
 void members_run_policy(struct rp_members *members);
+
+/* voters_by_join.c: replaces members_run_policy in Arc's releases. Returns true if a change is under way. */
+bool members_run_by_join(struct rp_members *members);
 
 /* voters_leave.c: it waits for leave, and votes until then. NULL is nobody heard of. */
 bool members_asks_leave(const struct rp_members *members, const struct rp_contact *contact);

@@ -13,13 +13,12 @@ struct tally {
     unsigned voters, reachable_voters;
     unsigned staying_voters; /* reachable, and not about to stop */
     unsigned due_voters;     /* about to stop, or gone, and due back */
-    unsigned spare_parts;    /* reachable standbys that the node table knows, and that may vote */
+    unsigned spare_parts;    /* reachable standbys that the node table knows */
     unsigned wanted_voters;
 };
 
 struct description {
     bool is_known;
-    enum rp_vote vote;
     unsigned role_order; /* writers, compactors, readers, others */
     uint64_t born_index;
 };
@@ -57,7 +56,6 @@ static struct description description_of(const struct rp_members *members, uint6
     struct description description = {0};
     description.is_known = members_describe(members, raft_id, &member, &description.born_index);
     description.role_order = role_order_of(member.role);
-    description.vote = member.vote;
     return description;
 }
 
@@ -75,14 +73,11 @@ static bool comes_before(const struct description *left, uint64_t left_id,
 
 static struct tally count(const struct rp_members *members)
 {
-    struct tally tally = {0};
-    unsigned always = 0;
+    struct tally tally = {.wanted_voters = members->voter_max};
     const struct raft_configuration *configuration = &members->raft->configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
         bool reachable = members_is_reachable(members, server->id);
-        struct description description = description_of(members, server->id);
-        always += reachable && description.vote == RP_VOTE_ALWAYS;
         if (server->role == RAFT_VOTER) {
             tally.voters += 1;
             tally.reachable_voters += reachable;
@@ -90,10 +85,9 @@ static struct tally count(const struct rp_members *members)
             tally.staying_voters += stays;
             tally.due_voters += !stays && members_is_due_back(members, server->id);
         } else if (server->role == RAFT_STANDBY && reachable) {
-            tally.spare_parts += description.is_known && description.vote != RP_VOTE_NEVER;
+            tally.spare_parts += description_of(members, server->id).is_known;
         }
     }
-    tally.wanted_voters = always > members->voter_max ? always : members->voter_max;
     return tally;
 }
 
@@ -212,7 +206,7 @@ static uint64_t first_standby(const struct rp_members *members, bool is_to_be_se
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
         struct description description = description_of(members, server->id);
-        if (description.is_known && description.vote != RP_VOTE_NEVER && is_fit(members, server) &&
+        if (description.is_known && is_fit(members, server) &&
             (!is_to_be_settled || is_settled(members, server->id)) &&
             (first_id == 0 || comes_before(&description, server->id, first_out, first_id))) {
             *first_out = description;

@@ -135,6 +135,12 @@ bool rp_catchup_next(struct rp_catchup *catchup, struct rp_catchup_action *actio
 
 /* ---- Release differences ---------------------------------------------------------------------- */
 
+/* behaviour.md 10.1: a node that polls has often replayed a short log by the time it sees the leader. */
+static bool is_notified_of_leader(const struct rp_catchup *catchup)
+{
+    return catchup->traits->leader_wait == RP_LEADER_NOTIFIED;
+}
+
 /* behaviour.md 10.1: the leader-only barrier fails at once on a follower. */
 static bool can_ask_barrier(const struct rp_catchup *catchup, const struct rp_catchup_facts *facts)
 {
@@ -396,7 +402,7 @@ static void on_start(struct rp_catchup *catchup, const struct rp_catchup_event *
     }
     catchup->state = WALK_LEADER;
     catchup->leader_deadline_ns = rp_time_add(event->now_ns, RP_WALK_LEADER_WAIT_NS);
-    if (event->facts.has_leader) {
+    if (event->facts.has_leader && is_notified_of_leader(catchup)) {
         leave_leader_wait(catchup, event);
     } else {
         catchup->walk_deadline_ns = rp_time_add(event->now_ns, RP_WALK_LEADER_POLL_NS);
@@ -451,7 +457,7 @@ void rp_catchup_step(struct rp_catchup *catchup, const struct rp_catchup_event *
         }
         break;
     case RP_CATCHUP_EV_CHANGED:
-        if (catchup->state == WALK_LEADER) {
+        if (catchup->state == WALK_LEADER && is_notified_of_leader(catchup)) {
             look_for_leader(catchup, event);
         }
         check_applied(catchup, event);

@@ -416,7 +416,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .force = {spec->forced_generation, spec->traits},
         .log = spec->log,
     };
-    rp_bridge_params_configure(&params, spec->config);
+    rp_bridge_params_configure(&params, spec->config, spec->traits);
     consensus->disk.io.send = io_send;
     consensus->disk.io.start = io_start;
     consensus->close_disk = consensus->disk.io.close;

@@ -490,6 +490,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .effect = check_message_effect,
     .proposes = check_role_proposes,
     .allocated = allocated,
+    .votes_forgotten = check_log_restored,
     .voted = check_log_voted,
     .command = command,
     .consensus = check_consensus_given,

@@ -41,7 +41,8 @@ static void check_stop_time(struct check_pod *pod, const char *what)
     if (pod->life.is_stop_asked) {
         check_reached(pod, SIM_PROP_STOPS_IN_TIME);
     }
-    if (pod->life.is_stop_asked && took_ns > RP_STOP_TOTAL_NS + stop->handover_ns) {
+    rp_time_ns delay_ns = check_traits(pod)->stop_delay_s * RP_NS_PER_S;
+    if (pod->life.is_stop_asked && took_ns > delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, what, "the stop took %llu ms",
                       (unsigned long long)(took_ns / RP_NS_PER_MS));
     }

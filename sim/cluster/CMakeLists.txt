@@ -8,6 +8,7 @@ target_sources(replisim_sim PRIVATE
     pod_alias.c
     pod_datagram.c
     pod_life.c
+    pod_member.c
     pod_snapshot.c
     pod_still.c
     pod_twin.c

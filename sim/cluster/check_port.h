@@ -86,6 +86,8 @@ struct sim_check_port {
     /* The cluster goes on from this manifest, whatever was committed before (history.h). */
     void (*history_changed)(struct check_pod *pod, const struct rp_manifest *manifest);
     /* The identity on the pod's disk has voted, as it is kept there; vote 0: for nobody yet. */
+    /* The pod starts under its former raft id on another volume, which does not record that id's votes. */
+    void (*votes_forgotten)(struct check_pod *pod);
     void (*voted)(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote);
     /* The node is about to apply this command. */
     void (*command)(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command);

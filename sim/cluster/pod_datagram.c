@@ -108,7 +108,8 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
 {
     struct sim_pod *pod = context;
     const struct message_block *holder = holder_of(chunk);
-    if (pod->raft == NULL || holder == NULL || pod->is_deaf) {
+    if (pod->raft == NULL || holder == NULL || pod->is_deaf ||
+        !sim_pod_accepts_connection(pod, holder->message, arrival->from)) {
         return;
     }
     struct sim_raft_arrival told = {holder->is_authentic, arrival->is_resent, arrival->session};

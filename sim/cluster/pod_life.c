@@ -489,6 +489,7 @@ static void boot(void *context, uint64_t argument)
     pod->is_deaf = false;
     pod->state = SIM_POD_BOOTING;
     pod->observer = (struct rp_observer){pod, observe};
+    sim_pod_prepare_member(pod);
     char note[160] = "";
     int error = sim_pod_place_config(pod);
     pod->judgement = rp_config_judge(&pod->config, rp_release_traits(pod->release),
@@ -639,8 +640,9 @@ void sim_pod_kill(struct sim_pod *pod, bool is_host)
 
 /* ---- Freeze ---------------------------------------------------------------------------------------------- */
 
-/* By then its peers have given up connections to its port for consensus. */
-#define ABANDONED_NS (15 * RP_NS_PER_S)
+/* Arc recovers from a pause of 11 s, but not from one of 12 s: connections that its peers have given up then block its
+ * consensus port. */
+#define ABANDONED_NS (11500 * RP_NS_PER_MS)
 
 static void judge_port(struct sim_pod *pod)
 {

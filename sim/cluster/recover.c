@@ -124,7 +124,7 @@ static struct sim_recover_log judge_raft(const struct sim_world *world,
 {
     struct voters voters;
     const struct sim_pod *up[VOTERS_MAX];
-    size_t up_count = 0;
+    size_t up_count = 0, empty_count = 0;
     find_voters(world, &voters);
     struct sim_recover_log log = {.voter_count = voters.count};
     for (size_t row = 0; row < voters.count; row += 1) {
@@ -134,9 +134,15 @@ static struct sim_recover_log judge_raft(const struct sim_world *world,
             log.lost_count += 1;
         } else if (is_up(pod) && !is_absent) {
             up[up_count++] = pod;
+            empty_count += sim_raft_folder_last_index(pod->folder) == 0;
         } else {
             log.down_count += 1;
         }
+    }
+    if (empty_count == up_count) { /* a voter without a log can vote, but cannot lead */
+        log.lost_count += log.down_count == 0 ? up_count : 0;
+        log.down_count += log.down_count == 0 ? 0 : up_count;
+        up_count = 0;
     }
     log.up_count = largest_group(up, up_count, sim_world_agree_on_secrets).count;
     log.apart_count = up_count - log.up_count;

@@ -61,7 +61,8 @@ struct sim_cluster_spec {
     enum sim_consensus_kind consensus;
     struct sim_range consensus_delay_ns; /* ideal only */
     uint32_t voter_max;
-    uint64_t file_count; /* that it begins with (sim/workload/fill.h) */
+    bool is_voter_max_set; /* by the scenario */
+    uint64_t file_count;   /* that it begins with (sim/workload/fill.h) */
     struct sim_range file_bytes;
     struct rp_config config;
     enum rp_release release;

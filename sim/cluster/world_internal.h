@@ -58,6 +58,13 @@ char *sim_world_seed_addresses(const struct sim_world *world);
 /* Returns the value of `raft_bootstrap` for a start of the pod at this moment. */
 bool sim_pod_bootstraps(struct sim_pod *pod);
 
+/* pod_member.c */
+/* Called at each start, before the ports are made. */
+void sim_pod_prepare_member(struct sim_pod *pod);
+/* Returns false if the message needs a new connection whose handshake exceeds the release's limit. */
+bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_message *message,
+                                sim_site from);
+
 /* pod.c */
 RP_MUST_USE int sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */

@@ -44,6 +44,13 @@ struct sim_pod_keeper {
     void (*changed)(void *context);
 };
 
+/* An inbound consensus connection, by the session of its sender. Senders share slots by site. */
+struct sim_raft_connection {
+    uint64_t session;
+    rp_time_ns used_ns;
+};
+#define SIM_RAFT_CONNECTION_MAX 16
+
 struct sim_pod {
     struct sim_world *world;
     struct check_pod *checked; /* the checkers' record of it; borrowed */
@@ -77,6 +84,7 @@ struct sim_pod {
     struct sim_raft_folder *folder; /* on it */
     uint64_t folder_count;
     uint64_t ideal_raft_id;
+    uint64_t member_id;                    /* its raft id at the last start; 0: it never started */
     struct sim_volume_snapshot *snapshots; /* owned; newest first */
     bool is_restored;                      /* from one of them, and has met no leader since */
     uint32_t forced_generation;            /* of its next life; 0: it starts as ever */
@@ -100,6 +108,8 @@ struct sim_pod {
     sim_event grace_event, boot_event, thaw_event, chosen_event, crash_event;
     rp_time_ns grace_ns; /* of the stop under way */
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
+    struct sim_rng handshake_random;
+    struct sim_raft_connection connections[SIM_RAFT_CONNECTION_MAX];
     struct sim_hasher hasher;
     struct rp_ports ports;
     struct rp_observer observer;

@@ -697,7 +697,7 @@ static int create_bridge(struct sim_consensus_raft *member,
         .force = {params->forced_generation, params->traits},
         .log = params->log,
     };
-    rp_bridge_params_configure(&bridge, params->config);
+    rp_bridge_params_configure(&bridge, params->config, params->traits);
     int error = rp_bridge_new(&bridge, &member->bridge);
     if (error == 0) {
         /* With a tracer the library formats lines about each step, whether anybody reads them or not. */

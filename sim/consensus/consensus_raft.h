@@ -51,6 +51,10 @@ RP_MUST_USE int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool 
 RP_MUST_USE int sim_raft_folder_replay(const struct sim_raft_folder *folder,
                                        struct rp_manifest *manifest);
 uint64_t sim_raft_folder_raft_id(const struct sim_raft_folder *folder);
+/* No member may be running on the folder. */
+void sim_raft_folder_set_raft_id(struct sim_raft_folder *folder, uint64_t raft_id);
+/* Identifies the folder and its copies, whatever their raft id is. */
+uint64_t sim_raft_folder_serial(const struct sim_raft_folder *folder);
 bool sim_raft_folder_is_empty(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_term(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_first_index(const struct sim_raft_folder *folder);

@@ -31,6 +31,7 @@ struct raft_stored_snapshot {
 struct sim_raft_folder {
     const struct rp_alloc *alloc;
     uint64_t raft_id;
+    uint64_t serial; /* the raft id that it was made with */
     uint64_t term, vote;
     uint64_t first_index; /* of entries[0], which may not be there yet */
     struct raft_shared_entry *entries;

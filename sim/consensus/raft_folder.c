@@ -13,6 +13,7 @@ int sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id,
     }
     folder->alloc = alloc;
     folder->raft_id = raft_id;
+    folder->serial = raft_id;
     folder->first_index = 1;
     *folder_out = folder;
     return 0;
@@ -60,6 +61,17 @@ void sim_raft_folder_free(struct sim_raft_folder *folder)
 uint64_t sim_raft_folder_raft_id(const struct sim_raft_folder *folder)
 {
     return folder->raft_id;
+}
+
+void sim_raft_folder_set_raft_id(struct sim_raft_folder *folder, uint64_t raft_id)
+{
+    RP_ASSERT(raft_id != 0);
+    folder->raft_id = raft_id;
+}
+
+uint64_t sim_raft_folder_serial(const struct sim_raft_folder *folder)
+{
+    return folder->serial;
 }
 
 bool sim_raft_folder_is_empty(const struct sim_raft_folder *folder)
@@ -328,6 +340,7 @@ int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
         sim_raft_folder_free(copy);
         return RP_ERR_NOMEM;
     }
+    copy->serial = folder->serial;
     copy->term = folder->term;
     copy->vote = folder->vote;
     copy->first_index = folder->first_index;

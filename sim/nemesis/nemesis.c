@@ -70,7 +70,7 @@ static void last(struct sim_nemesis *nemesis, const struct sim_decision *decisio
     const struct sim_pod *pod = decision->node_count > 0
                                     ? sim_world_once_named(world, rp_view_text(decision->nodes[0]))
                                     : NULL;
-    trouble->volume = pod != NULL ? sim_raft_folder_raft_id(pod->folder) : 0;
+    trouble->volume = pod != NULL ? sim_raft_folder_serial(pod->folder) : 0;
     struct nemesis_trouble **link = &nemesis->troubles;
     while (*link != NULL) {
         link = &(*link)->next;

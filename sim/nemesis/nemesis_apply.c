@@ -440,7 +440,7 @@ bool nemesis_apply(struct sim_world *world, const struct sim_decision *decision)
 static struct sim_pod *pod_with(struct sim_world *world, uint64_t volume)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        if (sim_raft_folder_raft_id(world->pods[index]->folder) == volume) {
+        if (sim_raft_folder_serial(world->pods[index]->folder) == volume) {
             return world->pods[index];
         }
     }

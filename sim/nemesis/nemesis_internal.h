@@ -14,7 +14,7 @@
 struct nemesis_trouble {
     struct sim_nemesis *nemesis;
     struct sim_decision decision; /* owned */
-    uint64_t volume;              /* of its first node when it began: the raft id on it */
+    uint64_t volume;              /* of its first node when it began: sim_raft_folder_serial */
     sim_event heal_event;
     struct nemesis_trouble *next;
 };

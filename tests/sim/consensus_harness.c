@@ -306,6 +306,7 @@ void node_start(struct node *node)
         .folder = node->folder,
         .volume = node->volume,
         .config = &cluster->config,
+        .traits = rp_release_traits(RP_RELEASE_CURRENT),
         .raft_address = rp_view_text(node->address),
         .cluster_name = rp_view_text("test"),
         .secrets = {7, 0},

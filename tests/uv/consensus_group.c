@@ -218,6 +218,7 @@ bool peer_start(struct peer *peer)
     const struct rp_consensus_events events = {
         peer, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL};
     const struct real_consensus_spec spec = {.config = &peer->config,
+                                             .traits = rp_release_traits(RP_RELEASE_CURRENT),
                                              .tls = group->tls,
                                              .log = {group, on_log},
                                              .failed = on_failed,
