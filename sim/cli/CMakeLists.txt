@@ -46,6 +46,7 @@ add_executable(replisim
     describe_docs.c
     first_difference.c
     import/cmd_import_k8s.c
+    import/directory.c
     interrupt.c
     main.c
     matrix_release.c
