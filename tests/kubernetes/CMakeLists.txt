@@ -7,6 +7,10 @@ foreach(part IN LISTS parts)
     set_tests_properties(kubernetes.${name} PROPERTIES LABELS sim TIMEOUT 120)
 endforeach()
 
+add_test(NAME kubernetes.service
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/service.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(kubernetes.service PROPERTIES LABELS sim TIMEOUT 120)
+
 function(random_test name seeds label)
     add_test(NAME ${name} COMMAND replisim sweep ${CMAKE_CURRENT_SOURCE_DIR}/random.lua --seeds ${seeds} --quiet)
     set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 600)
