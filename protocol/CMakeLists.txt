@@ -1,6 +1,6 @@
 replisim_room(replisim_protocol
     DEPENDS PkgConfig::LIBCRYPTO
-    SOURCES config.c config_arc.c config_file.c observe.c release.c role.c)
+    SOURCES config.c config_arc.c config_file.c observe.c release.c release_version.c role.c)
 
 replisim_room(replisim_raft
     DEPENDS replisim_protocol PkgConfig::RAFT

@@ -1,0 +1,17 @@
+/* Maps Arc's version numbers to the releases that replisim simulates. */
+#ifndef REPLISIM_PROTOCOL_RELEASE_VERSION_H
+#define REPLISIM_PROTOCOL_RELEASE_VERSION_H
+
+#include "protocol/release.h"
+
+#define RP_RELEASE_NOTE_BYTES 160
+/* Everything that rp_release_resolve accepts, for messages. */
+#define RP_RELEASE_FORMS RP_RELEASE_NAMES ", or a version of Arc such as 26.09.4"
+
+/* Accepts a release name, or a version such as "26.09.4", "v26.06.3-fips" or "26.09" (that month's last patch).
+ * On success `note_out` is empty, or warns that the release only approximates the version. On failure it says why the
+ * version cannot be simulated, or is empty if the text is neither a name nor a version. */
+bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
+                        char note_out[RP_RELEASE_NOTE_BYTES]);
+
+#endif
