@@ -51,6 +51,8 @@ struct sim_node_spec {
     uint64_t capacity_bytes;
 };
 
+#define SIM_CONFIG_KEYS_MAX 128
+
 struct sim_cluster_spec {
     char *name;
     char *leader; /* node id, or NULL: writer-1 */
@@ -65,6 +67,7 @@ struct sim_cluster_spec {
     uint64_t file_count;   /* that it begins with (sim/workload/fill.h) */
     struct sim_range file_bytes;
     struct rp_config config;
+    bool is_env_key[SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
     enum rp_release release;
     struct sim_node_spec *exceptions;
     size_t exception_count;

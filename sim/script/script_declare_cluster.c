@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/panic.h"
 #include "sim/script/node_names.h"
 #include "sim/script/script_declare.h"
 #include "sim/script/script_story.h"
@@ -300,13 +301,48 @@ static void declare_files(lua_State *lua, const struct declaring *declaring)
     lua_settop(lua, files - 1);
 }
 
+static void mark_env_key(struct sim_cluster_spec *cluster, const char *name)
+{
+    const size_t prefix_length = strncmp(name, "cluster.", 8) == 0 ? 8 : 0;
+    const struct rp_config_key *key = rp_config_key_find(rp_view_text(name + prefix_length));
+    RP_ASSERT(rp_config_key_count() <= SIM_CONFIG_KEYS_MAX);
+    for (size_t index = 0; index < rp_config_key_count(); index += 1) {
+        cluster->is_env_key[index] |= rp_config_key_at(index) == key;
+    }
+}
+
+/* `env` overrides `config`, and the command line overrides both. The command line skips the keys of a file that `env`
+ * sets, as Arc does. */
+static void declare_config(lua_State *lua, const struct declaring *declaring, bool is_further)
+{
+    static const char *const tables[][2] = {{"config", "cluster.config"}, {"env", "cluster.env"}};
+    lua_newtable(lua);
+    const int both = lua_gettop(lua);
+    for (size_t row = 0; row < 2; row += 1) {
+        if (get_table(lua, declaring, tables[row][0])) {
+            const int table = lua_gettop(lua);
+            script_take_config(lua, table, tables[row][1], &declaring->cluster->config);
+            for (lua_pushnil(lua); lua_next(lua, table) != 0;) {
+                if (row == 1) {
+                    mark_env_key(declaring->cluster, lua_tostring(lua, -2));
+                }
+                lua_setfield(lua, both, lua_tostring(lua, -2));
+            }
+        }
+        lua_settop(lua, both);
+    }
+    script_take_command_config(lua, &declaring->cluster->config);
+    if (!is_further) {
+        script_note_config(lua, both);
+    }
+}
+
 static void declare_release(lua_State *lua, int table, struct sim_cluster_spec *cluster)
 {
-    if (script_get(lua, table, "release")) {
-        cluster->release = script_take_release(lua, -1, "cluster.release");
-    }
     if (lua_getfield(lua, LUA_REGISTRYINDEX, "script.release") != LUA_TNIL) {
         cluster->release = script_take_release(lua, -1, "--set release");
+    } else if (script_get(lua, table, "release")) {
+        cluster->release = script_take_release(lua, -1, "cluster.release");
     }
 }
 
@@ -328,11 +364,11 @@ static void check_cluster_keys(lua_State *lua, int table, bool is_further)
     static const char *const keys[] = {
         "name",    "writers",  "readers",    "compactors", "consensus", "voters",  "config",
         "release", "releases", "configs",    "zones",      "tls",       "license", "leader",
-        "files",   "restart",  "capacities", "seeds",      "bootstrap", NULL};
+        "files",   "restart",  "capacities", "seeds",      "bootstrap", "env",     NULL};
     static const char *const further_keys[] = {
         "name",         "writers",    "readers", "compactors", "consensus", "voters",  "config",
         "release",      "releases",   "configs", "zones",      "tls",       "license", "leader",
-        "share_secret", "capacities", "seeds",   "bootstrap",  NULL};
+        "share_secret", "capacities", "seeds",   "bootstrap",  "env",       NULL};
     script_check_keys(lua, table, is_further ? "c:cluster" : "cluster",
                       is_further ? further_keys : keys);
 }
@@ -351,14 +387,7 @@ void script_declare_cluster(lua_State *lua, int table, int params, bool is_furth
     declare_node_list(lua, &declaring, "bootstrap", &cluster->bootstrap);
     declare_restart(lua, table);
     declare_consensus(lua, &declaring);
-    bool has_config = get_table(lua, &declaring, "config");
-    if (has_config) {
-        script_take_config(lua, -1, "cluster.config", &cluster->config);
-    }
-    script_take_command_config(lua, &cluster->config);
-    if (!is_further) {
-        script_note_config(lua, has_config ? lua_gettop(lua) : 0);
-    }
+    declare_config(lua, &declaring, is_further);
     declare_release(lua, table, cluster);
     if (script_get(lua, table, "tls")) {
         cluster->is_tls = script_take_bool(lua, -1, "cluster.tls");

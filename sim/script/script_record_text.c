@@ -312,11 +312,13 @@ bool record_put_cluster(lua_State *lua, int index, int params, struct sim_world 
     (void)lua_getfield(lua, LUA_REGISTRYINDEX, "script.release");
     lua_setfield(lua, base + 1, "release");
     if (script_push_command_config(lua)) {
-        if (lua_getfield(lua, index, "config") == LUA_TFUNCTION) {
+        const char *last = lua_getfield(lua, index, "env") == LUA_TNIL ? "config" : "env";
+        lua_pop(lua, 1);
+        if (lua_getfield(lua, index, last) == LUA_TFUNCTION) {
             push_called(lua, base + 3, params);
         }
         push_joined(lua, lua_gettop(lua), base + 2);
-        lua_setfield(lua, base + 1, "config");
+        lua_setfield(lua, base + 1, last);
     }
     push_joined(lua, index, base + 1);
     bool is_put = record_put_value(lua, -1, params, world, text);
