@@ -2,6 +2,8 @@ replisim_room(replisim_import
     DEPENDS replisim_sim
     PRIVATE PkgConfig::JANSSON PkgConfig::YAML
     SOURCES
+        container.c
+        image.c
         incident.c
         incident_cast.c
         incident_members.c
@@ -19,11 +21,15 @@ replisim_room(replisim_import
         lua_text.c
         manifest.c
         manifest_fields.c
-        manifest_left_out.c
+        manifest_ignored.c
         manifest_pod.c
         manifest_related.c
         manifest_roles.c
         manifest_volume.c
         manifest_write.c
+        probe.c
+        setup.c
+        setup_checks.c
+        setup_write.c
         value.c
         workload.c)

@@ -25,11 +25,14 @@ struct import_options {
     size_t role_count;
     const char *namespace_name;
     const char *container;
+    const char *release; /* as rp_release_resolve accepts it; overrides the images */
+    bool is_verbose;     /* also list the ignored fields that cannot change the verdict */
     /* Of incidents only: */
     const char *const *replicas; /* N or PATTERN=N, as import_is_replicas_rule takes them */
     size_t replicas_count;
     enum import_volume volume;
     int64_t since_unix_s, until_unix_s;
+    int64_t now_unix_s; /* when a table of events was printed */
 };
 
 struct import_result {

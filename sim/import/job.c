@@ -7,9 +7,10 @@
 #include "sim/engine/alloc.h"
 #include "sim/engine/printable.h"
 
-#define NAME_BYTES_MAX   253
-#define TABLE_PAIR_BYTES 64 /* with its slots, and room to grow */
-#define NOTE_COLUMNS     110
+#define NAME_BYTES_MAX     253
+#define TABLE_PAIR_BYTES   64 /* with its slots, and room to grow */
+#define NOTE_COLUMNS       110
+#define SUBJECTS_SHOWN_MAX 4
 
 void import_job_begin(struct import_job *job, const struct import_options *options,
                       struct import_result *result)
@@ -18,6 +19,9 @@ void import_job_begin(struct import_job *job, const struct import_options *optio
     *job = (struct import_job){.options = options, .result = result};
     rp_arena_init(&job->arena, sim_libc_alloc());
     rp_table_init(&job->names, sim_libc_alloc());
+    rp_table_init(&job->notes_by_text, sim_libc_alloc());
+    job->sources = json_object();
+    RP_ASSERT(job->sources != NULL);
     job->scenario = open_memstream(&result->scenario, &job->scenario_bytes);
     job->summary = open_memstream(&result->summary, &job->summary_bytes);
     RP_ASSERT(job->scenario != NULL);
@@ -29,6 +33,8 @@ bool import_job_end(struct import_job *job)
     RP_ASSERT(fclose(job->scenario) == 0);
     RP_ASSERT(fclose(job->summary) == 0);
     rp_table_clear(&job->names);
+    rp_table_clear(&job->notes_by_text);
+    json_decref(job->sources);
     rp_arena_clear(&job->arena);
     if (import_has_failed(job)) {
         import_result_clear(job->result);
@@ -179,12 +185,49 @@ void import_print(FILE *stream, const char *format, ...)
     va_end(arguments);
 }
 
+struct note {
+    struct import_list subjects;
+    const char *text;
+};
+
+static struct note *add_note(struct import_job *job, enum import_section section, const char *text,
+                             bool is_unique)
+{
+    const char *key = import_format(job, "%d %s", (int)section, text);
+    struct note *note = is_unique ? rp_table_get(&job->notes_by_text, rp_view_text(key)) : NULL;
+    if (note == NULL) {
+        note = import_allocate(job, sizeof *note);
+        note->text = strchr(key, ' ') + 1;
+        import_append(job, &job->notes[section], note);
+        import_put(&job->notes_by_text, rp_view_text(key), note);
+    }
+    return note;
+}
+
 void import_note(struct import_job *job, enum import_section section, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
-    import_append(job, &job->notes[section], format_list(job, format, arguments));
+    (void)add_note(job, section, format_list(job, format, arguments), section <= IMPORT_WARNING);
     va_end(arguments);
+}
+
+void import_note_about(struct import_job *job, enum import_section section, const char *subject,
+                       const char *text)
+{
+    struct import_list *subjects = &add_note(job, section, text, true)->subjects;
+    if (subjects->count == 0 || strcmp(subjects->items[subjects->count - 1], subject) != 0) {
+        import_append_text(job, subjects, subject);
+    }
+}
+
+const char *import_note_text(struct import_job *job, enum import_section section, size_t index)
+{
+    const struct note *note = job->notes[section].items[index];
+    return note->subjects.count == 0
+               ? note->text
+               : import_format(job, "%s: %s", import_join(job, &note->subjects, SUBJECTS_SHOWN_MAX),
+                               note->text);
 }
 
 /* Up to the last blank that lets the line fit, or else the first one. */
@@ -211,21 +254,32 @@ static void write_note(FILE *stream, const char *margin, const char *note)
     }
 }
 
-void import_write_notes(const struct import_job *job, FILE *stream)
+void import_write_notes(struct import_job *job, FILE *stream)
 {
-    const char *margin = stream == job->scenario ? "-- " : "";
     static const char *const titles[IMPORT_SECTION_COUNT] = {
+        [IMPORT_FIRST_WARNING] = "Warnings",
+        [IMPORT_WARNING] = "Warnings",
+        [IMPORT_SIMULATED] = "Simulated",
         [IMPORT_ASSUMED] = "Assumed",
-        [IMPORT_LEFT_OUT] = "Left out",
+        [IMPORT_LEFT_OUT] = "Ignored",
         [IMPORT_UNKNOWN] = "Events that replisim does not know, and does not replay",
+        [IMPORT_DETAIL] = "Ignored, without effect on the verdict",
     };
-    for (size_t section = 0; section < IMPORT_SECTION_COUNT; section += 1) {
-        const struct import_list *notes = &job->notes[section];
-        if (notes->count > 0) {
-            import_print(stream, "%.2s\n%s%s:\n", margin, margin, titles[section]);
+    const bool is_comment = stream == job->scenario;
+    const char *margin = is_comment ? "-- " : "", *title = "";
+    const enum import_section end = job->options->is_verbose ? IMPORT_SECTION_COUNT : IMPORT_DETAIL;
+    for (enum import_section section = is_comment ? IMPORT_SIMULATED : IMPORT_FIRST_WARNING;
+         section < end; section += 1) {
+        const size_t count = job->notes[section].count;
+        if (count > 0 && strcmp(title, titles[section]) != 0) {
+            title = titles[section];
+            import_print(stream, "%.2s\n%s%s:\n", margin, margin, title);
         }
-        for (size_t index = 0; index < notes->count; index += 1) {
-            write_note(stream, margin, notes->items[index]);
+        for (size_t index = 0; index < count; index += 1) {
+            write_note(stream, margin, import_note_text(job, section, index));
         }
+    }
+    if (!is_comment && !job->options->is_verbose && job->notes[IMPORT_DETAIL].count > 0) {
+        import_print(stream, "\n--verbose also lists what has no effect on the verdict.\n");
     }
 }

@@ -2,6 +2,8 @@
 #ifndef REPLISIM_SIM_IMPORT_JOB_H
 #define REPLISIM_SIM_IMPORT_JOB_H
 
+#include <jansson.h>
+
 #include "protocol/base/buffer.h"
 #include "protocol/base/table.h"
 #include "sim/import/import.h"
@@ -11,7 +13,17 @@
 #define IMPORT_KEPT_MIB_MAX 128
 #define IMPORT_NODES_MAX    1000
 
-enum import_section { IMPORT_ASSUMED, IMPORT_LEFT_OUT, IMPORT_UNKNOWN, IMPORT_SECTION_COUNT };
+/* The sections of the summary, in order. Warnings are whole sentences, and also appear in every verdict. */
+enum import_section {
+    IMPORT_FIRST_WARNING, /* opens the verdict, because the deployment would not work as it is simulated */
+    IMPORT_WARNING,
+    IMPORT_SIMULATED,
+    IMPORT_ASSUMED,
+    IMPORT_LEFT_OUT,
+    IMPORT_UNKNOWN,
+    IMPORT_DETAIL, /* ignored, and without effect on the verdict; shown only with --verbose */
+    IMPORT_SECTION_COUNT
+};
 
 /* Pointers in the memory of a job. Zeroed: empty. */
 struct import_list {
@@ -30,8 +42,10 @@ struct import_job {
     struct rp_arena arena;
     size_t kept_bytes;
     struct rp_table names;
-    struct import_list notes[IMPORT_SECTION_COUNT]; /* of texts */
-    FILE *scenario, *summary;                       /* owned; they write into the result */
+    struct import_list notes[IMPORT_SECTION_COUNT];
+    struct rp_table notes_by_text;
+    json_t *sources;          /* owned; ConfigMaps and Secrets, see container.c */
+    FILE *scenario, *summary; /* owned; they write into the result */
     size_t scenario_bytes, summary_bytes;
 };
 
@@ -64,8 +78,12 @@ void import_put(struct rp_table *table, struct rp_view key, void *value);
 /* A line of a section. Texts from outside have passed import_name. */
 void import_note(struct import_job *job, enum import_section section, const char *format, ...)
     IMPORT_PRINTF(3);
-/* All sections, into the summary, or as a comment into the scenario. */
-void import_write_notes(const struct import_job *job, FILE *stream);
+/* Adds "SUBJECT: TEXT". Subjects with the same text share one line. */
+void import_note_about(struct import_job *job, enum import_section section, const char *subject,
+                       const char *text);
+const char *import_note_text(struct import_job *job, enum import_section section, size_t index);
+/* Writes all sections into the summary, or all but the warnings as a comment into the scenario. */
+void import_write_notes(struct import_job *job, FILE *stream);
 void import_print(FILE *stream, const char *format, ...) IMPORT_PRINTF(2);
 
 static inline const char *import_plural(size_t count)

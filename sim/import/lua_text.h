@@ -8,16 +8,24 @@
 const char *import_lua_string(struct import_job *job, const char *text);
 /* 1h2m3.5s, without quotation marks. */
 const char *import_lua_duration(struct import_job *job, int64_t duration_ms);
+/* Adds "key = value", unless the value is NULL. */
+void import_lua_put(struct import_job *job, struct import_list *pairs, const char *key,
+                    const char *lua);
+/* These return "{ a = 1, b = 2 }" and "{ "a", "b" }", or NULL for an empty list. */
+const char *import_lua_table(struct import_job *job, const struct import_list *pairs);
+const char *import_lua_strings(struct import_job *job, const struct import_list *texts);
 
 struct import_declaration {
     const char *subject, *sort; /* they make its name */
     const char *about;
     size_t node_counts[IMPORT_ROLE_COUNT];
-    const char *cluster_more; /* further keys of `cluster`, each behind a comma */
-    const char *params_more;  /* likewise */
-    int64_t span_s;           /* about how long the story takes */
+    struct import_list cluster_keys; /* further keys of `cluster`, each "key = value" */
+    struct import_list configs;      /* assignments to the local table `configs` */
+    const char *params_more;         /* further parameters, each after a comma */
+    const char *cluster_more;
+    int64_t span_s; /* about how long the story takes */
 };
-/* From `return {` to the beginning of the story, with its load. */
+/* Writes everything from `return {` to the warnings and the load at the beginning of `run`. */
 void import_lua_begin(struct import_job *job, const struct import_declaration *declaration);
 void import_lua_end(struct import_job *job);
 

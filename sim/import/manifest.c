@@ -38,7 +38,7 @@ static bool take_document(void *context, const struct import_item *item)
     };
     rp_table_init(&document->marks, sim_libc_alloc());
     import_append(job, &manifests->documents, document);
-    if (is_imported(document->kind)) {
+    if (!import_keep_source(job, item) && is_imported(document->kind)) {
         document->item.value = json_incref(item->value);
         document->item.lines = json_incref(item->lines);
         job->kept_bytes += item->memory_bytes;
@@ -94,6 +94,7 @@ static void add_controller(struct manifests *manifests, struct manifest_document
         .has_selected_label =
             import_has_selected_label(job, import_get(value, "metadata.labels")) ||
             import_has_selected_label(job, import_get(controller->pod, "metadata.labels")),
+        .has_node_image = import_has_node_image(controller->pod),
     };
     import_append(job, &manifests->controllers, controller);
 }
@@ -135,11 +136,11 @@ static const char *import_rolling_update(const struct manifest_field *field, boo
         manifest_refuse(unavailable, is_of_set ? "cannot be 0" : "cannot be 0 when maxSurge is 0");
     }
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(job, &pairs, "maxSurge", surge);
-    manifest_put(job, &pairs, "maxUnavailable", manifest_lua_amount(unavailable));
-    manifest_put(job, &pairs, "partition",
-                 is_of_set ? manifest_lua_number(manifest_at(field, "partition")) : NULL);
-    return manifest_lua_table(job, &pairs);
+    import_lua_put(job, &pairs, "maxSurge", surge);
+    import_lua_put(job, &pairs, "maxUnavailable", manifest_lua_amount(unavailable));
+    import_lua_put(job, &pairs, "partition",
+                   is_of_set ? manifest_lua_number(manifest_at(field, "partition")) : NULL);
+    return pairs.count == 0 && field->value != NULL ? "{}" : import_lua_table(job, &pairs);
 }
 
 static void import_strategy(struct manifest_controller *controller,
@@ -153,13 +154,21 @@ static void import_strategy(struct manifest_controller *controller,
                                          is_of_set ? "OnDelete" : "Recreate");
     bool is_rolling = type == NULL || strcmp(type, "\"RollingUpdate\"") == 0;
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(job, &pairs, "type", type);
+    import_lua_put(job, &pairs, "type", type);
     if (is_rolling) {
-        manifest_put(job, &pairs, "rollingUpdate",
-                     import_rolling_update(manifest_at(strategy, "rollingUpdate"), is_of_set));
+        import_lua_put(job, &pairs, "rollingUpdate",
+                       import_rolling_update(manifest_at(strategy, "rollingUpdate"), is_of_set));
     }
     controller->is_on_delete = is_of_set && !is_rolling;
-    manifest_put(job, &controller->fields, strategy->key, manifest_lua_table(job, &pairs));
+    if (is_of_set && is_rolling) {
+        controller->is_held = manifest_number(manifest_at(strategy, "rollingUpdate.partition"),
+                                              0) >= controller->replicas;
+    } else if (!is_of_set) {
+        const struct manifest_field *paused = manifest_at(spec, "paused");
+        controller->is_held = json_is_true(paused->value) || controller->replicas == 0;
+        manifest_take(paused);
+    }
+    import_lua_put(job, &controller->fields, strategy->key, import_lua_table(job, &pairs));
 }
 
 static void import_own_fields(struct manifest_controller *controller,
@@ -170,19 +179,19 @@ static void import_own_fields(struct manifest_controller *controller,
     const struct manifest_field *min_ready = manifest_at(spec, "minReadySeconds");
     manifest_take(manifest_at(spec, "selector"));
     import_strategy(controller, spec);
-    manifest_put(job, fields, min_ready->key, manifest_lua_number(min_ready));
+    import_lua_put(job, fields, min_ready->key, manifest_lua_number(min_ready));
     controller->turn_s = START_S + manifest_number(min_ready, 0);
     if (controller->base.kind == IMPORT_DEPLOYMENT) {
         const struct manifest_field *deadline = manifest_at(spec, "progressDeadlineSeconds");
-        manifest_put(job, fields, deadline->key, manifest_lua_number(deadline));
+        import_lua_put(job, fields, deadline->key, manifest_lua_number(deadline));
         return;
     }
     const struct manifest_field *policy = manifest_at(spec, "podManagementPolicy");
     const struct manifest_field *scaled =
         manifest_at(spec, "persistentVolumeClaimRetentionPolicy.whenScaled");
-    manifest_put(job, fields, policy->key, manifest_lua_word(policy, "OrderedReady", "Parallel"));
-    manifest_put(job, &retention, scaled->key, manifest_lua_word(scaled, "Retain", "Delete"));
-    manifest_put(job, fields, scaled->parent->key, manifest_lua_table(job, &retention));
+    import_lua_put(job, fields, policy->key, manifest_lua_word(policy, "OrderedReady", "Parallel"));
+    import_lua_put(job, &retention, scaled->key, manifest_lua_word(scaled, "Retain", "Delete"));
+    import_lua_put(job, fields, scaled->parent->key, import_lua_table(job, &retention));
 }
 
 static void check_name(const struct manifests *manifests,
@@ -236,6 +245,9 @@ static void import_controller(struct manifests *manifests, struct manifest_contr
         refuse_containers(job, containers);
     }
     if (!import_has_failed(job)) {
+        controller->setup =
+            import_read_setup(job, &controller->base, controller->pod, controller->container,
+                              controller->document->item.place);
         import_own_fields(controller, spec);
         manifest_import_volume(manifests, controller);
         manifest_import_pod(manifests, controller);
@@ -248,17 +260,23 @@ static bool import_controllers(struct manifests *manifests)
 {
     const struct import_list all = manifests->controllers;
     int64_t pod_count = 0;
+    bool has_step = false;
     manifests->controllers = (struct import_list){NULL, 0, 0};
     for (size_t index = 0; index < all.count && !import_has_failed(manifests->job); index += 1) {
         struct manifest_controller *controller = all.items[index];
         if (controller->base.is_selected) {
             import_controller(manifests, controller, &pod_count);
             (void)import_check_memory(manifests->job, controller->document->item.place);
+            has_step = has_step || (controller->replicas > 0 && !controller->is_held);
         }
     }
     if (pod_count == 0) {
         return import_fail(manifests->job, (struct import_place){manifests->file_names, 0},
                            "has no pods: `replicas` is 0");
+    }
+    if (!has_step) {
+        return import_fail(manifests->job, (struct import_place){manifests->file_names, 0},
+                           "a rollout would replace no pod, because of `partition` or `paused`");
     }
     return !import_has_failed(manifests->job);
 }
@@ -272,7 +290,7 @@ bool import_manifests(const struct import_file *files, size_t file_count,
     rp_table_init(&manifests.by_name, sim_libc_alloc());
     if (read_files(&manifests, files, file_count) && find_controllers(&manifests) &&
         import_controllers(&manifests) && manifest_give_roles(&manifests)) {
-        manifest_tell_left_out(&manifests);
+        manifest_list_ignored(&manifests);
         manifest_write(&manifests);
     }
     clear_documents(&manifests);

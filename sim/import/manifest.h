@@ -3,8 +3,8 @@
 #ifndef REPLISIM_SIM_IMPORT_MANIFEST_H
 #define REPLISIM_SIM_IMPORT_MANIFEST_H
 
-#include "sim/import/items.h"
-#include "sim/import/workload.h"
+#include "sim/import/lua_text.h"
+#include "sim/import/setup.h"
 
 /* One object of Kubernetes. Texts have passed import_name. */
 struct manifest_document {
@@ -31,9 +31,10 @@ struct manifest_controller {
     int64_t replicas;
     int64_t turn_s; /* what one pod may take to go and come back, as far as its fields say */
     bool is_on_delete;
+    bool is_held;              /* `paused` or `partition` keeps a rollout from replacing any pod */
     struct import_list fields; /* of c:statefulset or c:deployment, each "key = value" in Lua */
-    const char *config;        /* a table in Lua; NULL: none */
-    enum import_role *roles;   /* by ordinal; then that of new pods */
+    struct import_setup *setup;
+    enum import_role *roles; /* by ordinal; then that of new pods */
 };
 
 struct manifests {
@@ -69,11 +70,6 @@ const char *manifest_lua_amount(const struct manifest_field *field); /* 2 or "25
 const char *manifest_lua_size(const struct manifest_field *field);
 const char *manifest_lua_word(const struct manifest_field *field, const char *first,
                               const char *second);
-/* Adds "key = value", unless the value is NULL. */
-void manifest_put(struct import_job *job, struct import_list *pairs, const char *key,
-                  const char *lua);
-/* "{ a = 1, b = 2 }"; NULL of no pairs. */
-const char *manifest_lua_table(struct import_job *job, const struct import_list *pairs);
 
 /* ---- The others ---- */
 
@@ -81,7 +77,7 @@ const char *manifest_lua_table(struct import_job *job, const struct import_list 
 void manifest_import_pod(const struct manifests *manifests, struct manifest_controller *controller);
 void manifest_import_volume(const struct manifests *manifests,
                             struct manifest_controller *controller);
-/* Its disruption budget and its headless Service. */
+/* Imports the disruption budgets and the Services that select its pods. */
 void manifest_import_related(const struct manifests *manifests,
                              struct manifest_controller *controller);
 /* Does a selector with matchLabels and matchExpressions select the controller's pods? */
@@ -91,7 +87,7 @@ bool manifest_is_near(const struct manifest_document *document, const char *kind
                       const struct manifest_controller *controller);
 /* False: the job has failed. */
 bool manifest_give_roles(struct manifests *manifests);
-void manifest_tell_left_out(const struct manifests *manifests);
+void manifest_list_ignored(const struct manifests *manifests);
 void manifest_write(const struct manifests *manifests);
 
 #endif

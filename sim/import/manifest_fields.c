@@ -1,10 +1,10 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "sim/import/lua_text.h"
 #include "sim/import/manifest.h"
 
-#define PODS_MAX 2000 /* as a scenario takes them */
+#define PODS_MAX          2000 /* the limit of scenarios */
+#define SURGE_PERCENT_MAX 999
 
 static struct import_job *job_of(const struct manifest_field *field)
 {
@@ -151,8 +151,12 @@ const char *manifest_lua_amount(const struct manifest_field *field)
     }
     size_t length = strspn(text, "0123456789");
     long percent = length == 0 || length > 3 ? -1 : strtol(text, NULL, 10);
-    if (percent < 0 || percent > 100 || strcmp(text + length, "%") != 0) {
-        manifest_refuse(field, "is neither a number nor a percentage from 0% to 100%");
+    const long percent_max = strcmp(field->key, "maxSurge") == 0 ? SURGE_PERCENT_MAX : 100;
+    if (percent < 0 || percent > percent_max || strcmp(text + length, "%") != 0) {
+        manifest_refuse(field,
+                        import_format(job_of(field),
+                                      "is neither a number nor a percentage from 0%% to %ld%%",
+                                      percent_max));
         return NULL;
     }
     manifest_take(field);
@@ -210,18 +214,4 @@ const char *manifest_lua_word(const struct manifest_field *field, const char *fi
     }
     manifest_take(field);
     return import_lua_string(job_of(field), word);
-}
-
-void manifest_put(struct import_job *job, struct import_list *pairs, const char *key,
-                  const char *lua)
-{
-    if (lua != NULL) {
-        import_append(job, pairs, import_format(job, "%s = %s", key, lua));
-    }
-}
-
-const char *manifest_lua_table(struct import_job *job, const struct import_list *pairs)
-{
-    return pairs->count == 0 ? NULL
-                             : import_format(job, "{ %s }", import_join(job, pairs, SIZE_MAX));
 }

@@ -1,12 +1,6 @@
-/* The pod template: probes, the time to stop, where pods may run, and the configuration in their environment. */
+/* Imports the pod template: probes, the time to stop, and where pods may run. */
 #include <inttypes.h>
-#include <stdlib.h>
 
-#include "protocol/base/panic.h"
-#include "protocol/base/quantity.h"
-#include "protocol/config_file.h"
-#include "sim/engine/alloc.h"
-#include "sim/import/lua_text.h"
 #include "sim/import/manifest.h"
 
 #define GRACE_S         30
@@ -22,12 +16,11 @@ struct importer {
 
 static void put(const struct importer *importer, const char *key, const char *lua)
 {
-    manifest_put(importer->job, &importer->controller->fields, key, lua);
+    import_lua_put(importer->job, &importer->controller->fields, key, lua);
 }
 
 /* ---- Probes ---------------------------------------------------------------------------------- */
 
-/* A node has two answers: that its process runs, and that it is ready. */
 static const char *probe_path(const struct importer *importer, const struct manifest_field *probe)
 {
     static const char *const handlers[] = {"httpGet", "exec", "tcpSocket", "grpc"};
@@ -40,20 +33,8 @@ static const char *probe_path(const struct importer *importer, const struct mani
         manifest_refuse(probe, "has none of httpGet, exec, tcpSocket and grpc");
         return "";
     }
-    manifest_take(handler); /* the node's own answer stands for all of it */
-    const char *path = json_string_value(manifest_at(handler, "path")->value);
-    path = path == NULL ? "" : path;
-    if (strcmp(path, "/readyz") == 0 || strcmp(path, "/healthz") == 0) {
-        return path;
-    }
-    bool is_of_readiness =
-        strcmp(probe->key, "readinessProbe") == 0 || strstr(path, "ready") != NULL;
-    bool needs_ready = is_of_readiness && strcmp(handler->key, "tcpSocket") != 0;
-    import_note(importer->job, IMPORT_ASSUMED, "%s: the %s (%s) asks %s",
-                importer->controller->base.name, probe->key, handler->key,
-                needs_ready ? "/readyz: whether the node has caught up"
-                            : "/healthz: whether the process answers");
-    return needs_ready ? "/readyz" : "/healthz";
+    manifest_take(handler);
+    return import_probe_path(importer->controller->setup, probe->key);
 }
 
 static void import_probe(const struct importer *importer, const char *key)
@@ -66,11 +47,11 @@ static void import_probe(const struct importer *importer, const char *key)
         return;
     }
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(job, &pairs, "path", import_lua_string(job, probe_path(importer, probe)));
+    import_lua_put(job, &pairs, "path", import_lua_string(job, probe_path(importer, probe)));
     for (size_t index = 0; index < IMPORT_ROWS(numbers); index += 1) {
         const struct manifest_field *field = manifest_at(probe, numbers[index]);
         if (manifest_number(field, 0) > 0) { /* 0 stands for the default */
-            manifest_put(job, &pairs, numbers[index], manifest_lua_number(field));
+            import_lua_put(job, &pairs, numbers[index], manifest_lua_number(field));
         }
     }
     const struct manifest_field *successes = manifest_at(probe, "successThreshold");
@@ -81,55 +62,23 @@ static void import_probe(const struct importer *importer, const char *key)
     int64_t succeeded_s = period_s * manifest_number(successes, 1);
     importer->controller->turn_s += manifest_number(manifest_at(probe, "initialDelaySeconds"), 0) +
                                     (succeeded_s < NO_END_S ? succeeded_s : NO_END_S);
-    put(importer, key, manifest_lua_table(job, &pairs));
+    put(importer, key, import_lua_table(job, &pairs));
 }
 
 /* ---- The end of a pod ------------------------------------------------------------------------ */
-
-/* "5" or "5s"; -1: it is neither. */
-static int64_t seconds_of(const char *text)
-{
-    size_t length = strspn(text, "0123456789");
-    const char *rest = text + length + (text[length] == 's');
-    return length == 0 || length > 6 || rest[strspn(rest, "; \n")] != '\0' ? -1
-                                                                           : strtol(text, NULL, 10);
-}
-
-static const char *word_at(struct import_job *job, const json_t *command, size_t index)
-{
-    const json_t *word = json_array_get(command, index);
-    if (json_is_integer(word)) {
-        return import_format(job, "%" JSON_INTEGER_FORMAT, json_integer_value(word));
-    }
-    return json_is_string(word) ? json_string_value(word) : "";
-}
-
-/* Of `sleep 5` and `sh -c "sleep 5"`; -1: it is another command. */
-static int64_t sleep_of(struct import_job *job, const json_t *command)
-{
-    const char *program = word_at(job, command, 0), *script = word_at(job, command, 2);
-    program = strrchr(program, '/') == NULL ? program : strrchr(program, '/') + 1;
-    if (json_array_size(command) == 2 && strcmp(program, "sleep") == 0) {
-        return seconds_of(word_at(job, command, 1));
-    }
-    bool is_shell = json_array_size(command) == 3 && strcmp(word_at(job, command, 1), "-c") == 0;
-    return is_shell && import_begins(script, "sleep ") ? seconds_of(script + strlen("sleep ")) : -1;
-}
 
 static void import_stop(const struct importer *importer)
 {
     const struct manifest_field *grace =
         manifest_at(importer->spec, "terminationGracePeriodSeconds");
     const struct manifest_field *hook = manifest_at(importer->container, "lifecycle.preStop");
-    const struct manifest_field *command = manifest_at(hook, "exec.command");
     put(importer, grace->key, manifest_lua_number(grace));
     importer->controller->turn_s += manifest_number(grace, GRACE_S);
-    int64_t sleep_s = sleep_of(importer->job, command->value);
+    const int64_t sleep_s =
+        manifest_number(manifest_at(hook, "sleep.seconds"),
+                        import_pre_stop_s(importer->job, importer->container->value));
     if (sleep_s >= 0) {
-        manifest_take(command);
-    }
-    sleep_s = manifest_number(manifest_at(hook, "sleep.seconds"), sleep_s);
-    if (sleep_s >= 0) {
+        manifest_take(hook);
         put(importer, "preStop", import_format(importer->job, "\"%" PRId64 "s\"", sleep_s));
     }
 }
@@ -171,89 +120,19 @@ static void import_toleration(const struct importer *importer)
     }
 }
 
-/* ---- The environment ------------------------------------------------------------------------- */
+/* ---- The whole ------------------------------------------------------------------------------- */
 
-/* The key of a variable, if it is a number or a switch for all nodes: no text is copied, so no secret is. */
-static const struct rp_config_key *key_of_variable(const char *variable)
+/* setup.c reads these, and lists the settings that it ignores. */
+static void take_setup_fields(const struct importer *importer)
 {
-    size_t key_count = rp_config_key_count();
-    for (size_t index = 0; import_begins(variable, "ARC_"); index += 1) {
-        const char *name = index < key_count ? rp_config_key_at(index)->name
-                                             : rp_config_alias_at(index - key_count);
-        if (name == NULL) {
-            break;
-        }
-        char own[RP_CONFIG_VARIABLE_BYTES];
-        rp_config_variable(name, own);
-        if (strcmp(own, variable) == 0) {
-            const struct rp_config_key *key = rp_config_key_find(rp_view_text(name));
-            bool is_taken =
-                key->kind != RP_CONFIG_TEXT && !rp_config_is_of_one_node(rp_view_text(key->name));
-            return is_taken ? key : NULL;
-        }
+    static const char *const lists[] = {"env", "envFrom"};
+    for (size_t index = 0; index < IMPORT_ROWS(lists); index += 1) {
+        const struct manifest_field *list = manifest_at(importer->container, lists[index]);
+        (void)manifest_length(list); /* refuses anything but a list */
+        manifest_take(list);
     }
-    return NULL;
-}
-
-static bool is_accepted(const struct rp_config_key *key, const char *text)
-{
-    struct rp_config config;
-    char note[160];
-    RP_ASSERT(rp_config_init(&config, sim_libc_alloc()) == 0);
-    int error = rp_config_set_text(&config, rp_view_text(key->name), rp_view_text(text), note);
-    rp_config_clear(&config);
-    return error == 0;
-}
-
-/* NULL: the value is not known here. */
-static const char *config_value(struct import_job *job, const struct rp_config_key *key,
-                                const struct manifest_field *field)
-{
-    const char *text = json_string_value(field->value);
-    if (json_is_integer(field->value)) {
-        text = import_format(job, "%" JSON_INTEGER_FORMAT, json_integer_value(field->value));
-    } else if (json_is_boolean(field->value)) {
-        text = json_is_true(field->value) ? "true" : "false";
-    }
-    if (text == NULL || *text == '\0' || strstr(text, "$(") != NULL) {
-        return NULL;
-    }
-    bool is_set = false;
-    if (!is_accepted(key, text)) {
-        manifest_refuse(field, import_format(job, "is no value of %s; see replisim describe %s",
-                                             key->name, key->name));
-        return NULL;
-    }
-    if (key->kind == RP_CONFIG_BOOL && rp_quantity_flag(rp_view_text(text), &is_set) == 0) {
-        return is_set ? "true" : "false";
-    }
-    return import_lua_string(job, import_name(job, text));
-}
-
-static void import_environment(const struct importer *importer)
-{
-    struct import_job *job = importer->job;
-    const struct manifest_field *list = manifest_at(importer->container, "env");
-    struct import_list pairs = {NULL, 0, 0};
-    for (size_t index = 0; index < manifest_length(list); index += 1) {
-        const json_t *entry = json_array_get(list->value, index);
-        const char *name = import_text(entry, "name");
-        const struct rp_config_key *key = key_of_variable(name);
-        if (strcmp(name, "ARC_CLUSTER_ROLE") == 0 &&
-            import_role_by_name(import_text(entry, "value")) != IMPORT_NO_ROLE) {
-            manifest_take(manifest_element(list, index));
-        }
-        const struct manifest_field *variable = key == NULL ? NULL : manifest_element(list, index);
-        const char *lua =
-            key == NULL ? NULL : config_value(job, key, manifest_at(variable, "value"));
-        if (lua != NULL) {
-            bool is_plain = strchr(key->name, '.') == NULL;
-            manifest_put(job, &pairs,
-                         is_plain ? key->name : import_format(job, "[\"%s\"]", key->name), lua);
-            manifest_take(variable);
-        }
-    }
-    importer->controller->config = manifest_lua_table(job, &pairs);
+    manifest_take(manifest_at(importer->container, "image"));
+    manifest_take(manifest_at(importer->container, "workingDir"));
 }
 
 void manifest_import_pod(const struct manifests *manifests, struct manifest_controller *controller)
@@ -276,5 +155,5 @@ void manifest_import_pod(const struct manifests *manifests, struct manifest_cont
     import_probe(&importer, "livenessProbe");
     import_anti_affinity(&importer);
     import_toleration(&importer);
-    import_environment(&importer);
+    take_setup_fields(&importer);
 }

@@ -46,22 +46,23 @@ bool manifest_selects(const json_t *selector, const struct manifest_controller *
     return is_selected;
 }
 
-static void import_budget(struct manifest_controller *controller,
-                          struct manifest_document *document)
+/* Returns the budget as a Lua table, or NULL if it sets no limit. */
+static const char *import_budget(struct manifest_controller *controller,
+                                 struct manifest_document *document)
 {
     struct import_job *job = document->job;
     const struct manifest_field *spec = manifest_at(manifest_root(document), "spec");
     const struct manifest_field *selector = manifest_at(spec, "selector");
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(job, &pairs, "minAvailable",
-                 manifest_lua_amount(manifest_at(spec, "minAvailable")));
-    manifest_put(job, &pairs, "maxUnavailable",
-                 manifest_lua_amount(manifest_at(spec, "maxUnavailable")));
+    import_lua_put(job, &pairs, "minAvailable",
+                   manifest_lua_amount(manifest_at(spec, "minAvailable")));
+    import_lua_put(job, &pairs, "maxUnavailable",
+                   manifest_lua_amount(manifest_at(spec, "maxUnavailable")));
     if (pairs.count > 1) {
         manifest_refuse(spec, "has both minAvailable and maxUnavailable");
     }
     if (pairs.count == 0) {
-        return;
+        return NULL;
     }
     if (manifest_mark_of(selector) == MANIFEST_TAKEN) {
         import_note(
@@ -71,9 +72,9 @@ static void import_budget(struct manifest_controller *controller,
     }
     manifest_take(selector);
     const struct manifest_field *policy = manifest_at(spec, "unhealthyPodEvictionPolicy");
-    manifest_put(job, &pairs, policy->key,
-                 manifest_lua_word(policy, "IfHealthyBudget", "AlwaysAllow"));
-    manifest_put(job, &controller->fields, "podDisruptionBudget", manifest_lua_table(job, &pairs));
+    import_lua_put(job, &pairs, policy->key,
+                   manifest_lua_word(policy, "IfHealthyBudget", "AlwaysAllow"));
+    return import_lua_table(job, &pairs);
 }
 
 static void import_service(struct manifest_controller *controller,
@@ -87,17 +88,15 @@ static void import_service(struct manifest_controller *controller,
     manifest_take(publishes);
     manifest_take(manifest_at(spec, "clusterIP"));
     manifest_take(manifest_at(spec, "selector"));
-    manifest_put(document->job, &controller->fields, publishes->key,
-                 json_is_true(publishes->value) ? "true" : "false");
+    import_lua_put(document->job, &controller->fields, publishes->key,
+                   json_is_true(publishes->value) ? "true" : "false");
 }
 
-static bool is_headless_for(const struct manifest_document *document,
-                            const struct manifest_controller *controller)
+static bool is_service_for(const struct manifest_document *document,
+                           const struct manifest_controller *controller)
 {
     json_t *selector = import_get(document->item.value, "spec.selector");
-    return manifest_is_near(document, "Service", controller) &&
-           strcmp(import_text(document->item.value, "spec.clusterIP"), "None") == 0 &&
-           json_object_size(selector) > 0 &&
+    return manifest_is_near(document, "Service", controller) && json_object_size(selector) > 0 &&
            has_labels(import_get(controller->pod, "metadata.labels"), selector);
 }
 
@@ -107,20 +106,41 @@ void manifest_import_related(const struct manifests *manifests,
     const struct manifest_field *named =
         manifest_at(manifest_root(controller->document), "spec.serviceName");
     const char *name = import_name(manifests->job, json_string_value(named->value));
-    struct manifest_document *budget = NULL, *service = NULL;
+    struct import_job *job = manifests->job;
+    struct manifest_document *service = NULL;
+    struct import_list budgets = {NULL, 0, 0};
+    if (*name != '\0') {
+        import_append_text(job, &controller->setup->services, name);
+    }
     for (size_t index = 0; index < manifests->documents.count; index += 1) {
         struct manifest_document *document = manifests->documents.items[index];
-        if (budget == NULL && manifest_is_near(document, "PodDisruptionBudget", controller) &&
-            manifest_selects(import_get(document->item.value, "spec.selector"), controller)) {
-            budget = document;
+        const json_t *value = document->item.value;
+        const char *budget =
+            manifest_is_near(document, "PodDisruptionBudget", controller) &&
+                    manifest_selects(import_get(value, "spec.selector"), controller)
+                ? import_budget(controller, document)
+                : NULL;
+        if (budget != NULL) {
+            import_append_text(job, &budgets, budget);
         }
-        if ((service == NULL || document->name == name) && is_headless_for(document, controller)) {
+        if (!is_service_for(document, controller)) {
+            continue;
+        }
+        import_append_text(job, &controller->setup->services, document->name);
+        if ((service == NULL || document->name == name) &&
+            strcmp(import_text(value, "spec.clusterIP"), "None") == 0) {
             service = document;
         }
     }
-    if (budget != NULL) {
-        import_budget(controller, budget);
+    if (budgets.count > 1) {
+        import_container_note(
+            &controller->setup->container, IMPORT_WARNING,
+            "%zu PodDisruptionBudgets select the pods, so Kubernetes refuses every "
+            "eviction.",
+            budgets.count);
     }
+    import_lua_put(job, &controller->fields, "podDisruptionBudget",
+                   budgets.count == 1 ? budgets.items[0] : import_lua_table(job, &budgets));
     if (service != NULL) {
         import_service(controller, service);
     }

@@ -7,6 +7,7 @@ static void state_roles(struct import_job *job, struct manifest_controller *cont
 {
     const char *name = controller->base.name;
     enum import_role role = import_role_by_option(job, name);
+    role = role != IMPORT_NO_ROLE ? role : controller->setup->role;
     role =
         role != IMPORT_NO_ROLE ? role : import_role_by_pod(controller->pod, controller->container);
     role = role != IMPORT_NO_ROLE ? role : import_role_by_name(name);

@@ -10,12 +10,12 @@ struct importer {
 static void put_claim(const struct importer *importer, const char *size, bool is_pinned)
 {
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(importer->job, &pairs, "storage", size);
-    manifest_put(importer->job, &pairs, "pinned", is_pinned ? "true" : NULL);
+    import_lua_put(importer->job, &pairs, "storage", size);
+    import_lua_put(importer->job, &pairs, "pinned", is_pinned ? "true" : NULL);
     bool is_of_set = importer->controller->base.kind == IMPORT_STATEFULSET;
-    manifest_put(importer->job, &importer->controller->fields,
-                 is_of_set ? "volumeClaimTemplates" : "persistentVolumeClaim",
-                 pairs.count == 0 ? "{}" : manifest_lua_table(importer->job, &pairs));
+    import_lua_put(importer->job, &importer->controller->fields,
+                   is_of_set ? "volumeClaimTemplates" : "persistentVolumeClaim",
+                   pairs.count == 0 ? "{}" : import_lua_table(importer->job, &pairs));
 }
 
 /* `claim` is a PersistentVolumeClaim or a template of one. */
@@ -65,9 +65,9 @@ static void import_named_claim(const struct importer *importer, const struct man
 static void put_empty_dir(const struct importer *importer, const struct manifest_field *size)
 {
     struct import_list pairs = {NULL, 0, 0};
-    manifest_put(importer->job, &pairs, "sizeLimit", manifest_lua_size(size));
-    manifest_put(importer->job, &importer->controller->fields, "emptyDir",
-                 pairs.count == 0 ? "{}" : manifest_lua_table(importer->job, &pairs));
+    import_lua_put(importer->job, &pairs, "sizeLimit", manifest_lua_size(size));
+    import_lua_put(importer->job, &importer->controller->fields, "emptyDir",
+                   pairs.count == 0 ? "{}" : import_lua_table(importer->job, &pairs));
 }
 
 /* False: it cannot be told. */
@@ -106,10 +106,11 @@ void manifest_import_volume(const struct manifests *manifests,
         manifest_find(manifest_at(spec, "template.spec.containers"), controller->container);
     bool has_claims = controller->base.kind == IMPORT_STATEFULSET && manifest_length(claims) > 0;
     json_t *mount = NULL;
-    const json_t *volume = import_data_volume(controller->pod, controller->container,
-                                              has_claims ? claims->value : NULL, &mount);
+    const json_t *volume =
+        import_files_volume(controller->setup, has_claims ? claims->value : NULL, &mount);
     const struct manifest_field *claim = manifest_find(claims, volume);
-    if (has_claims && (claim->value != NULL || volume == NULL)) {
+    const bool is_arc = controller->setup->program == IMPORT_ARC;
+    if (has_claims && (claim->value != NULL || (volume == NULL && !is_arc))) {
         import_claim(&importer, volume == NULL ? manifest_element(claims, 0) : claim);
     } else if (volume == NULL) {
         import_note(importer.job, IMPORT_ASSUMED,
@@ -118,8 +119,8 @@ void manifest_import_volume(const struct manifests *manifests,
     } else if (!import_entry(&importer,
                              manifest_find(manifest_at(spec, "template.spec.volumes"), volume))) {
         import_note(
-            importer.job, IMPORT_ASSUMED,
-            "%s: its pods share a volume, which is not simulated; here each has an emptyDir",
+            importer.job, IMPORT_WARNING,
+            "%s: the pods share a volume, which is not simulated. Each gets an emptyDir instead.",
             controller->base.name);
         return;
     }

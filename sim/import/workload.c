@@ -3,6 +3,8 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
+#include "sim/import/setup.h"
+
 #define PATTERN_BYTES  256
 #define NAMES_TOLD_MAX 10
 #define MOUNTS_MAX     200 /* that are looked at: each is sought among all volumes */
@@ -202,8 +204,9 @@ static bool is_of_one_cluster(struct import_job *job, const struct import_worklo
 {
     bool is_near = left->namespace_name == right->namespace_name ||
                    left->namespace_name[0] == '\0' || right->namespace_name[0] == '\0';
-    return is_near && (job->options->selection_count > 0 ||
-                       import_application(job, left->name) == import_application(job, right->name));
+    return is_near &&
+           (job->options->selection_count > 0 || (left->has_node_image && right->has_node_image) ||
+            import_application(job, left->name) == import_application(job, right->name));
 }
 
 /* Keeps the application of the leading one. False: another one is as likely. */
@@ -224,12 +227,27 @@ static bool narrow(struct import_job *job, const struct import_list *workloads,
     return true;
 }
 
+/* A workload with another image may still be a node, such as a custom build of Arc for one role. */
+static bool is_kept_with_nodes(const struct import_job *job, const struct import_workload *workload)
+{
+    return job->options->selection_count > 0 ||
+           import_role_by_name(workload->name) != IMPORT_NO_ROLE;
+}
+
 bool import_select(struct import_job *job, const struct import_list *workloads, const char *file)
 {
     const struct import_place place = {file, 0};
+    bool has_node_image = false;
     for (size_t index = 0; index < workloads->count; index += 1) {
         struct import_workload *workload = workloads->items[index];
         workload->is_selected = is_asked_for(job->options, workload);
+        has_node_image = has_node_image || (workload->is_selected && workload->has_node_image);
+    }
+    for (size_t index = 0; index < workloads->count; index += 1) {
+        struct import_workload *workload = workloads->items[index];
+        if (has_node_image && !workload->has_node_image && !is_kept_with_nodes(job, workload)) {
+            workload->is_selected = false;
+        }
     }
     const struct import_workload *leading = find_leading(workloads);
     if (leading == NULL) {
@@ -293,9 +311,11 @@ json_t *import_main_container(const struct import_job *job, const json_t *pod, c
     for (size_t index = 0; index < json_array_size(containers); index += 1) {
         json_t *container = json_array_get(containers, index);
         const char *name = import_text(container, "name");
-        int score = import_container_score(job, name, workload) +
-                    (usual != NULL && strcmp(usual, name) == 0 ? 4 : 0) +
-                    (has_node_variable(container) ? 8 : 0);
+        int score =
+            import_container_score(job, name, workload) +
+            (usual != NULL && strcmp(usual, name) == 0 ? 4 : 0) +
+            (has_node_variable(container) ? 8 : 0) +
+            (import_program_of(import_text(container, "image")) != IMPORT_OTHER_PROGRAM ? 16 : 0);
         if (json_is_object(container) && (best == NULL || score > best_score)) {
             best = container;
             best_score = score;
@@ -314,7 +334,15 @@ static json_t *find_claim(const json_t *claims, const char *name)
     return NULL;
 }
 
-/* A claim stands above all else, and a name that speaks of data above others. 0: it holds no files. */
+json_t *import_mounted_volume(const json_t *pod, const json_t *claims, const json_t *mount)
+{
+    json_t *claim = find_claim(claims, import_text(mount, "name"));
+    return claim != NULL
+               ? claim
+               : import_named(import_get(pod, "spec.volumes"), import_text(mount, "name"));
+}
+
+/* Claims score highest, and a name that mentions data adds a point. Returns 0 if the volume holds no files. */
 static int volume_score(const json_t *volume, const json_t *mount, bool is_claim)
 {
     if (json_is_true(import_get(mount, "readOnly"))) {
@@ -342,11 +370,9 @@ json_t *import_data_volume(const json_t *pod, const json_t *container, const jso
     int best_score = 0;
     for (size_t index = 0; index < json_array_size(mounts) && index < MOUNTS_MAX; index += 1) {
         json_t *mount = json_array_get(mounts, index);
-        const char *name = import_text(mount, "name");
-        json_t *claim = find_claim(claims, name);
-        json_t *volume =
-            claim != NULL ? claim : import_named(import_get(pod, "spec.volumes"), name);
-        int score = volume_score(volume, mount, claim != NULL);
+        json_t *volume = import_mounted_volume(pod, claims, mount);
+        int score =
+            volume_score(volume, mount, find_claim(claims, import_text(mount, "name")) != NULL);
         if (score > best_score) {
             best = volume;
             best_score = score;

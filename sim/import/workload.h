@@ -19,6 +19,7 @@ struct import_workload {
     const char *name, *namespace_name;
     enum import_kind kind;
     bool has_selected_label;
+    bool has_node_image; /* its pods run Arc or replisim */
     bool is_selected;
 };
 
@@ -51,5 +52,7 @@ json_t *import_main_container(const struct import_job *job, const json_t *pod,
  * mounts it. NULL: it mounts none that it could write to. */
 json_t *import_data_volume(const json_t *pod, const json_t *container, const json_t *claims,
                            json_t **mount_out);
+/* Returns the entry of `claims` or of `volumes` that a mount refers to, or NULL. */
+json_t *import_mounted_volume(const json_t *pod, const json_t *claims, const json_t *mount);
 
 #endif

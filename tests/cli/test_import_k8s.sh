@@ -229,8 +229,8 @@ rolls_out()
 {
     manifest=$1
     shift
-    run import-k8s "$manifest" --out rollout.lua
-    expect 0 '^Left out:' "import of $manifest"
+    run import-k8s "$manifest" --verbose --out rollout.lua
+    expect 0 '^Ignored' "import of $manifest"
     has rollout.lua 'expect = { lost = 0 }' "$@"
     ! grep -q hunter2 rollout.lua err.txt || fail "$manifest: a secret is copied"
     names=$(sed -n 's/^      name = //p' rollout.lua | tr -d '\n')
@@ -257,12 +257,12 @@ rolls_out "$data/cockroachdb.yaml" 'replicas = 3' 'podManagementPolicy = "Parall
     'readinessProbe = { path = "/readyz", initialDelaySeconds = 10, periodSeconds = 5, failureThreshold = 2 }' \
     'livenessProbe = { path = "/healthz", initialDelaySeconds = 30, periodSeconds = 5 }' \
     'podDisruptionBudget = { maxUnavailable = 1 }' 'publishNotReadyAddresses = true' \
-    'whole objects: Service/crdb-public, Job/crdb-init' \
-    'spec.template.spec: serviceAccountName, initContainers, affinity, topologySpreadConstraints, volumes' \
-    'containers[db]: image, args, env, ports'
+    'whole objects: Job/crdb-init' 'whole objects: Service/crdb-public' \
+    'spec.template.spec: initContainers, affinity, topologySpreadConstraints' 'spec: serviceAccountName, volumes' \
+    'containers[db]: args' 'containers[db]: ports'
 rolls_out "$data/elasticsearch.yaml" 'podAntiAffinity = true' 'storage = "30Gi"' 'terminationGracePeriodSeconds = 120' \
-    'periodSeconds = 10, timeoutSeconds = 10, successThreshold = 3' 'the readinessProbe (exec) asks /readyz' \
-    'whole objects: Secret/search-credentials' 'containers[elasticsearch]: env, image, resources'
+    'periodSeconds = 10, timeoutSeconds = 10, successThreshold = 3' 'caught up, like /readyz' \
+    'containers[elasticsearch]: resources'
 rolls_out "$data/qdrant.yaml" 'preStop = "3s"' 'rollingUpdate = { partition = 0 }' 'storage = "10Gi"' \
     'startupProbe = { path = "/healthz", initialDelaySeconds = 10, periodSeconds = 5,' 'failureThreshold = 30 }' \
     'readinessProbe = { path = "/readyz", initialDelaySeconds = 5,' 'containers: [backup]' '[qdrant-snapshots]'
@@ -271,8 +271,8 @@ rolls_out "$sources/docs/deploy/statefulset.yaml" 'replisim-0 writes' 'terminati
 rolls_out "$data/roles.yaml" 'writers = 3, readers = 2, compactors = 1' 'type = "OnDelete"' 'tolerationSeconds = 20' \
     'storage = "1536Mi", pinned = true' 'maxSurge = "50%", maxUnavailable = 0' 'emptyDir = { sizeLimit = "2G" }' \
     'minAvailable = "50%", unhealthyPodEvictionPolicy = "AlwaysAllow"' 'persistentVolumeClaim = { storage = "500M" }' \
-    'replication_pull_workers = "8", query_gate_on_catchup = true' 'the readinessProbe (tcpSocket) asks /healthz' \
-    'env: [ARC_CLUSTER_SHARED_SECRET]' 'Deployment/dashboard'
+    'replication_pull_workers = "8", query_gate_on_catchup = true' 'process runs, like /healthz' \
+    'Deployment/dashboard'
 
 # A later file replaces an object, as with kubectl apply. A field that nobody knows is listed.
 cat >later.json <<'END'
@@ -288,7 +288,7 @@ for handler in 'httpGet: {path: /ready, port: 80}' 'tcpSocket: {port: 80}' 'exec
         "readinessProbe: {$handler}" >probe.yaml
     run import-k8s probe.yaml
     has out.txt 'readinessProbe = { path'
-    ! grep -q 'Left out' err.txt || fail "$handler: $(cat err.txt)"
+    ! grep -q 'Ignored' err.txt || fail "$handler: $(cat err.txt)"
 done
 
 finish

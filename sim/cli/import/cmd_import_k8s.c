@@ -5,11 +5,12 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "protocol/release_version.h"
 #include "sim/import/import.h"
 
 const char cli_help_import_k8s[] =
     "usage: replisim import-k8s --events FILE [--pods FILE] [OPTION...]\n"
-    "       replisim import-k8s MANIFEST.yaml... [OPTION...]\n"
+    "       replisim import-k8s MANIFEST.yaml|DIRECTORY... [OPTION...]\n"
     "\n"
     "Writes a scenario that you can read, edit and run. To replay an incident with its times, "
     "save\n"
@@ -25,13 +26,19 @@ const char cli_help_import_k8s[] =
     "with what Kubernetes saw. Times that Kubernetes has folded into a count are estimated.\n"
     "\n"
     "From manifests it makes the same StatefulSets and Deployments, with their sizes, probes and\n"
-    "disruption budgets, and a rollout of each under load:\n"
+    "disruption budgets, and rolls all of them out together under load:\n"
     "\n"
     "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n"
     "\n"
-    "Files are JSON or YAML; - is standard input. A summary on standard error says what was "
-    "assumed,\n"
-    "what was left out, and which events are not known. No secret is copied.\n"
+    "The image tag selects the release. The configuration is read as Arc reads it: its defaults, "
+    "a\n"
+    "mounted arc.toml, then the variables. Include the ConfigMaps that the pods refer to.\n"
+    "\n"
+    "Files are JSON or YAML; - is standard input, and a directory stands for its manifests. A "
+    "summary\n"
+    "on standard error lists warnings, assumptions and what was ignored. Warnings also appear in "
+    "every\n"
+    "verdict of the scenario. No secret is copied.\n"
     "\n"
     "what is read:\n"
     "  --events FILE        what `kubectl get events -o json` prints, also with --watch\n"
@@ -40,27 +47,36 @@ const char cli_help_import_k8s[] =
     "                       roles, crashes and readiness\n"
     "  --select NAME        the controllers that are the cluster: a name, a pattern such as "
     "'arc-*',\n"
-    "                       or LABEL=VALUE; may be given again. Default: the only application\n"
+    "                       or LABEL=VALUE; may be given again. Default: all that run Arc,\n"
+    "                       else the only application\n"
     "  --namespace NAME, -n NAME  only controllers of this namespace\n"
     "  --container NAME     the container that is the node; default: the one that is no sidecar\n"
     "  --role NAME=ROLE     gives a controller or a pod, or all that match a pattern, the role "
     "writer,\n"
     "                       reader or compactor; may be given again\n"
+    "  --release RELEASE    overrides the image tag: a release, or a version of Arc such as "
+    "26.09.4\n"
     "\n"
     "with --events:\n"
     "  --replicas N         how many pods a StatefulSet has, where there is no --pods; NAME=N for "
     "one\n"
     "                       of several. Default: up to the highest ordinal that has events\n"
     "  --volume WHAT        keep or lost; what becomes of the files of a pod that is replaced\n"
-    "  --since TIME         leaves out what is earlier, such as 2026-03-14T09:30:00Z\n"
-    "  --until TIME         leaves out what is later\n"
+    "  --since TIME         ignores what is earlier, such as 2026-03-14T09:30:00Z\n"
+    "  --until TIME         ignores what is later\n"
+    "  --now TIME           when a table of events was printed; its ages count back from this "
+    "time\n"
     "\n"
     "results:\n"
     "  --out FILE, -o FILE  writes the scenario there, whole or not at all; default: standard "
     "output\n"
+    "  --verbose, -v        also lists ignored fields that cannot change the verdict, such as "
+    "labels\n"
     "  --help\n"
     "\n"
-    "exit codes: 0 the scenario is written; 2 an option or a file is wrong\n";
+    "exit codes: 0 the scenario is written; 2 an option or a file is wrong, or the deployment "
+    "cannot be\n"
+    "simulated: shared object storage, Arc before 26.05.1, or no pod to replace\n";
 
 enum option {
     EVENTS,
@@ -73,6 +89,9 @@ enum option {
     VOLUME,
     SINCE,
     UNTIL,
+    NOW,
+    RELEASE,
+    VERBOSE,
     OUT
 };
 
@@ -82,7 +101,8 @@ static const struct cli_option known_options[] = {
     [CONTAINER] = {"--container", NULL, true}, [ROLE] = {"--role", NULL, true},
     [VOLUME] = {"--volume", NULL, true},       [SINCE] = {"--since", NULL, true},
     [UNTIL] = {"--until", NULL, true},         [OUT] = {"--out", "-o", true},
-    [REPLICAS] = {"--replicas", NULL, true},
+    [REPLICAS] = {"--replicas", NULL, true},   [NOW] = {"--now", NULL, true},
+    [RELEASE] = {"--release", NULL, true},     [VERBOSE] = {"--verbose", "-v", false},
 };
 
 struct request {
@@ -105,6 +125,15 @@ static bool take_time(enum option option, const char *value, int64_t *unix_s_out
 {
     return (import_parse_time(value, unix_s_out) && *unix_s_out > 0) ||
            refuse(option, value, "a time such as 2026-03-14T09:30:00Z");
+}
+
+/* Returns false after printing an error. The import itself warns of an approximation. */
+static bool is_release(const char *value)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    return rp_release_resolve(rp_view_text(value), &release, note) ||
+           cli_take_release("import-k8s", value, &release);
 }
 
 static bool take_option(void *context, size_t index, const char *value)
@@ -134,6 +163,9 @@ static bool take_option(void *context, size_t index, const char *value)
                refuse(option, value, "keep or lost");
     case SINCE: return take_time(option, value, &options->since_unix_s);
     case UNTIL: return take_time(option, value, &options->until_unix_s);
+    case NOW: return take_time(option, value, &options->now_unix_s);
+    case RELEASE: options->release = value; return is_release(value);
+    case VERBOSE: options->is_verbose = true; return true;
     default: return true;
     }
 }
@@ -153,13 +185,13 @@ static const char *find_conflict(const struct request *request)
         return request->file_count > 0 ? "it takes either manifests or --events" : NULL;
     }
     if (values[PODS] != NULL || values[REPLICAS] != NULL || values[VOLUME] != NULL ||
-        values[SINCE] != NULL || values[UNTIL] != NULL) {
-        return "--pods, --replicas, --volume, --since and --until need --events";
+        values[SINCE] != NULL || values[UNTIL] != NULL || values[NOW] != NULL) {
+        return "--pods, --replicas, --volume, --since, --until and --now need --events";
     }
     return request->file_count == 0 ? "name a manifest, or give --events FILE" : NULL;
 }
 
-/* False: told. */
+/* Returns false after printing an error. */
 static bool read_request(struct request *request, int argc, char **argv)
 {
     const struct cli_reader reader = {
@@ -220,7 +252,7 @@ static const char *open_file(struct import_file *file, const char *out, bool *ha
     return is_out ? "--out would overwrite it" : NULL;
 }
 
-/* False: told. */
+/* Returns false after printing an error. */
 static bool open_files(const struct request *request)
 {
     bool has_input = false;
@@ -244,7 +276,7 @@ static void close_files(const struct request *request)
     }
 }
 
-/* False: told. */
+/* Returns false after printing an error. */
 static bool write_scenario(const char *scenario, const char *path)
 {
     if (path == NULL) {
