@@ -445,7 +445,13 @@ static int node_clock(lua_State *lua)
 
 static int node_ready(lua_State *lua)
 {
-    lua_pushboolean(lua, sim_pod_is_ready(self(lua)));
+    static const char *const paths[] = {"/readyz", "/ready", "/healthz", "/health", NULL};
+    const struct sim_pod *pod = self(lua);
+    const enum sim_pod_state state = sim_pod_state(pod);
+    size_t path = lua_isnoneornil(lua, 2) ? 0 : script_take_word(lua, 2, "n:ready", paths);
+    lua_pushboolean(lua, path == 0   ? sim_pod_is_ready(pod)
+                         : path == 1 ? state == SIM_POD_UP
+                                     : state != SIM_POD_DOWN && state != SIM_POD_PAUSED);
     return 1;
 }
 
