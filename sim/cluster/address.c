@@ -122,7 +122,7 @@ void sim_pod_new_address(struct sim_pod *pod)
         draw_host(pod);
     }
     (void)snprintf(pod->address, sizeof pod->address, "%.100s:9100", pod->host);
-    (void)snprintf(pod->raft_address, sizeof pod->raft_address, "%.100s:9200", pod->host);
+    sim_pod_advertised(pod, ":9200", pod->raft_address);
 }
 
 void sim_world_stale_names(struct sim_world *world, rp_time_ns stale_ns, bool is_address_reused)

@@ -1,46 +1,79 @@
-/* How a starting node finds its cluster: DNS names, seed addresses and raft_bootstrap.
+/* How a node finds its cluster: DNS names, advertised addresses, seed addresses and raft_bootstrap.
  *
  * A cluster always forms through its Service, whose name resolves to any other pod. With `cluster.seeds` that name
- * stops resolving once the cluster has formed, and each pod is published as "ID.CLUSTER" instead. */
+ * stops resolving once the cluster has formed. Seeds and `cluster.advertise` use the names "ID.CLUSTER" of single pods. */
 #include <stdio.h>
 
 #include "sim/cluster/world_internal.h"
 
 #define PORT ":9100"
+/* The name of a pod, from its id with the id's length, and the cluster's name. It fits into an address. */
+#define POD_NAME         "%.*s.%.50s"
+#define POD_ID_BYTES_MAX 63
+
+static int id_length(size_t length)
+{
+    return length < POD_ID_BYTES_MAX ? (int)length : POD_ID_BYTES_MAX;
+}
+
+static void set_record(struct sim_world *world, const char *key, const char *service,
+                       const char *host)
+{
+    if (host[0] == '\0') {
+        sim_dns_remove(world->dns, sim_world_true_now(world), rp_view_text(key));
+        return;
+    }
+    int error = sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service),
+                            rp_view_text(key), rp_view_text(host));
+    RP_ASSERT(error == 0);
+}
 
 void sim_pod_publish(struct sim_pod *pod, const char *host)
 {
     struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
-    if (host[0] == '\0') {
-        sim_dns_remove(world->dns, sim_world_true_now(world), sim_pod_label(pod));
-        return;
+    set_record(world, pod->label, world->is_formed && cluster->seeds != NULL ? "" : cluster->name,
+               host);
+    if (cluster->seeds != NULL || cluster->advertises_names) {
+        /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
+        char key[32], name[SIM_ADDRESS_BYTES_MAX];
+        (void)snprintf(key, sizeof key, "pod %llu", (unsigned long long)pod->number);
+        (void)snprintf(name, sizeof name, POD_NAME, id_length(pod->id_bytes), pod->id,
+                       cluster->name);
+        set_record(world, key, name, host);
     }
-    /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
-    char own_name[2 * SIM_ADDRESS_BYTES_MAX];
-    (void)snprintf(own_name, sizeof own_name, "%s.%s", pod->id, cluster->name);
-    const char *service = world->is_formed && cluster->seeds != NULL ? own_name : cluster->name;
-    int error = sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service),
-                            sim_pod_label(pod), rp_view_text(host));
-    RP_ASSERT(error == 0);
 }
 
 void sim_world_mark_formed(struct sim_world *world)
 {
-    bool has_new_names = !world->is_formed && world->spec.cluster.seeds != NULL;
+    bool closes_service = !world->is_formed && world->spec.cluster.seeds != NULL;
     world->is_formed = true;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
         pod->is_bootstrap = false;
-        if (has_new_names && sim_pod_is_up(pod)) {
+        if (closes_service && sim_pod_is_up(pod)) {
             sim_pod_publish(pod, pod->host);
         }
     }
 }
 
-/* A node that starts during set-up gets both kinds of address, because it keeps them for as long as it runs. */
-char *sim_world_seed_addresses(const struct sim_world *world)
+void sim_pod_advertised(const struct sim_pod *pod, const char *port,
+                        char address_out[SIM_ADDRESS_BYTES_MAX])
 {
+    const struct sim_cluster_spec *cluster = &pod->world->spec.cluster;
+    if (cluster->advertises_names) {
+        (void)snprintf(address_out, SIM_ADDRESS_BYTES_MAX, POD_NAME "%.6s",
+                       id_length(pod->id_bytes), pod->id, cluster->name, port);
+    } else {
+        (void)snprintf(address_out, SIM_ADDRESS_BYTES_MAX, "%.100s%.6s", pod->host, port);
+    }
+}
+
+/* A node that starts during set-up gets the Service and the seeds, because it keeps them for as long as it runs. As in
+ * Arc, a node is not its own seed. */
+char *sim_pod_seed_addresses(const struct sim_pod *pod)
+{
+    const struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
     const char *ids = cluster->seeds != NULL ? cluster->seeds : "";
     size_t count = 1;
@@ -54,8 +87,11 @@ char *sim_world_seed_addresses(const struct sim_world *world)
         used = (size_t)snprintf(text, size, "%s" PORT, cluster->name);
     }
     for (const char *id = ids; *id != '\0'; id += strcspn(id, ",") + 1) {
-        used += (size_t)snprintf(text + used, size - used, "%s%.*s.%s" PORT, used == 0 ? "" : ",",
-                                 (int)strcspn(id, ","), id, cluster->name);
+        size_t length = strcspn(id, ",");
+        if (!rp_view_equal(rp_view_make(id, length), sim_pod_id(pod))) {
+            used += (size_t)snprintf(text + used, size - used, "%s" POD_NAME PORT,
+                                     used == 0 ? "" : ",", id_length(length), id, cluster->name);
+        }
     }
     return text;
 }

@@ -183,7 +183,8 @@ const char *sim_pod_cluster_name(const struct sim_pod *pod)
 int sim_pod_place_config(struct sim_pod *pod)
 {
     struct rp_config *config = &pod->config;
-    char *seeds = sim_world_seed_addresses(pod->world);
+    char *seeds = sim_pod_seed_addresses(pod), address[SIM_ADDRESS_BYTES_MAX];
+    sim_pod_advertised(pod, ":9100", address);
     const struct {
         char **text;
         const char *value;
@@ -192,7 +193,7 @@ int sim_pod_place_config(struct sim_pod *pod)
         {&config->role, told("role", config->role, pod->role)},
         {&config->cluster_name, sim_pod_cluster_name(pod)},
         {&config->seeds, seeds},
-        {&config->advertise_addr, pod->address},
+        {&config->advertise_addr, address},
         {&config->raft_advertise_addr, pod->raft_address},
         {&config->zone, pod->zone[0] == '\0' ? config->zone : pod->zone},
     };

@@ -57,8 +57,9 @@ struct sim_cluster_spec {
     char *name;
     char *leader; /* node id, or NULL: writer-1 */
     /* The next two are lists of node ids, each followed by a comma. They apply once the cluster has formed. */
-    char *seeds;     /* NULL: the seed address is the Service of all pods */
-    char *bootstrap; /* nodes that start with raft_bootstrap; NULL: none */
+    char *seeds;           /* NULL: the seed address is the Service of all pods */
+    char *bootstrap;       /* nodes that start with raft_bootstrap; NULL: none */
+    bool advertises_names; /* nodes advertise their DNS names instead of their IP addresses */
     uint32_t writer_count, reader_count, compactor_count;
     enum sim_consensus_kind consensus;
     struct sim_range consensus_delay_ns; /* ideal only */
@@ -67,7 +68,8 @@ struct sim_cluster_spec {
     uint64_t file_count;   /* that it begins with (sim/workload/fill.h) */
     struct sim_range file_bytes;
     struct rp_config config;
-    bool is_env_key[SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
+    bool is_env_key
+        [SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
     enum rp_release release;
     struct sim_node_spec *exceptions;
     size_t exception_count;

@@ -53,8 +53,11 @@ rp_time_ns sim_pod_free_at(void *context);               /* struct sim_gate */
 
 /* discovery.c */
 void sim_world_mark_formed(struct sim_world *world);
-/* Returns the value of `seeds` for the next start of a pod. The caller releases it. */
-char *sim_world_seed_addresses(const struct sim_world *world);
+/* Writes the address that the pod advertises for a port, which is given as ":9100". */
+void sim_pod_advertised(const struct sim_pod *pod, const char *port,
+                        char address_out[SIM_ADDRESS_BYTES_MAX]);
+/* Returns the value of `seeds` for the next start of the pod. The caller releases it. */
+char *sim_pod_seed_addresses(const struct sim_pod *pod);
 /* Returns the value of `raft_bootstrap` for a start of the pod at this moment. */
 bool sim_pod_bootstraps(struct sim_pod *pod);
 

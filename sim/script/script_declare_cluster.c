@@ -218,21 +218,6 @@ static void declare_restart(lua_State *lua, int table)
     lua_pop(lua, 1);
 }
 
-size_t script_take_list(lua_State *lua, int index, const char *what, const char *example)
-{
-    index = lua_absindex(lua, index);
-    size_t key_count = 0;
-    if (lua_istable(lua, index)) {
-        for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
-            key_count += 1;
-        }
-    }
-    if (!lua_istable(lua, index) || key_count != lua_rawlen(lua, index)) {
-        luaL_error(lua, "%s: expected a list, as in %s", what, example);
-    }
-    return key_count;
-}
-
 /* Stores a list of declared nodes as "writer-1,writer-2,". */
 static void declare_node_list(lua_State *lua, const struct declaring *declaring, const char *key,
                               char **ids)
@@ -255,6 +240,18 @@ static void declare_node_list(lua_State *lua, const struct declaring *declaring,
         replace_text(lua, ids, lua_tostring(lua, -1));
     }
     lua_settop(lua, base);
+}
+
+static void declare_discovery(lua_State *lua, const struct declaring *declaring)
+{
+    static const char *const kinds[] = {"address", "name", NULL};
+    struct sim_cluster_spec *cluster = declaring->cluster;
+    declare_node_list(lua, declaring, "seeds", &cluster->seeds);
+    declare_node_list(lua, declaring, "bootstrap", &cluster->bootstrap);
+    if (script_get(lua, declaring->table, "advertise")) {
+        cluster->advertises_names = script_take_word(lua, -1, "cluster.advertise:", kinds) == 1;
+    }
+    lua_pop(lua, 1);
 }
 
 static void declare_nodes(lua_State *lua, int table, struct sim_cluster_spec *cluster)
@@ -362,13 +359,14 @@ static const char *take_cluster_name(lua_State *lua)
 static void check_cluster_keys(lua_State *lua, int table, bool is_further)
 {
     static const char *const keys[] = {
-        "name",    "writers",  "readers",    "compactors", "consensus", "voters",  "config",
-        "release", "releases", "configs",    "zones",      "tls",       "license", "leader",
-        "files",   "restart",  "capacities", "seeds",      "bootstrap", "env",     NULL};
+        "name",      "writers",   "readers",  "compactors", "consensus",  "voters",
+        "config",    "release",   "releases", "configs",    "zones",      "tls",
+        "license",   "leader",    "files",    "restart",    "capacities", "seeds",
+        "bootstrap", "advertise", "env",      NULL};
     static const char *const further_keys[] = {
         "name",         "writers",    "readers", "compactors", "consensus", "voters",  "config",
         "release",      "releases",   "configs", "zones",      "tls",       "license", "leader",
-        "share_secret", "capacities", "seeds",   "bootstrap",  "env",       NULL};
+        "share_secret", "capacities", "seeds",   "bootstrap",  "advertise", "env",     NULL};
     script_check_keys(lua, table, is_further ? "c:cluster" : "cluster",
                       is_further ? further_keys : keys);
 }
@@ -383,8 +381,7 @@ void script_declare_cluster(lua_State *lua, int table, int params, bool is_furth
         replace_text(lua, &cluster->name, take_cluster_name(lua));
     }
     declare_nodes(lua, table, cluster);
-    declare_node_list(lua, &declaring, "seeds", &cluster->seeds);
-    declare_node_list(lua, &declaring, "bootstrap", &cluster->bootstrap);
+    declare_discovery(lua, &declaring);
     declare_restart(lua, table);
     declare_consensus(lua, &declaring);
     declare_config(lua, &declaring, is_further);

@@ -87,6 +87,21 @@ void script_check_keys(lua_State *lua, int index, const char *what, const char *
     }
 }
 
+size_t script_take_list(lua_State *lua, int index, const char *what, const char *example)
+{
+    index = lua_absindex(lua, index);
+    size_t key_count = 0;
+    if (lua_istable(lua, index)) {
+        for (lua_pushnil(lua); lua_next(lua, index) != 0; lua_pop(lua, 1)) {
+            key_count += 1;
+        }
+    }
+    if (!lua_istable(lua, index) || key_count != lua_rawlen(lua, index)) {
+        luaL_error(lua, "%s: expected a list, as in %s", what, example);
+    }
+    return key_count;
+}
+
 bool script_get(lua_State *lua, int table, const char *key)
 {
     table = lua_absindex(lua, table);

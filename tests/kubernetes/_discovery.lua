@@ -1,4 +1,4 @@
--- How pods find a formed cluster again: cluster.seeds and cluster.bootstrap.
+-- How pods find a formed cluster again: cluster.seeds, cluster.advertise and cluster.bootstrap.
 local PAGE = "docs/scenario-api.md"
 local WRITERS = { "writer-1", "writer-2", "writer-3" }
 
@@ -44,7 +44,28 @@ return function(t, rule)
     c:sleep(1)
     local took = rejoin(c)
     assert(took > 24 and took < 35, "reader-1 joined after " .. took .. " s")
-  end, broken{ seeds = { "writer-2" } })
+  end, cluster{ seeds = { "writer-2" }, advertise = "name" })
+
+  -- The pod has no seed but itself, and its peers know only what it advertised.
+  for advertise, is_found in pairs{ address = false, name = true } do
+    rule("a new pod without seeds and an advertised " .. advertise, PAGE, function(c)
+      local set = c:statefulset(t.timed{ role = "writer", volumeClaimTemplates = {} })
+      set:pod(1):delete_pod()
+      c:sleep(30)
+      local path = set:pod(1):flush{}[1]
+      c:sleep(30)
+      t.same(set:pod(0):has(path), is_found)
+    end, (is_found and cluster or broken){ seeds = { "writer-2" }, advertise = advertise })
+  end
+
+  rule("the name of a seed passes to a second pod with its id", PAGE, function(c)
+    local set = c:statefulset(t.timed{ role = "writer" })
+    c:machine(set:pod(1)):disconnect{ peers = false }
+    set:pod(1):delete_pod{ force = true }
+    c:sleep(20)
+    c.net:partition({ "reader-1" }, { "writer-3" })
+    assert(rejoin(c) ~= nil, "reader-1 has not joined")
+  end, broken{ seeds = { "writer-2", "writer-3" } })
 
   local function replace_founder(c, fields)
     c:flush{ files = 3 }
@@ -69,19 +90,20 @@ return function(t, rule)
   for _, release in ipairs{ "arc", "arc-26.09" } do
     rule("on an empty volume " .. release .. " follows the leader of the others", PAGE, function(c)
       t.same(replace_founder(c, {}), true)
-    end, broken{ seeds = WRITERS, bootstrap = { "writer-1" }, release = release })
+    end, broken{ seeds = WRITERS, bootstrap = { "writer-1" }, advertise = "name", release = release })
 
     rule(release .. " founds a new cluster when the others have no majority", PAGE, function(c)
       local set = c:statefulset(t.timed{ role = "writer", podManagementPolicy = "Parallel" })
       for _, node in ipairs(set:pods()) do node:delete_pod() end
       c:sleep(30)
       t.same(c:leader(), set:pod(0))
-    end, broken{ seeds = WRITERS, bootstrap = { "writer-1" }, release = release })
+    end, broken{ seeds = WRITERS, bootstrap = { "writer-1" }, advertise = "name", release = release })
   end
 
-  rule("seeds and bootstrap are lists of declared nodes", PAGE, function(c)
+  rule("wrong values are refused", PAGE, function(c)
     t.refused("cluster.seeds: there is no node 'writer-4'", c.cluster, c, { name = "b", seeds = { "writer-4" } })
     t.refused("cluster.seeds: expected a list", c.cluster, c, { name = "b", seeds = "writer-1" })
+    t.refused("there are address and name", c.cluster, c, { name = "b", advertise = "dns" })
     t.refused("cluster.bootstrap: expected a list", c.cluster, c, { name = "b", bootstrap = { ["writer-1"] = true } })
   end)
 end
