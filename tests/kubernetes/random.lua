@@ -6,13 +6,17 @@ local function fields(rng, kind)
   local all = {
     machines = MACHINES, publishNotReadyAddresses = true, start_delay = rng:pick{ 0, "0s..3s" }, dns_delay = "0s..4s",
     terminationGracePeriodSeconds = rng:pick{ 0, 10, 30 }, preStop = rng:pick{ 0, 3 }, tolerationSeconds = rng:pick{ 0, 20 },
-    minReadySeconds = rng:pick{ 0, 4 }, readinessProbe = rng:pick{ false, { periodSeconds = 2 } },
+    minReadySeconds = rng:pick{ 0, 4 }, readinessProbe = rng:pick{ false, { periodSeconds = 2, path = rng:pick{ "/ready", "/readyz" } } },
     livenessProbe = rng:pick{ false, { path = "/healthz", periodSeconds = 2 } },
-    podDisruptionBudget = rng:pick{ false, { maxUnavailable = 1 } },
+    podDisruptionBudget = rng:pick{ false, { maxUnavailable = 1 }, { { minAvailable = 1 }, { minAvailable = "50%" } } },
   }
   if kind == "statefulset" then
     all.podManagementPolicy = rng:pick{ "OrderedReady", "Parallel" }
-    all.updateStrategy = { rollingUpdate = { maxUnavailable = rng:int(1, 2), partition = rng:int(0, 1) } }
+    all.updateStrategy = rng:pick{
+      { rollingUpdate = { maxUnavailable = rng:pick{ 1, 2, "50%" }, partition = rng:int(0, 1) } },
+      { rollingUpdate = { partition = rng:int(0, 1) } },
+      { type = "RollingUpdate" },
+    }
     all.volumeClaimTemplates = rng:chance(0.7) and { pinned = rng:chance(0.5) } or nil
     all.persistentVolumeClaimRetentionPolicy = { whenScaled = rng:pick{ "Retain", "Delete" } }
   else
