@@ -147,8 +147,8 @@ static struct reference follow(const struct import_container *container, const j
     }
     put_text(job, job->sources, import_format(job, "used %s/%s", kind, name), "");
     if (entries == NULL) {
-        import_container_note(container, IMPORT_ASSUMED, "%s %s exists, but is not in the input",
-                              kind, name);
+        import_container_note(container, IMPORT_ASSUMED,
+                              "the pods start, although %s %s is not in the input", kind, name);
     }
     return (struct reference){spec, import_format(job, "%s %s", kind, name),
                               is_secret ? IMPORT_MARK_SECRET : "", entries};

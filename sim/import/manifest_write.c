@@ -135,7 +135,37 @@ static void write_rollouts(const struct manifests *manifests)
             }
         }
     }
-    import_print(lua, "    c:settle(\"5m\")\n");
+}
+
+/* c:settle excuses a node that does not replicate, but its queries still miss the files of the others. */
+static void write_final_checks(const struct manifests *manifests)
+{
+    struct import_job *job = manifests->job;
+    struct import_list names = {NULL, 0, 0};
+    for (size_t index = 0; index < manifests->controllers.count; index += 1) {
+        const struct manifest_controller *controller = controller_at(manifests, index);
+        if (import_is_off(controller->setup, "ARC_CLUSTER_REPLICATION_ENABLED") &&
+            controller->roles[controller->replicas] != IMPORT_COMPACTOR) {
+            import_append_text(job, &names, controller->base.name);
+        }
+    }
+    if (names.count == 0) {
+        import_print(job->scenario, "    c:settle(\"5m\")\n");
+        return;
+    }
+    import_print(
+        job->scenario,
+        "    local files = c:manifest()\n"
+        "    c:settle(\"5m\")\n"
+        "    for _, name in ipairs%s do\n"
+        "      for _, n in ipairs(c:controller(name):pods()) do\n"
+        "        local has_all = true\n"
+        "        for _, file in ipairs(files) do has_all = has_all and n:has(file.path) end\n"
+        "        c:check(has_all, \"replication is off, so queries on \" .. n.id .. \" miss "
+        "files\")\n"
+        "      end\n"
+        "    end\n",
+        import_lua_strings(job, &names));
 }
 
 /* All pods of a workload have one template, so a node id without the pod's name in it is not unique. */
@@ -183,5 +213,6 @@ void manifest_write(const struct manifests *manifests)
         write_controller(controller_at(manifests, index));
     }
     write_rollouts(manifests);
+    write_final_checks(manifests);
     import_lua_end(job);
 }

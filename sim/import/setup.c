@@ -69,6 +69,11 @@ bool import_is_on(const struct import_setup *setup, const char *variable)
            is_on;
 }
 
+bool import_is_off(const struct import_setup *setup, const char *variable)
+{
+    return import_setting_text(setup, variable, NULL) != NULL && !import_is_on(setup, variable);
+}
+
 const char *import_setup_path(const struct import_setup *setup, const char *path)
 {
     const char *directory = import_text(setup->container.spec, "workingDir");

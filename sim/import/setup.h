@@ -62,7 +62,9 @@ const struct import_setting *import_setting(const struct import_setup *setup, co
 /* Returns the text of the key, or `unset` if it is unset or not fully known. */
 const char *import_setting_text(const struct import_setup *setup, const char *variable,
                                 const char *unset);
+/* A switch that is unset or unknown is neither on nor off. */
 bool import_is_on(const struct import_setup *setup, const char *variable);
+bool import_is_off(const struct import_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
 const char *import_setup_path(const struct import_setup *setup, const char *path);
 /* Returns the directory in which Arc stores its files. */

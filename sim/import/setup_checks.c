@@ -44,7 +44,7 @@ static bool is_standalone(const struct import_setup *setup)
 
 static bool lacks_replication(const struct import_setup *setup)
 {
-    return !setup->is_standalone && is_text(setup, "ARC_CLUSTER_REPLICATION_ENABLED", "", "false");
+    return !setup->is_standalone && import_is_off(setup, "ARC_CLUSTER_REPLICATION_ENABLED");
 }
 
 /* Arc accepts a number with an optional unit of its own, but not a Kubernetes quantity such as 4Gi. */
