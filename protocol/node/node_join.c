@@ -1,5 +1,6 @@
 #include "protocol/node/node_membership_internal.h"
 #include "protocol/role.h"
+#include "protocol/wire/probe.h"
 
 /* Joining: the asker's discovery, and the leader's side (wire.md 5.1, behaviour.md 5.4, 15.1). */
 
@@ -394,29 +395,89 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     return error != 0 ? error : node_encode(node, &message, frame_out);
 }
 
-/* `id`: whom the join is signed for; empty when a seed's name is not known. */
-static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
+static void send_join(struct rp_node *node)
 {
     struct node_exchange_spec spec = {
+        .address = rp_buffer_view(&node->membership->asked_address),
         .dial_timeout_ns = RP_JOIN_DIAL_TIMEOUT_NS,
         .reply_timeout_ns = RP_JOIN_REPLY_TIMEOUT_NS,
         .done = on_ask_done,
         .let_go = on_ask_gone,
         .owner = node,
     };
+    if (encode_request(node, &spec.frame) == 0) {
+        see_join(node, RP_SEE_JOIN_BEGIN, spec.address, 0);
+        node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+    }
+}
+
+static void send_probe(struct rp_node *node, unsigned step);
+
+static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
+{
+    struct rp_node *node = owner;
+    struct rp_message answer;
+    unsigned step = node->membership->probe_step;
+    node->membership->is_asking = false;
+    if (node->phase != NODE_RUNNING) {
+        return;
+    }
+    if (error == 0) {
+        rp_arena_reset(&node->scratch);
+        error =
+            rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &answer);
+    }
+    switch (rp_probe_judge(step, error == 0 ? &answer : NULL, error == RP_ERR_CLOSED)) {
+    case RP_PROBE_NEXT_STEP: send_probe(node, step + 1); return;
+    case RP_PROBE_REPLISIM: send_join(node); return;
+    case RP_PROBE_FOREIGN: error = RP_ERR_UNSUPPORTED; break;
+    case RP_PROBE_UNKNOWN: break;
+    }
+    see_join(node, RP_SEE_JOIN_BEGIN, rp_buffer_view(&node->membership->asked_address), 0);
+    on_ask_done(node, error, NULL);
+}
+
+static void send_probe(struct rp_node *node, unsigned step)
+{
+    struct node_exchange_spec spec = {
+        .address = rp_buffer_view(&node->membership->asked_address),
+        .dial_timeout_ns = RP_JOIN_DIAL_TIMEOUT_NS,
+        .reply_timeout_ns = RP_PROBE_TIMEOUT_NS,
+        .done = on_probe_done,
+        .let_go = on_ask_gone,
+        .owner = node,
+    };
+    node->membership->probe_step = step;
+    rp_buffer_reset(&node->frame);
+    if (rp_probe_encode(step, node_wall_s(node), &node->frame) == 0) {
+        spec.frame = rp_buffer_view(&node->frame);
+        node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+    }
+}
+
+/* `id`: whom the join is signed for; empty when a seed's name is not known. */
+static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
+{
     if (node->phase != NODE_RUNNING) {
         return; /* a node that stops does not join again */
     }
     rp_buffer_reset(&node->membership->asked_address);
     rp_buffer_reset(&node->membership->asked_id);
     if (rp_buffer_append(&node->membership->asked_address, address) != 0 ||
-        rp_buffer_append(&node->membership->asked_id, id) != 0 ||
-        encode_request(node, &spec.frame) != 0) {
+        rp_buffer_append(&node->membership->asked_id, id) != 0) {
         return;
     }
-    spec.address = rp_buffer_view(&node->membership->asked_address);
-    see_join(node, RP_SEE_JOIN_BEGIN, spec.address, 0);
-    node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+    /* No verdict is remembered, since another program may take over the address. */
+    if (node->membership->needs_probe) {
+        send_probe(node, 0);
+    } else {
+        send_join(node);
+    }
+}
+
+void rp_node_probe_before_joins(struct rp_node *node)
+{
+    node->membership->needs_probe = true;
 }
 
 /* behaviour.md 13.3: at once, then until the node is listed. The pauses double from half a second to the
@@ -726,6 +787,16 @@ static void refuse_with_names(struct node_inbound *inbound, struct rp_view their
     rp_buffer_clear(&text);
 }
 
+/* wire.md 5.6: a probe is expected, so it is not reported as a refused request. */
+static bool refuse_probe(struct node_inbound *inbound, const struct rp_join_request *request)
+{
+    bool is_probe = rp_probe_is_request(request);
+    if (is_probe) {
+        refuse(inbound, request->auth_nonce, rp_view_text(RP_PROBE_MARKER));
+    }
+    return is_probe;
+}
+
 /* wire.md 5: seeds of older releases tell everybody that the cluster name is wrong. */
 static bool refuse_name(struct node_inbound *inbound, const struct rp_join_request *request)
 {
@@ -795,7 +866,7 @@ void node_join_begin(struct node_inbound *inbound, const struct rp_message *mess
         .timestamp = request->auth_timestamp,
         .message = message,
     };
-    if (refuse_name(inbound, request)) {
+    if (refuse_probe(inbound, request) || refuse_name(inbound, request)) {
         return;
     }
     struct rp_consensus_status status = node_consensus_status(node);

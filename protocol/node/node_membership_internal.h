@@ -29,6 +29,8 @@ struct node_membership {
     bool has_joined;   /* in this life, as a leader told us */
     bool has_proposed; /* our own record, in this life */
     uint32_t redirect_count;
+    bool needs_probe; /* before each join */
+    unsigned probe_step;
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;

@@ -25,6 +25,8 @@
 
 #define ADDRESS_BYTES (REAL_HOST_BYTES + 16)
 #define ORDER_NS      RP_NS_PER_S /* signals this close together are one order to stop */
+/* A new node that met Arc has this long to get into a cluster through another seed address. */
+#define OTHER_SEEDS_NS RP_NS_PER_S
 
 struct host {
     const struct real_host_spec *spec;
@@ -53,6 +55,8 @@ struct host {
     bool is_stopping, is_closed;
     rp_time_ns stopping_ns; /* since when */
     int error;              /* what the run ends with */
+    bool has_met_foreign_peer;
+    rp_time_ns foreign_peer_ns; /* when it was last logged */
     char *note;
     char last_error[160]; /* in the log, of a part of the process */
 };
@@ -422,12 +426,46 @@ static int open_consensus(struct host *host)
                               rp_view_text(real_consensus_address(host->consensus)), note);
 }
 
+/* wire.md 5.6: the node did not join this peer. A member of a cluster only skips it. A new node ends, since waiting
+ * would not correct its seed addresses. */
+static void on_foreign_peer(struct host *host, struct rp_view address)
+{
+    char text[ADDRESS_BYTES + 200];
+    int address_bytes =
+        address.length_bytes < ADDRESS_BYTES ? (int)address.length_bytes : ADDRESS_BYTES;
+    rp_time_ns now_ns = host->ports.clock.now_ns(host->ports.clock.state);
+    rp_time_ns since_ns = now_ns - host->foreign_peer_ns;
+    bool is_new = !host->milestones.is_member &&
+                  rp_bridge_log_end(real_consensus_bridge(host->consensus)).index == 0;
+    if (is_new && host->has_met_foreign_peer && since_ns >= OTHER_SEEDS_NS) {
+        host->error = RP_ERR_INVALID;
+        (void)snprintf(host->note, 160,
+                       "%.*s is not a replisim node, and replisim cannot join Arc's consensus; "
+                       "correct the seeds",
+                       address_bytes < 70 ? address_bytes : 70, (const char *)address.bytes);
+        tell(host, RP_LOG_ERROR, "no seed address leads to a replisim cluster: the process ends");
+        end_soon(host);
+    } else if (!host->has_met_foreign_peer || since_ns >= REAL_MILESTONES_PAUSE_NS) {
+        host->has_met_foreign_peer = true;
+        host->foreign_peer_ns = now_ns;
+        (void)snprintf(
+            text, sizeof text,
+            "not joining %.*s: it runs Arc or another program whose consensus replisim "
+            "cannot speak, and a vote for this node could cost that cluster its majority",
+            address_bytes, (const char *)address.bytes);
+        tell(host, RP_LOG_WARN, text);
+    }
+}
+
 static void see(void *context, const struct rp_observation *seen)
 {
     struct host *host = context;
     rp_observe(real_lag_observer(host->lag), seen);
     real_refusals_see(&host->refusals, seen);
     real_milestones_see(&host->milestones, seen);
+    if (seen->kind == RP_SEE_JOIN_END && seen->error == RP_ERR_UNSUPPORTED) {
+        on_foreign_peer(host, seen->peer_address);
+    }
     if (host->spec->around.see != NULL) {
         host->spec->around.see(host->spec->around.context, seen);
     }
@@ -488,6 +526,7 @@ static int open_node(struct host *host)
     if (error == 0) {
         real_milestones_begin(&host->milestones, host->node, host->config.advertise_addr,
                               &host->ports.clock, &host->ports.consensus, host->ports.log);
+        rp_node_probe_before_joins(host->node);
         real_net_attach(host->net, net_events_of(host));
         real_consensus_bind(host->consensus, rp_node_consensus_events(host->node));
         error = start_node(host);

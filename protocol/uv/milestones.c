@@ -46,6 +46,7 @@ static void complain(struct real_milestones *milestones, rp_time_ns now_ns)
     milestones->complaint_ns = now_ns + REAL_MILESTONES_PAUSE_NS;
     (void)snprintf(text, sizeof text, "no member of the cluster yet: %s: %s", milestones->asked,
                    milestones->is_asked_own ? "is this node itself, and no other seed has answered"
+                   : milestones->asked_error == RP_ERR_UNSUPPORTED ? "is not a replisim node"
                    : milestones->asked_error == 0 ? "answers, but has not let this node in"
                                                   : rp_strerror(milestones->asked_error));
     tell(milestones, RP_LOG_WARN, text);

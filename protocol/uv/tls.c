@@ -179,6 +179,24 @@ void real_tls_free(struct real_tls *tls)
     }
 }
 
+size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes)
+{
+    const struct real_tls_context context = {alloc, NULL,
+                                             make(TLS_client_method(), SSL_VERIFY_PEER)};
+    struct real_tls *tls = NULL;
+    size_t length_bytes = 0;
+    bool is_done = false;
+    /* No certificate is ever checked. With an address as the host, the hello names no server. */
+    if (context.client != NULL && real_tls_new(&context, "127.0.0.1", &tls) == 0 &&
+        real_tls_shake(tls, &is_done) == 0 && real_tls_output_bytes(tls) <= max_bytes) {
+        length_bytes = real_tls_output_bytes(tls);
+        real_tls_output(tls, bytes, length_bytes);
+    }
+    real_tls_free(tls);
+    SSL_CTX_free(context.client);
+    return length_bytes;
+}
+
 int real_tls_take(struct real_tls *tls, struct rp_view received)
 {
     RP_ASSERT(received.length_bytes <= INT_MAX);

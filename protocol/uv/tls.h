@@ -27,6 +27,10 @@ RP_MUST_USE int real_tls_new(const struct real_tls_context *context, const char 
                              struct real_tls **tls_out);
 void real_tls_free(struct real_tls *tls);
 
+/* Writes the first message of a client, to find out whether a peer speaks TLS. Returns its length, or 0 if it cannot
+ * be made or does not fit. */
+size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes);
+
 /* What came from the peer. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int real_tls_take(struct real_tls *tls, struct rp_view received);
 /* Goes on with the handshake as far as it gets; a dialler begins it by this. Errors: RP_ERR_AUTH. */

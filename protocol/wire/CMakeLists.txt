@@ -13,4 +13,5 @@ target_sources(replisim_protocol PRIVATE
     nonce_cache.c
     path.c
     path_stored.c
+    probe.c
     sha256.c)

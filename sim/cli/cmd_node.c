@@ -21,6 +21,9 @@ const char cli_help_node[] =
     "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
     "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n"
     "\n"
+    "It joins only other replisim nodes. Arc uses another consensus library, so the node probes\n"
+    "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n"
+    "\n"
     "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it in order: it "
     "hands\n"
     "over what only it has. A second one, at least a second later, stops it at once.\n"
@@ -54,10 +57,9 @@ const char cli_help_node[] =
     "shared_secret_file).\n"
     "While it is changed, ARC_CLUSTER_SECOND_SHARED_SECRET names one that is accepted too.\n"
     "\n"
-    "exit codes: 0 stopped in order; 2 the configuration is wrong; 3 the node failed, or was "
-    "stopped "
-    "at\n"
-    "once\n";
+    "exit codes: 0 stopped gracefully; 2 the configuration is wrong, or the seeds are not "
+    "replisim\n"
+    "nodes; 3 the node failed, or was stopped at once\n";
 
 enum {
     OPTION_CONFIG,
