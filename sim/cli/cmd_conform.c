@@ -22,6 +22,11 @@ const char cli_help_conform[] =
     "files there, and gives right and wrong answers when the node asks for them. So let the node\n"
     "lead a cluster of its own, without files that matter.\n"
     "\n"
+    "Arc before 26.09.2 gives every member a vote, and the suite never casts it. There the suite\n"
+    "joins only if --voters shows that the cluster keeps its majority: all of 2 or 3 voters must "
+    "be\n"
+    "up, or 4 of 5. The suite does not speak TLS.\n"
+    "\n"
     "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
     "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
     "  replisim conform --list\n"
@@ -32,6 +37,9 @@ const char cli_help_conform[] =
     "  --cluster NAME       default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster\n"
     "  --release NAME       what the node runs (`replisim list releases`); default: current\n"
     "  --listen HOST:PORT   checks how the node fetches, from this address; port 0: any\n"
+    "  --voters HOST:PORT,..\n"
+    "                       with --listen: the peer addresses of all voters of the cluster, even\n"
+    "                       those that are down. `none`: the node gives a compactor no vote\n"
     "  --file PATH          a file that the node has, as `replisim flush` tells it. Without one,\n"
     "                       items about bodies and offsets are skipped\n"
     "  --sha256 HEX, --size BYTES\n"
@@ -44,9 +52,11 @@ const char cli_help_conform[] =
     "                       loopback addresses are used\n"
     "  --help\n"
     "\n"
-    "exit codes: 0 no item failed; 1 an item failed; 2 an option or a file is wrong, and no item "
-    "was\n"
-    "checked; 3 the node cannot be reached, has no leader (--listen), or the program failed\n";
+    "exit codes: 0 no item failed; 1 an item failed; 2 no item was checked: an option or a file "
+    "is\n"
+    "wrong, the node wants TLS, or a join could cost its cluster the majority; 3 the node cannot "
+    "be\n"
+    "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n";
 
 enum {
     OPTION_SECRET,
@@ -56,6 +66,7 @@ enum {
     OPTION_SHA256,
     OPTION_SIZE,
     OPTION_LISTEN,
+    OPTION_VOTERS,
     OPTION_QUICK,
     OPTION_JUNIT,
     OPTION_JSON,
@@ -64,17 +75,12 @@ enum {
 };
 
 static const struct cli_option options_known[] = {
-    [OPTION_SECRET] = {"--secret-file", NULL, true},
-    [OPTION_CLUSTER] = {"--cluster", NULL, true},
-    [OPTION_RELEASE] = {"--release", NULL, true},
-    [OPTION_FILE] = {"--file", NULL, true},
-    [OPTION_SHA256] = {"--sha256", NULL, true},
-    [OPTION_SIZE] = {"--size", NULL, true},
-    [OPTION_LISTEN] = {"--listen", NULL, true},
-    [OPTION_QUICK] = {"--quick", NULL, false},
-    [OPTION_JUNIT] = {"--junit", NULL, true},
-    [OPTION_JSON] = {"--json", NULL, false},
-    [OPTION_LIST] = {"--list", NULL, false},
+    [OPTION_SECRET] = {"--secret-file", NULL, true},   [OPTION_CLUSTER] = {"--cluster", NULL, true},
+    [OPTION_RELEASE] = {"--release", NULL, true},      [OPTION_FILE] = {"--file", NULL, true},
+    [OPTION_SHA256] = {"--sha256", NULL, true},        [OPTION_SIZE] = {"--size", NULL, true},
+    [OPTION_LISTEN] = {"--listen", NULL, true},        [OPTION_VOTERS] = {"--voters", NULL, true},
+    [OPTION_QUICK] = {"--quick", NULL, false},         [OPTION_JUNIT] = {"--junit", NULL, true},
+    [OPTION_JSON] = {"--json", NULL, false},           [OPTION_LIST] = {"--list", NULL, false},
     [OPTION_OWN] = {"--i-own-this-peer", NULL, false},
 };
 
@@ -84,7 +90,7 @@ struct conform_options {
     struct cli_peer peer;
     struct conform_port port;
     struct conform_spec spec;
-    const char *address, *secret_file, *junit, *listen;
+    const char *address, *secret_file, *junit, *listen, *voters;
     bool is_json, is_list, is_own;
 };
 
@@ -125,7 +131,7 @@ static int check_server(const struct conform_options *options, struct conform_re
 }
 
 /* What would make all of the items fail, though the node is right. Gives the exit code. */
-static int look(const struct conform_options *options)
+static int look(struct conform_options *options)
 {
     struct conform_session *session = NULL;
     enum conform_outlook outlook = CONFORM_GOOD;
@@ -147,6 +153,13 @@ static int look(const struct conform_options *options)
         return cli_error("replisim conform: --file %s: the node says that it has no such file; "
                          "name one as `replisim flush` tells it, or none",
                          options->spec.file.path);
+    case CONFORM_MUTE:
+        return cli_error("replisim conform: %s %s; no item was checked", options->address,
+                         cli_peer_speaks_tls(&options->peer, options->spec.alloc)
+                             ? "wants TLS, which the suite does not speak: run the node with "
+                               "tls_enabled = false"
+                             : "answers neither a heartbeat nor a fetch: name the node's port for "
+                               "peers (coordinator_addr)");
     default: return CLI_EXIT_PASS;
     }
 }
@@ -158,15 +171,18 @@ static int check_node(const struct conform_options *options, const char *peer_ad
                                     .address = options->address,
                                     .release = options->spec.release,
                                     .is_json = options->is_json};
+    const struct cli_listen_options listen = {options->listen, peer_address, options->voters,
+                                              options->is_own};
     int code = CLI_EXIT_BROKEN;
     int error = !conform_report_begin(&report) ? RP_ERR_NOMEM
-                : is_listener
-                    ? cli_conform_listen(&options->spec, options->listen, peer_address, &report)
-                    : check_server(options, &report);
+                : is_listener ? cli_conform_listen(&options->spec, &listen, &report)
+                              : check_server(options, &report);
     if (error == 0) {
         code = conform_report_end(&report, options->junit);
     } else if (error == RP_ERR_IO) {
         code = CLI_EXIT_WRONG; /* it has told why */
+    } else if (error == RP_ERR_CANCELLED) {
+        code = CLI_EXIT_INTERRUPTED;
     } else if (error == RP_ERR_NO_LEADER) {
         cli_error("replisim conform: %s: its cluster has no leader now; try again when `replisim "
                   "status` names one",
@@ -252,6 +268,7 @@ static bool take_option(void *context, size_t option, const char *value)
     case OPTION_SHA256: return take_sha256(options, value);
     case OPTION_SIZE: return take_size(options, value);
     case OPTION_LISTEN: options->listen = value; return true;
+    case OPTION_VOTERS: options->voters = value; return true;
     case OPTION_QUICK: options->spec.is_quick = true; return true;
     case OPTION_JUNIT: options->junit = value; return true;
     case OPTION_JSON: options->is_json = true; return true;
@@ -315,6 +332,9 @@ static int conform(struct conform_options *options)
     if (file->path == NULL && (file->sha256 != NULL || file->size_bytes >= 0)) {
         return cli_error(
             "replisim conform: --sha256 and --size tell of the file that --file names");
+    }
+    if (options->listen == NULL && options->voters != NULL) {
+        return cli_error("replisim conform: --voters goes with --listen");
     }
     if (options->listen != NULL && file->path != NULL) {
         return cli_error("replisim conform: --file: with --listen the suite has files of its own");

@@ -1,4 +1,7 @@
-/* The suite's listener on a socket of this process: a server for the node under test to fetch from. */
+/* The suite's listener on a socket of this process: a server for the node under test to fetch from.
+ *
+ * The listener joins the node's cluster and never casts a vote. So it joins only where it gets no vote, or where the
+ * other voters keep a majority without it, and it sends a leave notice however the run ends. */
 #ifndef REPLISIM_CLI_CONFORM_LISTEN_H
 #define REPLISIM_CLI_CONFORM_LISTEN_H
 
@@ -6,10 +9,18 @@
 
 extern const struct conform_suite CLI_PULLER_SUITE;
 
-/* `own_address` is where it listens and the node dials it; port 0: any. `peer_address` is that of the node, as it was
- * reached. Errors: RP_ERR_NOMEM; RP_ERR_IO (it cannot listen, or the node is no leader; it has told so);
- * RP_ERR_NO_LEADER; RP_ERR_UNSUPPORTED (the release takes no registrations from others). */
-RP_MUST_USE int cli_conform_listen(const struct conform_spec *spec, const char *own_address,
-                                   const char *peer_address, struct conform_report *report);
+struct cli_listen_options {
+    const char *own_address;  /* where the suite listens and the node dials it; port 0: any */
+    const char *peer_address; /* of the node, as it was reached */
+    const char *voters;       /* the value of --voters; NULL: not given */
+    bool is_own;              /* the voters may be on other hosts */
+};
+
+/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the node is not the
+ * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal); RP_ERR_UNSUPPORTED (the release takes no registrations
+ * from others). */
+RP_MUST_USE int cli_conform_listen(const struct conform_spec *spec,
+                                   const struct cli_listen_options *options,
+                                   struct conform_report *report);
 
 #endif

@@ -12,6 +12,7 @@
 
 #include "protocol/uv/address.h"
 #include "protocol/uv/random.h"
+#include "protocol/uv/tls.h"
 
 #define DIAL_PATIENCE_S 5
 
@@ -186,6 +187,20 @@ static enum conform_received receive(void *state, int connection, rp_time_ns pat
     }
     *length_out = (size_t)length;
     return CONFORM_RECEIVED;
+}
+
+/* Go's TLS server closes the connection on plain bytes without an alert, so only a real handshake reveals it. */
+bool cli_peer_speaks_tls(struct cli_peer *peer, const struct rp_alloc *alloc)
+{
+    enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
+    uint8_t hello[4096], record_type = 0;
+    size_t hello_bytes = real_tls_client_hello(alloc, hello, sizeof hello), length = 0;
+    int connection = hello_bytes == 0 ? -1 : dial(peer);
+    if (connection >= 0 && send_all(peer, connection, rp_view_make(hello, hello_bytes))) {
+        (void)receive(peer, connection, DIAL_PATIENCE_S * RP_NS_PER_S, &record_type, 1, &length);
+    }
+    hang_up(peer, connection);
+    return record_type == RECORD_ALERT || record_type == RECORD_HANDSHAKE;
 }
 
 /* ---- Time -------------------------------------------------------------------------------------- */

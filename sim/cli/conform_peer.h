@@ -31,5 +31,7 @@ bool cli_peer_reached(int connection, char address_out[CLI_PEER_ADDRESS_BYTES]);
 
 /* What the suite asks of the world. The peer is borrowed. */
 struct conform_port cli_peer_port(struct cli_peer *peer);
+/* Does the peer answer the first message of a TLS handshake with a TLS record? */
+bool cli_peer_speaks_tls(struct cli_peer *peer, const struct rp_alloc *alloc);
 
 #endif

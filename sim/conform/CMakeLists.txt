@@ -7,5 +7,6 @@ target_sources(replisim_sim PRIVATE
     listen_link.c
     listen_probe.c
     listen_serve.c
+    membership.c
     outlook.c
     session.c)

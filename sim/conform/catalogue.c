@@ -5,8 +5,8 @@
 #include "sim/conform/session.h"
 
 /* What an item found. OTHER: the peer gave the opposite answer, as releases do that are known not to hold the item. Any
- * other misconduct is WRONG in every release. */
-enum finding { FOUND_RIGHT, FOUND_OTHER, FOUND_WRONG };
+ * other misconduct is WRONG in every release. UNSAFE: the item was not tried, for the session's `reason`. */
+enum finding { FOUND_RIGHT, FOUND_OTHER, FOUND_WRONG, FOUND_UNSAFE };
 
 #define OTHER_CLUSTER   "replisim-conform-other"
 #define IDLE_COUNT      64
@@ -444,10 +444,25 @@ static enum finding check_offsets(struct conform_session *session)
 
 /* ---- Strangers --------------------------------------------------------------------------------- */
 
+/* Arc without a secret refuses every fetch, and accepts every join. */
+static bool checks_macs(struct conform_session *session)
+{
+    struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH)};
+    if (expect_refusal(session, &fetch, "manifest") != FOUND_RIGHT) {
+        return false;
+    }
+    fetch.is_forged = true;
+    return expect_refusal(session, &fetch, "auth") == FOUND_RIGHT;
+}
+
 /* Is the answer to a stranger the same, whether it guessed the cluster's name or not? */
 static enum finding check_cluster_name(struct conform_session *session)
 {
     char first[CONFORM_NOTE_BYTES], second[CONFORM_NOTE_BYTES];
+    if (!checks_macs(session)) {
+        session->reason = "the peer may have no secret, and would then accept the item's join";
+        return FOUND_UNSAFE;
+    }
     session_forged_join(session, session->spec->cluster);
     if (expect_message(session, RP_MSG_JOIN_RESPONSE) != FOUND_RIGHT ||
         session->answer.as.join_response.is_success) {
@@ -741,6 +756,8 @@ static void judge(const struct conform_session *session, const struct conform_it
     bool is_known = item->is_weak != NULL && item->is_weak(session->traits);
     if (finding == FOUND_RIGHT) {
         result->verdict = CONFORM_HELD;
+    } else if (finding == FOUND_UNSAFE) {
+        skip(result, session->reason);
     } else if (finding == FOUND_OTHER && is_known) {
         result->verdict = CONFORM_WEAK;
         (void)snprintf(result->note, sizeof result->note, "%s", item->weakness);

@@ -1,7 +1,7 @@
 /* The catalogue: what a peer must do on the peer channel (wire.md), item by item.
  *
  * The suite speaks as a client that is no member. It never asks for anything that would change the cluster: its joins
- * and commands carry wrong MACs. Some releases are known not to hold an item; in a peer of such a release that is a
+ * and commands carry wrong MACs, and go only to peers that check MACs. Some releases are known not to hold an item; in a peer of such a release that is a
  * known weakness, and no failure. */
 #ifndef REPLISIM_CONFORM_CONFORM_H
 #define REPLISIM_CONFORM_CONFORM_H
@@ -10,6 +10,7 @@
 #include "protocol/release.h"
 
 #define CONFORM_NOTE_BYTES 256
+#define CONFORM_NODE_ID    "replisim-conform" /* of the suite */
 
 /* Connections to the peer under test, and time and randomness. Calls wait until they are done. */
 enum conform_received { CONFORM_RECEIVED, CONFORM_ENDED, CONFORM_SILENT };
@@ -82,12 +83,30 @@ void conform_session_free(struct conform_session *session); /* NULL is fine */
 enum conform_outlook {
     CONFORM_GOOD, /* or the items will tell */
     CONFORM_STRANGER, /* the peer refuses whatever is signed: another secret, cluster, release or time */
-    CONFORM_NO_FILE /* the peer says that it lacks the file of the spec */
+    CONFORM_NO_FILE, /* the peer says that it lacks the file of the spec */
+    CONFORM_MUTE /* the peer answers neither a heartbeat nor a fetch, for example because it wants TLS */
 };
 /* Before the items. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_look(struct conform_session *session, enum conform_outlook *outlook_out);
 /* One item; in order, since the first learns the peer's name. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_check(struct conform_session *session, size_t index,
                               struct conform_result *result_out);
+
+/* ---- Before and after the listener (listen.h) is a member ---------------------------------------- */
+
+/* Would the peer's cluster give the listener a vote? */
+enum conform_vote {
+    CONFORM_VOTE_NONE,  /* the peer is a replisim node, or proves that it is Arc 26.09.2 or later */
+    CONFORM_VOTE_GIVEN, /* the peer answers like an earlier Arc */
+    CONFORM_VOTE_UNKNOWN /* any other peer */
+};
+/* Sends no join that a peer could accept. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out);
+/* The peer's node id, or "" if it does not answer a heartbeat. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int conform_ask_name(struct conform_session *session,
+                                 char node_id_out[CONFORM_NOTE_BYTES]);
+/* Sends the listener's leave notice. Returns true when the peer has closed the connection, which it does after it has
+ * removed the member. */
+bool conform_leave(struct conform_session *session);
 
 #endif

@@ -50,16 +50,24 @@ void listen_end(struct conform_listener *listener, int error)
 
 /* ---- The end ------------------------------------------------------------------------------------- */
 
-static void on_left(struct conform_listener *listener, const struct rp_message *answer)
-{
-    (void)answer;
-    listen_end(listener, listener->error);
-}
-
 static void on_deleted(struct conform_listener *listener, const struct rp_message *answer)
 {
     (void)answer; /* nothing depends on it */
-    listen_leave(listener, on_left);
+    listen_end(listener, listener->error);
+}
+
+/* Deletes the files, if any were registered, and ends the run. */
+static void clean_up(struct conform_listener *listener)
+{
+    if (listener->is_cleaning_up) {
+        return;
+    }
+    listener->is_cleaning_up = true;
+    if (listener->probes[ITEM_FIRST_FILE].is_offered) {
+        listen_command(listener, true, on_deleted);
+    } else {
+        listen_end(listener, listener->error);
+    }
 }
 
 /* ---- Verdicts ------------------------------------------------------------------------------------ */
@@ -133,7 +141,27 @@ void listen_judged(struct conform_listener *listener, size_t index, enum conform
         return;
     }
     skip_rest(listener, "left out by --quick");
-    listen_command(listener, true, on_deleted);
+    clean_up(listener);
+}
+
+/* A request that is under way must be answered first. Otherwise it could overtake the deletions or the leave notice. */
+void conform_listener_cancel(struct conform_listener *listener)
+{
+    listener->error = RP_ERR_CANCELLED;
+    if (listener->pending_count == 0) {
+        skip_rest(listener, "interrupted");
+        clean_up(listener);
+    }
+}
+
+/* Notes the answer to a join or a registration. Returns false if the run was cancelled meanwhile. */
+static bool goes_on(struct conform_listener *listener)
+{
+    listener->pending_count -= 1;
+    if (listener->error == RP_ERR_CANCELLED) {
+        conform_listener_cancel(listener);
+    }
+    return listener->error != RP_ERR_CANCELLED;
 }
 
 /* ---- The beginning ------------------------------------------------------------------------------- */
@@ -159,11 +187,14 @@ static void refuse(struct conform_listener *listener, size_t index, const char *
         note_result(listener, index, CONFORM_FAILED, note);
     }
     skip_rest(listener, "the node has nothing to fetch");
-    listen_leave(listener, on_left);
+    clean_up(listener);
 }
 
 static void on_registered(struct conform_listener *listener, const struct rp_message *answer)
 {
+    if (!goes_on(listener)) {
+        return;
+    }
     bool is_ack = answer != NULL && answer->type == RP_MSG_FORWARD_APPLY_ACK;
     if (!is_ack || !rp_view_equal(answer->as.forward_apply_ack.status, rp_view_text("ok"))) {
         refuse(listener, ITEM_COMMAND,
@@ -183,6 +214,7 @@ static void offer(struct conform_listener *listener, bool is_patient)
             listen_probe_offer(&listener->probes[i]);
         }
     }
+    listener->pending_count += 1;
     listen_command(listener, false, on_registered);
 }
 
@@ -196,11 +228,14 @@ static void on_heartbeat_timer(void *context)
 
 static void on_joined(struct conform_listener *listener, const struct rp_message *answer)
 {
+    if (!goes_on(listener)) {
+        return;
+    }
     if (answer != NULL && answer->type == RP_MSG_LEADER_INFO) {
         struct rp_view leader = answer->as.leader_info.leader_coord_addr;
         write_refusal("", leader, listener->leader, sizeof listener->leader);
         listener->error = leader.length_bytes > 0 ? RP_ERR_NOT_LEADER : RP_ERR_NO_LEADER;
-        listen_leave(listener, on_left);
+        clean_up(listener);
         return;
     }
     bool is_answer = answer != NULL && answer->type == RP_MSG_JOIN_RESPONSE;
@@ -222,6 +257,7 @@ static void on_joined(struct conform_listener *listener, const struct rp_message
 
 void conform_listener_start(struct conform_listener *listener)
 {
+    listener->pending_count += 1;
     listen_join(listener, on_joined);
 }
 

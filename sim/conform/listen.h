@@ -5,7 +5,9 @@
  *     registrations --------------->    lacks these files; the listener is their origin
  *     <------------------------ fetch   answered rightly or wrongly, as each item wants
  *     fetch ----------------------->    has it the right file by now?
- *     deletions, goodbye ---------->    is as it was
+ *     deletions ------------------->    has none of the files
+ *
+ * The caller makes sure that the join does no harm, and sends the leave notice afterwards (conform.h).
  *
  * Each item has a file of its own, and all of them run at once; those that wait for time limits come last. Nothing
  * blocks: everything happens in the events of the ports. */
@@ -30,8 +32,8 @@ struct conform_listen_spec {
     bool is_quick;   /* leaves out items that wait for a time limit */
     void *context;
     void (*judged)(void *context, size_t index); /* in any order, each once */
-    /* All are judged, and the node was told goodbye. Errors, with which some are not judged: RP_ERR_NOMEM,
-     * RP_ERR_NOT_LEADER (the node says who leads), RP_ERR_NO_LEADER (nobody does). */
+    /* All items are judged, and their files deleted. Errors, with which some are not judged: RP_ERR_NOMEM,
+     * RP_ERR_NOT_LEADER (the node says who leads), RP_ERR_NO_LEADER (nobody does), RP_ERR_CANCELLED. */
     void (*done)(void *context, int error);
 };
 
@@ -46,6 +48,8 @@ RP_MUST_USE int conform_listener_new(const struct conform_listen_spec *spec,
 void conform_listener_free(struct conform_listener *listener);
 const struct rp_net_events *conform_listener_events(struct conform_listener *listener);
 void conform_listener_start(struct conform_listener *listener);
+/* Skips the remaining items and deletes the files; `done` then reports RP_ERR_CANCELLED. */
+void conform_listener_cancel(struct conform_listener *listener);
 /* After RP_ERR_NOT_LEADER: the address of who leads, as the node says. */
 const char *conform_listener_leader(const struct conform_listener *listener);
 const struct conform_result *conform_listener_result(const struct conform_listener *listener,

@@ -10,7 +10,6 @@ struct ask {
     listen_answered *answered; /* NULL once it was called, or where nobody waits */
     struct rp_buffer frame;
     char nonce[RP_NONCE_HEX]; /* of the request: a signed answer repeats it */
-    bool is_unanswered;       /* this kind has no answer */
 };
 
 static void answer(struct listen_link *link, const struct rp_message *message)
@@ -27,10 +26,6 @@ static void on_connected(struct listen_link *link)
 {
     struct ask *ask = link->state;
     (void)listen_link_send(link, rp_buffer_view(&ask->frame));
-    if (ask->is_unanswered) {
-        answer(link, NULL);
-        listen_link_close(link);
-    }
 }
 
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
@@ -75,7 +70,6 @@ static void send_message(struct conform_listener *listener, const struct rp_mess
         return;
     }
     ask->answered = answered;
-    ask->is_unanswered = message->type == RP_MSG_LEAVE_NOTIFY;
     memcpy(ask->nonce, nonce, RP_NONCE_HEX);
     rp_buffer_init(&ask->frame, listener->spec.alloc, RP_FRAME_LENGTH_MAX + 4);
     int error = rp_message_encode(listener->traits, message, &ask->frame);
@@ -104,7 +98,7 @@ static void sign(struct conform_listener *listener, enum rp_auth_kind kind,
     const struct rp_auth_tuple tuple = {
         .kind = kind,
         .nonce = rp_view_make(proof->nonce, RP_NONCE_HEX),
-        .node_id = rp_view_text(LISTEN_OWN_ID),
+        .node_id = rp_view_text(CONFORM_NODE_ID),
         .cluster = listener->spec.cluster,
         .timestamp = proof->timestamp,
         .message = message,
@@ -120,8 +114,8 @@ void listen_join(struct conform_listener *listener, listen_answered *answered)
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     struct rp_join_request *request = &message.as.join_request;
     struct proof proof = {.timestamp = listen_wall_s(listener)};
-    request->node_id = request->node_name = rp_view_text(LISTEN_OWN_ID);
-    request->role = rp_view_text("compactor"); /* may register files, and needs no vote */
+    request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
+    request->role = rp_view_text("compactor"); /* may register files */
     request->cluster_name = listener->spec.cluster;
     request->raft_addr = request->api_addr = request->coord_addr = listener->spec.own_address;
     request->version = rp_view_text("replisim");
@@ -138,7 +132,7 @@ void listen_heartbeat(struct conform_listener *listener)
     struct rp_message message = {.type = RP_MSG_HEARTBEAT};
     struct rp_heartbeat *heartbeat = &message.as.heartbeat;
     struct proof proof = {.timestamp = listen_wall_s(listener)};
-    heartbeat->node_id = rp_view_text(LISTEN_OWN_ID);
+    heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = proof.timestamp;
     if (listener->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
@@ -148,20 +142,6 @@ void listen_heartbeat(struct conform_listener *listener)
         heartbeat->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
     }
     send_message(listener, &message, proof.nonce, NULL);
-}
-
-void listen_leave(struct conform_listener *listener, listen_answered *answered)
-{
-    struct rp_message message = {.type = RP_MSG_LEAVE_NOTIFY};
-    struct rp_leave_notify *notice = &message.as.leave_notify;
-    struct proof proof = {.timestamp = listen_wall_s(listener)};
-    notice->node_id = rp_view_text(LISTEN_OWN_ID);
-    notice->reason = rp_view_text("shutdown");
-    sign(listener, RP_AUTH_LEAVE, &message, &proof);
-    notice->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
-    notice->auth_timestamp = proof.timestamp;
-    notice->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    send_message(listener, &message, proof.nonce, answered);
 }
 
 /* ---- Commands ------------------------------------------------------------------------------------ */
@@ -174,7 +154,7 @@ static void forward(struct conform_listener *listener, struct rp_view command,
     char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
     listen_nonce(listener, nonce);
     request->command_json = (struct rp_bytes){command, true};
-    request->node_id = rp_view_text(LISTEN_OWN_ID);
+    request->node_id = rp_view_text(CONFORM_NODE_ID);
     request->nonce = rp_view_make(nonce, RP_NONCE_HEX);
     request->timestamp = listen_wall_s(listener);
     const struct rp_auth_tuple tuple = {
@@ -213,7 +193,7 @@ void listen_command(struct conform_listener *listener, bool is_deletion, listen_
             .database = rp_view_text("replisim_conform"),
             .measurement = rp_view_text("puller"),
             .partition_time = now,
-            .origin_node_id = rp_view_text(LISTEN_OWN_ID),
+            .origin_node_id = rp_view_text(CONFORM_NODE_ID),
             .tier = rp_view_text("hot"),
             .created_at = now,
         };

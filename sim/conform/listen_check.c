@@ -97,7 +97,7 @@ static int make_client(const struct listen_probe *probe, struct check *check)
         .traits = listener->traits,
         .auth = listener->auth,
         .hash = check->hash,
-        .node_id = rp_view_text(LISTEN_OWN_ID),
+        .node_id = rp_view_text(CONFORM_NODE_ID),
         .cluster = listener->spec.cluster,
         .path = rp_view_text(probe->path),
         .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),

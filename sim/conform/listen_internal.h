@@ -18,7 +18,6 @@
 #include "protocol/wire/message.h"
 #include "sim/conform/listen.h"
 
-#define LISTEN_OWN_ID    "replisim-conform"
 #define LISTEN_NONCE_MAX 256
 #define LISTEN_FILE_SIZE 20000
 /* For so long the node may do nothing about a file that it lacks. */
@@ -112,7 +111,6 @@ void listen_join(struct conform_listener *listener, listen_answered *answered);
 void listen_heartbeat(struct conform_listener *listener);
 /* Registers the files of these probes, or deletes them. */
 void listen_command(struct conform_listener *listener, bool is_deletion, listen_answered *answered);
-void listen_leave(struct conform_listener *listener, listen_answered *answered);
 
 /* ---- Items with files --------------------------------------------------------------------------- */
 
@@ -182,7 +180,9 @@ struct conform_listener {
     struct listen_probe probes[CONFORM_LISTEN_MAX];
     struct conform_result results[CONFORM_LISTEN_MAX];
     struct listen_requests requests;
-    bool is_patient; /* the items that wait for time limits are offered */
+    bool is_patient;      /* the items that wait for time limits are offered */
+    size_t pending_count; /* joins and registrations that await their answer */
+    bool is_cleaning_up;
     bool is_over;
     int error;        /* of the end; see `done` */
     char leader[128]; /* printable; "": the node leads, or knows no leader */

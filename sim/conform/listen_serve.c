@@ -315,7 +315,7 @@ static void note_request(struct conform_listener *listener, const struct rp_fetc
                                   .cluster = listener->spec.cluster,
                                   .timestamp = request->timestamp,
                                   .path = request->path,
-                                  .addressee = rp_view_text(LISTEN_OWN_ID),
+                                  .addressee = rp_view_text(CONFORM_NODE_ID),
                                   .byte_offset = request->byte_offset};
     int64_t now_unix_s = listen_wall_s(listener);
     enum rp_auth_verdict verdict =
@@ -382,7 +382,7 @@ static void answer_heartbeat(struct listen_link *link)
     struct conform_listener *listener = link->listener;
     const struct rp_message message = {
         .type = RP_MSG_HEARTBEAT_ACK,
-        .as.heartbeat_ack = {.node_id = rp_view_text(LISTEN_OWN_ID),
+        .as.heartbeat_ack = {.node_id = rp_view_text(CONFORM_NODE_ID),
                              .timestamp = {.unix_s = listen_wall_s(listener)}}};
     rp_buffer_reset(&listener->frame);
     if (rp_message_encode(listener->traits, &message, &listener->frame) == 0) {

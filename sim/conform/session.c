@@ -5,7 +5,6 @@
 #include "protocol/base/error.h"
 
 #define FRAME_HEAD_BYTES 5 /* length and type */
-#define OWN_ID           "replisim-conform"
 
 /* ---- Life -------------------------------------------------------------------------------------- */
 
@@ -99,7 +98,7 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
     struct rp_message message = {.type = RP_MSG_HEARTBEAT};
     struct rp_heartbeat *heartbeat = &message.as.heartbeat;
     int64_t now_unix_s = port->wall_unix_s(port->state);
-    heartbeat->node_id = rp_view_text(OWN_ID);
+    heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = now_unix_s;
     if (session->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
@@ -135,7 +134,7 @@ void session_fetch(struct conform_session *session, const struct session_fetch *
     struct rp_fetch_file *request = &message.as.fetch_file;
     bool is_bound = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
     request->path = fetch->path;
-    request->node_id = rp_view_text(OWN_ID);
+    request->node_id = rp_view_text(CONFORM_NODE_ID);
     request->nonce = new_nonce(session);
     request->timestamp = port->wall_unix_s(port->state) - fetch->age_s;
     request->byte_offset = fetch->byte_offset;
@@ -161,15 +160,37 @@ void session_fetch(struct conform_session *session, const struct session_fetch *
     }
 }
 
+void session_leave(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_LEAVE_NOTIFY};
+    struct rp_leave_notify *notice = &message.as.leave_notify;
+    notice->node_id = rp_view_text(CONFORM_NODE_ID);
+    notice->reason = rp_view_text("shutdown");
+    notice->auth_nonce = new_nonce(session);
+    notice->auth_timestamp = port->wall_unix_s(port->state);
+    const struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_LEAVE,
+        .nonce = notice->auth_nonce,
+        .node_id = notice->node_id,
+        .cluster = session->spec->cluster,
+        .timestamp = notice->auth_timestamp,
+        .message = &message,
+    };
+    notice->auth_hmac = sign(session, session->auth, &tuple, session->mac);
+    encode(session, &message);
+}
+
 void session_forged_join(struct conform_session *session, struct rp_view cluster)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     struct rp_join_request *request = &message.as.join_request;
-    request->node_id = request->node_name = rp_view_text(OWN_ID);
+    request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
     request->role = rp_view_text("reader");
     request->cluster_name = cluster;
-    request->raft_addr = request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
+    /* There is no consensus address, so a peer that overlooks the MAC has no voter to add. */
+    request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
     request->version = rp_view_text("0");
     request->core_count = 1;
     request->auth_nonce = new_nonce(session);

@@ -57,7 +57,8 @@ struct session_fetch {
     const char *addressee; /* NULL: the peer */
 };
 void session_fetch(struct conform_session *session, const struct session_fetch *fetch);
-/* With a wrong MAC; the cluster's name is `cluster`. */
+void session_leave(struct conform_session *session);
+/* With a wrong MAC; the cluster's name is `cluster`. Arc without a secret checks no MAC. */
 void session_forged_join(struct conform_session *session, struct rp_view cluster);
 /* In the name of the peer, which is a member: the wrong MAC alone is a reason to refuse it. */
 void session_forged_command(struct conform_session *session);

@@ -59,7 +59,7 @@ check arc-26.09 "$peer" --release arc-26.09 --quick
 perl "$sources/tests/cli/false_puller.pl" >port.txt &
 pids="$pids $!"
 wait_for port.txt '^port '
-check false "127.0.0.1:$(sed -n 's/^port //p' port.txt)" --quick
+check false "127.0.0.1:$(sed -n 's/^port //p' port.txt)" --quick --voters none
 # shellcheck disable=SC2086 # several
 wait $checks
 
