@@ -10,12 +10,14 @@ replisim_room(replisim_import
         incident_read.c
         incident_rest.c
         incident_restarts.c
+        incident_setup.c
         incident_steps.c
         incident_unfold.c
         incident_write.c
         input.c
         items.c
         items_json.c
+        items_table.c
         items_yaml.c
         job.c
         lua_text.c

@@ -1,5 +1,6 @@
 #include "sim/import/incident.h"
 
+#include "protocol/base/panic.h"
 #include "sim/engine/alloc.h"
 
 bool incident_is_of_node(const struct incident_object *pod, const struct incident_record *record)
@@ -30,14 +31,17 @@ bool import_incident(const struct import_file *events, const struct import_file 
         .job = &job,
         .events_file = import_name(&job, events->name),
         .pods_file = pods == NULL ? NULL : import_name(&job, pods->name),
+        .kept = json_array(),
     };
+    RP_ASSERT(incident.kept != NULL);
     rp_table_init(&incident.objects, sim_libc_alloc());
     if (incident_read(&incident, events, pods) && incident_find_members(&incident) &&
-        incident_unfold(&incident) && incident_cast(&incident)) {
+        incident_read_setups(&incident) && incident_unfold(&incident) && incident_cast(&incident)) {
         incident_decide(&incident);
         incident_tell_rest(&incident);
         incident_write(&incident);
     }
+    json_decref(incident.kept);
     rp_table_clear(&incident.objects);
     return import_job_end(&job);
 }

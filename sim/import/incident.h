@@ -2,6 +2,7 @@
  *
  *   read     events and pods      -> records about objects, as Kubernetes folded them
  *   members  objects              -> the pods of the cluster by name; each name becomes a node
+ *   setups   workloads            -> their release, configuration and readiness probe
  *   unfold   the records of a pod -> steps, each at one time
  *   cast     members              -> their roles and volumes, and which run at first
  *   decide   steps of a member    -> what each does to the node, by the state that it is in
@@ -11,13 +12,14 @@
 #ifndef REPLISIM_SIM_IMPORT_INCIDENT_H
 #define REPLISIM_SIM_IMPORT_INCIDENT_H
 
-#include "sim/import/workload.h"
+#include "sim/import/setup.h"
 
 #define INCIDENT_LEAD_S         30 /* of the story before the first event */
 #define INCIDENT_BACK_OFF_S     10
 #define INCIDENT_BACK_OFF_MAX_S 300
 #define INCIDENT_PROBE_PERIOD_S 10
 #define INCIDENT_GRACE_S        30
+#define INCIDENT_HOOK_FAILED    "FailedPreStopHook"
 
 /* Within one second and one pod they happen in this order. */
 enum incident_what {
@@ -51,10 +53,19 @@ enum incident_storage {
 struct incident_facts {
     const char *container; /* the node's; NULL: it has not that of --container */
     enum import_role role;
-    enum incident_storage storage;
-    int64_t grace_s, restart_count;
+    const char *json; /* the pod without its status */
+    struct import_place place;
+    int64_t created_s, grace_s, restart_count;
+    int64_t pre_stop_s; /* -1: it has no hook that only sleeps */
     int64_t readiness_period_s, liveness_period_s;
-    bool has_selected_label, is_finished;
+    bool has_selected_label, has_pre_stop, is_finished;
+};
+
+struct incident_image {
+    const char *name;
+    const char *container; /* NULL: not known */
+    int64_t time_s;
+    size_t line;
 };
 
 /* A pod with its uid, a machine, or whatever else an event is about. */
@@ -63,9 +74,9 @@ struct incident_object {
     const char *machine;          /* of a pod; NULL: not known */
     struct incident_facts *facts; /* NULL: it is not in the file of pods */
     struct incident_member *member;
-    struct import_list records;
+    struct import_list records, images;
     bool is_used;      /* a machine that has a pod of the cluster */
-    size_t fact_count; /* the last records, while the files are read, are from that of pods */
+    size_t fact_count; /* records that come from its status */
     size_t quiet_count;
     int64_t first_s; /* the earliest time at which it is known to exist */
     int64_t born_s;
@@ -86,8 +97,10 @@ struct incident_record {
 struct incident_workload {
     struct import_workload base;
     struct import_list members;
-    const struct incident_facts *facts; /* of one of its pods; NULL: none has any */
-    const char *container;              /* NULL: only sidecars were seen */
+    const struct incident_facts *facts; /* of its newest pod; NULL: none has any */
+    struct import_setup *setup;
+    const char *probe_path; /* of its readiness probe, as n:ready takes it */
+    const char *container;  /* NULL: only sidecars were seen */
     enum incident_storage storage;
     const struct incident_member *claim_holder; /* a deleted pod whose claim the next one takes */
 };
@@ -133,12 +146,16 @@ struct incident_step {
     int64_t span_s;   /* the grace of a stop; how long a node is cut off, or 0 for ever */
     bool is_volume_lost;
     const struct incident_member *predecessor;
+    const char *remark; /* follows the reason in the scenario; NULL: none */
 };
 
 struct incident {
     struct import_job *job;
     const char *events_file, *pods_file; /* the second is NULL without one */
+    struct import_source source;         /* of the events */
+    json_t *kept;                        /* owned; the values that setups borrow */
     struct rp_table objects;
+    struct import_list setups; /* of the selected workloads */
     struct import_list workloads;
     struct import_list members;  /* of the selected workloads */
     struct import_list machines; /* objects: those of the members */
@@ -156,6 +173,7 @@ struct incident {
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods);
 bool incident_find_members(struct incident *incident);
+bool incident_read_setups(struct incident *incident);
 bool incident_unfold(struct incident *incident);
 bool incident_cast(struct incident *incident);
 void incident_decide(struct incident *incident);

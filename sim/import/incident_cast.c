@@ -85,6 +85,7 @@ static enum import_role stated_role(const struct import_job *job,
         import_role_by_option(job, member->name),
         import_role_by_option(job, workload->base.name),
         facts == NULL ? IMPORT_NO_ROLE : facts->role,
+        workload->setup->role,
         import_role_by_name(workload->base.name),
     };
     size_t index = 0;
@@ -165,6 +166,16 @@ static void give_roles(struct incident *incident)
 
 /* ---- Volumes --------------------------------------------------------------------------------- */
 
+static enum incident_storage storage_of(const struct import_setup *setup)
+{
+    json_t *mount = NULL;
+    const json_t *volume = import_files_volume(setup, NULL, &mount);
+    if (import_get(volume, "persistentVolumeClaim") != NULL) {
+        return INCIDENT_CLAIM;
+    }
+    return import_get(volume, "hostPath") != NULL ? INCIDENT_HOST_PATH : INCIDENT_OF_POD;
+}
+
 static void choose_storage(struct incident *incident, struct incident_workload *workload)
 {
     static const char *const facts[] = {
@@ -179,8 +190,8 @@ static void choose_storage(struct incident *incident, struct incident_workload *
             job->options->volume == IMPORT_VOLUME_KEPT ? INCIDENT_CLAIM : INCIDENT_OF_POD;
         return;
     }
-    if (workload->facts != NULL && workload->facts->storage != INCIDENT_STORAGE_UNKNOWN) {
-        workload->storage = workload->facts->storage;
+    if (workload->setup->container.pod != NULL) {
+        workload->storage = storage_of(workload->setup);
         import_note(job, IMPORT_ASSUMED, "pods of %s %s (--volume)", workload->base.name,
                     facts[workload->storage]);
         return;

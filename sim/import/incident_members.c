@@ -7,6 +7,7 @@
 #define SUFFIX_LENGTH      5
 #define HASH_LENGTH_MIN    4
 #define HASH_LENGTH_MAX    10
+#define NAME_LENGTH_MAX    63 /* of a generated name */
 #define NAMES_TOLD_MAX     10
 #define SILENT_ORDINAL_MAX 100 /* a higher number is rather a port or a year */
 
@@ -25,6 +26,32 @@ static bool is_hash(const char *word, size_t length)
 {
     return length >= HASH_LENGTH_MIN && length <= HASH_LENGTH_MAX &&
            (strcspn(word, "0123456789") < length || strspn(word, "bcdf") == length);
+}
+
+/* Kubernetes cuts "DEPLOYMENT-HASH-" to 58 characters before it appends the random suffix. Returns the length of what
+ * is left of the Deployment's name, or 0 if the name was not cut. */
+static size_t cut_name_length(const char *pod_name)
+{
+    size_t length = NAME_LENGTH_MAX - SUFFIX_LENGTH;
+    if (strlen(pod_name) != NAME_LENGTH_MAX ||
+        strspn(pod_name + length, "bcdfghjklmnpqrstvwxz2456789") != SUFFIX_LENGTH) {
+        return 0;
+    }
+    size_t hash = last_word(pod_name, length, "456789bcdf");
+    return hash > 0 || pod_name[length - 1] == '-' ? length - hash - 1 : length;
+}
+
+/* Only --select can know the rest of a Deployment's name that was cut itself. */
+static const char *complete_name(const struct import_job *job, const char *name)
+{
+    for (size_t index = 0; index < job->options->selection_count; index += 1) {
+        const char *selection = job->options->selections[index];
+        if (import_begins(selection, name) && strpbrk(selection, "*?[=") == NULL &&
+            strlen(selection) >= NAME_LENGTH_MAX - SUFFIX_LENGTH) {
+            return selection;
+        }
+    }
+    return name;
 }
 
 const char *incident_workload_name(struct import_job *job, const char *pod_name,
@@ -46,6 +73,11 @@ const char *incident_workload_name(struct import_job *job, const char *pod_name,
             length -= hash + 1;
         }
     }
+    if (*kind_out == IMPORT_OTHER_KIND && cut_name_length(pod_name) > 0) {
+        *kind_out = IMPORT_DEPLOYMENT;
+        const char *name = import_format(job, "%.*s", (int)cut_name_length(pod_name), pod_name);
+        return import_name(job, complete_name(job, name));
+    }
     return import_name(job, import_format(job, "%.*s", (int)length, pod_name));
 }
 
@@ -60,6 +92,7 @@ static int compare_names(const void *left_item, const void *right_item)
     const struct incident_object *right = *(void *const *)right_item;
     int order = strcmp(left->namespace_name, right->namespace_name);
     order = order != 0 ? order : strcmp(left->name, right->name);
+    order = order != 0 ? order : import_order(left->first_s == 0, right->first_s == 0);
     order = order != 0 ? order : import_order(left->first_s, right->first_s);
     order = order != 0 ? order : import_order(left->born_s, right->born_s);
     return order != 0 ? order : import_order((int64_t)left->number, (int64_t)right->number);
@@ -90,24 +123,69 @@ static void join(struct import_job *job, struct incident_member *member,
     pod->member = member;
     pod->rank = member->pods.count;
     import_append(job, &member->pods, pod);
+    struct incident_workload *workload = member->workload;
     if (pod->facts != NULL) {
-        member->workload->facts = pod->facts;
-        member->workload->base.has_selected_label |= pod->facts->has_selected_label;
+        bool is_newer =
+            workload->facts == NULL || pod->facts->created_s >= workload->facts->created_s;
+        workload->facts = is_newer ? pod->facts : workload->facts;
+        workload->base.has_selected_label |= pod->facts->has_selected_label;
+    }
+    for (size_t index = 0; index < pod->images.count; index += 1) {
+        const struct incident_image *image = pod->images.items[index];
+        workload->base.has_node_image |= import_program_of(image->name) != IMPORT_OTHER_PROGRAM;
     }
 }
 
-/* Events without a uid belong to whichever pod has the name, so all of that name become one. */
-static void absorb(struct import_job *job, struct incident_object *pod,
-                   struct incident_object *other)
+/* Returns the pod that had the name at the time of the record, or `unknown` if that was before all others. */
+static struct incident_object *owner_of(const struct incident_record *record, void **pods,
+                                        size_t count, struct incident_object *unknown)
 {
-    for (size_t index = 0; index < other->records.count; index += 1) {
-        import_append(job, &pod->records, other->records.items[index]);
+    /* In the second in which a pod appears, an end is still that of the pod before it. */
+    const bool is_beginning =
+        record->what == INCIDENT_SCHEDULED || record->what == INCIDENT_STARTED;
+    struct incident_object *owner = unknown;
+    for (size_t index = 0; index < count; index += 1) {
+        struct incident_object *pod = pods[index];
+        const bool is_there = pod->first_s != 0 && pod->first_s < record->first_s + is_beginning;
+        if (pod != unknown && (is_there || (owner == unknown && pod->born_s == 0))) {
+            owner = pod;
+        }
     }
-    pod->quiet_count += other->quiet_count;
-    pod->facts = other->facts != NULL ? other->facts : pod->facts;
-    pod->machine = pod->machine == NULL ? other->machine : pod->machine;
-    pod->uid = import_name(job, "");
-    other->records.count = other->quiet_count = 0;
+    return owner;
+}
+
+/* Gives each event without a uid to the pod of its time. Those that are left belong to earlier pods. */
+static void distribute(struct import_job *job, struct incident_object *unknown, void **pods,
+                       size_t count)
+{
+    struct incident_object *last = pods[count - 1] == unknown ? pods[count - 2] : pods[count - 1];
+    const struct import_list records = unknown->records;
+    unknown->records = (struct import_list){NULL, 0, 0};
+    for (size_t index = 0; index < records.count; index += 1) {
+        struct incident_record *record = records.items[index];
+        struct incident_object *owner = owner_of(record, pods, count, unknown);
+        import_append(job, &owner->records, record);
+        owner->machine = owner->machine == NULL ? unknown->machine : owner->machine;
+        /* The events may go on with a successor, which only the order of its events shows. */
+        owner->uid = record->what == INCIDENT_STOPPED ? unknown->uid : owner->uid;
+    }
+    for (size_t index = 0; index < unknown->images.count; index += 1) {
+        import_append(job, &last->images, unknown->images.items[index]);
+    }
+    last->facts = last->facts == NULL ? unknown->facts : last->facts;
+    struct incident_object *first = pods[0] == unknown ? pods[1] : pods[0];
+    if (unknown->records.count > 0 && unknown->born_s >= first->born_s) {
+        unknown->born_s = 0; /* that was the birth of a later pod */
+    }
+    if (unknown->records.count == 0) {
+        first->born_s = first->born_s == 0 && first == last ? unknown->born_s : first->born_s;
+        first->first_s =
+            first->first_s == 0 || (unknown->first_s != 0 && unknown->first_s < first->first_s)
+                ? unknown->first_s
+                : first->first_s;
+        first->quiet_count += unknown->quiet_count;
+        unknown->quiet_count = 0;
+    }
 }
 
 /* `pods` have one name, and are in the order of their age. */
@@ -116,19 +194,23 @@ static void add_member(struct incident *incident, struct rp_table *workloads, vo
 {
     struct import_job *job = incident->job;
     struct incident_member *member = import_allocate(job, sizeof *member);
-    struct incident_object *first = pods[0];
+    struct incident_object *first = pods[0], *unknown = NULL;
     member->name = first->name;
     member->workload = find_workload(incident, workloads, first, &member->ordinal);
     import_append(job, &member->workload->members, member);
-    bool has_uids = true;
+    for (size_t index = 0; index < count && count > 1; index += 1) {
+        unknown = ((struct incident_object *)pods[index])->uid[0] == '\0' ? pods[index] : unknown;
+    }
+    if (unknown != NULL) {
+        distribute(job, unknown, pods, count);
+    }
+    if (unknown != NULL && unknown->records.count > 0) {
+        join(job, member, unknown);
+    }
     for (size_t index = 0; index < count; index += 1) {
-        has_uids = has_uids && ((struct incident_object *)pods[index])->uid[0] != '\0';
-    }
-    for (size_t index = 1; index < count && !has_uids; index += 1) {
-        absorb(job, first, pods[index]);
-    }
-    for (size_t index = 0; index < (has_uids ? count : 1); index += 1) {
-        join(job, member, pods[index]);
+        if (pods[index] != unknown) {
+            join(job, member, pods[index]);
+        }
     }
 }
 
@@ -379,9 +461,30 @@ static bool take_members(struct incident *incident, struct incident_workload *wo
     return choose_container(incident, workload);
 }
 
+/* Events name no image for pods that were not restarted, which must not separate `arc` from `arc-reader`. */
+static void share_node_image(struct incident *incident)
+{
+    struct import_job *job = incident->job;
+    struct rp_table applications;
+    rp_table_init(&applications, incident->objects.alloc);
+    for (size_t pass = 0; pass < 2; pass += 1) {
+        for (size_t index = 0; index < incident->workloads.count; index += 1) {
+            struct incident_workload *workload = incident->workloads.items[index];
+            struct rp_view key = rp_view_text(import_application(job, workload->base.name));
+            if (workload->base.has_node_image) {
+                import_put(&applications, key, workload);
+            } else if (workload->facts == NULL) {
+                workload->base.has_node_image = rp_table_get(&applications, key) != NULL;
+            }
+        }
+    }
+    rp_table_clear(&applications);
+}
+
 bool incident_find_members(struct incident *incident)
 {
     group(incident);
+    share_node_image(incident);
     if (incident->workloads.count == 0 || incident->event_count == 0) {
         return import_fail(incident->job, (struct import_place){incident->events_file, 0},
                            "has no events of pods; Kubernetes keeps them for an hour, and kubectl "

@@ -1,9 +1,11 @@
 /* Events of core/v1 and events.k8s.io/v1, and pods, become records. Messages are only looked at: one may hold whatever
  * a probe printed. */
-#include "sim/import/incident.h"
-#include "sim/import/items.h"
+#include <stdlib.h>
 
-#define FACTS_MAX 2000
+#include "sim/import/incident.h"
+
+#define FACTS_MAX  2000
+#define IMAGES_MAX 50 /* of one pod */
 
 struct rule {
     const char *kind; /* NULL: any */
@@ -37,6 +39,7 @@ static const struct rule rules[] = {
     {"Pod", "FailedAttachVolume", NULL, INCIDENT_TOLD, NULL},
     {"Pod", "FailedMount", NULL, INCIDENT_TOLD, NULL},
     {"Pod", "Failed", NULL, INCIDENT_TOLD, NULL},
+    {"Pod", INCIDENT_HOOK_FAILED, NULL, INCIDENT_TOLD, NULL},
     {"Pod", "SandboxChanged", NULL, INCIDENT_TOLD, NULL},
     {"Pod", "Pulling", NULL, INCIDENT_QUIET, NULL},
     {"Pod", "Pulled", NULL, INCIDENT_QUIET, NULL},
@@ -240,6 +243,22 @@ static void find_machine(const struct reading *reading, struct incident_object *
     }
 }
 
+static void add_image(struct import_job *job, struct incident_object *pod,
+                      struct incident_image image)
+{
+    for (size_t index = 0; index < pod->images.count; index += 1) {
+        struct incident_image *known = pod->images.items[index];
+        if (known->name == image.name && known->container == image.container) {
+            known->time_s = image.time_s > known->time_s ? image.time_s : known->time_s;
+            return;
+        }
+    }
+    if (image.name != NULL && *image.name != '\0' && pod->images.count < IMAGES_MAX) {
+        import_append(job, &pod->images,
+                      memcpy(import_allocate(job, sizeof image), &image, sizeof image));
+    }
+}
+
 static bool read_event(const struct reading *reading)
 {
     const json_t *event = reading->value;
@@ -260,6 +279,12 @@ static bool read_event(const struct reading *reading)
     reading->incident->event_count += 1;
     note_existence(object, record.first_s);
     find_machine(reading, object, record.what, message);
+    find_container(reading->job, import_text(reference, "fieldPath"), message, &record);
+    if (strcmp(record.reason, "Pulled") == 0 && !record.is_of_init) {
+        add_image(reading->job, object,
+                  (struct incident_image){word_behind(reading->job, message, "image \"", "\""),
+                                          record.container, record.last_s, record.line});
+    }
     if (record.what == INCIDENT_QUIET) {
         object->quiet_count += 1;
         return true;
@@ -267,7 +292,6 @@ static bool read_event(const struct reading *reading)
     if (record.what == INCIDENT_SCHEDULED && object->born_s == 0) {
         object->born_s = record.first_s;
     }
-    find_container(reading->job, import_text(reference, "fieldPath"), message, &record);
     record.series = rp_table_hash(rp_view_text(import_text(event, "metadata.name")));
     add_record(reading->job, object, record);
     return true;
@@ -275,12 +299,19 @@ static bool read_event(const struct reading *reading)
 
 /* ---- Pods ------------------------------------------------------------------------------------ */
 
+/* Exact times do not fit the rounded ones of a table: one start would seem to be two. */
+static bool has_table(const struct reading *reading)
+{
+    return reading->incident->source.table.now_s != 0;
+}
+
 /* With --watch each version of a pod repeats most of the one before it. */
 static bool has_fact(const struct incident_object *pod, enum incident_what what, int64_t time_s)
 {
-    for (size_t back = 1; back <= pod->fact_count; back += 1) {
+    for (size_t back = 1, seen = 0; seen < pod->fact_count; back += 1) {
         const struct incident_record *fact = pod->records.items[pod->records.count - back];
-        if (fact->what == what && fact->first_s == time_s) {
+        seen += fact->is_of_pods;
+        if (fact->is_of_pods && fact->what == what && fact->first_s == time_s) {
             return true;
         }
     }
@@ -293,7 +324,7 @@ static void add_fact(const struct reading *reading, struct incident_object *pod,
     if (pod->fact_count == FACTS_MAX) {
         (void)import_fail(reading->job, reading->item->place,
                           "the status of %s tells more than %d times", pod->name, FACTS_MAX);
-    } else if (time_s > 0 && !has_fact(pod, what, time_s)) {
+    } else if (time_s > 0 && !has_table(reading) && !has_fact(pod, what, time_s)) {
         pod->fact_count += 1;
         note_existence(pod, time_s);
         add_record(reading->job, pod,
@@ -342,17 +373,21 @@ static void read_status(const struct reading *reading, struct incident_object *p
     }
 }
 
-static enum incident_storage storage_of(const json_t *pod, const json_t *container)
+/* Text takes far less memory than Jansson's values, and few of the pods will be needed. */
+static const char *keep_pod(struct import_job *job, const json_t *pod)
 {
-    json_t *mount = NULL;
-    const json_t *volume = import_data_volume(pod, container, NULL, &mount);
-    if (import_get(volume, "persistentVolumeClaim") != NULL) {
-        return INCIDENT_CLAIM;
-    }
-    return import_get(volume, "hostPath") != NULL ? INCIDENT_HOST_PATH : INCIDENT_OF_POD;
+    json_t *kept = json_pack(
+        "{s:{s:O?, s:O?}, s:O?}", "metadata", "labels", import_get(pod, "metadata.labels"),
+        "annotations", import_get(pod, "metadata.annotations"), "spec", import_get(pod, "spec"));
+    char *text = json_dumps(kept, JSON_COMPACT);
+    const char *copy = import_format(job, "%s", text == NULL ? "{}" : text);
+    free(text);
+    json_decref(kept);
+    return copy;
 }
 
-static void read_facts(const struct reading *reading, struct incident_object *pod)
+static void read_facts(const struct reading *reading, struct incident_object *pod,
+                       int64_t created_s)
 {
     enum import_kind kind = IMPORT_OTHER_KIND;
     int64_t ordinal = 0;
@@ -365,7 +400,11 @@ static void read_facts(const struct reading *reading, struct incident_object *po
         .container =
             container == NULL ? NULL : import_name(reading->job, import_text(container, "name")),
         .role = import_role_by_pod(value, container),
-        .storage = container == NULL ? INCIDENT_STORAGE_UNKNOWN : storage_of(value, container),
+        .json = keep_pod(reading->job, value),
+        .place = reading->item->place,
+        .created_s = created_s,
+        .pre_stop_s = import_pre_stop_s(reading->job, container),
+        .has_pre_stop = import_get(container, "lifecycle.preStop") != NULL,
         .grace_s =
             read_number(reading, value, "spec.terminationGracePeriodSeconds", INCIDENT_GRACE_S),
         .readiness_period_s = read_number(reading, container, "readinessProbe.periodSeconds",
@@ -376,6 +415,9 @@ static void read_facts(const struct reading *reading, struct incident_object *po
             import_has_selected_label(reading->job, import_get(value, "metadata.labels")),
         .is_finished = strcmp(phase, "Failed") == 0 || strcmp(phase, "Succeeded") == 0,
     };
+    add_image(reading->job, pod,
+              (struct incident_image){import_name(reading->job, import_text(container, "image")),
+                                      pod->facts->container, created_s, 0});
     read_status(reading, pod, import_text(container, "name"));
 }
 
@@ -388,49 +430,132 @@ static bool read_pod(const struct reading *reading)
     struct incident_object *pod =
         find_object(reading->incident, "Pod", import_get(value, "metadata"));
     int64_t created_s = read_time(reading, value, "metadata.creationTimestamp");
-    pod->born_s = created_s != 0 ? created_s : pod->born_s;
-    note_existence(pod, created_s);
+    if (created_s != 0 && !has_table(reading)) {
+        pod->born_s = created_s;
+        note_existence(pod, created_s);
+    }
     if (*import_text(value, "spec.nodeName") != '\0') {
         pod->machine = import_name(reading->job, import_text(value, "spec.nodeName"));
     }
-    read_facts(reading, pod);
+    read_facts(reading, pod, created_s);
     return !import_has_failed(reading->job);
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-/* The lists of the API server name the kind of their items only once. */
-static bool take_kind(void *context, const struct import_item *item, const char *usual)
+struct file_reader {
+    struct incident *incident;
+    struct import_taker taker;
+    const char *wanted; /* "Event" or "Pod" */
+    size_t wanted_count;
+    const char *other_kind; /* of the first object that is not wanted; NULL: none */
+    struct import_place other_place;
+};
+
+static bool is_event(const json_t *value)
 {
-    struct incident *incident = context;
-    const json_t *watched = import_get(item->value, "object"); /* --output-watch-events */
-    const struct reading reading = {incident, incident->job, item,
-                                    json_is_object(watched) ? watched : item->value};
-    const char *kind = import_text(reading.value, "kind");
-    if (*kind != '\0' && strcmp(kind, usual) != 0) {
-        return import_fail(incident->job, item->place,
-                           "this object is of the kind %s; --events takes what `kubectl get events "
-                           "-o json` prints, "
-                           "and --pods what `kubectl get pods -o json` prints",
-                           import_name(incident->job, kind));
+    return import_get(value, "involvedObject") != NULL || import_get(value, "regarding") != NULL;
+}
+
+/* --output-watch-events and log shippers wrap each object. Returns `value` itself if nothing is wrapped. */
+static json_t *unwrap(json_t *value, size_t depth_max)
+{
+    if (json_is_object(import_get(value, "object"))) {
+        return import_get(value, "object");
     }
-    return strcmp(usual, "Event") == 0 ? read_event(&reading) : read_pod(&reading);
+    if (is_event(value) || *import_text(value, "kind") != '\0' || depth_max == 0) {
+        return value;
+    }
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+        json_t *inner = unwrap(json_object_iter_value(at), depth_max - 1);
+        if (is_event(inner)) {
+            return inner;
+        }
+    }
+    return value;
 }
 
-static bool take_event(void *context, const struct import_item *item)
+/* The file of events may also hold the pods, as a dump does. Both files may hold ConfigMaps and Secrets. */
+static bool take_item(void *context, const struct import_item *item)
 {
-    return take_kind(context, item, "Event");
+    struct file_reader *reader = context;
+    struct incident *incident = reader->incident;
+    const struct reading reading = {incident, incident->job, item, unwrap(item->value, 3)};
+    const bool wants_events = strcmp(reader->wanted, "Event") == 0;
+    const char *kind = import_text(reading.value, "kind");
+    kind = *kind != '\0' ? kind : is_event(reading.value) ? "Event" : wants_events ? "" : "Pod";
+    if (strcmp(kind, reader->wanted) == 0) {
+        reader->wanted_count += 1;
+        return wants_events ? read_event(&reading) : read_pod(&reading);
+    }
+    if (reader->other_kind == NULL && *kind != '\0') {
+        reader->other_kind = import_name(incident->job, kind);
+        reader->other_place = item->place;
+    }
+    if (strcmp(kind, "Pod") == 0) {
+        incident->pods_file =
+            incident->pods_file == NULL ? incident->events_file : incident->pods_file;
+        return read_pod(&reading);
+    }
+    if (!import_keep_source(incident->job, item)) {
+        import_skip(&reader->taker, item->place.line);
+    }
+    return true;
 }
 
-static bool take_pod(void *context, const struct import_item *item)
+static bool read_file(struct incident *incident, const struct import_file *file, const char *wanted,
+                      struct import_source *source)
 {
-    return take_kind(context, item, "Pod");
+    struct file_reader reader = {.incident = incident, .wanted = wanted};
+    reader.taker = (struct import_taker){&reader, take_item, source};
+    if (!import_read_items(incident->job, file, &reader.taker)) {
+        return false;
+    }
+    if (reader.wanted_count > 0 || (reader.other_kind == NULL && source->skipped_count == 0)) {
+        return true;
+    }
+    const struct import_place skipped = {import_name(incident->job, file->name),
+                                         source->first_skipped_line};
+    const char *cause =
+        reader.other_kind != NULL
+            ? import_format(incident->job, "this object is of the kind %s", reader.other_kind)
+            : import_format(incident->job, "neither this nor a later line is of the kind %s",
+                            wanted);
+    return import_fail(incident->job, reader.other_kind != NULL ? reader.other_place : skipped,
+                       "%s; --events takes what `kubectl get events -o json` prints, and --pods "
+                       "what `kubectl get pods -o json` prints",
+                       cause);
+}
+
+/* Returns false if --since or --until cannot be applied. */
+static bool note_table(const struct incident *incident)
+{
+    struct import_job *job = incident->job;
+    const struct import_table *table = &incident->source.table;
+    if (!table->is_dated && (job->options->since_unix_s != 0 || job->options->until_unix_s != 0)) {
+        return import_fail(job, (struct import_place){incident->events_file, 0},
+                           "a table has ages instead of times, so --since and --until need --now");
+    }
+    import_note(job, IMPORT_WARNING,
+                "The events come from a table, so their times are estimated%s, and repeated "
+                "events may be missing. `kubectl get events -o json` has the exact ones.",
+                table->has_coarse_times ? ", some only to the minute or the hour" : "");
+    import_note(job, IMPORT_ASSUMED, "the table was printed at %s%s",
+                import_time_text(job, table->now_s),
+                table->is_dated ? "" : ", a made-up time (--now)");
+    if (incident->pods_file != NULL) {
+        import_note(job, IMPORT_LEFT_OUT,
+                    "the times in the status of pods, since the events "
+                    "have no exact ones to match them with");
+    }
+    return true;
 }
 
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods)
 {
-    const struct import_taker of_events = {incident, take_event}, of_pods = {incident, take_pod};
-    return import_read_items(incident->job, events, &of_events) &&
-           (pods == NULL || import_read_items(incident->job, pods, &of_pods));
+    struct import_source of_pods = {.skipped_count = 0};
+    return read_file(incident, events, "Event", &incident->source) &&
+           (pods == NULL || read_file(incident, pods, "Pod", &of_pods)) &&
+           (incident->source.table.now_s == 0 || note_table(incident));
 }

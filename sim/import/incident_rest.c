@@ -99,6 +99,14 @@ void incident_tell_rest(struct incident *incident)
     tell_count(incident->job, rest.outside_count, "outside --since and --until");
     tell_count(incident->job, rest.quiet_count,
                "without effect on a node, such as Pulled or SuccessfulCreate");
+    const struct import_source *source = &incident->source;
+    if (source->skipped_count > 0) {
+        import_note(incident->job, IMPORT_LEFT_OUT, "%zu %s, the first in line %zu",
+                    source->skipped_count,
+                    source->skipped_count == 1 ? "line or object that is not an event"
+                                               : "lines or objects that are not events",
+                    source->first_skipped_line);
+    }
     tell_unknowns(incident, &rest.unknowns);
     rp_table_clear(&rest.unknowns);
 }

@@ -1,14 +1,14 @@
 /* A container that keeps ending leaves few times behind: the first and last start, the first and last BackOff or
- * Killing, and the last two starts in the status of its pod. The rest is estimated. Before each restart the kubelet
- * waits, 10 s doubling to 5 min, and what is left of the time is shared equally by the runs.
+ * Killing, and the last two starts in the status of its pod. The rest is estimated. The kubelet restarts a container
+ * at once the first time, and after a run of 10 min. Then it waits, 10 s doubling to 5 min, and what is left of the time is shared equally by the runs.
  *
  * The count of BackOff is how often the kubelet looked, so it only bounds the number of restarts. The first one follows
- * a crash at once, and the last lies anywhere in a wait. Each Killing has one start that follows it. */
+ * the second crash at once, and the last lies anywhere in a wait. Each Killing has one start that follows it. */
 #include "sim/import/incident_unfold.h"
 
 #include "protocol/base/panic.h"
 
-#define CALM_RUN_S 600 /* after such a run the kubelet begins with 10 s again */
+#define CALM_RUN_S 600 /* after such a run the kubelet restarts at once again */
 
 /* An end of a stretch of time: a start, or an exit. */
 struct anchor {
@@ -26,7 +26,7 @@ struct stretch {
 struct estimator {
     struct incident *incident;
     struct incident_history *history;
-    int64_t restart_index; /* of the next restart; -1: it comes at once, as a first one may */
+    int64_t restart_index; /* of the next restart; -1: it comes at once, as the first one does */
     int64_t spare_count;   /* starts that the pod's count of restarts has room for */
     int64_t pause_s;       /* from a Killing to its start; -1: not known, or not always the same */
     int64_t run_s;         /* of the latest runs; -1: not known */
@@ -115,13 +115,11 @@ static void spread(struct estimator *estimator, struct stretch stretch,
     bool is_killed = loop != NULL && loop->what == INCIDENT_PROBE_KILLED;
     stretch = is_killed ? with_pause(estimator, stretch) : stretch;
     int64_t runs = run_count(stretch), span_s = stretch.to.time_s - stretch.from.time_s;
-    bool is_calm = !stretch.has_pause && runs > 0 &&
-                   (span_s - wait_count(stretch) * INCIDENT_BACK_OFF_S) / runs >= CALM_RUN_S;
+    bool is_calm = !stretch.has_pause && runs > 0 && span_s / runs > CALM_RUN_S;
     if (is_calm || (estimator->restart_index == 0 && !fits(stretch, 0))) {
-        estimator->restart_index = is_calm ? 0 : -1;
+        estimator->restart_index = -1;
     }
-    int64_t waits_s = is_calm ? wait_count(stretch) * INCIDENT_BACK_OFF_S
-                              : waits_of(stretch, estimator->restart_index);
+    int64_t waits_s = is_calm ? 0 : waits_of(stretch, estimator->restart_index);
     int64_t given_s = room_of(stretch) < waits_s ? room_of(stretch) : waits_s;
     given_s = given_s < 0 ? 0 : given_s;
     estimator->run_s = runs > 0 ? (span_s - given_s) / runs : estimator->run_s;
@@ -132,8 +130,8 @@ static void spread(struct estimator *estimator, struct stretch stretch,
             run_index += 1;
         } else {
             waited_s += stretch.has_pause ? stretch.pause_s
-                                          : wait_of(is_calm ? 0 : estimator->restart_index);
-            estimator->restart_index = is_calm ? 1 : estimator->restart_index + 1;
+                                          : wait_of(is_calm ? -1 : estimator->restart_index);
+            estimator->restart_index = is_calm ? 0 : estimator->restart_index + 1;
         }
         if (turn + 1 == turn_count) {
             break; /* the anchor */
@@ -364,6 +362,28 @@ static void learn_from_exit(struct estimator *estimator, struct stretch stretch,
     }
 }
 
+/* A BackOff shows that the restart without a wait is over. If the stretch has a start to spare, that was it. */
+static struct stretch pass_first_restart(struct estimator *estimator, struct stretch stretch,
+                                         struct exits exits)
+{
+    const bool is_back_off = exits.first->record->what == INCIDENT_BACK_OFF;
+    if (!is_back_off && stretch.start_count == 0 &&
+        exits.first->time_s - stretch.from.time_s > CALM_RUN_S) {
+        estimator->restart_index = -1;
+    }
+    if (!is_back_off || estimator->restart_index >= 0) {
+        return stretch;
+    }
+    estimator->restart_index = 0;
+    if (stretch.start_count > 0 && !exits.has_killing) {
+        stretch.from.time_s += (exits.first->time_s - stretch.from.time_s) / 2;
+        stretch.start_count -= 1;
+        mark_estimated(estimator, INCIDENT_EXITED, "exited", stretch.from.time_s);
+        mark_estimated(estimator, INCIDENT_STARTED, "Started", stretch.from.time_s);
+    }
+    return stretch;
+}
+
 /* NULL stands for the time before the first start, and for that behind the last. */
 static void fill(struct estimator *estimator, const struct incident_point *from,
                  const struct incident_point *to)
@@ -382,6 +402,7 @@ static void fill(struct estimator *estimator, const struct incident_point *from,
         return;
     }
     if (from != NULL && exits.first != NULL && !incident_is_late(exits.first)) {
+        stretch = pass_first_restart(estimator, stretch, exits);
         learn_from_exit(estimator, stretch, exits.first, loop);
     }
     if (loop != NULL && (to == NULL || to->hidden_count < 0)) {
@@ -467,6 +488,18 @@ static int64_t pause_of(const struct incident_history *history)
     return pause_s;
 }
 
+/* Returns true if the earliest start that is known is the first of its pod, and so not a restart. */
+static bool begins_with_birth(const struct incident_history *history)
+{
+    if (history->starts.count == 0 || history->pod->born_s == 0) {
+        return false;
+    }
+    const struct incident_point *start = history->starts.items[0];
+    const struct incident_point *exit = history->exits.count == 0 ? NULL : history->exits.items[0];
+    return start->time_s - history->pod->born_s < CALM_RUN_S &&
+           (exit == NULL || exit->time_s >= start->time_s);
+}
+
 void incident_mark_restarts(struct incident *incident, struct incident_history *history)
 {
     import_sort(&history->starts, compare_points);
@@ -474,6 +507,7 @@ void incident_mark_restarts(struct incident *incident, struct incident_history *
     place_hidden(&history->starts);
     struct estimator estimator = {.incident = incident,
                                   .history = history,
+                                  .restart_index = begins_with_birth(history) ? -1 : 0,
                                   .spare_count = spare_count_of(history),
                                   .pause_s = pause_of(history),
                                   .run_s = -1};

@@ -1,8 +1,11 @@
 /* Follows each member through its steps, and decides what they do to its node. Events have gaps: a container that
  * starts while it seems to run has ended unseen, and that end becomes an estimated step. */
 #include "sim/import/incident.h"
+#include "sim/import/lua_text.h"
 
-#define ORDER_MS 100 /* between two calls on one node that have the same second */
+#define ORDER_MS    100 /* between two calls on one node that have the same second */
+#define GRACE_MIN_S 2   /* that the kubelet grants after a preStop hook */
+#define RESTART_S   1 /* from a first crash to the next start, for which the kubelet does not wait */
 
 struct follower {
     struct incident *incident;
@@ -12,6 +15,7 @@ struct follower {
     const struct incident_object *ran_in; /* the pod of its last start */
     struct incident_step *isolation;      /* that has no end yet */
     struct incident_step *deletion;       /* of `pod`; NULL: it lives */
+    int64_t stopped_s;                    /* when the grace of the last stop ends */
     int64_t last_ms;                      /* of the last call */
     bool is_node, is_running, is_stopping, is_new_pod;
 };
@@ -59,15 +63,75 @@ static struct incident_step *next_turn(const struct follower *follower)
 
 /* ---- Ends ------------------------------------------------------------------------------------ */
 
-static void stop(struct follower *follower, struct incident_step *step)
+/* Returns when the preStop hook that begins with the step ends, or -1 if the next process starts before that. */
+static int64_t hook_end_of(const struct follower *follower, const struct incident_step *step,
+                           int64_t hook_s)
 {
+    for (size_t index = follower->index + 1; index < follower->count; index += 1) {
+        const struct incident_step *next = follower->member->steps.items[index];
+        if (next->time_s >= step->time_s + hook_s) {
+            break;
+        }
+        if (next->what == INCIDENT_STARTED) {
+            return next->is_estimated ? step->time_s : -1;
+        }
+        if (next->object == step->object && !next->is_estimated &&
+            (next->what == INCIDENT_EXITED || strcmp(next->reason, INCIDENT_HOOK_FAILED) == 0)) {
+            return next->time_s;
+        }
+    }
+    return step->time_s + hook_s;
+}
+
+static int64_t rest_of_grace(int64_t grace_s, int64_t hook_s)
+{
+    return grace_s - hook_s < GRACE_MIN_S ? GRACE_MIN_S : grace_s - hook_s;
+}
+
+/* `Killing` begins the preStop hook. SIGTERM follows it, with the rest of the grace. Returns the step that stops the
+ * node. */
+static struct incident_step *stop(struct follower *follower, struct incident_step *step)
+{
+    struct import_job *job = follower->incident->job;
+    const struct incident_workload *workload = follower->member->workload;
     const struct incident_facts *facts =
-        step->object->facts != NULL ? step->object->facts : follower->member->workload->facts;
-    step->span_s = facts == NULL ? INCIDENT_GRACE_S : facts->grace_s;
-    step->span_s = step->what == INCIDENT_EVICTED ? 0 : step->span_s;
-    act(follower, step, INCIDENT_DO_STOP);
+        step->object->facts != NULL ? step->object->facts : workload->facts;
+    int64_t grace_s = facts == NULL ? INCIDENT_GRACE_S : facts->grace_s;
+    grace_s = step->what == INCIDENT_EVICTED ? 0 : grace_s;
+    /* An implied stop is placed at its latest time already. */
+    const bool has_hook = facts != NULL && facts->has_pre_stop && follower->is_running &&
+                          step == follower->member->steps.items[follower->index];
+    const int64_t hook_s = !has_hook                     ? 0
+                           : facts->pre_stop_s < grace_s ? facts->pre_stop_s
+                                                         : grace_s;
     follower->is_running = false;
     follower->is_stopping = true;
+    if (has_hook && facts->pre_stop_s < 0) {
+        import_note_about(job, IMPORT_ASSUMED, workload->base.name,
+                          "the preStop hook takes no time; it does something other than sleep");
+    }
+    const int64_t signal_s = hook_s > 0 ? hook_end_of(follower, step, hook_s) : step->time_s;
+    if (signal_s < 0) {
+        step->remark = import_format(
+            job,
+            ", no SIGTERM: it would follow preStop at %.8s with %s of grace, after the next start",
+            strchr(import_time_text(job, step->time_s + hook_s), 'T') + 1,
+            import_lua_duration(job, rest_of_grace(grace_s, hook_s) * 1000));
+        import_note_about(job, IMPORT_ASSUMED, follower->member->name,
+                          "a process is killed without SIGTERM, since the next one starts before "
+                          "its preStop hook ends");
+        return step;
+    }
+    if (signal_s > step->time_s) {
+        const bool is_estimated = step->is_estimated;
+        grace_s = rest_of_grace(grace_s, signal_s - step->time_s);
+        step = imply(follower, step->what, "SIGTERM after preStop", signal_s);
+        step->is_estimated = is_estimated;
+    }
+    step->span_s = grace_s;
+    follower->stopped_s = signal_s + grace_s;
+    act(follower, step, INCIDENT_DO_STOP);
+    return step;
 }
 
 static void delete_pod(struct follower *follower, struct incident_step *step)
@@ -79,7 +143,7 @@ static void delete_pod(struct follower *follower, struct incident_step *step)
     bool is_for_good =
         follower->member->ordinal < 0 && follower->member->workload->storage != INCIDENT_CLAIM;
     if (follower->is_running || is_for_good) {
-        stop(follower, step);
+        follower->deletion = stop(follower, step);
     }
 }
 
@@ -99,9 +163,9 @@ static void exit_container(struct follower *follower, struct incident_step *step
     if (step->is_estimated && (!follower->is_running || is_known_better(step, next))) {
         step->action = INCIDENT_DO_OMIT;
     } else if (follower->is_running && is_killing_overdue) {
-        stop(follower, imply(follower, next->what, next->reason, step->time_s));
+        (void)stop(follower, imply(follower, next->what, next->reason, step->time_s));
     } else if (follower->is_running && step->what == INCIDENT_PROBE_KILLED) {
-        stop(follower, step);
+        (void)stop(follower, step);
     } else if (follower->is_running) {
         step->is_estimated = step->is_estimated || step->is_late;
         act(follower, step, INCIDENT_DO_CRASH);
@@ -115,7 +179,7 @@ static void exit_container(struct follower *follower, struct incident_step *step
 static void begin_pod(struct follower *follower, const struct incident_step *step)
 {
     if (follower->is_running && follower->isolation == NULL) {
-        stop(follower, imply(follower, INCIDENT_STOPPED, "deleted", step->time_s));
+        (void)stop(follower, imply(follower, INCIDENT_STOPPED, "deleted", step->time_s));
     }
     follower->pod = step->object;
     follower->deletion = NULL;
@@ -155,8 +219,7 @@ static void start(struct follower *follower, struct incident_step *step)
         begin_pod(follower, step);
     }
     if (follower->is_running && !follower->is_new_pod) {
-        act(follower,
-            imply(follower, INCIDENT_EXITED, "exited", step->time_s - INCIDENT_BACK_OFF_S),
+        act(follower, imply(follower, INCIDENT_EXITED, "exited", step->time_s - RESTART_S),
             INCIDENT_DO_CRASH);
     }
     run_again(follower, step);
@@ -256,8 +319,11 @@ static bool finish(struct follower *follower, bool has_higher)
     }
     if (follower->is_node && !follower->is_running && is_wanted) {
         follower->is_new_pod = follower->is_new_pod || follower->deletion != NULL;
-        run_again(follower, imply(follower, INCIDENT_MENDED, "comes back",
-                                  follower->incident->end_s + INCIDENT_BACK_OFF_S));
+        /* A stop gets all its grace, so that no kill is invented. */
+        int64_t back_s = follower->incident->end_s + INCIDENT_BACK_OFF_S;
+        back_s =
+            follower->is_stopping && follower->stopped_s > back_s ? follower->stopped_s : back_s;
+        run_again(follower, imply(follower, INCIDENT_MENDED, "comes back", back_s));
     }
     return follower->is_node && is_wanted;
 }

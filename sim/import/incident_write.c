@@ -9,22 +9,27 @@
 static const char compare_function[] =
     "    -- Readiness and health are outcomes: they are compared with what Kubernetes saw, and "
     "not forced.\n"
-    "    local compared, differing, told = 0, 0, {}\n"
+    "    local compared, differing, shown = 0, 0, {}\n"
     "    local function compare(name, seen)\n"
     "      if seen == \"ready\" then c:sleep(\"0.9s\") end -- times are rounded down to seconds\n"
     "      local n = pod(name)\n"
-    "      local here = n:ready() and \"ready\" or n:up() and \"not ready\" or \"down\"\n"
+    "      local here = n:ready(probes[name]) and \"ready\" or n:up() and \"not ready\" or "
+    "\"down\"\n"
     "      compared = compared + 1\n"
     "      if seen == here or (seen == \"not ready\" and here == \"down\") then return end\n"
     "      differing = differing + 1\n"
-    "      if not told[name .. seen] then print(name .. \" was \" .. seen .. \" in Kubernetes, "
+    "      if not shown[name .. seen] then print(name .. \" was \" .. seen .. \" in Kubernetes, "
     "and is \" .. here .. \" here\") end\n"
-    "      told[name .. seen] = true\n"
+    "      shown[name .. seen] = true\n"
     "    end\n";
 
 static const char compare_result[] =
     "    print(compared - differing .. \" of \" .. compared .. \" probes agree with Kubernetes\")\n"
-    "    c:metric(\"probes that differ\", differing)\n";
+    "    c:metric(\"probes that differ\", differing)\n"
+    "    if 2 * differing > compared then\n"
+    "      c:warn(\"This replay did not reproduce the incident: most probes disagree with "
+    "Kubernetes.\", { first = true })\n"
+    "    end\n";
 
 static const char verdict[] =
     "    c:wait(function() return c:leader() ~= nil end, \"5m\", \"a node leads\")\n"
@@ -35,6 +40,11 @@ struct tally {
     bool has_isolation, has_open_isolation, has_eviction, has_mending;
 };
 
+static bool is_estimated(const struct incident *incident, const struct incident_step *step)
+{
+    return step->is_estimated || incident->source.table.now_s != 0;
+}
+
 static struct tally count_steps(const struct incident *incident)
 {
     struct tally tally = {.call_count = 0};
@@ -43,7 +53,7 @@ static struct tally count_steps(const struct incident *incident)
         bool is_call = step->action != INCIDENT_DO_NOTHING && step->action != INCIDENT_DO_OMIT;
         tally.call_count += is_call && step->action != INCIDENT_DO_COMPARE;
         tally.compared_count += step->action == INCIDENT_DO_COMPARE;
-        tally.estimated_count += is_call && step->is_estimated;
+        tally.estimated_count += is_call && is_estimated(incident, step);
         tally.has_mending = tally.has_mending || step->what == INCIDENT_MENDED;
         tally.has_isolation = tally.has_isolation || step->action == INCIDENT_DO_ISOLATE;
         tally.has_open_isolation |= step->action == INCIDENT_DO_ISOLATE && step->span_s == 0;
@@ -73,6 +83,17 @@ static void note_assumptions(struct import_job *job, const struct tally *tally)
     }
 }
 
+/* A replay that did not reproduce the incident says so first, so the warnings of the import must yield. */
+static void demote_warnings(struct import_job *job)
+{
+    struct import_list *first = &job->notes[IMPORT_FIRST_WARNING];
+    for (size_t index = 0; index < job->notes[IMPORT_WARNING].count; index += 1) {
+        import_append(job, first, job->notes[IMPORT_WARNING].items[index]);
+    }
+    job->notes[IMPORT_WARNING] = *first;
+    *first = (struct import_list){NULL, 0, 0};
+}
+
 /* ---- Steps ----------------------------------------------------------------------------------- */
 
 static const char *seen_state(enum incident_what what)
@@ -95,14 +116,29 @@ static const char *method_of(struct import_job *job, const struct incident_step 
     }
 }
 
-static const char *call_of(struct import_job *job, const struct incident_step *step)
+/* The options of c:add for a pod whose workload differs from the cluster. */
+static const char *own_options(const struct incident *incident, const struct import_setup *setup)
 {
+    const struct import_setup *first = incident->setups.items[0];
+    const char *options = setup->lua_config == NULL
+                              ? ""
+                              : import_format(incident->job, ", config = %s", setup->lua_config);
+    return setup->release == first->release
+               ? options
+               : import_format(incident->job, "%s, release = \"%s\"", options,
+                               rp_release_name(setup->release));
+}
+
+static const char *call_of(const struct incident *incident, const struct incident_step *step)
+{
+    struct import_job *job = incident->job;
     const struct incident_member *member = step->object->member;
     const char *name = import_lua_string(job, member->name);
     switch (step->action) {
     case INCIDENT_DO_ADD:
-        return import_format(job, "c:add{ role = \"%s\", id = nodes[%s] }",
-                             import_role_name(member->role), name);
+        return import_format(job, "c:add{ role = \"%s\", id = nodes[%s]%s }",
+                             import_role_name(member->role), name,
+                             own_options(incident, member->workload->setup));
     case INCIDENT_DO_SUCCEED:
         return import_format(job, "nodes[%s] = pod(%s):replace(new_name).id", name,
                              import_lua_string(job, step->predecessor->name));
@@ -129,14 +165,15 @@ static void write_step(const struct incident *incident, const struct incident_st
         step->action == INCIDENT_DO_NOTHING
             ? import_format(job, "--    %s: %s%s", at, object->member == NULL ? "machine " : "",
                             object->name)
-            : import_format(job, "c:at(\"%s\", function() %s end)", at, call_of(job, step));
+            : import_format(job, "c:at(\"%s\", function() %s end)", at, call_of(incident, step));
     bool is_placed = step->what == INCIDENT_SCHEDULED && object->machine != NULL;
-    import_print(job->scenario, "    %-*s -- %.8s %s%s%s%s\n", CALL_COLUMNS, call,
+    import_print(job->scenario, "    %-*s -- %.8s %s%s%s%s%s\n", CALL_COLUMNS, call,
                  strchr(import_time_text(job, step->time_s), 'T') + 1, step->reason,
                  is_placed ? " to " : "", is_placed ? object->machine : "",
-                 step->is_estimated ? ", estimated"
-                 : step->is_of_pods ? ", by the status of the pod"
-                                    : "");
+                 step->remark == NULL ? "" : step->remark,
+                 is_estimated(incident, step) ? ", estimated"
+                 : step->is_of_pods           ? ", by the status of the pod"
+                                              : "");
 }
 
 /* ---- The scenario ---------------------------------------------------------------------------- */
@@ -195,6 +232,18 @@ static void write_nodes(const struct incident *incident)
     import_print(job->scenario, "}\n");
 }
 
+static void write_probes(const struct incident *incident)
+{
+    struct import_job *job = incident->job;
+    import_print(job->scenario, "\n-- The readiness probe of each pod.\nlocal probes = {\n");
+    for (size_t index = 0; index < incident->nodes.count; index += 1) {
+        const struct incident_member *member = incident->nodes.items[index];
+        import_print(job->scenario, "  [%s] = \"%s\",\n", import_lua_string(job, member->name),
+                     member->workload->probe_path);
+    }
+    import_print(job->scenario, "}\n");
+}
+
 static void write_story(const struct incident *incident, const struct tally *tally)
 {
     struct import_job *job = incident->job;
@@ -219,12 +268,14 @@ static void write_story(const struct incident *incident, const struct tally *tal
 static void write_heads(const struct incident *incident, const struct tally *tally)
 {
     struct import_job *job = incident->job;
+    const bool has_second_file =
+        incident->pods_file != NULL && incident->pods_file != incident->events_file;
     const char *begin = import_time_text(job, incident->begin_s);
     import_print(job->scenario,
                  "-- An incident, written by `replisim import-k8s` from %s%s%s.\n"
                  "-- Time 0 is %s. The times beside the events are UTC.\n",
-                 incident->events_file, incident->pods_file == NULL ? "" : " and ",
-                 incident->pods_file == NULL ? "" : incident->pods_file, begin);
+                 incident->events_file, has_second_file ? " and " : "",
+                 has_second_file ? incident->pods_file : "", begin);
     import_print(
         job->summary,
         "%s: %zu event%s; the incident takes %s from %s\n"
@@ -243,21 +294,40 @@ void incident_write(struct incident *incident)
     const struct tally tally = count_steps(incident);
     const struct incident_member *first = incident->members.items[0];
     const char *application = import_application(job, first->workload->base.name);
+    if (tally.call_count == 0) {
+        (void)import_fail(job, (struct import_place){incident->events_file, 0},
+                          "no event stops, starts or cuts off a pod of %s, so there is nothing to "
+                          "replay; --select, --container, --since and --until choose other events",
+                          first->workload->base.name);
+        return;
+    }
     struct import_declaration declaration = {
         .subject = application,
         .sort = "incident",
         .about = import_format(job, "What happened to %s from %s on.", application,
                                import_time_text(job, incident->begin_s + INCIDENT_LEAD_S)),
-        .cluster_more = "",
         .params_more = ", after = \"1m\"",
         .span_s = incident->end_s - incident->begin_s,
     };
     memcpy(declaration.node_counts, incident->initial_counts, sizeof declaration.node_counts);
+    for (size_t index = 0; index < incident->nodes.count; index += 1) {
+        const struct incident_member *member = incident->nodes.items[index];
+        if (member->is_initial) {
+            import_add_node(member->workload->setup, member->node_id, member->name, member->role);
+        }
+    }
+    import_write_setups(job, &incident->setups, &declaration);
     note_assumptions(job, &tally);
+    if (tally.compared_count > 0) {
+        demote_warnings(job);
+    }
     write_heads(incident, &tally);
     import_write_notes(job, job->scenario);
     write_nodes(incident);
     import_write_notes(job, job->summary);
+    if (tally.compared_count > 0) {
+        write_probes(incident);
+    }
     write_options(incident);
     import_print(job->scenario, "\n");
     import_lua_begin(job, &declaration);

@@ -4,7 +4,7 @@
 
 #include "protocol/wire/json.h"
 
-#define SIGN_BYTES_MAX 4
+#define AHEAD_BYTES (IMPORT_CHUNK_BYTES / 4)
 
 struct import_input *import_input_new(struct import_job *job, const struct import_file *file)
 {
@@ -35,10 +35,9 @@ static void read_chunk(struct import_input *input)
     input->bytes[input->end] = '\0';
 }
 
-/* A whole sign is at hand then, unless the file has ended. */
 static void fill(struct import_input *input)
 {
-    if (input->end - input->at < SIGN_BYTES_MAX && !input->is_drained) {
+    if (input->end - input->at < AHEAD_BYTES && !input->is_drained) {
         read_chunk(input);
     }
 }
@@ -68,7 +67,7 @@ int import_input_peek(struct import_input *input)
     return *at == '\r' ? '\n' : *at;
 }
 
-int import_input_take(struct import_input *input)
+static int take_byte(struct import_input *input)
 {
     int byte = import_input_peek(input);
     if (byte == IMPORT_END) {
@@ -80,6 +79,33 @@ int import_input_take(struct import_input *input)
     }
     input->sign_rest_bytes -= input->sign_rest_bytes > 0;
     input->at += 1;
+    return byte;
+}
+
+static bool is_ahead(struct import_input *input, const char *text)
+{
+    return strncmp(import_input_ahead(input), text, strlen(text)) == 0;
+}
+
+/* The last line of a log may lack its line end, so the closing marker is sought at every byte. */
+static void skip_dumped_logs(struct import_input *input)
+{
+    while (import_input_peek(input) == '=' && is_ahead(input, "==== START logs for ")) {
+        input->has_dumped_logs = true;
+        while (!is_ahead(input, "==== END logs for ") && take_byte(input) != IMPORT_END) {
+        }
+        for (int byte = 0; byte != '\n' && byte != IMPORT_END;) {
+            byte = take_byte(input);
+        }
+    }
+}
+
+int import_input_take(struct import_input *input)
+{
+    int byte = take_byte(input);
+    if (byte == '\n') {
+        skip_dumped_logs(input);
+    }
     return byte;
 }
 

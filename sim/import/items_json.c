@@ -1,11 +1,15 @@
 /* Jansson reads whole values only. So the outermost object and its `items` are taken apart here, and Jansson gets what
  * is in them. */
+#include <stdlib.h>
+
 #include "protocol/base/panic.h"
 #include "sim/import/items.h"
+#include "sim/import/value.h"
 
 struct reader {
     struct import_input *input;
     const struct import_taker *taker;
+    struct import_typed_list list;
     struct import_place item_place;
     size_t text_bytes, value_count; /* of the item so far */
     bool is_word;                   /* the value is a number, true, false or null */
@@ -81,6 +85,23 @@ static size_t feed(void *buffer, size_t room_bytes, void *context)
     return reader->is_cut || is_too_large(reader) ? 0 : 1;
 }
 
+/* Jansson reads all numbers as reals, so that none is too large. This restores the whole ones. */
+static void restore_integers(json_t *value)
+{
+    for (size_t index = 0; index < json_array_size(value); index += 1) {
+        json_t *element = json_array_get(value, index);
+        restore_integers(element);
+        RP_ASSERT(!json_is_real(element) ||
+                  json_array_set_new(value, index, import_number(json_real_value(element))) == 0);
+    }
+    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+        json_t *member = json_object_iter_value(at);
+        restore_integers(member);
+        RP_ASSERT(!json_is_real(member) ||
+                  json_object_iter_set_new(value, at, import_number(json_real_value(member))) == 0);
+    }
+}
+
 /* The caller's. NULL: the job has failed. */
 static json_t *read_value(struct reader *reader)
 {
@@ -88,8 +109,10 @@ static json_t *read_value(struct reader *reader)
     reader->is_word = first != '{' && first != '[' && first != '"';
     reader->value_count += 1;
     json_error_t error;
-    json_t *value = json_load_callback(
-        feed, reader, JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL, &error);
+    json_t *value = json_load_callback(feed, reader,
+                                       JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL |
+                                           JSON_DECODE_INT_AS_REAL,
+                                       &error);
     if (value == NULL) {
         /* What follows is a piece of the file, which may be a secret. */
         const char *near = strstr(error.text, " near ");
@@ -106,7 +129,8 @@ static bool deliver(struct reader *reader, json_t *value)
         .place = reader->item_place,
         .memory_bytes = import_item_memory(reader->text_bytes, reader->value_count),
     };
-    return import_deliver(reader->input->job, reader->taker, &item);
+    restore_integers(value);
+    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
 }
 
 /* Behind the opening bracket. */
@@ -137,6 +161,7 @@ static bool read_member_value(struct reader *reader, json_t *object, const char 
     if (strcmp(key, "items") == 0) {
         *is_list_out = true;
         if (accept(reader, '[')) {
+            reader->list.head = object;
             return read_list(reader);
         }
         if (next_sign(reader) != 'n') {
@@ -182,15 +207,53 @@ static bool read_outermost(struct reader *reader)
     RP_ASSERT(object != NULL);
     bool is_list = false;
     bool is_read = read_members(reader, object, &is_list) && (is_list || deliver(reader, object));
+    is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
     json_decref(object);
     return is_read;
+}
+
+/* In a log, skips a line of text, or the prefix of a line with an event. Returns false at the beginning of JSON. */
+static bool skip_log_text(struct reader *reader)
+{
+    static const char blanks[] = " \t\r\n";
+    struct import_input *input = reader->input;
+    const char *text = import_input_ahead(input);
+    if (*text == '{' || *text == '[') {
+        char second = text[1 + strspn(text + 1, blanks)];
+        if (second == '\0' || strchr(*text == '{' ? "\"}" : "{]", second) != NULL) {
+            return false;
+        }
+    }
+    char *line = strndup(text, strcspn(text, "\r\n"));
+    RP_ASSERT(line != NULL);
+    const bool has_event =
+        strstr(line, "\"involvedObject\"") != NULL || strstr(line, "\"regarding\"") != NULL;
+    const char *brace = strstr(line, "{\"");
+    const size_t prefix_bytes = brace == NULL ? 0 : (size_t)(brace - line);
+    /* A piece of JSON and an error of kubectl show that events are missing. */
+    const bool is_fatal = (has_event && brace == NULL) || strchr("\",]}", *line) != NULL ||
+                          import_begins(line, "Error from server");
+    free(line);
+    if (is_fatal) {
+        return false;
+    }
+    if (!has_event) {
+        import_skip(reader->taker, input->place.line);
+    }
+    for (size_t count = 0; !has_event || count < prefix_bytes; count += 1) {
+        int byte = import_input_take(input);
+        if (byte == '\n' || byte == IMPORT_END) {
+            break;
+        }
+    }
+    return true;
 }
 
 bool import_read_json(struct import_input *input, const struct import_taker *taker)
 {
     struct reader reader = {.input = input, .taker = taker};
     while (next_sign(&reader) != IMPORT_END) {
-        if (!read_outermost(&reader)) {
+        if ((taker->source == NULL || !skip_log_text(&reader)) && !read_outermost(&reader)) {
             return false;
         }
     }

@@ -1,10 +1,10 @@
 /* The events of libyaml become Jansson's values, as Kubernetes makes JSON of YAML. An alias shares the value of its
  * anchor, but counts against the limits as if it were written out. Of two equal keys the later one counts. */
 #include <stdlib.h>
-#include <strings.h>
 #include <yaml.h>
 
 #include "protocol/base/panic.h"
+#include "protocol/base/quantity.h"
 #include "sim/import/items.h"
 
 #define DEPTH_MAX 100
@@ -21,7 +21,9 @@ struct reader {
     json_t *anchors;    /* owned; of the document, by name: [value, bytes, values, height] */
     json_t *lines;      /* owned; of the item */
     struct size item, anchored; /* of the item so far; of the values that anchors keep */
+    struct import_typed_list list;
     struct import_place item_place;
+    size_t fed_line;    /* that the parser gets next */
     size_t fed_bytes;   /* since the item began */
     size_t deepest;     /* level that was reached within the value that is being read */
     size_t braces_line; /* the last one with "{{"; 0: none */
@@ -39,6 +41,11 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
 {
     struct reader *reader = context;
     size_t length = 0;
+    /* Empty lines stand in for dropped logs, so that the parser's line numbers stay right. */
+    for (; reader->fed_line < reader->input->place.line && length < room_bytes; length += 1) {
+        buffer[length] = '\n';
+        reader->fed_line += 1;
+    }
     for (int byte = 0; length < room_bytes && byte != '\n';) {
         byte = import_input_take(reader->input);
         if (byte == IMPORT_END) {
@@ -48,6 +55,7 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
             reader->braces_line = reader->input->place.line;
         }
         reader->last_byte = byte;
+        reader->fed_line += byte == '\n';
         buffer[length++] = (unsigned char)byte;
     }
     *length_out = length;
@@ -111,27 +119,57 @@ static bool reach(struct reader *reader, size_t depth)
 
 /* ---- Values: each is the caller's, and NULL when the job has failed -------------------------- */
 
-static bool is_one_of(const char *text, const char *const words[3])
+/* Each word of `words` has a blank on both sides. */
+static bool is_one_of(const char *text, const char *words)
 {
-    return strcasecmp(text, words[0]) == 0 || strcasecmp(text, words[1]) == 0 ||
-           strcasecmp(text, words[2]) == 0;
+    char word[8];
+    return strchr(text, ' ') == NULL &&
+           snprintf(word, sizeof word, " %s ", text) < (int)sizeof word &&
+           strstr(words, word) != NULL;
 }
 
-/* By the rules of YAML 1.1. Numbers with a fraction stay texts: only quantities have one. */
+/* Returns NULL if the text is not a number. Underscores are ignored after the first character. */
+static json_t *plain_number(const char *text)
+{
+    char digits[128] = "", *end = NULL;
+    size_t length = 0;
+    if (strspn(text, "+-.0123456789") == 0 || strlen(text) >= sizeof digits) {
+        return NULL;
+    }
+    for (; *text != '\0'; text += 1) {
+        digits[length] = *text;
+        length += *text != '_';
+    }
+    digits[length] = '\0';
+    int64_t integer = 0;
+    if (rp_quantity_go_integer(rp_view_text(digits), &integer) == 0) {
+        return json_integer(integer);
+    }
+    double number = strtod(digits, &end);
+    bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
+    return is_decimal ? import_number(number) : NULL; /* which is NULL for infinity */
+}
+
+/* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */
 static json_t *plain_scalar(const char *text)
 {
-    static const char *const nulls[] = {"", "~", "null"};
-    static const char *const truths[] = {"true", "yes", "on"};
-    static const char *const untruths[] = {"false", "no", "off"};
-    if (is_one_of(text, nulls)) {
+    if (*text == '\0' || is_one_of(text, " ~ null Null NULL ")) {
         return json_null();
     }
-    if (is_one_of(text, truths) || is_one_of(text, untruths)) {
-        return json_boolean(is_one_of(text, truths));
+    if (is_one_of(text, " y Y yes Yes YES on On ON true True TRUE ")) {
+        return json_true();
     }
-    char *end = NULL;
-    long long number = strtoll(text, &end, 0);
-    return *end == '\0' && end - text <= 17 ? json_integer(number) : json_string_nocheck(text);
+    if (is_one_of(text, " n N no No NO off Off OFF false False FALSE ")) {
+        return json_false();
+    }
+    json_t *number = plain_number(text);
+    return number != NULL ? number : json_string_nocheck(text);
+}
+
+static bool is_resolved_tag(const char *tag)
+{
+    return strcmp(tag, YAML_INT_TAG) == 0 || strcmp(tag, YAML_FLOAT_TAG) == 0 ||
+           strcmp(tag, YAML_BOOL_TAG) == 0 || strcmp(tag, YAML_NULL_TAG) == 0;
 }
 
 static json_t *read_scalar(struct reader *reader)
@@ -142,7 +180,7 @@ static json_t *read_scalar(struct reader *reader)
         return NULL;
     }
     bool is_plain = tag == NULL ? reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
-                                : strcmp(tag, YAML_STR_TAG) != 0;
+                                : is_resolved_tag(tag);
     json_t *value = is_plain ? plain_scalar(text) : json_string_nocheck(text);
     RP_ASSERT(value != NULL);
     return value;
@@ -189,7 +227,7 @@ static bool deliver(struct reader *reader, json_t *value)
         .place = reader->item_place,
         .memory_bytes = import_item_memory(reader->item.text_bytes, reader->item.value_count),
     };
-    return import_deliver(reader->input->job, reader->taker, &item);
+    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
 }
 
 /* A sequence whose elements are items. */
@@ -208,33 +246,37 @@ static bool read_list(struct reader *reader)
     return reader->event.type == YAML_SEQUENCE_END_EVENT;
 }
 
-/* `<<`: a mapping's own keys stand above merged ones, and earlier merged ones above later. */
+/* In kubectl, `<<` overrides the keys that stand before it, though YAML says otherwise. Of several merged mappings the
+ * first one counts. */
 static bool merge(struct reader *reader, json_t *object, json_t *source)
 {
     size_t count = json_is_array(source) ? json_array_size(source) : 1;
-    for (size_t index = 0; index < count; index += 1) {
-        json_t *mapping = json_is_array(source) ? json_array_get(source, index) : source;
+    for (size_t index = count; index > 0; index -= 1) {
+        json_t *mapping = json_is_array(source) ? json_array_get(source, index - 1) : source;
         if (!json_is_object(mapping)) {
             return fail_syntax(reader, here(reader), "`<<` merges mappings only");
         }
-        RP_ASSERT(json_object_update_missing(object, mapping) == 0);
+        RP_ASSERT(json_object_update(object, mapping) == 0);
     }
     return true;
 }
 
 static bool read_member(struct reader *reader, json_t *object, const char *key, size_t depth)
 {
+    const bool is_merge = reader->event.type == YAML_SCALAR_EVENT && strcmp(key, "<<") == 0 &&
+                          reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
     import_note_line(reader->lines, object, key, here(reader).line);
     if (!grow(reader, &reader->item, (struct size){strlen(key), 0}) || !advance(reader)) {
         return false;
     }
     if (depth == 0 && strcmp(key, "items") == 0 &&
         reader->event.type == YAML_SEQUENCE_START_EVENT) {
+        reader->list.head = object;
         return read_list(reader);
     }
     json_t *value = read_value(reader, depth + 1);
     bool is_read = value != NULL;
-    if (is_read && strcmp(key, "<<") == 0) {
+    if (is_read && is_merge) {
         is_read = merge(reader, object, value);
     } else if (is_read) {
         RP_ASSERT(json_object_set_nocheck(object, key, value) == 0);
@@ -243,13 +285,30 @@ static bool read_member(struct reader *reader, json_t *object, const char *key, 
     return is_read;
 }
 
+/* A key may have an anchor, or be an alias of a string. Returns NULL for any other key. */
+static const char *key_text(struct reader *reader)
+{
+    if (reader->event.type == YAML_ALIAS_EVENT) {
+        const char *name = (const char *)reader->event.data.alias.anchor;
+        return json_string_value(json_array_get(json_object_get(reader->anchors, name), 0));
+    }
+    if (reader->event.type != YAML_SCALAR_EVENT) {
+        return NULL;
+    }
+    if (reader->event.data.scalar.anchor != NULL) {
+        json_decref(read_value(reader, 1));
+    }
+    return (const char *)reader->event.data.scalar.value;
+}
+
 static bool read_members(struct reader *reader, json_t *object, size_t depth)
 {
     while (advance(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
-        if (reader->event.type != YAML_SCALAR_EVENT) {
+        const char *text = key_text(reader);
+        if (text == NULL) {
             return fail_syntax(reader, here(reader), "a key that is no text");
         }
-        char *key = strdup((const char *)reader->event.data.scalar.value);
+        char *key = strdup(text);
         RP_ASSERT(key != NULL);
         bool is_read = read_member(reader, object, key, depth);
         free(key);
@@ -271,7 +330,12 @@ static json_t *read_content(struct reader *reader, size_t depth)
     bool is_mapping = reader->event.type == YAML_MAPPING_START_EVENT;
     json_t *value = is_mapping ? json_object() : json_array();
     RP_ASSERT(value != NULL);
-    if (is_mapping ? read_members(reader, value, depth) : read_elements(reader, value, depth)) {
+    bool is_read =
+        is_mapping ? read_members(reader, value, depth) : read_elements(reader, value, depth);
+    if (depth == 0) {
+        is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
+    }
+    if (is_read) {
         return value;
     }
     json_decref(value);
@@ -363,6 +427,7 @@ bool import_read_yaml(struct import_input *input, const struct import_taker *tak
         .taker = taker,
         .anchors = json_object(),
         .item_place = input->place,
+        .fed_line = input->place.line,
     };
     RP_ASSERT(reader.anchors != NULL);
     RP_ASSERT(yaml_parser_initialize(&reader.parser));

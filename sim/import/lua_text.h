@@ -22,8 +22,7 @@ struct import_declaration {
     struct import_list cluster_keys; /* further keys of `cluster`, each "key = value" */
     struct import_list configs;      /* assignments to the local table `configs` */
     const char *params_more;         /* further parameters, each after a comma */
-    const char *cluster_more;
-    int64_t span_s; /* about how long the story takes */
+    int64_t span_s;                  /* about how long the story takes */
 };
 /* Writes everything from `return {` to the warnings and the load at the beginning of `run`. */
 void import_lua_begin(struct import_job *job, const struct import_declaration *declaration);

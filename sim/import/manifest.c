@@ -55,7 +55,7 @@ static bool take_document(void *context, const struct import_item *item)
 
 static bool read_files(struct manifests *manifests, const struct import_file *files, size_t count)
 {
-    const struct import_taker taker = {manifests, take_document};
+    const struct import_taker taker = {manifests, take_document, NULL};
     struct import_list names = {NULL, 0, 0};
     for (size_t index = 0; index < count; index += 1) {
         import_append_text(manifests->job, &names, import_name(manifests->job, files[index].name));

@@ -71,25 +71,25 @@ replay node_drain --pods "$data/node_drain.pods.json" <<'END'
 END
 ! grep -q 'never arrived' out.txt || fail "pods that are gone still owe files: $(cat out.txt)"
 
-# Five starts from 23:58:05 to 00:01:03: runs of 7 s, and waits of 10, 20, 40 and 80 s.
+# Five starts from 23:58:05 to 00:01:03: one at once, then waits of 10, 20 and 40 s.
 replay crash_loop <<'END'
 23:57:58 stop reader-2
 23:58:05 life-begins reader-2
+23:58:08 kill reader-2
+23:58:08 life-begins reader-2
 23:58:12 kill reader-2
 23:58:22 life-begins reader-2
-23:58:29 kill reader-2
-23:58:49 life-begins reader-2
-23:58:56 kill reader-2
+23:59:12 kill reader-2
 23:59:30 stop reader-1
+23:59:32 life-begins reader-2
 23:59:33 life-begins reader-1
-23:59:36 life-begins reader-2
-23:59:43 kill reader-2
+00:00:23 kill reader-2
 00:01:03 life-begins reader-2
 00:01:10 kill reader-2
 00:01:20 life-begins reader-2
 END
 sed -n 's/.*-- \([0-9:]*\) Started, estimated$/\1/p' crash_loop.lua | tr '\n' ' ' >estimated.txt
-[ "$(cat estimated.txt)" = '23:58:22 23:58:49 23:59:36 ' ] || fail "estimated starts: $(cat estimated.txt)"
+[ "$(cat estimated.txt)" = '23:58:08 23:58:22 23:59:32 ' ] || fail "estimated starts: $(cat estimated.txt)"
 
 has crash_loop.lua '00:01:10 exited, estimated'
 
@@ -161,8 +161,8 @@ run import-k8s
 expect 2 'name a manifest' "no file"
 run import-k8s --events - --pods - </dev/null
 expect 2 'only one of the files' "standard input twice"
-run import-k8s "$data"
-expect 2 'is a folder.*helm template' "a chart"
+run import-k8s --events "$data"
+expect 2 'is a directory' "a directory of events"
 
 # ---- Files ----
 

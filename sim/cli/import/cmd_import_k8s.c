@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 
 #include "protocol/release_version.h"
+#include "protocol/base/panic.h"
+#include "sim/cli/import/directory.h"
 #include "sim/import/import.h"
 
 const char cli_help_import_k8s[] =
@@ -41,10 +43,11 @@ const char cli_help_import_k8s[] =
     "verdict of the scenario. No secret is copied.\n"
     "\n"
     "what is read:\n"
-    "  --events FILE        what `kubectl get events -o json` prints, also with --watch\n"
+    "  --events FILE        what `kubectl get events -o json` prints, also with --watch; a table\n"
+    "                       of events; a log of an event exporter; or `kubectl cluster-info dump`\n"
     "  --pods FILE          what `kubectl get pods -o json` prints: adds pods without events, "
     "volumes,\n"
-    "                       roles, crashes and readiness\n"
+    "                       roles, configuration, crashes and readiness; may hold ConfigMaps\n"
     "  --select NAME        the controllers that are the cluster: a name, a pattern such as "
     "'arc-*',\n"
     "                       or LABEL=VALUE; may be given again. Default: all that run Arc,\n"
@@ -112,6 +115,8 @@ struct request {
         **replicas;            /* owned; as `files`, with room for all arguments */
     struct import_file *files; /* owned: the manifests, or events and pods */
     size_t file_count;
+    char **listed; /* owned; the paths that directories stand for */
+    size_t listed_count;
 };
 
 static bool refuse(enum option option, const char *value, const char *expected)
@@ -227,6 +232,39 @@ static bool read_request(struct request *request, int argc, char **argv)
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
+/* Replaces each directory of manifests by its files. Returns false after printing an error. */
+static bool expand_directories(struct request *request)
+{
+    for (size_t index = request->file_count; index > 0 && request->values[EVENTS] == NULL;
+         index -= 1) {
+        const char *name = request->files[index - 1].name;
+        struct stat about;
+        char **paths = NULL;
+        size_t count = 0;
+        if (strcmp(name, "-") == 0 || stat(name, &about) != 0 || !S_ISDIR(about.st_mode)) {
+            continue;
+        }
+        if (!cli_import_list_directory(name, &paths, &count)) {
+            return false;
+        }
+        struct import_file *files =
+            realloc(request->files, (request->file_count + count) * sizeof *files);
+        char **listed = realloc(request->listed, (request->listed_count + count) * sizeof *listed);
+        RP_ASSERT(files != NULL && listed != NULL);
+        memmove(files + index - 1 + count, files + index,
+                (request->file_count - index) * sizeof *files);
+        for (size_t row = 0; row < count; row += 1) {
+            files[index - 1 + row] = (struct import_file){paths[row], NULL};
+            listed[request->listed_count++] = paths[row];
+        }
+        free(paths);
+        request->files = files;
+        request->listed = listed;
+        request->file_count += count - 1;
+    }
+    return true;
+}
+
 /* NULL: it is open. */
 static const char *open_file(struct import_file *file, const char *out, bool *has_input_in_out)
 {
@@ -244,8 +282,7 @@ static const char *open_file(struct import_file *file, const char *out, bool *ha
         return strerror(errno);
     }
     if (S_ISDIR(about.st_mode)) {
-        return "is a folder; name the files in it, or render a chart: helm template NAME CHART | "
-               "replisim import-k8s -";
+        return "is a directory; --events and --pods take one file each";
     }
     bool is_out = out != NULL && stat(out, &target) == 0 && target.st_dev == about.st_dev &&
                   target.st_ino == about.st_ino;
@@ -341,7 +378,8 @@ int cli_import_k8s(int argc, char **argv)
         request.files == NULL) {
         (void)cli_error("replisim import-k8s: out of memory");
         code = CLI_EXIT_BROKEN;
-    } else if (read_request(&request, argc, argv) && open_files(&request)) {
+    } else if (read_request(&request, argc, argv) && expand_directories(&request) &&
+               open_files(&request)) {
         code = import(&request);
     }
     close_files(&request);
@@ -349,5 +387,9 @@ int cli_import_k8s(int argc, char **argv)
     free(request.roles);
     free(request.replicas);
     free(request.files);
+    for (size_t index = 0; index < request.listed_count; index += 1) {
+        free(request.listed[index]);
+    }
+    free(request.listed);
     return code;
 }
