@@ -21,7 +21,7 @@ static const struct {
 };
 
 /* Consumes `prefix`, if that is not NUL, and one or two digits. Returns -1 if they are not there. */
-static int take_number(struct rp_view text, size_t *at_in_out, char prefix)
+static int take_number(struct rp_view text, size_t *at_in_out, uint8_t prefix)
 {
     size_t at = *at_in_out, digit_count = 0;
     int number = 0;

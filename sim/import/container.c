@@ -5,7 +5,7 @@
 
 #include "protocol/base/panic.h"
 
-#define SHORT_VALUE_BYTES  1024
+#define KEEP_ALL_BYTES_MAX ((size_t)16 << 20)
 #define EXPANDED_BYTES_MAX 65536
 #define ENTRY_BYTES        128 /* what a key costs in a JSON object, besides its text */
 #define NOTE_BYTES         800
@@ -66,11 +66,17 @@ static const char *decode_base64(char *text, const char *encoded)
     return *text == '\0' && end > text ? IMPORT_MARK_UNKNOWN : text;
 }
 
-/* Dashboards and certificates would fill the memory, so a long value is kept only if Arc might read it. */
-static bool is_worth_keeping(const char *key, const char *text)
+/* The dump of a whole cluster would fill the memory. From a limit on, an object is kept only if it looks like Arc's,
+ * and otherwise counts as absent. */
+static bool is_worth_keeping(const struct import_job *job, json_t *data)
 {
-    return strlen(text) <= SHORT_VALUE_BYTES || strstr(key, "toml") != NULL ||
-           strstr(text, "[cluster]") != NULL || strstr(text, ":9100") != NULL;
+    bool is_kept = job->kept_bytes < KEEP_ALL_BYTES_MAX;
+    for (void *pair = json_object_iter(data); pair != NULL && !is_kept;
+         pair = json_object_iter_next(data, pair)) {
+        const char *key = json_object_iter_key(pair);
+        is_kept = import_begins(key, "ARC_") || strcmp(key, "arc.toml") == 0;
+    }
+    return is_kept;
 }
 
 static void keep_entries(struct import_job *job, json_t *source, json_t *entries, bool is_base64)
@@ -82,7 +88,7 @@ static void keep_entries(struct import_job *job, json_t *source, json_t *entries
         char *decoded = is_base64 ? malloc(strlen(text) + 1) : NULL;
         RP_ASSERT(decoded != NULL || !is_base64);
         text = is_base64 ? decode_base64(decoded, text) : text;
-        put_text(job, source, key, is_worth_keeping(key, text) ? text : IMPORT_MARK_UNKNOWN);
+        put_text(job, source, key, text);
         free(decoded);
     }
 }
@@ -98,6 +104,10 @@ bool import_keep_source(struct import_job *job, const struct import_item *item)
     }
     const char *name = import_format(job, "%s/%s", kind,
                                      import_name(job, import_text(item->value, "metadata.name")));
+    if (json_object_get(job->sources, name) == NULL &&
+        !is_worth_keeping(job, import_get(item->value, "data"))) {
+        return true;
+    }
     if (json_object_get(job->sources, name) == NULL) {
         RP_ASSERT(json_object_set_new_nocheck(job->sources, name, json_object()) == 0);
     }
@@ -189,7 +199,8 @@ static const char *expand(struct import_job *job, const char *text, const json_t
         if (used + length >= sizeof expanded) {
             return IMPORT_MARK_UNKNOWN;
         }
-        memcpy(expanded + used, value != NULL ? value : text, length);
+        (void)snprintf(expanded + used, length + 1, "%.*s", (int)length,
+                       value != NULL ? value : text);
         used += length;
         text += value != NULL ? name_bytes + 3 : 1U + import_begins(text, "$$");
     }

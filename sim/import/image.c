@@ -113,11 +113,13 @@ void import_read_image(struct import_setup *setup, bool has_arc_settings)
     } else if (setup->program == IMPORT_ARC) {
         read_arc_tag(setup, image);
     } else if (setup->program == IMPORT_OTHER_PROGRAM) {
-        import_note(container->job, IMPORT_WARNING,
+        import_note(container->job, has_arc_settings ? IMPORT_FIRST_WARNING : IMPORT_WARNING,
                     "%s, so the workload lends only its shape. It was imported as the release "
-                    "current, replisim's own implementation (--release).",
+                    "current, replisim's own implementation%s.",
                     *image == '\0'
                         ? "The input names no image"
-                        : import_format(container->job, "The image %s is not Arc", image));
+                        : import_format(container->job, "The image %s is not Arc", image),
+                    has_arc_settings ? ". If it is a build of Arc, give its version with --release"
+                                     : " (--release)");
     }
 }

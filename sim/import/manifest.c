@@ -19,6 +19,13 @@ static bool is_imported(const char *kind)
     return is_among;
 }
 
+/* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
+static bool is_unsupported_workload(const char *kind, const json_t *value)
+{
+    return !is_imported(kind) && strcmp(kind, "ReplicaSet") != 0 && strcmp(kind, "Job") != 0 &&
+           import_has_node_image(import_get(value, "spec.template"));
+}
+
 static bool take_document(void *context, const struct import_item *item)
 {
     struct manifests *manifests = context;
@@ -38,6 +45,11 @@ static bool take_document(void *context, const struct import_item *item)
     };
     rp_table_init(&document->marks, sim_libc_alloc());
     import_append(job, &manifests->documents, document);
+    if (is_unsupported_workload(document->kind, item->value)) {
+        import_note(job, IMPORT_WARNING,
+                    "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
+                    document->kind, document->name);
+    }
     if (!import_keep_source(job, item) && is_imported(document->kind)) {
         document->item.value = json_incref(item->value);
         document->item.lines = json_incref(item->lines);

@@ -70,7 +70,7 @@ static void put_empty_dir(const struct importer *importer, const struct manifest
                    pairs.count == 0 ? "{}" : import_lua_table(importer->job, &pairs));
 }
 
-/* False: it cannot be told. */
+/* Returns false if the volume cannot be simulated. One that has only a name is an emptyDir. */
 static bool import_entry(const struct importer *importer, const struct manifest_field *volume)
 {
     const struct manifest_controller *controller = importer->controller;
@@ -87,7 +87,8 @@ static bool import_entry(const struct importer *importer, const struct manifest_
         put_empty_dir(
             importer,
             manifest_at(volume, "ephemeral.volumeClaimTemplate.spec.resources.requests.storage"));
-    } else if (claim->value == NULL && host_path->value == NULL) {
+    } else if (json_object_get(volume->value, "emptyDir") != NULL ||
+               json_object_size(volume->value) == 1) {
         put_empty_dir(importer, manifest_at(volume, "emptyDir.sizeLimit"));
     } else {
         return false;
@@ -118,10 +119,10 @@ void manifest_import_volume(const struct manifests *manifests,
                     controller->base.name);
     } else if (!import_entry(&importer,
                              manifest_find(manifest_at(spec, "template.spec.volumes"), volume))) {
-        import_note(
-            importer.job, IMPORT_WARNING,
-            "%s: the pods share a volume, which is not simulated. Each gets an emptyDir instead.",
-            controller->base.name);
+        import_note(importer.job, IMPORT_WARNING,
+                    "%s: the volume of the files is shared or of a type that is not simulated. "
+                    "Each pod gets an emptyDir instead.",
+                    controller->base.name);
         return;
     }
     if (mount != NULL) {

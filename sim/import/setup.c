@@ -74,6 +74,12 @@ bool import_is_off(const struct import_setup *setup, const char *variable)
     return import_setting_text(setup, variable, NULL) != NULL && !import_is_on(setup, variable);
 }
 
+bool import_is_misread(const struct import_setup *setup, const char *variable)
+{
+    const struct import_setting *setting = find_setting(setup, variable);
+    return setting != NULL && setting->warning != NULL;
+}
+
 const char *import_setup_path(const struct import_setup *setup, const char *path)
 {
     const char *directory = import_text(setup->container.spec, "workingDir");
@@ -175,12 +181,13 @@ static bool convert_as_arc(struct import_job *job, struct assignment *assignment
     return read.key != NULL;
 }
 
-/* A switch from a Secret counts as on. Any other unknown value leaves the key as it was. */
+/* Clustering, and any switch from a Secret, count as on. Any other unknown value leaves the key as it was. */
 static void assign_unknown(struct import_setup *setup, struct assignment *assignment)
 {
     struct import_setting *setting = &assignment->setting;
-    const bool is_on = assignment->is_secret &&
-                       rp_config_key_find(rp_view_text(setting->key))->kind == RP_CONFIG_BOOL;
+    const bool is_on = strcmp(setting->key, "enabled") == 0 ||
+                       (assignment->is_secret &&
+                        rp_config_key_find(rp_view_text(setting->key))->kind == RP_CONFIG_BOOL);
     import_container_note(&setup->container, IMPORT_WARNING,
                           "the value of %s is not in the input. It is assumed to be %s.",
                           setting->variable, is_on ? "true" : "unset");

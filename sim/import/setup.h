@@ -65,6 +65,8 @@ const char *import_setting_text(const struct import_setup *setup, const char *va
 /* A switch that is unset or unknown is neither on nor off. */
 bool import_is_on(const struct import_setup *setup, const char *variable);
 bool import_is_off(const struct import_setup *setup, const char *variable);
+/* Returns true if Arc reads another value than the one that was written. */
+bool import_is_misread(const struct import_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
 const char *import_setup_path(const struct import_setup *setup, const char *path);
 /* Returns the directory in which Arc stores its files. */

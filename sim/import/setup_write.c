@@ -205,7 +205,10 @@ static void write_seeds(struct import_job *job, const struct import_list *setups
                         struct import_list *keys)
 {
     struct import_list lists = {NULL, 0, 0};
+    bool has_toml_list = false;
     for (size_t index = 0; index < setups->count; index += 1) {
+        has_toml_list =
+            has_toml_list || import_is_misread(setups->items[index], "ARC_CLUSTER_SEEDS");
         const struct import_setting *seeds =
             import_setting(setups->items[index], "ARC_CLUSTER_SEEDS");
         if (seeds != NULL && !seeds->is_in_command &&
@@ -225,6 +228,8 @@ static void write_seeds(struct import_job *job, const struct import_list *setups
                     "ARC_CLUSTER_SEEDS names no pod and no Service of the input. All writers are "
                     "assumed to be the seeds.");
         chosen = choose_seeds(setups, NULL);
+    } else if (has_toml_list) {
+        import_lua_put(job, keys, "seeds", "{}");
     } else if (has_arc) {
         import_note(job, IMPORT_ASSUMED,
                     "all writers are the seeds, since ARC_CLUSTER_SEEDS is unset, or set where it "
@@ -281,6 +286,26 @@ static void write_bootstrap(struct import_job *job, const struct import_list *se
     import_lua_put(job, keys, "bootstrap", import_lua_strings(job, &chosen.ids));
 }
 
+/* Returns true for "arc-0.arc:9100" and "$(POD_NAME):9100", but not for an IP address or an unknown value. */
+static bool names_host(const struct import_setting *address)
+{
+    return strpbrk(address->text, IMPORT_MARK_POD "abcdefghijklmnopqrstuvwxyz") != NULL;
+}
+
+/* The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. */
+static bool advertises_names(const struct import_list *setups)
+{
+    for (size_t index = 0; index < setups->count; index += 1) {
+        const struct import_setup *setup = setups->items[index];
+        const struct import_setting *address = import_setting(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
+        if (setup->container.workload->kind != IMPORT_STATEFULSET || address == NULL ||
+            !names_host(address)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void import_write_setups(struct import_job *job, const struct import_list *setups,
                          struct import_declaration *declaration)
 {
@@ -294,4 +319,5 @@ void import_write_setups(struct import_job *job, const struct import_list *setup
     write_configs(job, setups, keys, &declaration->configs);
     write_seeds(job, setups, has_arc, keys);
     write_bootstrap(job, setups, keys);
+    import_lua_put(job, keys, "advertise", advertises_names(setups) ? "\"name\"" : NULL);
 }
