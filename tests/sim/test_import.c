@@ -453,6 +453,7 @@ static const struct {
     {DATA "node_drain.pods.json", DATA "node_drain.events.json", false},
     {DATA "qdrant.yaml", NULL, true},
     {DATA "roles.yaml", NULL, true},
+    {DATA "arc.yaml", NULL, true},
 };
 
 /* Replaces a value, and now and then any piece. The text has room for that. */
