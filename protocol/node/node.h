@@ -55,8 +55,8 @@ RP_MUST_USE int rp_node_start(struct rp_node *node);
 
 /* For a host whose network may hold other programs; call it before the start. The node then probes each peer before
  * it sends a join, and joins only replisim nodes (protocol/wire/probe.h). Any other peer shows as RP_SEE_JOIN_END
- * with RP_ERR_UNSUPPORTED. */
-void rp_node_probe_before_joins(struct rp_node *node);
+ * with RP_ERR_UNSUPPORTED. As a leader it gives no vote to another program, whatever its release. */
+void rp_node_guard_joins(struct rp_node *node);
 
 /* For a host that knows when it will end the process: in place of `shutdown_timeout`, before the stop. */
 void rp_node_limit_handover(struct rp_node *node, rp_time_ns limit_ns);

@@ -468,16 +468,16 @@ static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
         return;
     }
     /* No verdict is remembered, since another program may take over the address. */
-    if (node->membership->needs_probe) {
+    if (node->membership->guards_joins) {
         send_probe(node, 0);
     } else {
         send_join(node);
     }
 }
 
-void rp_node_probe_before_joins(struct rp_node *node)
+void rp_node_guard_joins(struct rp_node *node)
 {
-    node->membership->needs_probe = true;
+    node->membership->guards_joins = true;
 }
 
 /* behaviour.md 13.3: at once, then until the node is listed. The pauses double from half a second to the
@@ -537,6 +537,7 @@ struct node_join {
     struct node_inbound *inbound; /* NULL: gone, the answer is not wanted any more */
     struct rp_arena texts;        /* the request's, which outlive its frame */
     struct rp_view nonce;
+    bool skips_consensus;
     struct rp_node_record record;
     struct rp_node_proposal proposal;
     struct node_consensus_call call;
@@ -644,6 +645,10 @@ static void on_recorded(struct rp_node_proposal *proposal, int error, const char
         end_join(join, "failed to add to Raft cluster");
         return;
     }
+    if (join->skips_consensus) {
+        answer_success(join);
+        return;
+    }
     struct rp_member member = {
         .node_id = join->record.id,
         .raft_address = join->record.raft_address,
@@ -731,6 +736,9 @@ static void record_and_admit(struct node_inbound *inbound, const struct rp_join_
     }
     join->node = node;
     join->inbound = inbound;
+    /* wire.md 5.6: only replisim sends a raft id. Another program would never cast its vote. */
+    join->skips_consensus = node->membership->guards_joins && request->raft_id == 0 &&
+                            !rp_release_manages_votes(node->traits);
     rp_arena_init(&join->texts, node->ports.alloc);
     node_consensus_call_init(&join->call, node, on_admitted, join);
     int error = copy_record(join, request, node_alias_settle(node, request, alias));

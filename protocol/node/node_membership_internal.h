@@ -29,7 +29,7 @@ struct node_membership {
     bool has_joined;   /* in this life, as a leader told us */
     bool has_proposed; /* our own record, in this life */
     uint32_t redirect_count;
-    bool needs_probe; /* before each join */
+    bool guards_joins; /* rp_node_guard_joins */
     unsigned probe_step;
     /* node_health.c */
     struct rp_timer health_timer;

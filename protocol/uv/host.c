@@ -526,7 +526,7 @@ static int open_node(struct host *host)
     if (error == 0) {
         real_milestones_begin(&host->milestones, host->node, host->config.advertise_addr,
                               &host->ports.clock, &host->ports.consensus, host->ports.log);
-        rp_node_probe_before_joins(host->node);
+        rp_node_guard_joins(host->node);
         real_net_attach(host->net, net_events_of(host));
         real_consensus_bind(host->consensus, rp_node_consensus_events(host->node));
         error = start_node(host);

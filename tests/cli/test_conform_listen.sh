@@ -1,5 +1,5 @@
 #!/bin/sh
-# The conformance suite as the server that nodes of ours fetch from, in two releases, and a node that fetches wrongly.
+# The conformance suite as the server that nodes of ours fetch from, in three releases, and a node that fetches wrongly.
 # usage: test_conform_listen.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -53,6 +53,9 @@ has()
 checks=
 start current --config replication_fetch_timeout_ms=5000
 check current "$peer" --junit current.xml
+# Every node that joins votes in this release. A vote for the suite would leave the node without a majority.
+start arc
+check arc "$peer" --release arc --quick
 start arc-26.09
 check arc-26.09 "$peer" --release arc-26.09 --quick
 : >port.txt
@@ -64,7 +67,7 @@ check false "127.0.0.1:$(sed -n 's/^port //p' port.txt)" --quick --voters none
 wait $checks
 
 # ---- A node of ours holds every item, or is known not to ----
-for release in current arc-26.09; do
+for release in current arc arc-26.09; do
     grep -q '^exit code 0$' "$release.txt" || fail "$release: $(cat "$release.txt")"
     grep -q ', 0 failed, ' "$release.txt" || fail "$release: $(cat "$release.txt")"
     has "$release" held fetch
