@@ -45,7 +45,7 @@ struct run {
     struct conform_report *report;
     size_t told_count;
     bool is_judged[CONFORM_LISTEN_MAX];
-    bool has_sent_join, is_interrupted, is_over;
+    bool is_interrupted, is_over;
     int error;
 };
 
@@ -62,7 +62,8 @@ static int add_member(struct run *run, const struct conform_spec *spec, struct r
         return RP_ERR_IO;
     }
     struct member *member = &run->members[run->member_count++];
-    memcpy(member->address, address.bytes, address.length_bytes);
+    (void)snprintf(member->address, sizeof member->address, "%.*s", (int)address.length_bytes,
+                   (const char *)address.bytes);
     if (cli_peer_find(member->address, is_own, getaddrinfo, &member->peer, note) !=
         CLI_PEER_FOUND) {
         cli_error("replisim conform: --voters \"%s\": %s", member->address, note);
@@ -215,72 +216,6 @@ static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 
 /* ---- The run -------------------------------------------------------------------------------------- */
 
-static int check(struct run *run, const struct conform_listen_spec *spec)
-{
-    int error = conform_listener_new(spec, &run->listener);
-    if (error == 0) {
-        real_net_attach(run->net, conform_listener_events(run->listener));
-        run->has_sent_join = true;
-        conform_listener_start(run->listener);
-    }
-    while (error == 0 && !run->is_over) {
-        (void)uv_run(&run->loop, UV_RUN_ONCE);
-    }
-    error = error != 0 ? error : run->error;
-    if (error == RP_ERR_NOT_LEADER) {
-        cli_error(
-            "replisim conform: --listen needs the node that leads the cluster: name %s instead",
-            conform_listener_leader(run->listener));
-        error = RP_ERR_IO;
-    }
-    conform_listener_free(run->listener);
-    return error;
-}
-
-/* The address as it was given, with the port that it listens at. */
-static void write_own_address(const struct run *run, const char *given,
-                              char text_out[ADDRESS_BYTES])
-{
-    int host_bytes = (int)(strrchr(given, ':') - given);
-    (void)snprintf(text_out, ADDRESS_BYTES, "%.*s:%u", host_bytes, given,
-                   real_net_listen_port(run->net));
-}
-
-static int open_and_check(struct run *run, const struct conform_spec *spec, const char *own_address,
-                          const char *peer_address)
-{
-    char address[ADDRESS_BYTES];
-    const struct real_net_spec net = {.listen_address = rp_view_text(own_address),
-                                      .log = {NULL, on_log}};
-    int error = real_net_new(spec->alloc, &run->loop, &net, &run->net);
-    if (error != 0) {
-        return error;
-    }
-    struct conform_listen_spec listen_spec = {
-        .alloc = spec->alloc,
-        .net = real_net_port(run->net),
-        .clock = real_clock_port(run->clock),
-        .random = real_random_port(),
-        .hash = rp_hasher_port(run->hasher),
-        .release = spec->release,
-        .secret = spec->secret,
-        .cluster = spec->cluster,
-        .peer_address = rp_view_text(peer_address),
-        .is_quick = spec->is_quick,
-        .context = run,
-        .judged = on_judged,
-        .done = on_done,
-    };
-    error = listen_spec.net.listen(listen_spec.net.state);
-    if (error == 0) {
-        write_own_address(run, own_address, address);
-        listen_spec.own_address = rp_view_text(address);
-        error = check(run, &listen_spec);
-    }
-    real_net_close(run->net);
-    return error;
-}
-
 /* A SIGHUP that nohup ignores stays ignored. */
 static void open_signals(struct run *run)
 {
@@ -304,32 +239,100 @@ static void leave_and_close_signals(struct run *run)
         (void)sigaddset(&blocked, SIGNALS[i]);
     }
     (void)pthread_sigmask(SIG_BLOCK, &blocked, &former);
-    if (run->has_sent_join) {
-        leave(run);
-    }
+    leave(run);
     (void)pthread_sigmask(SIG_SETMASK, &former, NULL);
     for (size_t i = 0; i < SIGNAL_COUNT; i++) {
         uv_close((uv_handle_t *)&run->signals[i], NULL);
     }
 }
 
-static int join_and_check(struct run *run, const struct conform_spec *spec,
+static int check(struct run *run, const struct conform_listen_spec *spec)
+{
+    int error = conform_listener_new(spec, &run->listener);
+    if (error != 0) {
+        return error;
+    }
+    open_signals(run);
+    real_net_attach(run->net, conform_listener_events(run->listener));
+    conform_listener_start(run->listener);
+    while (!run->is_over) {
+        (void)uv_run(&run->loop, UV_RUN_ONCE);
+    }
+    error = run->error;
+    if (error == RP_ERR_NOT_LEADER) {
+        cli_error(
+            "replisim conform: --listen needs the node that leads the cluster: name %s instead",
+            conform_listener_leader(run->listener));
+        error = RP_ERR_IO;
+    }
+    conform_listener_free(run->listener);
+    leave_and_close_signals(run);
+    return error;
+}
+
+/* The address as it was given, with the port that it listens at. */
+static void write_own_address(const struct run *run, const char *given,
+                              char text_out[ADDRESS_BYTES])
+{
+    int host_bytes = (int)(strrchr(given, ':') - given);
+    (void)snprintf(text_out, ADDRESS_BYTES, "%.*s:%u", host_bytes, given,
+                   real_net_listen_port(run->net));
+}
+
+static int open_and_check(struct run *run, const struct conform_spec *spec,
                           const struct cli_listen_options *options)
+{
+    const char *own_address = options->own_address;
+    char address[ADDRESS_BYTES];
+    const struct real_net_spec net = {.listen_address = rp_view_text(own_address),
+                                      .log = {NULL, on_log}};
+    int error = real_net_new(spec->alloc, &run->loop, &net, &run->net);
+    if (error != 0) {
+        return error;
+    }
+    struct conform_listen_spec listen_spec = {
+        .alloc = spec->alloc,
+        .net = real_net_port(run->net),
+        .clock = real_clock_port(run->clock),
+        .random = real_random_port(),
+        .hash = rp_hasher_port(run->hasher),
+        .release = spec->release,
+        .secret = spec->secret,
+        .cluster = spec->cluster,
+        .peer_address = rp_view_text(options->peer_address),
+        .is_quick = spec->is_quick,
+        .context = run,
+        .judged = on_judged,
+        .done = on_done,
+    };
+    error = listen_spec.net.listen(listen_spec.net.state);
+    if (error == 0) {
+        error = check_join_is_safe(run, options);
+    }
+    if (error == 0) {
+        write_own_address(run, own_address, address);
+        listen_spec.own_address = rp_view_text(address);
+        error = check(run, &listen_spec);
+    }
+    real_net_close(run->net);
+    return error;
+}
+
+static int run_loop(struct run *run, const struct conform_spec *spec,
+                    const struct cli_listen_options *options)
 {
     (void)signal(SIGPIPE, SIG_IGN);
     if (uv_loop_init(&run->loop) != 0) {
         return RP_ERR_NOMEM;
     }
-    open_signals(run);
     int error = rp_hasher_new(spec->alloc, &run->hasher);
     if (error == 0) {
         error = real_clock_new(spec->alloc, &run->loop, &run->clock);
     }
     if (error == 0) {
-        error = open_and_check(run, spec, options->own_address, options->peer_address);
+        error = open_and_check(run, spec, options);
         real_clock_close(run->clock);
     }
-    leave_and_close_signals(run);
     (void)uv_run(&run->loop, UV_RUN_DEFAULT);
     (void)uv_loop_close(&run->loop);
     rp_hasher_free(run->hasher);
@@ -342,10 +345,7 @@ int cli_conform_listen(const struct conform_spec *spec, const struct cli_listen_
     struct run run = {.report = report};
     int error = add_members(&run, spec, options);
     if (error == 0) {
-        error = check_join_is_safe(&run, options);
-    }
-    if (error == 0) {
-        error = join_and_check(&run, spec, options);
+        error = run_loop(&run, spec, options);
     }
     for (size_t i = 0; i < run.member_count; i++) {
         conform_session_free(run.members[i].session);
