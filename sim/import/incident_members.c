@@ -229,8 +229,8 @@ static void group(struct incident *incident)
     rp_table_init(&workloads, incident->objects.alloc);
     for (size_t begin = 0, end = 1; begin < pods.count; end += 1) {
         const struct incident_object *first = pods.items[begin];
-        const struct incident_object *next = end < pods.count ? pods.items[end] : NULL;
-        if (next == NULL || next->name != first->name ||
+        const struct incident_object *next = pods.items[end < pods.count ? end : begin];
+        if (end == pods.count || next->name != first->name ||
             next->namespace_name != first->namespace_name) {
             add_member(incident, &workloads, pods.items + begin, end - begin);
             begin = end;

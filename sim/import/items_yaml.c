@@ -28,7 +28,7 @@ struct reader {
     size_t deepest;     /* level that was reached within the value that is being read */
     size_t braces_line; /* the last one with "{{"; 0: none */
     int last_byte;
-    bool is_list, has_content;
+    bool is_list, has_content, has_comment;
 };
 
 static struct import_place here(const struct reader *reader)
@@ -54,6 +54,7 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
         if (byte == '{' && reader->last_byte == '{') {
             reader->braces_line = reader->input->place.line;
         }
+        reader->has_comment = reader->has_comment || byte == '#';
         reader->last_byte = byte;
         reader->fed_line += byte == '\n';
         buffer[length++] = (unsigned char)byte;
@@ -417,7 +418,10 @@ static bool read_documents(struct reader *reader)
         }
     }
     const struct import_place file = {reader->input->place.file, 0};
-    return reader->has_content || import_fail(reader->input->job, file, "the file is empty");
+    /* kubectl accepts a manifest that is commented out. */
+    const bool is_commented_out = reader->taker->source == NULL && reader->has_comment;
+    return reader->has_content || is_commented_out ||
+           import_fail(reader->input->job, file, "the file is empty");
 }
 
 bool import_read_yaml(struct import_input *input, const struct import_taker *taker)

@@ -86,7 +86,8 @@ mkdir -p manifests/old.yaml chart overlay empty
 set_with '  replicas: 2' >manifests/a.yml
 set_with '  replicas: 6' >manifests/b.yaml
 echo 'Not a manifest: {' >manifests/notes.txt
-touch chart/Chart.yaml overlay/kustomization.yaml
+echo '# kind: Deployment' >manifests/disabled.yaml
+touch manifests/empty.json chart/Chart.yaml overlay/kustomization.yaml
 run import-k8s manifests/
 has out.txt 'replicas = 6'
 run import-k8s chart

@@ -59,7 +59,7 @@ bool cli_import_list_directory(const char *path, char ***paths_out, size_t *coun
         struct stat about;
         char *file = join_path(path, entries[index]->d_name);
         cause = cause != NULL ? cause : advice_for(entries[index]->d_name);
-        if (stat(file, &about) == 0 && S_ISDIR(about.st_mode)) {
+        if (stat(file, &about) == 0 && (S_ISDIR(about.st_mode) || about.st_size == 0)) {
             free(file);
         } else {
             paths[count++] = file;
