@@ -106,6 +106,31 @@ static bool is_event(const char *line)
     return comma == NULL || strncmp(comma, ",\"name\":", 8) == 0;
 }
 
+/* Older traces have neither `time_s`, the last key of a line, nor the mark `release`. Both are ignored. */
+#define STORY_TIME_KEY ",\"time_s\":"
+
+static bool is_compared(const char *line, bool is_events_only)
+{
+    return is_event(line) || (!is_events_only && strstr(line, ",\"mark\":\"release\",") == NULL);
+}
+
+static size_t compared_length(const char *line)
+{
+    const char *key = strstr(line, STORY_TIME_KEY), *brace = strrchr(line, '}');
+    return key != NULL     ? (size_t)(key - line)
+           : brace != NULL ? (size_t)(brace - line)
+                           : strlen(line);
+}
+
+static bool is_same_line(const char *first, const char *second)
+{
+    if (strcmp(first, second) == 0) {
+        return true;
+    }
+    size_t length = compared_length(first);
+    return length == compared_length(second) && memcmp(first, second, length) == 0;
+}
+
 static bool read_line(FILE *file, bool is_events_only, char **line, size_t *capacity)
 {
     for (;;) {
@@ -116,7 +141,7 @@ static bool read_line(FILE *file, bool is_events_only, char **line, size_t *capa
         if (length > 0 && (*line)[length - 1] == '\n') {
             (*line)[length - 1] = '\0';
         }
-        if (!is_events_only || is_event(*line)) {
+        if (is_compared(*line, is_events_only)) {
             return true;
         }
     }
@@ -149,7 +174,7 @@ static void compare(struct cli_parting *parting, const char *second)
         if (first != second) {
             part(parting, first, second);
         }
-    } else if (strcmp(first, second) != 0) {
+    } else if (!is_same_line(first, second)) {
         part(parting, first, second);
     } else {
         remember(parting, second);
@@ -159,12 +184,13 @@ static void compare(struct cli_parting *parting, const char *second)
 static void compare_record(void *context, const struct sim_trace_record *record)
 {
     struct cli_parting *parting = context;
-    if (parting->is_found || (parting->is_events_only && record->sort != SIM_TRACE_EVENT &&
-                              record->sort != SIM_TRACE_OBSERVATION)) {
+    if (parting->is_found) {
         return;
     }
     sim_trace_line_set(&parting->line, record);
-    compare(parting, parting->line.text);
+    if (is_compared(parting->line.text, parting->is_events_only)) {
+        compare(parting, parting->line.text);
+    }
     if (parting->is_found) {
         sim_world_interrupt(parting->world);
     }
@@ -231,6 +257,25 @@ static void name_of(const char *line, char name_out[64])
     }
 }
 
+/* Prints the time as the summary counts it, unless both traces are too old to have it. */
+static void print_time(const struct cli_parting *parting, const char *line, FILE *file)
+{
+    uint64_t time_ns = number_of(line, "\"time_ns\":");
+    for (size_t side = 0; side < 2; side++) {
+        const char *other = parting->sides[side];
+        const char *key = other == NULL ? NULL : strstr(other, STORY_TIME_KEY);
+        if (key != NULL) {
+            double time_s = strtod(key + strlen(STORY_TIME_KEY), NULL) +
+                            ((double)time_ns - (double)number_of(other, "\"time_ns\":")) / 1e9;
+            fprintf(file, ", at %.9f s of virtual time%s\n", time_s,
+                    time_s < 0 ? ", in the set-up" : "");
+            return;
+        }
+    }
+    fprintf(file, ", at %" PRIu64 ".%09" PRIu64 " s of virtual time, set-up included\n",
+            time_ns / RP_NS_PER_S, time_ns % RP_NS_PER_S);
+}
+
 static void print_place(const struct cli_parting *parting, FILE *file, const char *what)
 {
     const char *line = parting->sides[0] == NULL ? parting->sides[1] : parting->sides[0];
@@ -239,7 +284,6 @@ static void print_place(const struct cli_parting *parting, FILE *file, const cha
         return;
     }
     uint64_t number = number_of(line, "\"number\":");
-    uint64_t time_ns = number_of(line, "\"time_ns\":");
     fprintf(file, "%s at ", what);
     if (is_event(line)) {
         fprintf(file, "event %" PRIu64, number);
@@ -253,8 +297,7 @@ static void print_place(const struct cli_parting *parting, FILE *file, const cha
             fprintf(file, " between events %" PRIu64 " and %" PRIu64, number - 1, number);
         }
     }
-    fprintf(file, ", at %" PRIu64 ".%09" PRIu64 " s of virtual time\n", time_ns / RP_NS_PER_S,
-            time_ns % RP_NS_PER_S);
+    print_time(parting, line, file);
 }
 
 void cli_parting_print(const struct cli_parting *parting, FILE *file, const char *what,

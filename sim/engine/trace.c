@@ -30,6 +30,7 @@ struct sim_trace {
     struct sim_trace_listener listeners[SIM_TRACE_LISTENER_MAX];
     size_t listener_count;
     struct sim_trace_listener mark_listener;
+    rp_time_ns zero_ns;
     rp_time_ns heard_ns;     /* of the latest record, while anybody listens */
     struct trace_sink *sink; /* owned */
 };
@@ -59,6 +60,11 @@ void sim_trace_free(struct sim_trace *trace)
     trace_sink_free(trace->sink);
     XXH3_freeState(trace->hash);
     rp_release(trace->alloc, trace);
+}
+
+void sim_trace_set_zero(struct sim_trace *trace, rp_time_ns zero_ns)
+{
+    trace->zero_ns = zero_ns;
 }
 
 /* ---- Fingerprint ------------------------------------------------------------------------------- */
@@ -140,8 +146,9 @@ static inline void gather_text(struct sim_trace *trace, struct rp_view text)
     gather(trace, text);
 }
 
-static void tell(struct sim_trace *trace, const struct sim_trace_record *record)
+static void tell(struct sim_trace *trace, struct sim_trace_record *record)
 {
+    record->zero_ns = trace->zero_ns;
     trace->heard_ns = record->time_ns;
     for (size_t index = 0; index < trace->listener_count; index += 1) {
         trace->listeners[index].record(trace->listeners[index].context, record);

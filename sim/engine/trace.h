@@ -29,6 +29,7 @@ struct sim_trace_record {
     enum sim_trace_sort sort;
     uint64_t number; /* of the event or observation since the start, from 0; else of the next one */
     rp_time_ns time_ns; /* of a note: when the one before it was */
+    rp_time_ns zero_ns; /* when the story begins; 0: there is no story, as on a real node */
     bool is_observation;
     enum sim_event_kind event_kind;
     uint64_t argument;
@@ -41,6 +42,8 @@ struct sim_trace_record {
 
 RP_MUST_USE int sim_trace_new(const struct rp_alloc *alloc, struct sim_trace **trace_out);
 void sim_trace_free(struct sim_trace *trace);
+/* Sets when the story begins. Summaries count time from there, and so does `time_s` in the text of a trace. */
+void sim_trace_set_zero(struct sim_trace *trace, rp_time_ns zero_ns);
 
 void sim_trace_event(struct sim_trace *trace, rp_time_ns now_ns, enum sim_event_kind kind,
                      uint64_t argument);

@@ -31,6 +31,8 @@
 #define TRACK_ENUM(name, number, text) name = (number),
 enum track { TRACK_TABLE(TRACK_ENUM) TRACK_COUNT, TRACK_WORKER_FIRST = 100 };
 #undef TRACK_ENUM
+/* The world has no role, and uses that track for the time. */
+#define TRACK_STORY_TIME TRACK_ROLE
 
 /* How deep the slices of a worker's track lie. */
 enum depth { DEPTH_IDLE, DEPTH_PULL, DEPTH_ATTEMPT, DEPTH_STEP };
@@ -56,7 +58,8 @@ struct trace_chrome {
     FILE *file;         /* borrowed */
     struct lane *lanes; /* owned; the first is the world's */
     size_t lane_count;
-    rp_time_ns now_ns;
+    rp_time_ns now_ns, zero_ns;
+    rp_time_ns next_second_ns; /* when the open slice of the track "story time" ends */
     bool is_first;
     struct sim_trace_line line;
     size_t arguments_at; /* in the line */
@@ -96,6 +99,9 @@ static void write_begin(struct trace_chrome *chrome, const char *phase, struct r
     }
     trace_put(line, ",\"args\":{");
     chrome->arguments_at = line->length_bytes;
+    if (phase[0] == 'B' || phase[0] == 'i') {
+        trace_put_story_time(line, chrome->now_ns, chrome->zero_ns);
+    }
 }
 
 static void write_end(struct trace_chrome *chrome)
@@ -486,8 +492,30 @@ static void mark(struct trace_chrome *chrome, const struct sim_trace_record *rec
             record->data);
 }
 
+/* Viewers count from the start of the set-up. A slice for each second in which something happens shows the time as
+ * the summary counts it. */
+static void advance_story_time(struct trace_chrome *chrome, rp_time_ns time_ns)
+{
+    char name[32];
+    if (chrome->zero_ns == 0 || time_ns < chrome->zero_ns || time_ns < chrome->next_second_ns) {
+        return;
+    }
+    if (chrome->next_second_ns == 0) {
+        write_name(chrome, "thread_name", rp_view_text("story time"), 0, TRACK_STORY_TIME);
+    }
+    chrome->now_ns = chrome->next_second_ns;
+    slice_end(chrome, 0, TRACK_STORY_TIME);
+    uint64_t second = (time_ns - chrome->zero_ns) / RP_NS_PER_S;
+    (void)snprintf(name, sizeof name, "%llu s", (unsigned long long)second);
+    chrome->now_ns = chrome->zero_ns + second * RP_NS_PER_S;
+    chrome->next_second_ns = chrome->now_ns + RP_NS_PER_S;
+    slice_begin(chrome, 0, TRACK_STORY_TIME, name, NULL);
+}
+
 void trace_chrome_record(struct trace_chrome *chrome, const struct sim_trace_record *record)
 {
+    chrome->zero_ns = record->zero_ns;
+    advance_story_time(chrome, record->time_ns);
     chrome->now_ns = record->time_ns;
     switch (record->sort) {
     case SIM_TRACE_EVENT: break;

@@ -14,6 +14,8 @@ RP_MUST_USE int trace_sink_end(struct trace_sink *sink);
 /* Appends to a line. */
 void trace_put(struct sim_trace_line *line, const char *text);
 void trace_put_number(struct sim_trace_line *line, uint64_t number);
+/* Appends `time_s`: seconds since `zero_ns`, negative before it. Appends nothing if `zero_ns` is 0. */
+void trace_put_story_time(struct sim_trace_line *line, rp_time_ns time_ns, rp_time_ns zero_ns);
 /* A JSON string. Bytes beyond ASCII are written as the code points of the same number: the text stays
  * valid JSON whatever a path holds. */
 void trace_put_text(struct sim_trace_line *line, struct rp_view text);

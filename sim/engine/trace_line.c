@@ -57,6 +57,20 @@ static void put_signed(struct sim_trace_line *line, int64_t number)
     trace_put_number(line, number < 0 ? 0 - (uint64_t)number : (uint64_t)number);
 }
 
+void trace_put_story_time(struct sim_trace_line *line, rp_time_ns time_ns, rp_time_ns zero_ns)
+{
+    if (zero_ns == 0) {
+        return;
+    }
+    rp_time_ns distance_ns = time_ns < zero_ns ? zero_ns - time_ns : time_ns - zero_ns;
+    trace_put(line, time_ns < zero_ns ? ",\"time_s\":-" : ",\"time_s\":");
+    trace_put_number(line, distance_ns / RP_NS_PER_S);
+    /* The fraction is written behind a 1, which keeps its leading zeros and then becomes the point. */
+    size_t point = line->length_bytes;
+    trace_put_number(line, RP_NS_PER_S + distance_ns % RP_NS_PER_S);
+    line->text[point] = '.';
+}
+
 /* Is it in a JSON string what it is outside? Most texts are paths and hashes. */
 static bool is_plain(struct rp_view text)
 {
@@ -192,6 +206,7 @@ void sim_trace_line_set(struct sim_trace_line *line, const struct sim_trace_reco
     case SIM_TRACE_NOTE: put_note(line, record); break;
     case SIM_TRACE_MARK: trace_put_member(line, "text", record->data); break;
     }
+    trace_put_story_time(line, record->time_ns, record->zero_ns);
     trace_put(line, "}");
 }
 
@@ -243,6 +258,9 @@ int trace_sink_end(struct trace_sink *sink)
 {
     if (sink->chrome != NULL) {
         trace_chrome_end(sink->chrome);
+    }
+    if (ferror(sink->file) != 0) { /* One more write sets errno to the cause again. */
+        (void)fputc('\n', sink->file);
     }
     return fflush(sink->file) != 0 || ferror(sink->file) != 0 ? RP_ERR_IO : 0;
 }

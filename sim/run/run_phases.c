@@ -195,6 +195,7 @@ static int set_up(struct sim_run *run, char note_out[160])
         length.fill_ns = is_begun_with_files(world) ? took.fill_ns : 0;
     }
     run->zero_ns = length.up_ns + length.fill_ns;
+    sim_trace_set_zero(run->trace, run->zero_ns);
     if (error == 0) {
         error = sim_world_make_nodes(world, note_out);
     }
