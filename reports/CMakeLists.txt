@@ -12,6 +12,7 @@ replisim_room(replisim_reports
         markup.c
         plot.c
         read.c
+        remarks.c
         report.c
         spacetime.c
         stages.c

@@ -37,6 +37,14 @@ static bool take_field(struct report_csv *csv, const char **field_out, bool *is_
     return is_end;
 }
 
+/* The writer puts an apostrophe before text that a spreadsheet would take for a formula (docs/results.md). */
+static const char *without_guard(const char *field)
+{
+    size_t count = strspn(field, "'");
+    bool is_guarded = count > 0 && field[count] != '\0' && strchr("=+-@\t", field[count]) != NULL;
+    return is_guarded ? field + 1 : field;
+}
+
 /* Finds the columns in the first line. */
 static bool read_header(struct report_csv *csv, const char *const *wanted, size_t needed_count)
 {
@@ -95,7 +103,7 @@ int report_csv_next(struct report_csv *csv, char note_out[REPORT_NOTE_BYTES])
         bool is_last = false;
         is_good = take_field(csv, &field, &is_last) && is_last == (column + 1 == csv->column_count);
         if (is_good && csv->places[column] != SIZE_MAX) {
-            csv->fields[csv->places[column]] = field;
+            csv->fields[csv->places[column]] = without_guard(field);
         }
     }
     return is_good ? 1 : report_csv_refuse(csv, note_out);

@@ -9,9 +9,26 @@
 #include "reports/format.h"
 #include "reports/html_lag.h"
 #include "reports/markup.h"
+#include "reports/remarks.h"
 #include "reports/spacetime.h"
 
 /* ---- Parts of the page ----------------------------------------------------------------------- */
+
+static void write_remarks(const struct report_run *run, FILE *page)
+{
+    struct report_remarks remarks = {.run_count = 0};
+    const char *reason = report_text(run->root, "reason", NULL);
+    bool is_pass = strcmp(report_text(run->root, "verdict", ""), "pass") == 0;
+    report_remarks_add(&remarks, "", run->root);
+    report_remarks_html(&remarks, true, page);
+    if (reason != NULL) {
+        report_element(is_pass ? "<p class=\"answer warn\">" : "<p class=\"answer bad\">", reason,
+                       "</p>\n", page);
+    }
+    report_remarks_html(&remarks, false, page);
+    report_remarks_html_release(&remarks, page);
+    report_remarks_clear(&remarks);
+}
 
 static void write_head(const struct report_run *run, FILE *page)
 {
@@ -20,6 +37,7 @@ static void write_head(const struct report_run *run, FILE *page)
     report_element("<h1>", report_text(run->root, "scenario", "(no name)"), "", page);
     fprintf(page, "<span class=\"verdict %s\">", is_known ? verdict : "error");
     report_element("", verdict, "</span></h1>\n", page);
+    write_remarks(run, page);
     report_element("<p class=\"soft\">seed ", run->seed, "", page);
     report_element(" &middot; fingerprint <code>", report_text(run->root, "fingerprint", "?"),
                    "</code></p>\n", page);
@@ -91,6 +109,19 @@ static void write_violation_row(const json_t *row, struct report_table *table)
     report_row_end(table);
 }
 
+static const char *no_violation_text(const struct report_run *run)
+{
+    if (strcmp(report_text(run->root, "verdict", ""), "pass") != 0) {
+        return "None before the run ended without a verdict.";
+    }
+    if (report_lag_has_lost_files(run)) {
+        return "None. Files were lost, but a loss violates no property by itself.";
+    }
+    bool is_all_checked = json_array_size(json_object_get(run->root, "without")) == 0;
+    return is_all_checked ? "None: every property held."
+                          : "None among the properties that were checked.";
+}
+
 static void write_violations(const struct report_run *run, FILE *page)
 {
     static const struct report_column columns[] = {
@@ -100,7 +131,8 @@ static void write_violations(const struct report_run *run, FILE *page)
     const json_t *list = json_object_get(run->root, "violations");
     size_t count = json_array_size(list);
     if (count == 0) {
-        fputs("<h2>Violations</h2>\n<section>None: every property held.</section>\n", page);
+        report_element("<h2>Violations</h2>\n<section>", no_violation_text(run), "</section>\n",
+                       page);
         return;
     }
     fprintf(page, "<h2>Violations (%zu)</h2>\n<section>", count);

@@ -16,6 +16,11 @@ double report_lag_missing(const struct report_run *run)
     return report_number(json_object_get(run->root, "lag_seconds"), "unbounded");
 }
 
+bool report_lag_has_lost_files(const struct report_run *run)
+{
+    return report_number(json_object_get(run->root, "lost"), "count") > 0;
+}
+
 /* Older results have one count only, and 0 where nothing arrived. */
 double report_lag_quantile(const struct report_run *run, const char *key)
 {
@@ -62,6 +67,9 @@ void report_lag_write_answer(const struct report_run *run, FILE *page)
         }
     }
     report_format_seconds(worst_s, text);
+    if (behind_count == 0 && (report_lag_has_lost_files(run) || report_lag_missing(run) > 0)) {
+        return; /* An all-clear would mislead beside files that are lost or never arrived. */
+    }
     if (behind_count == 0) {
         fputs("<p class=\"answer\">No node was behind for more than a second while it said that it "
               "was ready.</p>\n",
@@ -306,7 +314,8 @@ static void write_distribution(const struct report_run *run, const char *folder,
 {
     fputs("<h2>How late were copies?</h2>\n", page);
     if (run->sample_count == 0) {
-        fputs("<section>No file had to be replicated in this run.</section>\n", page);
+        fprintf(page, "<section>No file %s replicated in this run.</section>\n",
+                report_lag_has_lost_files(run) ? "was" : "had to be");
         return;
     }
     fputs("<p class=\"soft\">Lag: from the commit of a file to the moment when a node had it, "

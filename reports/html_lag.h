@@ -18,6 +18,7 @@
 double report_lag_quantile(const struct report_run *run, const char *key);
 /* Copies that never arrived. */
 double report_lag_missing(const struct report_run *run);
+bool report_lag_has_lost_files(const struct report_run *run);
 
 /* Was any node behind while it said that it was ready? In one sentence. */
 void report_lag_write_answer(const struct report_run *run, FILE *page);

@@ -8,7 +8,8 @@
 
 #define FACTOR_PLAIN 1.05
 /* Of less nobody wants to know by what factor it changed: the difference tells, and one as small is none. */
-static const double floors[] = {[MANY_SECONDS] = 1e-3, [MANY_BYTES_UNIT] = 1024, [MANY_COPIES] = 1};
+static const double floors[] = {
+    [SIM_UNIT_SECONDS] = 1e-3, [SIM_UNIT_BYTES] = 1024, [SIM_UNIT_COUNT] = 1};
 /* More would not be run: the change is about as large as the limit. */
 #define SEEDS_MAX 10000
 
@@ -18,9 +19,10 @@ static const struct {
 } verdicts[MANY_VERDICT_COUNT] = {MANY_VERDICT_TABLE(NAME)};
 #undef NAME
 
-const char *many_verdict_name(enum many_verdict verdict, enum many_what what)
+const char *many_verdict_name(enum many_verdict verdict, enum sim_measure what)
 {
-    return many_what_unit(what) == MANY_SECONDS ? verdicts[verdict].name : verdicts[verdict].amount;
+    return sim_measure_unit(what) == SIM_UNIT_SECONDS ? verdicts[verdict].name
+                                                      : verdicts[verdict].amount;
 }
 
 /* ---- One change -------------------------------------------------------------------------------- */
@@ -41,7 +43,7 @@ static void sides_clear(struct sides *sides)
 /* Factors become differences of logarithms. */
 static double scale(const struct many_gate *gate, double value)
 {
-    return gate->factor > 0 ? log(fmax(value, floors[many_what_unit(gate->what)])) : value;
+    return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->what)])) : value;
 }
 
 /* Equal infinities have no difference. */
@@ -102,7 +104,7 @@ static void scale_all(const struct many_gate *gate, double *values, size_t count
 /* No percentage of next to nothing. `before` is the median run's. */
 static void choose_gate(struct many_gate *gate, double before)
 {
-    double floor = floors[many_what_unit(gate->what)];
+    double floor = floors[sim_measure_unit(gate->what)];
     if (gate->factor > 0 && before < floor) {
         *gate = (struct many_gate){.what = gate->what, .amount = floor};
     }
@@ -111,7 +113,7 @@ static void choose_gate(struct many_gate *gate, double before)
 /* A difference that is next to nothing is none, unless the limit is lower still. */
 static double drop_tiny(const struct many_gate *gate, double difference)
 {
-    double floor = fmin(floors[many_what_unit(gate->what)], gate->amount);
+    double floor = fmin(floors[sim_measure_unit(gate->what)], gate->amount);
     return fabs(difference) < floor ? 0 : difference;
 }
 
@@ -222,7 +224,7 @@ static void measure(const struct many_set *old_set, const struct many_set *new_s
         return;
     }
     if (!is_unpaired) {
-        if (many_what_unit(change->gate.what) == MANY_COPIES) {
+        if (sim_measure_unit(change->gate.what) == SIM_UNIT_COUNT) {
             count_missing(change, sides);
         } else {
             median_of_pairs(change, sides);
@@ -329,13 +331,14 @@ int many_compare(const struct many_set *old, const struct many_set *new,
                  const struct many_gate *gates, size_t gate_count, bool is_unpaired,
                  struct many_comparison *comparison_out, char note_out[MANY_NOTE_BYTES])
 {
-    static const struct many_gate plain[] = {
-        {MANY_LAG_P50, FACTOR_PLAIN, 0}, {MANY_LAG_P99, FACTOR_PLAIN, 0}, {MANY_MISSING, 0, 0}};
+    static const struct many_gate plain[] = {{SIM_MEASURE_LAG_P50, FACTOR_PLAIN, 0},
+                                             {SIM_MEASURE_LAG_P99, FACTOR_PLAIN, 0},
+                                             {SIM_MEASURE_MISSING, 0, 0}};
     bool is_gated = gate_count > 0, has_missing = !is_gated;
     const struct many_gate *used = is_gated ? gates : plain;
     size_t used_count = is_gated ? gate_count : sizeof plain / sizeof plain[0];
     for (size_t i = 0; i < gate_count; i++) {
-        has_missing = has_missing || gates[i].what == MANY_MISSING;
+        has_missing = has_missing || gates[i].what == SIM_MEASURE_MISSING;
     }
     *comparison_out = (struct many_comparison){
         .changes = calloc(new->group_count *(used_count + 1) + 1, sizeof(struct many_change))};
@@ -383,7 +386,7 @@ size_t many_comparison_lacks_seeds(const struct many_comparison *comparison)
 {
     size_t least = least_pairs(comparison->count);
     for (size_t i = 0; i < comparison->count; i++) {
-        if (many_what_unit(comparison->changes[i].gate.what) != MANY_COPIES &&
+        if (sim_measure_unit(comparison->changes[i].gate.what) != SIM_UNIT_COUNT &&
             comparison->changes[i].pairs >= least) {
             return 0;
         }

@@ -16,11 +16,11 @@
 #define MANY_VERDICT_ENUM(id, name, amount) id,
 enum many_verdict { MANY_VERDICT_TABLE(MANY_VERDICT_ENUM) MANY_VERDICT_COUNT };
 #undef MANY_VERDICT_ENUM
-const char *many_verdict_name(enum many_verdict verdict, enum many_what what);
+const char *many_verdict_name(enum many_verdict verdict, enum sim_measure what);
 
 /* How much worse it may get: by a factor (1.05: 5 %), or by so many seconds, bytes or copies. */
 struct many_gate {
-    enum many_what what;
+    enum sim_measure what;
     double factor; /* 0: `amount` counts */
     double amount;
 };

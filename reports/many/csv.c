@@ -1,22 +1,8 @@
 /* One row a scenario, node and statistic; numbers without units. "inf" is never, and what is not known is empty. */
 #include <math.h>
-#include <string.h>
 
 #include "reports/many/report.h"
-
-/* Spreadsheets take a text that begins like a formula for one, and a quote before it does not act. */
-static void write_text(const char *text, FILE *file)
-{
-    bool is_formula = text[0] != '\0' && strchr("=+-@", text[0]) != NULL;
-    bool is_quoted = strpbrk(text, ",\"") != NULL;
-    fputs(is_quoted ? "\"" : "", file);
-    fputs(is_formula ? "'" : "", file);
-    for (; *text != '\0'; text++) {
-        fputs(*text == '"' ? "\"" : "", file);
-        fputc(*text, file);
-    }
-    fputs(is_quoted ? "\"" : "", file);
-}
+#include "sim/engine/csv.h"
 
 static void write_number(double number, FILE *file)
 {
@@ -37,9 +23,9 @@ static void write_row(const struct rows *rows, const char *node, const char *sta
     if (isnan(interval->value)) {
         return;
     }
-    write_text(rows->group->scenario, rows->file);
+    sim_csv_text(rows->group->scenario, rows->file);
     fputc(',', rows->file);
-    write_text(node, rows->file);
+    sim_csv_text(node, rows->file);
     fprintf(rows->file, ",%s,", statistic);
     write_number(interval->value, rows->file);
     fputc(',', rows->file);
@@ -52,9 +38,9 @@ static void write_row(const struct rows *rows, const char *node, const char *sta
         snprintf(set, sizeof set, "%.60s=%.60s%s%.100s", rows->report->query->by,
                  rows->group->value, rows->group->params[0] != '\0' ? " " : "",
                  rows->group->params);
-        write_text(set, rows->file);
+        sim_csv_text(set, rows->file);
     } else {
-        write_text(rows->group->params, rows->file);
+        sim_csv_text(rows->group->params, rows->file);
     }
     fputc('\n', rows->file);
 }
@@ -87,11 +73,11 @@ void many_csv(const struct many_report *report, FILE *file)
     for (size_t i = 0; i < report->set->group_count; i++) {
         const struct many_figures *figures = &report->figures[i];
         const struct rows rows = {report, figures->group, file};
-        for (int what = 0; what < MANY_WHAT_COUNT; what++) {
+        for (int what = 0; what < SIM_MEASURE_COUNT; what++) {
             char name[32];
-            snprintf(name, sizeof name, "run.%s", many_what_name((enum many_what)what));
-            if (what < MANY_QUANTILES && (figures->is_distributed || what == MANY_LAG_MAX)) {
-                write_row(&rows, "", many_what_name((enum many_what)what), &figures->lag[what]);
+            snprintf(name, sizeof name, "run.%s", sim_measure_name((enum sim_measure)what));
+            if (what < MANY_QUANTILES && (figures->is_distributed || what == SIM_MEASURE_LAG_MAX)) {
+                write_row(&rows, "", sim_measure_name((enum sim_measure)what), &figures->lag[what]);
             }
             write_row(&rows, "", name, &figures->median[what]);
         }

@@ -55,7 +55,7 @@ static bool pool_make(struct pool *pool, const struct many_set *set, const struc
     for (size_t i = 0; i < group->run_count; i++) {
         const struct many_run *run = &set->runs[group->first_run + i];
         if (run->is_distributed) {
-            pool->sizes[run->number] += run->values[MANY_MISSING];
+            pool->sizes[run->number] += run->values[SIM_MEASURE_MISSING];
             pool->run_count += pool->sizes[run->number] > 0;
         }
     }
@@ -127,7 +127,7 @@ static int pool_all(const struct many_set *set, struct many_figures *figures)
         figures->is_distributed = true;
         for (int i = 0; i < MANY_QUANTILES - 1; i++) {
             figures->lag[i] =
-                clip(pool_quantile(&pool, shares[i]), figures->worst->values[MANY_LAG_MAX]);
+                clip(pool_quantile(&pool, shares[i]), figures->worst->values[SIM_MEASURE_LAG_MAX]);
         }
     }
     pool_clear(&pool);
@@ -138,7 +138,7 @@ static int pool_all(const struct many_set *set, struct many_figures *figures)
 
 /* Of what is known. */
 static struct many_interval median_of(const struct many_set *set, const struct many_group *group,
-                                      enum many_what what, double *values)
+                                      enum sim_measure what, double *values)
 {
     size_t count = 0;
     for (size_t i = 0; i < group->run_count; i++) {
@@ -168,8 +168,9 @@ static void find_worst(const struct many_set *set, struct many_figures *figures)
     for (size_t i = 0; i < group->run_count; i++) {
         const struct many_run *run = &set->runs[group->first_run + i];
         figures->copies += run->copies;
-        figures->missing +=
-            isnan(run->values[MANY_MISSING]) ? 0 : (uint64_t)run->values[MANY_MISSING];
+        figures->missing += isnan(run->values[SIM_MEASURE_MISSING])
+                                ? 0
+                                : (uint64_t)run->values[SIM_MEASURE_MISSING];
         if (figures->worst == NULL || is_worse(run, figures->worst)) {
             figures->worst = run;
         }
@@ -180,14 +181,14 @@ static void count_runs(const struct many_set *set, struct many_figures *figures)
 {
     for (size_t i = 0; i < figures->group->run_count; i++) {
         const struct many_run *run = &set->runs[figures->group->first_run + i];
-        double lost = run->values[MANY_LOST];
+        double lost = run->values[SIM_MEASURE_LOST];
         figures->watched_runs += run->is_watched;
         figures->behind_runs += run->is_behind;
         if (lost > 0) {
             const struct many_run *most = figures->most_lost;
             figures->lost_runs += 1;
             figures->lost_files += (uint64_t)lost;
-            figures->most_lost = most == NULL || lost > most->values[MANY_LOST] ? run : most;
+            figures->most_lost = most == NULL || lost > most->values[SIM_MEASURE_LOST] ? run : most;
         }
         if (run->is_failed) {
             figures->failed_runs += 1;
@@ -237,8 +238,8 @@ int many_figures_make(const struct many_set *set, const struct many_group *group
     if (values == NULL) {
         return MANY_ERR_NOMEM;
     }
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
-        figures_out->median[i] = median_of(set, group, (enum many_what)i, values);
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        figures_out->median[i] = median_of(set, group, (enum sim_measure)i, values);
     }
     free(values);
     memcpy(figures_out->lag, figures_out->median, sizeof figures_out->lag);
@@ -247,8 +248,9 @@ int many_figures_make(const struct many_set *set, const struct many_group *group
     sum_nodes(figures_out);
     figures_out->refill_p99 = refill_p99(group);
     int status = pool_all(set, figures_out);
-    double worst_s = figures_out->worst != NULL ? figures_out->worst->values[MANY_LAG_MAX] : NAN;
-    figures_out->lag[MANY_LAG_MAX] = (struct many_interval){worst_s, NAN, NAN};
+    double worst_s =
+        figures_out->worst != NULL ? figures_out->worst->values[SIM_MEASURE_LAG_MAX] : NAN;
+    figures_out->lag[SIM_MEASURE_LAG_MAX] = (struct many_interval){worst_s, NAN, NAN};
     return status;
 }
 

@@ -8,7 +8,7 @@
 struct many_figures {
     const struct many_group *group; /* borrowed */
     /* By what a run is judged: of the median run. */
-    struct many_interval median[MANY_WHAT_COUNT];
+    struct many_interval median[SIM_MEASURE_COUNT];
     /* Over all copies of all runs; its interval allows for runs whose copies are alike. Of results without a distribution
      * it is the median run, and `is_distributed` false. The last one is the greatest lag, without an interval. */
     struct many_interval lag[MANY_QUANTILES];

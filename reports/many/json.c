@@ -63,7 +63,7 @@ static json_t *make_quantiles(const struct many_figures *figures)
 {
     json_t *lag = json_object();
     for (int i = 0; i < MANY_QUANTILES; i++) {
-        json_object_set_new(lag, many_what_name((enum many_what)i) + 4,
+        json_object_set_new(lag, sim_measure_name((enum sim_measure)i) + 4,
                             make_interval(&figures->lag[i]));
     }
     return lag;
@@ -90,8 +90,8 @@ static json_t *make_ranges(const struct many_report *report, const struct many_f
 {
     json_t *ranges = json_object();
     for (int i = 0; i < MANY_QUANTILES; i++) {
-        struct many_interval range = many_range(report, figures, (enum many_what)i);
-        json_object_set_new(ranges, many_what_name((enum many_what)i), make_interval(&range));
+        struct many_interval range = many_range(report, figures, (enum sim_measure)i);
+        json_object_set_new(ranges, sim_measure_name((enum sim_measure)i), make_interval(&range));
     }
     return ranges;
 }
@@ -110,8 +110,8 @@ static json_t *make_group(const struct many_report *report, const struct many_fi
     const struct many_group *group = figures->group;
     json_t *median = json_object(), *nodes = json_array(), *slow = json_array(),
            *flows = json_array();
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
-        json_object_set_new(median, many_what_name((enum many_what)i),
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        json_object_set_new(median, sim_measure_name((enum sim_measure)i),
                             make_interval(&figures->median[i]));
     }
     for (size_t i = 0; i < group->node_count; i++) {
@@ -134,6 +134,7 @@ static json_t *make_group(const struct many_report *report, const struct many_fi
         worst != NULL ? worst->repeat : NULL, "nodes", nodes, "slow_copies", slow, "transfers",
         flows, "run_range", make_ranges(report, figures), "notes", make_notes(group));
     add_troubles(report, figures, all);
+    report_remarks_json(&group->remarks, all);
     return all;
 }
 
@@ -153,7 +154,7 @@ static json_t *make_change(const struct many_report *report, const struct many_c
     char name[MANY_NAME_BYTES];
     many_name(report, change->new, name);
     return json_pack("{ss ss so so so ss so ss sb so so}", "scenario", name, "figure",
-                     many_what_name(change->gate.what), "before", make_interval(&change->before),
+                     sim_measure_name(change->gate.what), "before", make_interval(&change->before),
                      "now", make_interval(&change->now), "change", make_interval(&change->change),
                      "change_is", change->gate.factor > 0 ? "factor" : "difference", "pairs",
                      sim_json_count(change->pairs), "verdict",
@@ -173,7 +174,7 @@ static json_t *make_limits(const struct many_report *report)
         json_array_append_new(
             limits,
             json_pack("{ss ss so so so ss? sb}", "scenario", name, "figure",
-                      many_what_name(limit->limit.what), "at_most",
+                      sim_measure_name(limit->limit.what), "at_most",
                       sim_json_real(limit->limit.amount), "worst",
                       sim_json_real(worst != NULL ? worst->values[limit->limit.what] : NAN), "seed",
                       worst != NULL ? make_seed(worst->seed) : json_null(), "repeat",
@@ -199,6 +200,7 @@ int many_json(const struct many_report *report, FILE *file)
         json_pack("{si ss? ss? so so so so}", "version", 1, "window", report->query->window, "by",
                   report->query->by, "scenarios", scenarios, "changes", changes, "differences",
                   make_differences(report->comparison), "limits", make_limits(report));
+    report_remarks_json(&report->set->remarks, all);
     is_whole = is_whole && all != NULL &&
                json_dumpf(all, file, JSON_COMPACT | JSON_REAL_PRECISION(12)) == 0;
     json_decref(all);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 /* Runs without copies have no lag, and keep each limit. */
-static bool is_known(const struct many_run *run, enum many_what what)
+static bool is_known(const struct many_run *run, enum sim_measure what)
 {
     return !isnan(run->values[what]) || (run->copies == 0 && what < MANY_QUANTILES);
 }
@@ -13,7 +13,7 @@ static bool is_known(const struct many_run *run, enum many_what what)
 /* False: a run does not say. */
 static bool check(const struct many_set *set, struct many_limit *limit)
 {
-    enum many_what what = limit->limit.what;
+    enum sim_measure what = limit->limit.what;
     for (size_t i = 0; i < limit->group->run_count; i++) {
         const struct many_run *run = &set->runs[limit->group->first_run + i];
         if (!is_known(run, what)) {
@@ -45,7 +45,7 @@ int many_limits_check(const struct many_set *set, const struct many_gate *limits
             snprintf(note_out, MANY_NOTE_BYTES,
                      "--at-most %s: the results of %.100s do not say it; with --window only lag "
                      "and missing copies are known, and older databases lack some figures",
-                     many_what_name(limit->limit.what), limit->group->scenario);
+                     sim_measure_name(limit->limit.what), limit->group->scenario);
             return MANY_ERR_READ;
         }
         limits_out->exceeded += limit->is_exceeded;

@@ -3,30 +3,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "protocol/base/panic.h"
 #include "reports/many/many_internal.h"
 #include "sim/engine/printable.h"
-
-#define ROW(id, name, unit, about) [id] = {name, about, unit},
-static const struct {
-    const char *name, *about;
-    enum many_unit unit;
-} whats[MANY_WHAT_COUNT] = {MANY_WHAT_TABLE(ROW)};
-#undef ROW
-
-const char *many_what_name(enum many_what what)
-{
-    return whats[what].name;
-}
-
-enum many_unit many_what_unit(enum many_what what)
-{
-    return whats[what].unit;
-}
-
-const char *many_what_about(enum many_what what)
-{
-    return whats[what].about;
-}
 
 #define END(id, key)         [id] = (key),
 #define STAGE(id, key, text) [id] = {key, text},
@@ -82,7 +61,13 @@ void many_tidy(char **text)
 {
     sim_make_printable(text);
     for (char *at = *text; at != NULL && *at != '\0'; at++) {
-        *at = (char)(*at == '\n' || *at == '\t' || *at == '\r' ? ' ' : *at);
+        *at = (char)(*at == '\n' || *at == '\t' ? ' ' : *at);
+    }
+    if (*text != NULL) {
+        char *line = sim_one_line_copy(*text);
+        RP_ASSERT(line != NULL);
+        free(*text);
+        *text = line;
     }
 }
 
@@ -122,6 +107,7 @@ void many_group_clear(struct many_group *group)
         free(group->notes[i]);
     }
     free(group->notes);
+    report_remarks_clear(&group->remarks);
     many_settings_clear(group);
 }
 
@@ -130,10 +116,12 @@ void many_clear(struct many_set *set)
     for (size_t i = 0; i < set->run_count; i++) {
         free(set->runs[i].repeat);
         free(set->runs[i].loss);
+        free(set->runs[i].reason);
     }
     for (size_t i = 0; i < set->group_count; i++) {
         many_group_clear(&set->groups[i]);
     }
+    report_remarks_clear(&set->remarks);
     free(set->runs);
     free(set->groups);
     *set = (struct many_set){0};

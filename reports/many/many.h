@@ -10,6 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "reports/remarks.h"
+#include "sim/result/limit.h"
+
 #define MANY_NOTE_BYTES 512
 
 enum many_error {
@@ -21,36 +24,7 @@ enum many_error {
 
 #define MANY_MUST_USE __attribute__((warn_unused_result))
 
-/* What a run is judged by, and what gates are named after. X(id, name, unit, about) */
-#define MANY_WHAT_TABLE(X)                                                                         \
-    X(MANY_LAG_P50, "lag.p50", MANY_SECONDS,                                                       \
-      "Half of all copies of files arrived within this time after their commit.")                  \
-    X(MANY_LAG_P90, "lag.p90", MANY_SECONDS,                                                       \
-      "90 % of all copies of files arrived within this time after their commit.")                  \
-    X(MANY_LAG_P99, "lag.p99", MANY_SECONDS,                                                       \
-      "99 % of all copies of files arrived within this time after their commit.")                  \
-    X(MANY_LAG_MAX, "lag.max", MANY_SECONDS,                                                       \
-      "The latest copy of a file arrived so long after its commit.")                               \
-    X(MANY_STALE_MAX, "stale.max", MANY_SECONDS,                                                   \
-      "How far the stalest node was behind: so long it had lacked a committed file, whether it "   \
-      "was ready, starting or down.")                                                              \
-    X(MANY_BEHIND, "behind", MANY_SECONDS,                                                         \
-      "How long nodes said that they were ready while they lacked a committed file, after the "    \
-      "first second of each such time. The times of all nodes are added up.")                      \
-    X(MANY_BYTES, "bytes", MANY_BYTES_UNIT, "What nodes downloaded from one another.")             \
-    X(MANY_MISSING, "missing", MANY_COPIES,                                                        \
-      "How many copies of files never arrived, although nodes should have had them.")              \
-    X(MANY_LOST, "lost", MANY_COPIES, "How many accepted files no disk has any more.")
-
-enum many_unit { MANY_SECONDS, MANY_BYTES_UNIT, MANY_COPIES /* or files */ };
-#define MANY_WHAT_ENUM(id, name, unit, about) id,
-enum many_what { MANY_WHAT_TABLE(MANY_WHAT_ENUM) MANY_WHAT_COUNT };
-#undef MANY_WHAT_ENUM
-#define MANY_QUANTILES 4 /* the first ones */
-
-const char *many_what_name(enum many_what what);
-enum many_unit many_what_unit(enum many_what what);
-const char *many_what_about(enum many_what what);
+#define MANY_QUANTILES 4 /* the first measures are quantiles of lag */
 
 /* X(id, key) as in result.json; the ends of a copy, and the stages of its lag. */
 #define MANY_END_TABLE(X)                                                                          \
@@ -93,11 +67,12 @@ struct many_slot {
 
 struct many_run {
     uint64_t seed;
-    double values[MANY_WHAT_COUNT];
+    double values[SIM_MEASURE_COUNT];
     uint64_t copies; /* that the quantiles are of: they arrived, or are missing */
     double wall_s;
     char *repeat; /* owned; the command */
     char *loss;   /* owned; its first lost file, and how that was lost; NULL: none, or not known */
+    char *reason; /* owned; why it failed; NULL: it did not, or the result does not say */
     size_t group;
     size_t file;
     int64_t id;           /* in its file */
@@ -162,6 +137,7 @@ struct many_group {
     bool is_traced; /* its runs were computed from traces, and have names instead of seeds */
     char **notes;   /* owned; what else must be known of them */
     size_t note_count;
+    struct report_remarks remarks;
     struct many_slot *slots; /* owned; without refills. None: the results have no distribution */
     size_t slot_count, slot_capacity;
     struct many_node *nodes; /* owned; by name */
@@ -178,6 +154,7 @@ struct many_set {
     size_t run_count, run_capacity;
     struct many_group *groups; /* owned; by path, parameters and value */
     size_t group_count, group_capacity;
+    struct report_remarks remarks;  /* of all groups */
     size_t unfinished;              /* files whose sweep has not ended */
     bool is_traced;                 /* some runs are of traces, and have no seeds */
     char windows[256], params[256]; /* names that there are, for whoever asked for another */

@@ -10,8 +10,10 @@
 #define COMMAND_MAX 4000
 /* One within a sentence. */
 #define WORDS_MAX 1000
-/* All above the tables. */
-#define HEAD_MAX (4 * WORDS_MAX + 4000)
+/* Room for the first warnings, and as much for the others. */
+#define WARNINGS_MAX 6000
+/* Room for the text between the tables. */
+#define TITLES_MAX 4000
 
 /* A table and how much of it is told. */
 struct part {
@@ -119,9 +121,26 @@ static void write_troubles(const struct many_report *report, FILE *file)
     }
 }
 
+static void write_warnings(const struct report_remarks *remarks, bool is_first, FILE *file)
+{
+    char text[REPORT_REMARK_BYTES];
+    size_t used = 0;
+    for (size_t index = 0; report_remarks_next(remarks, is_first, &index, text);) {
+        used += strlen(text) + 32;
+        if (used > WARNINGS_MAX) {
+            fputs("**Warning:** `replisim report` shows further warnings.\n\n", file);
+            return;
+        }
+        fputs("**Warning:** ", file);
+        many_markdown_name(text, false, file);
+        fputs("\n\n", file);
+    }
+}
+
 static void write_head(const struct many_report *report, FILE *file)
 {
-    char text[1024];
+    char text[REPORT_REMARK_BYTES];
+    write_warnings(&report->set->remarks, true, file);
     many_unfinished_text(report, text);
     fprintf(file, "%s%s", text, text[0] != '\0' ? "\n\n" : "");
     write_troubles(report, file);
@@ -144,6 +163,28 @@ static void write_head(const struct many_report *report, FILE *file)
         many_answer(report, text);
         fprintf(file, "**Replication lag.** %s\n\n", text);
     }
+    write_warnings(&report->set->remarks, false, file);
+    report_remarks_release(&report->set->remarks, text);
+    fputs("release ", file);
+    many_markdown_name(text, false, file);
+    fputs("\n\n", file);
+}
+
+/* Returns all that precedes the tables, which the caller frees; NULL: no memory. */
+static char *make_head(const struct many_report *report)
+{
+    char *text = NULL;
+    size_t size_bytes = 0;
+    FILE *file = open_memstream(&text, &size_bytes);
+    if (file == NULL) {
+        return NULL;
+    }
+    write_head(report, file);
+    if (fclose(file) != 0) {
+        free(text);
+        return NULL;
+    }
+    return text;
 }
 
 /* A block of code, whose fence is longer than any in the command. */
@@ -162,10 +203,13 @@ int many_markdown(const struct many_report *report, FILE *file)
 {
     struct part *parts = NULL;
     size_t count = make_parts(report, &parts);
+    char *head = make_head(report);
     int status =
-        count > 0 ? fit(parts, count, CHARACTERS_MAX - COMMAND_MAX - HEAD_MAX) : MANY_ERR_NOMEM;
+        count > 0 && head != NULL
+            ? fit(parts, count, CHARACTERS_MAX - COMMAND_MAX - TITLES_MAX - count_characters(head))
+            : MANY_ERR_NOMEM;
     if (status == MANY_OK) {
-        write_head(report, file);
+        fputs(head, file);
         for (size_t i = 0; i < count; i++) {
             fputs(i > 0 ? "\n" : "", file);
             if (parts[i].by != NULL) {
@@ -181,6 +225,7 @@ int many_markdown(const struct many_report *report, FILE *file)
     for (size_t i = 0; i < count; i++) {
         many_table_clear(&parts[i].table);
     }
+    free(head);
     free(parts);
     return status;
 }

@@ -13,7 +13,7 @@ static void add_columns(struct many_table *table, const char *title, const char 
     }
 }
 
-static void add_value(struct many_table *table, enum many_what what, double value)
+static void add_value(struct many_table *table, enum sim_measure what, double value)
 {
     char text[64];
     many_value(what, value, text);
@@ -22,7 +22,7 @@ static void add_value(struct many_table *table, enum many_what what, double valu
 
 static void add_seconds(struct many_table *table, double seconds)
 {
-    add_value(table, MANY_LAG_MAX, seconds);
+    add_value(table, SIM_MEASURE_LAG_MAX, seconds);
 }
 
 static void add_count(struct many_table *table, uint64_t count)
@@ -40,17 +40,17 @@ void many_quantiles_table(const struct many_figures *figures, struct many_table 
     add_columns(table, "Quantiles of lag", names, 1, is_one ? 2 : sizeof names / sizeof names[0]);
     for (int i = 0; i < MANY_QUANTILES; i++) {
         char all[128] = "", median[128];
-        if (figures->is_distributed || i == MANY_LAG_MAX || is_one) {
-            many_estimate((enum many_what)i, &figures->lag[i], all);
+        if (figures->is_distributed || i == SIM_MEASURE_LAG_MAX || is_one) {
+            many_estimate((enum sim_measure)i, &figures->lag[i], all);
         }
         many_table_cell(table, MANY_PLAIN, rows[i]);
         many_table_cell(table, MANY_PLAIN, all);
         if (is_one) {
             continue; /* the others would say the same */
         }
-        many_estimate((enum many_what)i, &figures->median[i], median);
+        many_estimate((enum sim_measure)i, &figures->median[i], median);
         many_table_cell(table, MANY_PLAIN, median);
-        add_value(table, (enum many_what)i,
+        add_value(table, (enum sim_measure)i,
                   figures->worst != NULL ? figures->worst->values[i] : NAN);
     }
 }
@@ -121,8 +121,8 @@ void many_flows_table(const struct many_group *group, struct many_table *table)
         many_table_name(table, is_rest ? "all others" : flow->server, NULL);
         many_table_name(table, flow->puller, NULL);
         add_count(table, flow->files);
-        add_value(table, MANY_BYTES, (double)flow->bytes);
-        add_value(table, MANY_BYTES, (double)flow->wasted_bytes);
+        add_value(table, SIM_MEASURE_BYTES, (double)flow->bytes);
+        add_value(table, SIM_MEASURE_BYTES, (double)flow->wasted_bytes);
         add_count(table, flow->refused);
         add_count(table, flow->broken);
         add_count(table, flow->retries);

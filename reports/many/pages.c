@@ -143,6 +143,7 @@ static void write_index(const struct page *page)
         report_element("<p class=\"soft\">Only what was committed in the window \"",
                        report->query->window, "\".</p>\n", page->file);
     }
+    report_remarks_html(&report->set->remarks, true, page->file);
     char unfinished[160];
     many_unfinished_text(report, unfinished);
     if (unfinished[0] != '\0') {
@@ -150,6 +151,8 @@ static void write_index(const struct page *page)
     }
     write_troubles(page, NULL);
     write_limits(page);
+    report_remarks_html(&report->set->remarks, false, page->file);
+    report_remarks_html_release(&report->set->remarks, page->file);
     write_sentences(page);
     if (is_alone(report)) {
         struct page details = *page;
@@ -224,7 +227,7 @@ static void write_worst(const struct page *page, const struct many_figures *figu
     if (worst == NULL) {
         return;
     }
-    many_value(MANY_LAG_MAX, worst->values[MANY_LAG_MAX], late);
+    many_value(SIM_MEASURE_LAG_MAX, worst->values[SIM_MEASURE_LAG_MAX], late);
     many_run_text(figures->group, worst, run);
     if (figures->group->run_count == 1) {
         write_again(page, &page->again[page->group]);
@@ -236,12 +239,12 @@ static void write_worst(const struct page *page, const struct many_figures *figu
         return;
     }
     report_element("<h2>The worst run: ", run, "</h2>\n", page->file);
-    if (isinf(worst->values[MANY_LAG_MAX])) {
+    if (isinf(worst->values[SIM_MEASURE_LAG_MAX])) {
         fputs("<p>Some of its copies never arrived. ", page->file);
     } else if (late[0] != '\0') {
         report_element("<p>Its latest copy took ", late, ". ", page->file);
     } else {
-        fputs("<p>It had no file to replicate. ", page->file);
+        fputs("<p>It replicated no file. ", page->file);
     }
     if (figures->group->run_count >= MANY_SEEDS_MIN) {
         double share = 300.0 / (double)figures->group->run_count;
@@ -330,7 +333,10 @@ static void write_group(const struct page *page)
     many_name(page->report, figures->group, name);
     many_sentence(page->report, figures, text);
     report_element("<h1>", name, "</h1>\n", page->file);
+    report_remarks_html(&figures->group->remarks, true, page->file);
     write_troubles(page, figures);
+    report_remarks_html(&figures->group->remarks, false, page->file);
+    report_remarks_html_release(&figures->group->remarks, page->file);
     report_element("<p>", text, "</p>\n", page->file);
     write_details(page);
 }

@@ -127,7 +127,7 @@ int many_refuse_strangers(const struct many_comparison *comparison, const struct
         snprintf(note_out, MANY_NOTE_BYTES,
                  "no run says %s on both sides: nothing was replicated, or an older replisim made "
                  "the results; sweep again, or compare another figure",
-                 many_what_name(comparison->changes[0].gate.what));
+                 sim_measure_name(comparison->changes[0].gate.what));
         return MANY_ERR_READ;
     }
     snprintf(note_out, MANY_NOTE_BYTES,

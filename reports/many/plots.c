@@ -109,7 +109,7 @@ static size_t write_changes(const struct many_report *report, FILE *script)
     for (size_t i = 0; i < count; i++) {
         char name[MANY_NAME_BYTES], text[MANY_NAME_BYTES + 16];
         many_name(report, drawn[i]->new, name);
-        snprintf(text, sizeof text, "%s %s", many_what_name(drawn[i]->gate.what), name);
+        snprintf(text, sizeof text, "%s %s", sim_measure_name(drawn[i]->gate.what), name);
         fprintf(script, "row_names[%zu] = ", i + 1);
         report_gnuplot_write_text(text, script);
         fputc('\n', script);

@@ -35,9 +35,9 @@ static void print_stages(const struct many_figures *figures, FILE *file)
 static void print_lag(const struct many_figures *figures, FILE *file)
 {
     char p50[128], p99[128], worst[64], run[MANY_NAME_BYTES];
-    many_estimate(MANY_LAG_P50, &figures->lag[MANY_LAG_P50], p50);
-    many_estimate(MANY_LAG_P99, &figures->lag[MANY_LAG_P99], p99);
-    many_value(MANY_LAG_MAX, figures->lag[MANY_LAG_MAX].value, worst);
+    many_estimate(SIM_MEASURE_LAG_P50, &figures->lag[SIM_MEASURE_LAG_P50], p50);
+    many_estimate(SIM_MEASURE_LAG_P99, &figures->lag[SIM_MEASURE_LAG_P99], p99);
+    many_value(SIM_MEASURE_LAG_MAX, figures->lag[SIM_MEASURE_LAG_MAX].value, worst);
     fprintf(file, "  lag          p50 %s", p50);
     if (figures->copies >= MANY_P99_COPIES_MIN) {
         fprintf(file, ", p99 %s", p99);
@@ -49,7 +49,7 @@ static void print_lag(const struct many_figures *figures, FILE *file)
               file);
     }
     if (!isnan(figures->refill_p99)) {
-        many_value(MANY_LAG_P99, figures->refill_p99, worst);
+        many_value(SIM_MEASURE_LAG_P99, figures->refill_p99, worst);
         fprintf(file, "  refill       after a lost disk: p99 %s\n", worst);
     }
 }
@@ -71,6 +71,13 @@ static void print_behind(const struct many_report *report, const struct many_fig
     fputc('\n', file);
 }
 
+static void print_release(const struct report_remarks *remarks, const char *label, FILE *file)
+{
+    char text[REPORT_REMARK_BYTES];
+    report_remarks_release(remarks, text);
+    fprintf(file, "%s%s\n", label, text);
+}
+
 static void print_group(const struct many_report *report, const struct many_figures *figures,
                         const char *const colours[MANY_TONE_COUNT], FILE *file)
 {
@@ -87,8 +94,13 @@ static void print_group(const struct many_report *report, const struct many_figu
     fprintf(file, "%s copies, ", copies);
     if (figures->missing > 0) {
         fprintf(file, "%s%s missing%s", colours[MANY_BAD], missing, colours[MANY_PLAIN]);
-    } else {
+    } else if (figures->lost_files == 0) {
         fputs("none missing", file);
+    }
+    if (figures->lost_files > 0) {
+        many_count(figures->lost_files, missing);
+        fprintf(file, "%s%s%s file%s lost%s", figures->missing > 0 ? ", " : "", colours[MANY_BAD],
+                missing, figures->lost_files == 1 ? "" : "s", colours[MANY_PLAIN]);
     }
     if (figures->outdated > 0) {
         many_count(figures->outdated, copies);
@@ -98,6 +110,9 @@ static void print_group(const struct many_report *report, const struct many_figu
         fprintf(file, "; %zu more ended without a result", group->unmeasured);
     }
     fputc('\n', file);
+    if (report->set->group_count > 1) {
+        print_release(&group->remarks, "  release      ", file);
+    }
     if (figures->copies > 0 && figures->worst != NULL) {
         print_lag(figures, file);
         print_stages(figures, file);
@@ -187,6 +202,7 @@ void many_print(const struct many_report *report, const char *const colours[MANY
 {
     const struct many_figures *worst = many_next_worst(report, NULL);
     char text[512];
+    report_remarks_print(&report->set->remarks, true, "warning  ", file);
     many_unfinished_text(report, text);
     if (text[0] != '\0') {
         fprintf(file, "%s%s%s\n", colours[MANY_DOUBT], text, colours[MANY_PLAIN]);
@@ -199,6 +215,8 @@ void many_print(const struct many_report *report, const char *const colours[MANY
         many_answer(report, text);
         fprintf(file, "%s\n", text);
     }
+    report_remarks_print(&report->set->remarks, false, "warning  ", file);
+    print_release(&report->set->remarks, "release  ", file);
     if (many_has_spread(report)) {
         struct many_table table;
         fputc('\n', file);

@@ -66,6 +66,7 @@ bool many_has_table(const struct many_reader *reader, const char *table)
 #define PARAMS                                                                                     \
     "(SELECT group_concat(value, ' ') FROM (SELECT value FROM json_each(sweep.params)"             \
     " WHERE value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'" \
+    " AND value NOT LIKE '--at-most %'"                                                            \
     " AND (?1 IS NULL OR substr(value, 1, instr(value, '=') - 1) NOT IN (?1, '--config ' || ?1))"  \
     " ORDER BY value))"
 
@@ -193,16 +194,16 @@ static double read_lag(sqlite3_stmt *row, int column, double share)
 static void read_values(sqlite3_stmt *row, struct many_run *run, bool is_whole_story)
 {
     static const double shares[MANY_QUANTILES] = {0.5, 0.9, 0.99, 1};
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
         run->values[i] = NAN;
     }
-    run->values[MANY_LOST] = many_column_number(row, 16, NAN);
+    run->values[SIM_MEASURE_LOST] = many_column_number(row, 16, NAN);
     if (is_whole_story) {
         for (int i = 0; i < MANY_QUANTILES; i++) {
             run->values[i] = read_lag(row, 10 + i, shares[i]);
         }
-        run->values[MANY_BYTES] = many_column_number(row, 7, NAN);
-        run->values[MANY_MISSING] = many_column_number(row, 9, NAN);
+        run->values[SIM_MEASURE_BYTES] = many_column_number(row, 7, NAN);
+        run->values[SIM_MEASURE_MISSING] = many_column_number(row, 9, NAN);
         run->copies = (uint64_t)sqlite3_column_int64(row, 8);
     }
 }
@@ -293,6 +294,7 @@ static int sort_runs(struct many_reader *reader, const char *const *paths)
         }
         free(run->repeat);
         free(run->loss);
+        free(run->reason);
     }
     set->run_count = kept;
     return status;

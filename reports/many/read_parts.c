@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "reports/many/many_internal.h"
+#include "reports/many/settings.h"
 
 /* The run of a row, or NULL: it is not in the set, or another file had it. */
 static struct many_run *run_of(struct many_reader *reader, sqlite3_stmt *row)
@@ -82,8 +83,8 @@ static void judge_window(struct many_gathered *gathered)
     for (int i = 0; i < MANY_QUANTILES - 1; i++) {
         gathered->run->values[i] = quantile(gathered->lags, gathered->missing, shares[i]);
     }
-    gathered->run->values[MANY_LAG_MAX] = gathered->missing > 0 ? INFINITY : gathered->max_s;
-    gathered->run->values[MANY_MISSING] = (double)gathered->missing;
+    gathered->run->values[SIM_MEASURE_LAG_MAX] = gathered->missing > 0 ? INFINITY : gathered->max_s;
+    gathered->run->values[SIM_MEASURE_MISSING] = (double)gathered->missing;
     gathered->run->copies = gathered->copies;
 }
 
@@ -217,8 +218,9 @@ static int take_presence(struct many_reader *reader, sqlite3_stmt *row)
     }
     if (reader->query->window == NULL) {
         double *values = run->values;
-        values[MANY_STALE_MAX] = greatest(values[MANY_STALE_MAX], stalest_s);
-        values[MANY_BEHIND] = (isnan(values[MANY_BEHIND]) ? 0 : values[MANY_BEHIND]) + behind_s;
+        values[SIM_MEASURE_STALE_MAX] = greatest(values[SIM_MEASURE_STALE_MAX], stalest_s);
+        values[SIM_MEASURE_BEHIND] =
+            (isnan(values[SIM_MEASURE_BEHIND]) ? 0 : values[SIM_MEASURE_BEHIND]) + behind_s;
     }
     return MANY_OK;
 }
@@ -334,6 +336,39 @@ static int take_slow(struct many_reader *reader, sqlite3_stmt *row)
     return slow.node == NULL || slow.path == NULL ? MANY_ERR_NOMEM : MANY_OK;
 }
 
+/* ---- Remarks ----------------------------------------------------------------------------------- */
+
+/* run, reason, releases, warnings, warnings_first. Runs of older programs have nulls, and the release of their group. */
+static int take_remark(struct many_reader *reader, sqlite3_stmt *row)
+{
+    struct many_run *run = run_of(reader, row);
+    if (run == NULL) {
+        return MANY_OK;
+    }
+    struct many_group *group = &reader->set->groups[run->group];
+    json_t *result = json_pack(
+        "{so* ss* so* si}", "releases", json_loads(column_text(row, 2), 0, NULL), "release",
+        many_setting(group, "release"), "warnings", json_loads(column_text(row, 3), 0, NULL),
+        "warnings_first", sqlite3_column_int(row, 4));
+    report_remarks_add(&group->remarks, group->scenario, result);
+    report_remarks_add(&reader->set->remarks, group->scenario, result);
+    json_decref(result);
+    if (run->is_failed && run->reason == NULL) {
+        run->reason = many_column_copy(row, 1);
+    }
+    return MANY_OK;
+}
+
+static int read_remarks(struct many_reader *reader)
+{
+    return many_each(reader,
+                     many_has_table(reader, "remark")
+                         ? "SELECT id, reason, releases, warnings, warnings_first FROM run"
+                           " LEFT JOIN remark ON remark.run = run.id ORDER BY id"
+                         : "SELECT id, NULL, NULL, NULL, NULL FROM run ORDER BY id",
+                     NULL, take_remark);
+}
+
 /* ---- All of it --------------------------------------------------------------------------------- */
 
 /* Each has the name of the stretch as its parameter. */
@@ -382,5 +417,5 @@ int many_read_parts(struct many_reader *reader)
                                : "SELECT run, node, count, unbounded, max FROM lag",
                       NULL, take_older_lag);
     }
-    return status;
+    return status == MANY_OK ? read_remarks(reader) : status;
 }

@@ -49,9 +49,9 @@ void many_runs_text(const struct many_group *group, char text_out[48]);
 /* "22,044" */
 void many_count(uint64_t count, char text_out[32]);
 /* As people read it: "181 ms", "never", "1.5 GiB", "3"; "" for what is not known. */
-void many_value(enum many_what what, double value, char text_out[64]);
+void many_value(enum sim_measure what, double value, char text_out[64]);
 /* "9.1 s (8.8..9.5)", without what is not known. */
-void many_estimate(enum many_what what, const struct many_interval *interval, char text_out[128]);
+void many_estimate(enum sim_measure what, const struct many_interval *interval, char text_out[128]);
 /* "+18 % to +22 %", "+200 ms" */
 void many_change_text(const struct many_change *change, char text_out[128]);
 /* Whether a reader was behind and did not say so, how late data was, what is missing: one sentence. */
@@ -83,8 +83,9 @@ struct many_trouble {
     uint64_t files;     /* lost */
     uint64_t seed;      /* of an example */
     const char *repeat; /* borrowed; its command, NULL: not known */
-    const char *reason; /* borrowed; how its first file was lost, NULL: not known */
-    char text[200];     /* all of it in a sentence */
+    const char
+        *reason;    /* borrowed; how its first file was lost, or why it failed; NULL: not known */
+    char text[200]; /* all of it in a sentence */
 };
 #define MANY_TROUBLES_MAX 3
 /* Of one group, or of all (NULL). Gives their number. */
@@ -98,7 +99,7 @@ void many_scenarios_table(const struct many_report *report, bool has_pages,
                           struct many_table *table);
 /* Of the median run, the least and the greatest of all runs. */
 struct many_interval many_range(const struct many_report *report,
-                                const struct many_figures *figures, enum many_what what);
+                                const struct many_figures *figures, enum sim_measure what);
 /* Are there traces, and something to set them beside? */
 bool many_has_spread(const struct many_report *report);
 /* A row a group: the runs of traces and of sweeps side by side. */

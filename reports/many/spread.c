@@ -5,7 +5,7 @@
 #include "reports/many/report.h"
 
 struct many_interval many_range(const struct many_report *report,
-                                const struct many_figures *figures, enum many_what what)
+                                const struct many_figures *figures, enum sim_measure what)
 {
     const struct many_group *group = figures->group;
     struct many_interval range = {figures->median[what].value, NAN, NAN};
@@ -29,15 +29,15 @@ bool many_has_spread(const struct many_report *report)
 static void add_middle(struct many_table *table, const struct many_interval *range)
 {
     char text[64];
-    many_value(MANY_LAG_P99, range->value, text);
+    many_value(SIM_MEASURE_LAG_P99, range->value, text);
     many_table_cell(table, isinf(range->value) ? MANY_BAD : MANY_PLAIN, text);
 }
 
 static void add_range(struct many_table *table, const struct many_interval *range)
 {
     char text[128] = "", low[64], high[64];
-    many_value(MANY_LAG_P99, range->low, low);
-    many_value(MANY_LAG_P99, range->high, high);
+    many_value(SIM_MEASURE_LAG_P99, range->low, low);
+    many_value(SIM_MEASURE_LAG_P99, range->high, high);
     if (low[0] != '\0') {
         snprintf(text, sizeof text, "%.60s to %.60s", low, high);
     }
@@ -57,8 +57,8 @@ void many_spread_table(const struct many_report *report, struct many_table *tabl
     many_table_column(table, "nodes", false, false);
     for (size_t i = 0; i < report->set->group_count; i++) {
         const struct many_figures *figures = &report->figures[i];
-        struct many_interval p50 = many_range(report, figures, MANY_LAG_P50);
-        struct many_interval p99 = many_range(report, figures, MANY_LAG_P99);
+        struct many_interval p50 = many_range(report, figures, SIM_MEASURE_LAG_P50);
+        struct many_interval p99 = many_range(report, figures, SIM_MEASURE_LAG_P99);
         const char *nodes = many_setting(figures->group, "nodes");
         char name[MANY_NAME_BYTES];
         many_name(report, figures->group, name);

@@ -28,8 +28,8 @@ void many_report_clear(struct many_report *report)
 /* Of two alike the first one comes first. */
 static bool is_worse(const struct many_figures *left, const struct many_figures *right)
 {
-    double left_s = fmax(0, left->lag[MANY_LAG_MAX].value); /* one that is not known is 0 */
-    double right_s = fmax(0, right->lag[MANY_LAG_MAX].value);
+    double left_s = fmax(0, left->lag[SIM_MEASURE_LAG_MAX].value); /* one that is not known is 0 */
+    double right_s = fmax(0, right->lag[SIM_MEASURE_LAG_MAX].value);
     if (left->missing != right->missing) {
         return left->missing > right->missing;
     }
@@ -76,7 +76,7 @@ void many_page_name(const struct many_report *report, size_t group, char text_ou
 
 /* ---- Scenarios --------------------------------------------------------------------------------- */
 
-static void add_estimate(struct many_table *table, enum many_what what,
+static void add_estimate(struct many_table *table, enum sim_measure what,
                          const struct many_interval *interval)
 {
     char text[128];
@@ -88,7 +88,8 @@ static void add_estimate(struct many_table *table, enum many_what what,
 static void add_p99(struct many_table *table, const struct many_figures *figures)
 {
     bool is_latest = figures->copies < MANY_P99_COPIES_MIN;
-    add_estimate(table, MANY_LAG_P99, &figures->lag[is_latest ? MANY_LAG_MAX : MANY_LAG_P99]);
+    add_estimate(table, SIM_MEASURE_LAG_P99,
+                 &figures->lag[is_latest ? SIM_MEASURE_LAG_MAX : SIM_MEASURE_LAG_P99]);
 }
 
 static void add_missing(struct many_table *table, const struct many_figures *figures)
@@ -99,7 +100,7 @@ static void add_missing(struct many_table *table, const struct many_figures *fig
 /* Older results do not say it. */
 static void add_lost(struct many_table *table, const struct many_figures *figures)
 {
-    if (isnan(figures->median[MANY_LOST].value)) {
+    if (isnan(figures->median[SIM_MEASURE_LOST].value)) {
         many_table_cell(table, MANY_PLAIN, "not known");
     } else {
         many_table_count(table, figures->lost_files > 0 ? MANY_BAD : MANY_PLAIN,
@@ -150,7 +151,7 @@ void many_scenarios_table(const struct many_report *report, bool has_pages,
         add_failed(table, figures);
         add_missing(table, figures);
         add_behind(table, figures);
-        add_estimate(table, MANY_LAG_MAX, &figures->lag[MANY_LAG_MAX]);
+        add_estimate(table, SIM_MEASURE_LAG_MAX, &figures->lag[SIM_MEASURE_LAG_MAX]);
         if (!has_pages && figures->worst != NULL && figures->copies > 0) {
             many_run_text(figures->group, figures->worst, name);
             many_table_name(table, name, NULL);
@@ -158,7 +159,7 @@ void many_scenarios_table(const struct many_report *report, bool has_pages,
             many_table_cell(table, MANY_PLAIN, " ");
         }
         add_p99(table, figures);
-        add_estimate(table, MANY_LAG_P50, &figures->lag[MANY_LAG_P50]);
+        add_estimate(table, SIM_MEASURE_LAG_P50, &figures->lag[SIM_MEASURE_LAG_P50]);
         many_table_count(table, MANY_PLAIN, figures->copies);
         many_table_count(table, MANY_PLAIN, figures->group->run_count);
     }
@@ -192,9 +193,13 @@ size_t many_by_table(const struct many_report *report, size_t first, struct many
             const struct many_figures *figures = &report->figures[i];
             switch (row) {
             case 0: many_table_count(table, MANY_PLAIN, groups[i].run_count); break;
-            case 1: add_estimate(table, MANY_LAG_P50, &figures->lag[MANY_LAG_P50]); break;
+            case 1:
+                add_estimate(table, SIM_MEASURE_LAG_P50, &figures->lag[SIM_MEASURE_LAG_P50]);
+                break;
             case 2: add_p99(table, figures); break;
-            case 3: add_estimate(table, MANY_LAG_MAX, &figures->lag[MANY_LAG_MAX]); break;
+            case 3:
+                add_estimate(table, SIM_MEASURE_LAG_MAX, &figures->lag[SIM_MEASURE_LAG_MAX]);
+                break;
             case 4: add_behind(table, figures); break;
             case 5: add_missing(table, figures); break;
             case 6: add_lost(table, figures); break;
@@ -251,7 +256,7 @@ void many_changes_table(const struct many_report *report, struct many_table *tab
             many_change_text(change, text);
             many_limit_text(&change->gate, limit);
             many_table_name(table, name, NULL);
-            many_table_cell(table, MANY_PLAIN, many_what_name(change->gate.what));
+            many_table_cell(table, MANY_PLAIN, sim_measure_name(change->gate.what));
             add_verdict(table, change);
             many_table_cell(table, MANY_PLAIN, before);
             many_table_cell(table, MANY_PLAIN, now);
@@ -282,7 +287,7 @@ void many_limits_table(const struct many_report *report, struct many_table *tabl
         many_limit_text(&limit->limit, most);
         many_value(limit->limit.what, limit->worst->values[limit->limit.what], worst);
         many_table_name(table, name, NULL);
-        many_table_cell(table, MANY_PLAIN, many_what_name(limit->limit.what));
+        many_table_cell(table, MANY_PLAIN, sim_measure_name(limit->limit.what));
         many_table_cell(table, MANY_PLAIN, most);
         many_table_cell(table, MANY_BAD, worst);
         many_table_name(table, limit->worst->repeat != NULL ? limit->worst->repeat : "", NULL);

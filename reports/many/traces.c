@@ -17,6 +17,7 @@
 #include "reports/many/words.h"
 #include "sim/engine/json_value.h"
 #include "sim/lag/traces.h"
+#include "sim/result/result.h"
 #include "sim/sweep/db.h"
 
 #define PATH_BYTES 4400
@@ -291,6 +292,8 @@ static json_t *make_result(const char *path, const char *scenario, uint64_t seed
         about->is_simulated ? "simulated" : "real", "version", 1);
     bool is_whole = result != NULL && more != NULL && json_object_update(result, more) == 0;
     json_decref(more);
+    is_whole = is_whole && json_object_update_new(result, sim_result_remarks(&(struct sim_result){
+                                                              .releases = totals.releases})) == 0;
     if (!is_whole) {
         json_decref(result);
         return NULL;

@@ -101,16 +101,16 @@ void many_count(uint64_t count, char text_out[32])
     }
 }
 
-void many_value(enum many_what what, double value, char text_out[64])
+void many_value(enum sim_measure what, double value, char text_out[64])
 {
     char quantity[REPORT_QUANTITY_BYTES] = "";
     if (isnan(value)) {
         text_out[0] = '\0';
         return;
     }
-    switch (many_what_unit(what)) {
-    case MANY_SECONDS: report_format_seconds(value, quantity); break;
-    case MANY_BYTES_UNIT: report_format_bytes(value, quantity); break;
+    switch (sim_measure_unit(what)) {
+    case SIM_UNIT_SECONDS: report_format_seconds(value, quantity); break;
+    case SIM_UNIT_BYTES: report_format_bytes(value, quantity); break;
     default: many_count((uint64_t)value, quantity);
     }
     snprintf(text_out, 64, "%s", quantity);
@@ -123,7 +123,7 @@ static const char *unit_of(const char *text)
     return blank != NULL && strchr(blank + 1, ' ') == NULL ? blank : NULL;
 }
 
-void many_estimate(enum many_what what, const struct many_interval *interval, char text_out[128])
+void many_estimate(enum sim_measure what, const struct many_interval *interval, char text_out[128])
 {
     char value[64], low[64], high[64];
     many_value(what, interval->value, value);
@@ -196,7 +196,8 @@ void many_verdicts_text(const struct many_comparison *comparison, char text_out[
         char part[48];
         if (comparison->verdicts[order[i]] > 0) {
             snprintf(part, sizeof part, "%s%zu %s", text_out[0] != '\0' ? ", " : "",
-                     comparison->verdicts[order[i]], many_verdict_name(order[i], MANY_LAG_P99));
+                     comparison->verdicts[order[i]],
+                     many_verdict_name(order[i], SIM_MEASURE_LAG_P99));
             append(text_out, 128, part);
         }
     }
@@ -264,8 +265,8 @@ void many_wall_text(const struct many_comparison *comparison, char text_out[160]
     if (comparison->wall_before_s == 0 || comparison->wall_now_s == 0) {
         return; /* real nodes */
     }
-    many_value(MANY_LAG_MAX, comparison->wall_before_s, before);
-    many_value(MANY_LAG_MAX, comparison->wall_now_s, now);
+    many_value(SIM_MEASURE_LAG_MAX, comparison->wall_before_s, before);
+    many_value(SIM_MEASURE_LAG_MAX, comparison->wall_now_s, now);
     snprintf(text_out, 160,
              "The simulator took %.30s a run, before %.30s; this depends on the machine.", now,
              before);
@@ -305,6 +306,9 @@ static void tell_ready(const struct many_report *report, const struct many_figur
     if (figures->watched_runs == 0) {
         return;
     }
+    if (figures->behind_runs == 0 && (figures->lost_files > 0 || figures->missing > 0)) {
+        return; /* An all-clear would mislead beside files that are lost or never arrived. */
+    }
     if (figures->behind_runs == 0) {
         report_format_seconds(report->query->fresh_s, how_far);
         snprintf(text_out, 200, "No node said that it was ready while behind for more than %s. ",
@@ -328,11 +332,15 @@ void many_sentence(const struct many_report *report, const struct many_figures *
     many_count(figures->missing, missing);
     many_count(figures->copies, copies);
     tell_ready(report, figures, ready);
-    many_value(MANY_LAG_MAX, figures->lag[MANY_LAG_MAX].value, late);
+    many_value(SIM_MEASURE_LAG_MAX, figures->lag[SIM_MEASURE_LAG_MAX].value, late);
     if (figures->copies == 0) {
-        snprintf(text_out, 512, "No file had to be replicated.");
+        snprintf(text_out, 512, "No file %s replicated.",
+                 figures->lost_files > 0 ? "was" : "had to be");
     } else if (figures->missing > 0) {
         snprintf(text_out, 512, "%s%s of %s copies never arrived.", ready, missing, copies);
+    } else if (figures->lost_files > 0) {
+        snprintf(text_out, 512, "%sLag does not count the lost files%s%s.", ready,
+                 late[0] != '\0' ? "; the slowest copy of the others took " : "", late);
     } else {
         snprintf(text_out, 512, "%sNo copy is missing%s%s.", ready,
                  late[0] != '\0' ? ", and the latest took " : "", late);
@@ -348,12 +356,13 @@ void many_answer(const struct many_report *report, char text_out[512])
         const struct many_figures *one = &report->figures[i];
         all.copies += one->copies;
         all.missing += one->missing;
+        all.lost_files += one->lost_files;
         all.watched_runs += one->watched_runs;
         all.behind_runs += one->behind_runs;
         all.ready_stalest_s = fmax(all.ready_stalest_s, one->ready_stalest_s);
-        latest_s = fmax(latest_s, one->lag[MANY_LAG_MAX].value);
+        latest_s = fmax(latest_s, one->lag[SIM_MEASURE_LAG_MAX].value);
     }
-    all.lag[MANY_LAG_MAX].value = latest_s;
+    all.lag[SIM_MEASURE_LAG_MAX].value = latest_s;
     many_sentence(report, &all, text_out);
 }
 
@@ -419,7 +428,8 @@ size_t many_troubles(const struct many_report *report, const struct many_figures
                         lost->loss);
         }
         if (failed != NULL) {
-            add_trouble(&troubles[1], one->failed_runs, 0, failed->seed, failed->repeat, NULL);
+            add_trouble(&troubles[1], one->failed_runs, 0, failed->seed, failed->repeat,
+                        failed->reason);
         }
         add_trouble(&troubles[2], group->unmeasured, 0, group->unmeasured_seed,
                     group->unmeasured_repeat, NULL);

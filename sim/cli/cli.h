@@ -147,6 +147,8 @@ void cli_sets_end(struct cli_sets *sets);
 bool cli_take_set(const char *command, const char *value, struct cli_sets *sets);
 /* KEY=VALUE, or the name of a file such as arc.toml: then each of its keys, but those that say who one node is. */
 bool cli_take_config(const char *command, const char *value, struct cli_sets *sets);
+/* Takes the value of --at-most, which reaches the run as a set. Returns false after printing an error. */
+bool cli_take_limit(const char *command, const char *value, struct cli_sets *sets);
 /* Call once, after the options are read and before the list is used. If a scenario runs an Arc release, the keys of
  * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
  * error. */
@@ -222,7 +224,14 @@ struct cli_summary {
 };
 struct sim_lag_report;
 /* Its lines about replication lag. */
-void cli_lag_print(const struct sim_lag_report *lag, FILE *file);
+void cli_lag_print(const struct sim_lag_report *lag, bool has_lost_files, FILE *file);
+/* Prints one line, with its line end. Use it for any text of a scenario or the command line, which thus stays on that
+ * line (sim_one_line_write). Colours are escaped too, so they must be printed separately. */
+void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf, 2, 3)));
+struct report_remarks;
+/* These print the lines below a verdict: first warnings, `reason` unless it is "", other warnings, and the release. */
+void cli_remarks_print(const struct report_remarks *remarks, const char *reason, FILE *file);
+void cli_result_remarks_print(const struct sim_result *result, const char *reason, FILE *file);
 void cli_summary_print(const struct sim_result *result, const struct cli_summary *summary,
                        FILE *file);
 /* Below the line that repeats a failed run: the commands that explain the first violation of `property` (NULL:

@@ -283,8 +283,8 @@ static void add_all(struct names *names)
     for (size_t i = 0; i < cli_group_count(); i++) {
         add_name(names, cli_group_name(i));
     }
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
-        add_name(names, many_what_name((enum many_what)i));
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        add_name(names, sim_measure_name((enum sim_measure)i));
     }
     add_name(names, "limits");
 }

@@ -29,6 +29,7 @@ const char cli_help_explain[] =
     "  --set KEY=VALUE     a parameter of the failing run; may be given again\n"
     "  --config KEY=VALUE  a configuration key of the failing run; may be given again\n"
     "  --no-loss           explain why a file is lost, also when the run passes\n"
+    "  --at-most WHAT=LIMIT  a limit of the failing run; may be given again\n"
     "  --property NAME     explain the first violation of this property; default: the first of "
     "the\n"
     "                      run\n"
@@ -254,10 +255,10 @@ static void print_failure(const struct explanation *explanation, FILE *file)
         (void)fprintf(file, "the program crashes: %s\n", found->first.error);
         return;
     }
-    (void)fprintf(file, "%s%s%s at %s\n  at %.3f s%s%s: %s\n", cli_colour(file, CLI_RED),
-                  found->failure.property, cli_colour(file, CLI_PLAIN), found->failure.place,
-                  found->first.time_s, found->first.node[0] == '\0' ? "" : " on ",
-                  found->first.node, found->first.detail);
+    (void)fprintf(file, "%s%s%s at %s\n", cli_colour(file, CLI_RED), found->failure.property,
+                  cli_colour(file, CLI_PLAIN), found->failure.place);
+    cli_line(file, "  at %.3f s%s%s: %s", found->first.time_s,
+             found->first.node[0] == '\0' ? "" : " on ", found->first.node, found->first.detail);
 }
 
 /* Beside the failure, unless it is that. */
@@ -265,9 +266,10 @@ static void print_lost(const struct explanation *explanation, FILE *file)
 {
     const struct shrink_report *first = &explanation->found->first;
     if (first->lost_count > 0 && !sim_is_loss(explanation->found->failure.place)) {
-        (void)fprintf(file, "\nthe run also lost %llu file%s, the first at %.3f s:\n  %s\n",
+        (void)fprintf(file, "\nthe run also lost %llu file%s, the first at %.3f s:\n",
                       (unsigned long long)first->lost_count, first->lost_count == 1 ? "" : "s",
-                      first->lost_s, first->lost);
+                      first->lost_s);
+        cli_line(file, "  %s", first->lost);
     }
 }
 
@@ -285,8 +287,8 @@ static void print_faults(const struct explanation *explanation, FILE *file)
     }
     for (size_t row = 0; row < explanation->fault_count; row += 1) {
         char *verdict = verdict_of(explanation, &explanation->faults[row]);
-        (void)fprintf(file, "  %s\n    without it: the run %s\n", explanation->faults[row].text,
-                      verdict);
+        cli_line(file, "  %s", explanation->faults[row].text);
+        cli_line(file, "    without it: the run %s", verdict);
         free(verdict);
     }
     if (explanation->untried_count > 0) {
@@ -301,17 +303,18 @@ static void print_reduced(const struct explanation *explanation, FILE *file)
     const struct shrink_report *reduced = &explanation->reduced;
     if (explanation->is_reduced) {
         size_t left = explanation->fault_count + explanation->untried_count;
-        (void)fprintf(file, "\nin a run %s it fails at %.3f s%s%s: %s\n",
-                      left == 0   ? "without faults"
-                      : left == 1 ? "with only this fault"
-                                  : "with only these faults",
-                      reduced->time_s, reduced->node[0] == '\0' ? "" : " on ", reduced->node,
-                      said(reduced));
+        (void)fputc('\n', file);
+        cli_line(file, "in a run %s it fails at %.3f s%s%s: %s",
+                 left == 0   ? "without faults"
+                 : left == 1 ? "with only this fault"
+                             : "with only these faults",
+                 reduced->time_s, reduced->node[0] == '\0' ? "" : " on ", reduced->node,
+                 said(reduced));
     }
     for (size_t row = 0; row < explanation->line_count; row += 1) {
         const char *line = explanation->lines[row];
         bool is_heading = strncmp(line, "# ", 2) == 0;
-        (void)fprintf(file, is_heading ? "%s, in that run:\n" : "  %s\n", line + 2 * is_heading);
+        cli_line(file, is_heading ? "%s, in that run:" : "  %s", line + 2 * is_heading);
     }
     if (explanation->left_out_count > 0) {
         (void)fprintf(file, "left out: %llu other events, such as heartbeats\n",
@@ -340,6 +343,7 @@ static void print_explanation(const struct explanation *explanation, FILE *file)
 {
     char *repeat = repeat_of(explanation);
     print_failure(explanation, file);
+    cli_small_remarks_print(explanation->found, file);
     print_lost(explanation, file);
     print_faults(explanation, file);
     print_reduced(explanation, file);
@@ -347,7 +351,8 @@ static void print_explanation(const struct explanation *explanation, FILE *file)
     if (is_cut_short(explanation)) {
         (void)fprintf(file, "\nthe search was cut short: perhaps fewer faults are necessary\n");
     }
-    (void)fprintf(file, "\nrepeat: %s\n", repeat);
+    (void)fputc('\n', file);
+    cli_line(file, "repeat: %s", repeat);
     free(repeat);
 }
 
@@ -480,6 +485,7 @@ static bool print_json(const struct explanation *explanation)
                   has_rule ? sim_property_about(property) : "", "cut_short",
                   (int)is_cut_short(explanation), "repeat", repeat, "lost",
                   (json_int_t)found->first.lost_count, "lost_first", found->first.lost);
+    cli_small_remarks_json(found, object);
     char *text = object == NULL ? NULL : json_dumps(object, JSON_COMPACT | JSON_ENSURE_ASCII);
     if (text != NULL) {
         (void)puts(text);
@@ -496,9 +502,9 @@ static void print_next(const struct explanation *explanation)
 {
     char *next = next_of(explanation);
     if (explanation->small->out != NULL) {
-        printf("page: %s/index.html\n", explanation->small->out);
+        cli_line(stdout, "page: %s/index.html", explanation->small->out);
     }
-    printf("next: %s\n", next);
+    cli_line(stdout, "next: %s", next);
     free(next);
 }
 

@@ -154,7 +154,7 @@ static bool warn_of_unit(const char *value, const struct many_gate *gate)
 {
     char amount[64];
     bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
-    if (!has_unit && gate->amount > 0 && many_what_unit(gate->what) != MANY_COPIES) {
+    if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->what) != SIM_UNIT_COUNT) {
         many_limit_text(gate, amount);
         cli_error("replisim report: warning: --gate %s lets it get worse by %s; for %s %% write "
                   "%s%%",

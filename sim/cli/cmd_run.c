@@ -23,7 +23,7 @@ const char cli_help_run[] =
     "\n"
     "  replisim run pod-rotation\n"
     "\n"
-    "It ends with PASS or FAIL. Below FAIL stand the violated properties, the command that "
+    "It ends with PASS or FAIL. Below FAIL are the reason, the violations, the command that "
     "repeats\n"
     "the run, and those that explain it and make it smaller. The same program, scenario, "
     "parameters\n"
@@ -52,6 +52,10 @@ const char cli_help_run[] =
     "                       `decisions`) instead of drawing new ones\n"
     "  --without PROPERTY   does not check this property; may be given again\n"
     "  --no-loss            fails when a file is lost: when no disk has it any more\n"
+    "  --at-most WHAT=LIMIT fails when WHAT is above LIMIT, as in stale.max=10s; may be given "
+    "again.\n"
+    "                       WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes,\n"
+    "                       missing or lost; `replisim describe stale.max` explains one\n"
     "  --check-determinism  runs twice and names the first event that differs\n"
     "  --check-hashes       computes the SHA-256 of every copy from its bytes, and compares it "
     "with\n"
@@ -64,10 +68,12 @@ const char cli_help_run[] =
     "  --trace FILE         records the run: FILE.json opens in ui.perfetto.dev, FILE.jsonl has "
     "one\n"
     "                       event on each line\n"
-    "  -q, --quiet          prints one line for each violation, and one for files that are lost\n"
+    "  -q, --quiet          prints only warnings, one line for each violation, and one for lost "
+    "files\n"
     "  --help\n"
     "\n"
-    "exit codes: 0 all properties held; 1 a property was violated; 2 the command, an option or "
+    "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n2 the "
+    "command, an option or "
     "the\n"
     "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that "
     "differ,\n"
@@ -126,6 +132,7 @@ enum {
     OPTION_WITHOUT,
     OPTION_DECISIONS,
     OPTION_NO_LOSS,
+    OPTION_AT_MOST,
     OPTION_QUIET
 };
 
@@ -142,6 +149,7 @@ static const struct cli_option options_known[] = {
     [OPTION_WITHOUT] = {"--without", NULL, true},
     [OPTION_DECISIONS] = {"--decisions", NULL, true},
     [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
     [OPTION_QUIET] = {"--quiet", "-q", false},
 };
 
@@ -169,6 +177,7 @@ static bool take_option(void *context, size_t option, const char *value)
     case OPTION_SEED: return cli_take_number("run", "--seed", value, 0, UINT64_MAX, &options->seed);
     case OPTION_SET: return cli_take_set("run", value, &options->sets);
     case OPTION_CONFIG: return cli_take_config("run", value, &options->sets);
+    case OPTION_AT_MOST: return cli_take_limit("run", value, &options->sets);
     case OPTION_TIMEOUT: return cli_take_seconds("run", "--timeout", value, &options->timeout_s);
     case OPTION_WITHOUT:
         return cli_take_without("run", value, options->withouts, &options->without_count);
@@ -422,22 +431,25 @@ static int print_json(const struct run_options *options, const struct script_out
 static void print_quiet(const struct sim_result *result)
 {
     bool is_loss_told = false;
+    if (result->warnings.count > 0) {
+        cli_result_remarks_print(result, "", stdout);
+    }
     for (size_t i = 0; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
         if (!violation->is_tolerated) {
-            printf("%s at %.3f s: %s%s%s: %s\n", violation->property,
-                   (double)violation->time_ns / 1e9, violation->node,
-                   violation->node[0] == '\0' ? "" : " ", violation->place, violation->detail);
+            cli_line(stdout, "%s at %.3f s: %s%s%s: %s", violation->property,
+                     (double)violation->time_ns / 1e9, violation->node,
+                     violation->node[0] == '\0' ? "" : " ", violation->place, violation->detail);
             is_loss_told = is_loss_told || sim_is_loss(violation->place);
         }
     }
     if (!is_loss_told && result->lost_count > 0) {
-        printf("lost %" PRIu64 " file%s: %s: %s\n", result->lost_count,
-               result->lost_count == 1 ? "" : "s, the first", result->lost[0].path,
-               result->lost[0].reason);
+        cli_line(stdout, "lost %" PRIu64 " file%s: %s: %s", result->lost_count,
+                 result->lost_count == 1 ? "" : "s, the first", result->lost[0].path,
+                 result->lost[0].reason);
     }
     if (result->verdict == SIM_VERDICT_FAIL || result->lost_count > 0) {
-        printf("repeat: %s\n", result->repeat);
+        cli_line(stdout, "repeat: %s", result->repeat);
     }
 }
 
@@ -610,6 +622,7 @@ int cli_run(int argc, char **argv)
     struct run run = {.sink = NULL};
     int code = CLI_EXIT_WRONG;
     bool is_ready = read_options(&options, argc, argv) &&
+                    cli_sets_resolve("run", &options.sets, &options.path, 1) &&
                     (options.decisions_path == NULL ||
                      cli_decisions_read(&options.decisions, options.decisions_path)) &&
                     open_outputs(&options, &trace);

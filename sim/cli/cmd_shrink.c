@@ -26,6 +26,7 @@ const char cli_help_shrink[] =
     "  --seed N             the seed of the failing run, 0 to 2^64-1; default 1\n"
     "  --set KEY=VALUE      a parameter of the failing run; may be given again\n"
     "  --config KEY=VALUE   a configuration key of the failing run; may be given again\n"
+    "  --at-most WHAT=LIMIT a limit of the failing run; may be given again\n"
     "  --no-loss            keep a loss of files, also when the run passes\n"
     "  --property NAME      keep the first violation of this property; default: the first of the "
     "run\n"
@@ -60,6 +61,60 @@ static void put_comment(struct shrink_text *text, const char *words)
     shrink_say(text, "%s\n", length > 400 ? "..." : "");
 }
 
+/* Lua reads the escapes of a printable text, \xNN, as the bytes that they stand for. */
+static void put_warning(struct shrink_text *text, const struct report_warning *warning)
+{
+    shrink_say(text, "\n    c:warn(\"");
+    for (const char *at = warning->text; *at != '\0'; at += 1) {
+        bool is_escape = at[0] == '\\' && at[1] == 'x' && strspn(at + 2, "0123456789abcdef") >= 2;
+        shrink_say(text, "%s%c", *at == '"' || (*at == '\\' && !is_escape) ? "\\" : "", *at);
+    }
+    shrink_say(text, "\"%s)", warning->is_first ? ", { first = true }" : "");
+}
+
+/* Returns calls of c:warn for the warnings that the small scenario has lost, or NULL. The caller frees them. */
+static char *make_warnings(const struct shrink_small *found)
+{
+    struct shrink_text calls = {.bytes = NULL};
+    struct report_remarks first, last;
+    cli_small_remarks(&found->first, &first);
+    cli_small_remarks(&found->last, &last);
+    for (size_t row = 0; row < first.warning_count; row += 1) {
+        size_t kept = 0;
+        while (kept < last.warning_count &&
+               strcmp(last.warnings[kept].text, first.warnings[row].text) != 0) {
+            kept += 1;
+        }
+        if (kept == last.warning_count) {
+            put_warning(&calls, &first.warnings[row]);
+        }
+    }
+    report_remarks_clear(&first);
+    report_remarks_clear(&last);
+    return calls.bytes;
+}
+
+/* Shrinking removes c:warn, on which no failure depends. The warnings return at the top of `run`, or in a wrapper if
+ * that function is written in another way. */
+static void put_scenario(struct shrink_text *text, const struct shrink_small *found)
+{
+    static const char opening[] = "\n  run = function(c)";
+    char *warnings = make_warnings(found);
+    const char *run = strstr(found->text, opening);
+    if (warnings == NULL) {
+        shrink_say(text, "%s", found->text);
+    } else if (run != NULL && strstr(run + 1, opening) == NULL) {
+        run += strlen(opening);
+        shrink_say(text, "%.*s%s%s", (int)(run - found->text), found->text, warnings, run);
+    } else {
+        shrink_say(text,
+                   "local small = (function()\n%s\nend)()\n\nlocal run = small.run\n"
+                   "function small.run(c, ...)%s\n    return run(c, ...)\nend\nreturn small\n",
+                   found->text, warnings);
+    }
+    free(warnings);
+}
+
 static char *make_text(const struct cli_small *small, const struct shrink_small *found)
 {
     struct shrink_text text = {.bytes = NULL}, line = {.bytes = NULL};
@@ -90,7 +145,7 @@ static char *make_text(const struct cli_small *small, const struct shrink_small 
     shrink_say(&line, "repeat: %s", own_repeat);
     put_comment(&text, line.bytes);
     free(shrink_take(&line));
-    shrink_say(&text, "%s", found->text);
+    put_scenario(&text, found);
     free(repeat);
     free(own_repeat);
     return shrink_take(&text);
@@ -232,13 +287,15 @@ static void print_summary(const struct cli_small *small, const struct shrink_sma
     } else {
         (void)fprintf(file, "%s at %s\n", found->failure.property, found->failure.place);
     }
+    cli_small_remarks_print(found, file);
     (void)fprintf(file, "faults left: %zu of %zu, after %s and %llu runs%s\n", found->kept_count,
                   found->fault_count, took, (unsigned long long)found->run_count,
                   found->end == SHRINK_CUT_SHORT ? "; the search was cut short" : "");
     if (small->out != NULL) {
         char *repeat = cli_small_repeat(small, small->out, false);
         char *next = cli_small_command(small, "explain", small->out, false, " --out cause");
-        (void)fprintf(file, "repeat: %s\nnext: %s\n", repeat, next);
+        cli_line(file, "repeat: %s", repeat);
+        cli_line(file, "next: %s", next);
         free(next);
         free(repeat);
     }
@@ -254,6 +311,7 @@ static bool print_json(const struct cli_small *small, const struct shrink_small 
                   (json_int_t)found->try_count, "runs", (json_int_t)found->run_count,
                   "wall_seconds", found->wall_s, "cut_short", (int)(found->end == SHRINK_CUT_SHORT),
                   "out", small->out, "repeat", repeat);
+    cli_small_remarks_json(found, object);
     char *text =
         object == NULL
             ? NULL

@@ -15,6 +15,7 @@
 #include "sim/cli/sweep_view.h"
 #include "sim/cli/version.h"
 #include "sim/cluster/world.h"
+#include "sim/engine/csv.h"
 #include "sim/process/pool.h"
 
 const char cli_help_sweep[] =
@@ -49,6 +50,9 @@ const char cli_help_sweep[] =
     "else all\n"
     "  --without PROPERTY   does not check this property; may be given again\n"
     "  --no-loss            a run fails when a file is lost: when no disk has it any more\n"
+    "  --at-most WHAT=LIMIT a run fails when WHAT is above LIMIT, as in stale.max=10s; may be "
+    "given\n"
+    "                       again. `replisim run --help` lists the names\n"
     "  --explore            prefers scenarios and random faults that lately led to new states\n"
     "                       (docs/running.md); needs --budget or --seeds\n"
     "\n"
@@ -84,7 +88,8 @@ const char cli_help_sweep[] =
     "any\n"
     "  --curve FILE         writes a CSV row after each run: seconds, runs, states and cells seen "
     "so far\n"
-    "  -q, --quiet          prints no progress, and only what failed or was not reached\n"
+    "  -q, --quiet          prints no progress, and only warnings and what failed or was not "
+    "reached\n"
     "  --help\n"
     "\n"
     "exit codes: 0 every run passed; 1 a property failed; 2 the command or a scenario file is "
@@ -157,6 +162,7 @@ enum {
     OPTION_CURVE,
     OPTION_NO_VERDICT,
     OPTION_NO_LOSS,
+    OPTION_AT_MOST,
     OPTION_JSON,
     OPTION_QUIET
 };
@@ -183,6 +189,7 @@ static const struct cli_option options_known[] = {
     [OPTION_REACH] = {"--reach", NULL, false},
     [OPTION_NO_VERDICT] = {"--no-verdict", NULL, false},
     [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
     [OPTION_JSON] = {"--json", NULL, false},
     [OPTION_QUIET] = {"--quiet", "-q", false},
 };
@@ -239,6 +246,7 @@ static bool take_option(void *context, size_t option, const char *value)
                refuse(note);
     case OPTION_SET: return cli_take_set("sweep", value, &sweep->sets);
     case OPTION_CONFIG: return cli_take_config("sweep", value, &sweep->sets);
+    case OPTION_AT_MOST: return cli_take_limit("sweep", value, &sweep->sets);
     case OPTION_WEIGHT:
         return cli_take_pair("sweep", "--weight", value, sweep->weights, &sweep->weight_count);
     case OPTION_JOBS: return take_jobs(sweep, value);
@@ -411,7 +419,11 @@ static bool read_scenarios(struct sweep *sweep)
     }
     for (size_t i = 0; i < sweep->files.count; i++) {
         bool is_sound = false;
-        if (!add_source(sweep, sweep->files.paths[i], &is_sound)) {
+        cli_watch_alarm(sweep->timeout_s);
+        cli_watch_script(sweep->files.paths[i]);
+        bool is_added = add_source(sweep, sweep->files.paths[i], &is_sound);
+        cli_watch_end();
+        if (!is_added) {
             return false;
         }
         sound_count += is_sound;
@@ -527,9 +539,11 @@ static void draw_curve(struct sweep *sweep, const struct sweep_run *run)
 {
     if (sweep_seen_add(sweep->seen, run, NULL) == SWEEP_OK) {
         sweep->curve_runs += 1;
-        fprintf(sweep->curve_file.file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%s,%" PRIu64 "\n",
-                cli_watch_now() - sweep->began_s, sweep->curve_runs, sweep_seen_states(sweep->seen),
-                sweep_seen_cells(sweep->seen), run->scenario, run->seed);
+        FILE *file = sweep->curve_file.file;
+        fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - sweep->began_s,
+                sweep->curve_runs, sweep_seen_states(sweep->seen), sweep_seen_cells(sweep->seen));
+        sim_csv_text(run->scenario, file);
+        fprintf(file, ",%" PRIu64 "\n", run->seed);
     }
 }
 
@@ -783,7 +797,10 @@ int cli_sweep(int argc, char **argv)
     int code = CLI_EXIT_WRONG;
     if (sweep.weights == NULL) {
         code = CLI_EXIT_BROKEN;
-    } else if (read_options(&sweep, argc, argv) && read_scenarios(&sweep) && make_plan(&sweep)) {
+    } else if (read_options(&sweep, argc, argv) &&
+               cli_sets_resolve("sweep", &sweep.sets, (const char *const *)sweep.files.paths,
+                                sweep.files.count) &&
+               read_scenarios(&sweep) && make_plan(&sweep)) {
         code = sweep_all(&sweep);
     }
     clear(&sweep);

@@ -209,13 +209,13 @@ bool cli_describe_docs(const char *name)
 bool cli_describe_figure(const char *name)
 {
     static const char *const changes[] = {
-        [MANY_SECONDS] = "5%", [MANY_BYTES_UNIT] = "5%", [MANY_COPIES] = "0"};
+        [SIM_UNIT_SECONDS] = "5%", [SIM_UNIT_BYTES] = "5%", [SIM_UNIT_COUNT] = "0"};
     static const char *const limits[] = {
-        [MANY_SECONDS] = "10s", [MANY_BYTES_UNIT] = "10GiB", [MANY_COPIES] = "0"};
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
-        enum many_what what = (enum many_what)i;
-        if (strcmp(many_what_name(what), name) == 0) {
-            const char *about = many_what_about(what);
+        [SIM_UNIT_SECONDS] = "10s", [SIM_UNIT_BYTES] = "10GiB", [SIM_UNIT_COUNT] = "0"};
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        enum sim_measure what = (enum sim_measure)i;
+        if (strcmp(sim_measure_name(what), name) == 0) {
+            const char *about = sim_measure_about(what);
             struct reading reading = {.column = 1};
             cli_describe_heading(name, "figure of replisim report");
             (void)putchar(' ');
@@ -223,7 +223,7 @@ bool cli_describe_figure(const char *name)
             (void)printf(
                 "\n  must not get worse   replisim report new.db --against old.db --gate %s=%s\n"
                 "  limit for each run   replisim report new.db --at-most %s=%s\n",
-                name, changes[many_what_unit(what)], name, limits[many_what_unit(what)]);
+                name, changes[sim_measure_unit(what)], name, limits[sim_measure_unit(what)]);
             return true;
         }
     }

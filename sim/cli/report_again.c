@@ -26,7 +26,8 @@ struct job {
 /* A database may come from anywhere: only what makes a run the one it was is taken over, never where results go. */
 static bool is_repeatable(const struct many_words *words)
 {
-    static const char *const known[] = {"--seed", "--set", "--config", "--without", "--decisions"};
+    static const char *const known[] = {"--seed",    "--set",       "--config",
+                                        "--without", "--decisions", "--at-most"};
     if (words->count < 3 || strcmp(words->words[0], "replisim") != 0 ||
         strcmp(words->words[1], "run") != 0 || words->words[2][0] == '-') {
         return false;

@@ -361,3 +361,17 @@ bool cli_sets_resolve(const char *command, struct cli_sets *sets, const char *co
     }
     return true;
 }
+
+/* ---- --at-most --------------------------------------------------------------------------------- */
+
+bool cli_take_limit(const char *command, const char *value, struct cli_sets *sets)
+{
+    struct sim_limit limit;
+    char text[PAIR_BYTES_MAX], note[SIM_LIMIT_NOTE_BYTES];
+    if (!sim_limit_parse(value, &limit, note)) {
+        cli_error("replisim %s: --at-most %.100s: %s", command, value, note);
+        return false;
+    }
+    (void)snprintf(text, sizeof text, SCRIPT_SET_LIMIT "%s", value);
+    return add(command, sets, text);
+}

@@ -22,6 +22,7 @@ enum {
     OPTION_BUDGET,
     OPTION_TIMEOUT,
     OPTION_NO_LOSS,
+    OPTION_AT_MOST,
     OPTION_JSON,
     OPTION_QUIET,
     OPTION_OUT
@@ -34,6 +35,7 @@ static const struct cli_option options_known[] = {
     [OPTION_TIMEOUT] = {"--timeout", NULL, true},   [OPTION_JSON] = {"--json", NULL, false},
     [OPTION_QUIET] = {"--quiet", "-q", false},      [OPTION_OUT] = {"--out", "-o", true},
     [OPTION_PROPERTY] = {"--property", NULL, true}, [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
 };
 
 static bool take_property(struct cli_small *small, const char *value)
@@ -59,6 +61,7 @@ static bool take_option(void *context, size_t option, const char *value)
         return cli_take_number(small->command, "--seed", value, 0, UINT64_MAX, &request->seed);
     case OPTION_SET: return cli_take_set(small->command, value, &small->sets);
     case OPTION_CONFIG: return cli_take_config(small->command, value, &small->sets);
+    case OPTION_AT_MOST: return cli_take_limit(small->command, value, &small->sets);
     case OPTION_PROPERTY: return take_property(small, value);
     case OPTION_JOBS:
         if (!cli_take_number(small->command, "--jobs", value, 1, SHRINK_JOBS_MAX, &number)) {
@@ -223,6 +226,32 @@ int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)
                   ? found->error
                   : "no scenario that stands alone was found to fail in the same way");
     return CLI_EXIT_BROKEN;
+}
+
+void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out)
+{
+    json_t *object = json_loads(report->remarks, 0, NULL);
+    *remarks_out = (struct report_remarks){.run_count = 0};
+    if (object != NULL) {
+        report_remarks_add(remarks_out, "", object);
+    }
+    json_decref(object);
+}
+
+void cli_small_remarks_print(const struct shrink_small *found, FILE *file)
+{
+    struct report_remarks remarks;
+    cli_small_remarks(&found->first, &remarks);
+    cli_remarks_print(&remarks, "", file);
+    report_remarks_clear(&remarks);
+}
+
+void cli_small_remarks_json(const struct shrink_small *found, json_t *object)
+{
+    struct report_remarks remarks;
+    cli_small_remarks(&found->first, &remarks);
+    report_remarks_json(&remarks, object);
+    report_remarks_clear(&remarks);
 }
 
 char *cli_small_command(const struct cli_small *small, const char *command, const char *path,

@@ -2,6 +2,7 @@
 #ifndef REPLISIM_SIM_CLI_SHRINK_COMMON_H
 #define REPLISIM_SIM_CLI_SHRINK_COMMON_H
 
+#include "reports/remarks.h"
 #include "sim/cli/cli.h"
 #include "sim/shrink/shrink.h"
 
@@ -31,5 +32,11 @@ char *cli_small_command(const struct cli_small *small, const char *command, cons
                         bool has_sets, const char *rest);
 /* The line that runs `path` with that seed, and with the parameters or without. Owned by the caller. */
 char *cli_small_repeat(const struct cli_small *small, const char *path, bool has_sets);
+
+/* Reads the releases and warnings of a run; the caller clears them. */
+void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out);
+/* These print those of the failing run, and add them to an object. */
+void cli_small_remarks_print(const struct shrink_small *found, FILE *file);
+void cli_small_remarks_json(const struct shrink_small *found, json_t *object);
 
 #endif

@@ -1,13 +1,18 @@
 #include "sim/cli/cli.h"
 
 #include <inttypes.h>
+#include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "protocol/base/panic.h"
 #include "reports/format.h"
+#include "reports/remarks.h"
+#include "sim/engine/printable.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
-#include "sim/result/result.h"
+#include "sim/result/reason.h"
 #include "sim/store/body.h"
 
 /* Groups and samples beyond these are only counted. */
@@ -24,6 +29,23 @@ void cli_format_bytes(uint64_t bytes, char text_out[32])
 void cli_format_seconds(double seconds, char text_out[32])
 {
     report_format_seconds(seconds, text_out);
+}
+
+void cli_line(FILE *file, const char *format, ...)
+{
+    char *text = NULL;
+    size_t length = 0;
+    FILE *memory = open_memstream(&text, &length);
+    RP_ASSERT(memory != NULL);
+    va_list arguments;
+    va_start(arguments, format);
+    vfprintf(memory, format, arguments);
+    va_end(arguments);
+    int status = fclose(memory);
+    RP_ASSERT(status == 0);
+    sim_one_line_write(text, file);
+    fputc('\n', file);
+    free(text);
 }
 
 static bool is_one_group(const struct sim_violation *left, const struct sim_violation *right)
@@ -56,6 +78,8 @@ static void print_rule(const struct sim_result *result, size_t index, FILE *file
     }
     if (violation->is_tolerated) {
         fputs("    does not fail the run: older releases are known to break this rule\n", file);
+    } else if (violation->is_awaited) {
+        fputs("    does not fail the run: the scenario expects it\n", file);
     }
 }
 
@@ -72,8 +96,8 @@ static void print_group(const struct sim_result *result, size_t first, FILE *fil
     for (size_t i = first; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
         if (is_one_group(group, violation) && count++ < SAMPLES_SHOWN) {
-            fprintf(file, "    %10.3f s  %s  %s\n", (double)violation->time_ns / 1e9,
-                    violation->node, violation->detail);
+            cli_line(file, "    %10.3f s  %s  %s", (double)violation->time_ns / 1e9,
+                     violation->node, violation->detail);
         }
     }
     if (count > SAMPLES_SHOWN) {
@@ -99,7 +123,8 @@ static void print_violations(const struct sim_result *result, FILE *file)
 static void print_names(const char *label, char *const *names, size_t count, FILE *file)
 {
     for (size_t i = 0; i < count; i++) {
-        fprintf(file, "%s%s", i == 0 ? label : ", ", names[i]);
+        fputs(i == 0 ? label : ", ", file);
+        sim_one_line_write(names[i], file);
     }
     if (count > 0) {
         fputc('\n', file);
@@ -112,8 +137,9 @@ static void print_cut_offs(const struct sim_result *result, FILE *file)
     size_t cursor = 0, count = 0;
     while (sim_cut_off_next_text(result->cut_offs, result->cut_off_count, &cursor, text)) {
         if (count++ < CUT_OFFS_SHOWN) {
-            fprintf(file, "  %scut off%s      %s\n", cli_colour(file, CLI_YELLOW),
-                    cli_colour(file, CLI_PLAIN), text);
+            fprintf(file, "  %scut off%s", cli_colour(file, CLI_YELLOW),
+                    cli_colour(file, CLI_PLAIN));
+            cli_line(file, "      %s", text);
         }
     }
     if (count > CUT_OFFS_SHOWN) {
@@ -156,8 +182,9 @@ static void print_lost(const struct sim_result *result, FILE *file)
                                   : "on no disk any more");
     for (size_t i = 0; i < result->lost_listed_count && i < SAMPLES_SHOWN; i++) {
         const struct sim_lost *lost = &result->lost[i];
-        fprintf(file, "    %10.3f s  %s%s%s\n                  %s\n", lost->time_s, lost->cluster,
-                lost->cluster[0] == '\0' ? "" : ": ", lost->path, lost->reason);
+        cli_line(file, "    %10.3f s  %s%s%s", lost->time_s, lost->cluster,
+                 lost->cluster[0] == '\0' ? "" : ": ", lost->path);
+        cli_line(file, "                  %s", lost->reason);
     }
     if (result->lost_count > SAMPLES_SHOWN) {
         fprintf(file,
@@ -189,9 +216,10 @@ static void print_unrecoverable(const struct sim_result *result, FILE *file)
         if (is_told_as_lost(result, gone) || count++ >= GONE_SHOWN) {
             continue;
         }
-        fprintf(file, "  %sno recovery%s  %s%s%s%s%s\n", cli_colour(file, CLI_YELLOW),
-                cli_colour(file, CLI_PLAIN), gone->cluster, gone->cluster[0] == '\0' ? "" : ": ",
-                gone->path, gone->path[0] == '\0' ? "" : ": ", gone->reason);
+        fprintf(file, "  %sno recovery%s", cli_colour(file, CLI_YELLOW),
+                cli_colour(file, CLI_PLAIN));
+        cli_line(file, "  %s%s%s%s%s", gone->cluster, gone->cluster[0] == '\0' ? "" : ": ",
+                 gone->path, gone->path[0] == '\0' ? "" : ": ", gone->reason);
     }
     if (count > GONE_SHOWN) {
         fprintf(file,
@@ -256,25 +284,44 @@ static void print_without(const struct sim_result *result, FILE *file)
     fputs(between[0] == ',' ? " (--without)\n" : "", file);
 }
 
-static void print_warnings(const struct sim_warnings *warnings, FILE *file)
+void cli_remarks_print(const struct report_remarks *remarks, const char *reason, FILE *file)
 {
-    for (size_t i = 0; i < warnings->count; i++) {
-        fprintf(file, "  %swarning%s      %s\n", cli_colour(file, CLI_YELLOW),
-                cli_colour(file, CLI_PLAIN), warnings->texts[i]);
+    char label[64], release[REPORT_REMARK_BYTES];
+    snprintf(label, sizeof label, "  %swarning%s      ", cli_colour(file, CLI_YELLOW),
+             cli_colour(file, CLI_PLAIN));
+    report_remarks_print(remarks, true, label, file);
+    if (reason[0] != '\0') {
+        cli_line(file, "  reason       %s", reason);
     }
+    report_remarks_print(remarks, false, label, file);
+    if (remarks->run_count > 0) {
+        report_remarks_release(remarks, release);
+        fprintf(file, "  release      %s\n", release);
+    }
+}
+
+void cli_result_remarks_print(const struct sim_result *result, const char *reason, FILE *file)
+{
+    struct report_remarks remarks = {.run_count = 0};
+    json_t *object = sim_result_remarks(result);
+    report_remarks_add(&remarks, "", object);
+    json_decref(object);
+    cli_remarks_print(&remarks, reason, file);
+    report_remarks_clear(&remarks);
 }
 
 static void print_head(const struct sim_result *result, const char *path, FILE *file)
 {
-    char virtual_time[32], wall_time[32], bytes[32];
+    char virtual_time[32], wall_time[32], bytes[32], reason[SIM_REASON_BYTES];
     cli_format_seconds(result->virtual_seconds, virtual_time);
     cli_format_seconds(result->wall_seconds, wall_time);
     cli_format_bytes(result->bytes_replicated, bytes);
     print_verdict(result, file);
-    print_warnings(&result->warnings, file);
-    fprintf(file, "  scenario     %s\n", path);
+    sim_result_reason(result, reason);
+    cli_result_remarks_print(result, reason, file);
+    cli_line(file, "  scenario     %s", path);
     if (result->params_json != NULL && strcmp(result->params_json, "{}") != 0) {
-        fprintf(file, "  parameters   %s\n", result->params_json);
+        cli_line(file, "  parameters   %s", result->params_json);
     }
     fprintf(file, "  ran          %s of virtual time in %s, %" PRIu64 " events\n", virtual_time,
             wall_time, result->events);
@@ -292,10 +339,9 @@ void cli_next_print(const char *repeat, const char *property, const char *indent
         strstr(rest, " --without ") == NULL) {
         const char *option = property == NULL ? "" : " --property ";
         const char *name = property == NULL ? "" : property;
-        fprintf(file,
-                "%sexplain: replisim explain %s%s%s\n"
-                "%sshrink: replisim shrink %s%s%s --out small.lua\n",
-                indent, rest, option, name, indent, rest, option, name);
+        cli_line(file, "%sexplain: replisim explain %s%s%s", indent, rest, option, name);
+        cli_line(file, "%sshrink: replisim shrink %s%s%s --out small.lua", indent, rest, option,
+                 name);
     }
 }
 
@@ -305,7 +351,7 @@ void cli_loss_next_print(const char *repeat, const char *indent, FILE *file)
     bool is_failure = strstr(repeat, option) != NULL; /* told as such */
     if (strncmp(repeat, run, strlen(run)) == 0 && strstr(repeat, " --decisions ") == NULL &&
         strstr(repeat, " --without ") == NULL && !is_failure) {
-        fprintf(file, "%swhy: replisim explain %s%s\n", indent, repeat + strlen(run), option);
+        cli_line(file, "%swhy: replisim explain %s%s", indent, repeat + strlen(run), option);
     }
 }
 
@@ -350,7 +396,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     sim_fingerprint_text(result->fingerprint, fingerprint);
     cli_version(version);
     print_head(result, summary->path, file);
-    cli_lag_print(&result->lag, file);
+    cli_lag_print(&result->lag, result->lost_count > 0, file);
     print_lost(result, file);
     print_cut_offs(result, file);
     print_unrecoverable(result, file);
@@ -375,9 +421,10 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
                 summary->hashes->compared_count, summary->hashes->differing_count);
     }
     if (summary->report != NULL) {
-        fprintf(file, "  report: %s/index.html\n", summary->report);
+        cli_line(file, "  report: %s/index.html", summary->report);
     }
-    fprintf(file, "  version: %s\n  repeat: %s\n", version, result->repeat);
+    fprintf(file, "  version: %s\n", version);
+    cli_line(file, "  repeat: %s", result->repeat);
     if (result->verdict == SIM_VERDICT_FAIL) {
         print_next(result, file);
     }

@@ -73,12 +73,14 @@ static void print_behind(const struct sim_lag_report *lag, FILE *file)
     }
 }
 
-void cli_lag_print(const struct sim_lag_report *lag, FILE *file)
+void cli_lag_print(const struct sim_lag_report *lag, bool has_lost_files, FILE *file)
 {
     const struct sim_lag_sums *all = &lag->all;
     uint64_t count = sim_lag_count(all);
     if (count == 0) {
-        fputs("  lag          no file had to be copied to another node\n", file);
+        fprintf(file, "  lag          %s\n",
+                has_lost_files ? "no file was copied to another node"
+                               : "no file had to be copied to another node");
         return;
     }
     fputs("  lag          ", file);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "sim/cli/cli.h"
+#include "sim/engine/printable.h"
 
 /* Beyond these there is --json. */
 #define GROUPS_SHOWN 20
@@ -242,8 +243,8 @@ static void print_loss(const struct sweep_loss *loss, FILE *file)
     for (size_t i = 0; i < loss->run_count && i < SWEEP_LOSS_SEEDS_MAX; i++) {
         fprintf(file, "%s %" PRIu64, i == 0 ? "" : ",", loss->seeds[i]);
     }
-    fprintf(file, "%s\n      %s\n", loss->run_count > SWEEP_LOSS_SEEDS_MAX ? ", ..." : "",
-            loss->example);
+    fputs(loss->run_count > SWEEP_LOSS_SEEDS_MAX ? ", ...\n" : "\n", file);
+    cli_line(file, "      %s", loss->example);
     cli_loss_next_print(loss->repeat, "      ", file);
 }
 
@@ -289,28 +290,30 @@ static void print_times(const struct sweep_summary *summary, const struct sweep_
 static void print_group(const struct sweep_group *group, FILE *file)
 {
     int detail_length = (int)strcspn(group->detail, "\n");
-    fprintf(file, "\n  %s%s%s ", cli_colour(file, CLI_RED), sweep_end_name(group->end),
+    bool is_violation = group->property[0] != '\0';
+    fprintf(file, "\n  %s%s%s", cli_colour(file, CLI_RED), sweep_end_name(group->end),
             cli_colour(file, CLI_PLAIN));
-    if (group->property[0] != '\0') {
-        fprintf(file, "%s%s%s at %s", cli_colour(file, CLI_BOLD), group->property,
+    if (is_violation) {
+        fprintf(file, " %s%s%s at %s\n", cli_colour(file, CLI_BOLD), group->property,
                 cli_colour(file, CLI_PLAIN), group->place);
     } else {
-        fprintf(file, "%s%.*s%s", cli_colour(file, CLI_BOLD), detail_length, group->detail,
-                cli_colour(file, CLI_PLAIN));
+        cli_line(file, " %.*s", detail_length, group->detail);
     }
-    fprintf(file, "\n    %" PRIu64 " run%s of %s", group->run_count, plural(group->run_count),
-            group->scenario_count == 0 ? group->scenario : group->scenarios[0]);
+    fprintf(file, "    %" PRIu64 " run%s of ", group->run_count, plural(group->run_count));
+    sim_one_line_write(group->scenario_count == 0 ? group->scenario : group->scenarios[0], file);
     for (size_t i = 1; i < group->scenario_count && i < ROWS_SHOWN; i++) {
-        fprintf(file, ", %s", group->scenarios[i]);
+        fputs(", ", file);
+        sim_one_line_write(group->scenarios[i], file);
     }
     if (group->scenario_count > ROWS_SHOWN) {
         fprintf(file, " and %zu more", group->scenario_count - ROWS_SHOWN);
     }
-    if (group->property[0] != '\0') {
-        fprintf(file, ", such as this:\n    %s%s%.*s", group->node,
-                group->node[0] == '\0' ? "" : ": ", detail_length, group->detail);
+    fputs(is_violation ? ", such as this:\n" : "\n", file);
+    if (is_violation) {
+        cli_line(file, "    %s%s%.*s", group->node, group->node[0] == '\0' ? "" : ": ",
+                 detail_length, group->detail);
     }
-    fprintf(file, "\n    repeat: %s\n", group->repeat);
+    cli_line(file, "    repeat: %s", group->repeat);
     if (group->end == SWEEP_END_FAIL) {
         cli_next_print(group->repeat, group->property, "    ", file);
     }
@@ -361,8 +364,8 @@ static void print_range(const struct sweep_summary *summary, size_t index, FILE 
     }
     for (size_t i = index; i < missing->count; i++) {
         if (is_one_range(&missing->ranges[i], range) && names++ < NAMES_SHOWN) {
-            fprintf(file, "%s%s", names == 1 ? " of " : ", ",
-                    summary->plan->scenarios[missing->ranges[i].scenario].name);
+            fputs(names == 1 ? " of " : ", ", file);
+            sim_one_line_write(summary->plan->scenarios[missing->ranges[i].scenario].name, file);
         }
     }
     if (names > NAMES_SHOWN) {
@@ -409,9 +412,9 @@ static void print_unseen(const struct sweep_summary *summary, FILE *file)
         const struct sweep_scenario_sum *sum = &summary->scenarios[i];
         for (size_t k = 0; k < sum->name_count; k++) {
             if (!sum->names[k].is_reached && rows++ < ROWS_SHOWN) {
-                fprintf(file, "%s    %-24s %s\n",
-                        rows == 1 ? "\n  never the case in any run (c:sometimes):\n" : "",
-                        summary->plan->scenarios[i].name, sum->names[k].name);
+                fputs(rows == 1 ? "\n  never the case in any run (c:sometimes):\n" : "", file);
+                cli_line(file, "    %-24s %s", summary->plan->scenarios[i].name,
+                         sum->names[k].name);
             }
         }
     }
@@ -454,11 +457,26 @@ static void print_explored(const struct sweep_summary *summary, const struct swe
             sum.runs, sum.changed_runs, sum.changed_states);
 }
 
+static const char *reason_of(const struct sweep_summary *summary,
+                             const struct cli_sweep_words *words)
+{
+    bool is_short_of_reach = words->verdict == CLI_EXIT_FAIL && summary->ends[SWEEP_END_FAIL] == 0;
+    return is_short_of_reach
+               ? "The runs reached some checks, faults or states too seldom (--reach)."
+               : summary->reason.text;
+}
+
 static void print_all(const struct sweep_summary *summary, const struct sweep_driven *driven,
                       const struct cli_sweep_words *words, size_t groups_max, FILE *file)
 {
+    const char *reason = reason_of(summary, words);
     if (!words->is_quiet) {
         print_head(summary, driven, words, file);
+    }
+    if (!words->is_quiet || reason[0] != '\0' || summary->remarks.warning_count > 0) {
+        cli_remarks_print(&summary->remarks, reason, file);
+    }
+    if (!words->is_quiet) {
         print_runs(summary, file);
         print_times(summary, driven, words, file);
         cli_sweep_print_lags(&summary->lags, file);
@@ -572,6 +590,15 @@ static void annotate_losses(const struct sweep_losses *losses, FILE *file)
     }
 }
 
+static void annotate_warnings(const struct report_remarks *remarks, FILE *file)
+{
+    for (size_t i = 0; i < remarks->warning_count && i < ANNOTATIONS_MAX; i++) {
+        fputs("::warning title=replisim::", file);
+        print_escaped(remarks->warnings[i].text, false, file);
+        fputc('\n', file);
+    }
+}
+
 static void annotate_all(const struct sweep_summary *summary, FILE *file)
 {
     size_t count = sweep_groups_count(summary->groups);
@@ -611,6 +638,7 @@ void cli_sweep_tell_github(const struct sweep_summary *summary, const struct swe
     (void)fflush(stdout);
     annotate_all(summary, stderr);
     annotate_losses(&summary->losses, stderr);
+    annotate_warnings(&summary->remarks, stderr);
     FILE *page = path == NULL || path[0] == '\0' ? NULL : fopen(path, "a");
     if (page != NULL) {
         print_page(summary, driven, words, page);

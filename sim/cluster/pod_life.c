@@ -483,6 +483,9 @@ static void boot(void *context, uint64_t argument)
     pod->life_release = pod->release;
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
+    world->run->result.releases |= 1U << pod->life_release;
+    sim_trace_mark(world->trace, pod->life_began_ns, "release", sim_pod_label(pod),
+                   rp_view_text(rp_release_name(pod->life_release)));
     pod->boot_note[0] = '\0';
     pod->event_count = 0;
     pod->frozen_ns = 0;

@@ -5,17 +5,25 @@
 #include "protocol/base/error.h"
 #include "sim/engine/printable.h"
 
-/* A quote inside is doubled. */
-static void write_quoted(const char *text, size_t length, FILE *file)
+/* Apostrophes before a formula are guarded too, so that a reader can always remove exactly one. */
+static bool needs_guard(const char *text)
 {
-    (void)fputc('"', file);
-    for (size_t at = 0; at < length; at += 1) {
-        if (text[at] == '"') {
+    char first = text[strspn(text, "'")];
+    return first != '\0' && strchr("=+-@\t", first) != NULL;
+}
+
+void sim_csv_text(const char *text, FILE *file)
+{
+    /* Spreadsheets also split at semicolons and tabs. */
+    const char *quote = strpbrk(text, "\",;\t\r\n") != NULL ? "\"" : "";
+    (void)fprintf(file, "%s%s", quote, needs_guard(text) ? "'" : "");
+    for (; *text != '\0'; text += 1) {
+        if (*text == '"') {
             (void)fputc('"', file);
         }
-        (void)fputc(text[at], file);
+        (void)fputc(*text, file);
     }
-    (void)fputc('"', file);
+    (void)fputs(quote, file);
 }
 
 int sim_csv_name(struct rp_view name, FILE *file)
@@ -24,15 +32,10 @@ int sim_csv_name(struct rp_view name, FILE *file)
     if (text == NULL) {
         return RP_ERR_NOMEM;
     }
-    size_t length = sim_printable(name, text);
-    bool is_plain = length > 0;
-    for (size_t at = 0; at < length; at += 1) {
-        is_plain = is_plain && strchr("\",\r\n", text[at]) == NULL;
-    }
-    if (is_plain) {
-        (void)fwrite(text, 1, length, file);
-    } else {
-        write_quoted(text, length, file);
+    text[sim_printable(name, text)] = '\0';
+    sim_csv_text(text, file);
+    if (name.length_bytes == 0) {
+        (void)fputs("\"\"", file);
     }
     free(text);
     return 0;

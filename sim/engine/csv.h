@@ -1,4 +1,4 @@
-/* Names of users in files of comma-separated values. */
+/* Text of users in files of comma-separated values. */
 #ifndef REPLISIM_SIM_ENGINE_CSV_H
 #define REPLISIM_SIM_ENGINE_CSV_H
 
@@ -6,8 +6,9 @@
 
 #include "protocol/base/types.h"
 
-/* Writes it as one field, escaped as in results (sim/engine/printable.h), and in quotes where it holds what would end it.
- * Errors: RP_ERR_NOMEM. */
+/* Writes a printable text as one field. A text that a spreadsheet would take for a formula gets an apostrophe in front. */
+void sim_csv_text(const char *text, FILE *file);
+/* Does the same for any bytes, which are escaped as in results (sim/engine/printable.h). Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_csv_name(struct rp_view name, FILE *file);
 
 #endif

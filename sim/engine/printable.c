@@ -78,3 +78,54 @@ void sim_make_printable(char **text)
         *text = printable;
     }
 }
+
+/* Returns the length of the character at `at` if it may stand in one line, else 0. */
+static size_t one_line_length(const char *text, const char *at, const char *end)
+{
+    bool is_command = strncmp(at, "##[", 3) == 0 ||
+                      (strncmp(at, "::", 2) == 0 && at == text + strspn(text, " \t"));
+    if (*at == '\n' || is_command) {
+        return 0;
+    }
+    return *at == '\\' ? 1 : plain_length((const uint8_t *)at, (const uint8_t *)end);
+}
+
+char *sim_one_line_copy(const char *text)
+{
+    const char *end = text + strlen(text);
+    char *copy = malloc((size_t)(end - text) * SIM_PRINTABLE_GROWTH + 1), *to = copy;
+    if (copy == NULL) {
+        return NULL;
+    }
+    for (const char *at = text; at != end;) {
+        size_t length = one_line_length(text, at, end);
+        memcpy(to, at, length);
+        to = length == 0 ? put_escape(to, (uint8_t)*at) : to + length;
+        at += length == 0 ? 1 : length;
+    }
+    *to = '\0';
+    return copy;
+}
+
+void sim_one_line_write(const char *text, FILE *file)
+{
+    char *line = sim_one_line_copy(text);
+    RP_ASSERT(line != NULL);
+    (void)fputs(line, file);
+    free(line);
+}
+
+void sim_lines_write(const char *before, const char *text, FILE *file)
+{
+    for (bool has_more = true; has_more;) {
+        size_t length = strcspn(text, "\n");
+        char *line = strndup(text, length);
+        RP_ASSERT(line != NULL);
+        (void)fputs(before, file);
+        sim_one_line_write(line, file);
+        (void)fputc('\n', file);
+        free(line);
+        has_more = text[length] != '\0';
+        text += length + 1;
+    }
+}

@@ -6,6 +6,8 @@
 #ifndef REPLISIM_SIM_ENGINE_PRINTABLE_H
 #define REPLISIM_SIM_ENGINE_PRINTABLE_H
 
+#include <stdio.h>
+
 #include "protocol/base/types.h"
 
 /* What one byte may become. */
@@ -19,5 +21,14 @@ size_t sim_printable(struct rp_view text, char *printable_out);
 char *sim_printable_copy(const char *text);
 /* In the place of a text of malloc. Out of memory is a panic. */
 void sim_make_printable(char **text);
+
+/* Writes a text so that it stays on its line, and so that a CI system cannot take it for a command: control characters
+ * other than a tab become \xNN, and so does the first byte of a leading "::" and of any "##[". Escapes that the text
+ * has already are kept. */
+void sim_one_line_write(const char *text, FILE *file);
+/* Writes each line of a text in that way, between `before` and a line end. */
+void sim_lines_write(const char *before, const char *text, FILE *file);
+/* Returns what sim_one_line_write writes, as a string that the caller frees; NULL: no memory. */
+char *sim_one_line_copy(const char *text);
 
 #endif

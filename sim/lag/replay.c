@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/release.h"
 #include "sim/lag/replay_internal.h"
 
 /* ---- Birth and death -------------------------------------------------------------------------- */
@@ -166,6 +167,7 @@ static void take_mark_of_node(struct sim_replay *replay, struct replay_node *nod
 
 static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *entry)
 {
+    enum rp_release release;
     char name[32];
     snprintf(name, sizeof name, "%.*s", (int)entry->mark.length_bytes, entry->mark.bytes);
     sim_faults_mark(replay->faults, name, entry->node, entry->text, replay_story_time(replay));
@@ -173,6 +175,8 @@ static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *e
         begin_story(replay);
     } else if (is_text(entry->mark, "phase")) {
         end_story(replay);
+    } else if (is_text(entry->mark, "release") && rp_release_parse(entry->text, &release)) {
+        replay->releases |= 1U << release;
     } else if (is_text(entry->mark, "rest")) {
         (void)sim_replay_ends(replay, replay->now_ns);
     } else if (is_text(entry->mark, "window") && replay->is_begun && !replay->is_over) {
@@ -289,6 +293,7 @@ void sim_replay_report(struct sim_replay *replay, struct sim_lag_report *report,
     sim_staleness_report(replay->staleness, replay->names, report);
     sim_transfers_report(replay->transfers, report);
     *totals_out = (struct sim_replay_totals){
+        .releases = replay->releases,
         .nodes = rp_table_count(&replay->nodes),
         .files = rp_table_count(&replay->files),
         .bytes = replay->bytes,

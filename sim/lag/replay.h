@@ -49,8 +49,9 @@ bool sim_replay_ends(struct sim_replay *replay, rp_time_ns now_ns);
 /* ---- After it. */
 struct sim_replay_totals {
     size_t nodes, files;
-    uint64_t bytes; /* that nodes downloaded */
-    double seconds; /* from the beginning of the story to its end */
+    uint32_t releases; /* one bit for each release that the traces name; older traces name none */
+    uint64_t bytes;    /* that nodes downloaded */
+    double seconds;    /* from the beginning of the story to its end */
 };
 void sim_replay_report(struct sim_replay *replay, struct sim_lag_report *report,
                        struct sim_replay_totals *totals_out);

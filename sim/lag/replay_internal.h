@@ -46,6 +46,7 @@ struct sim_replay {
     const struct rp_alloc *alloc;  /* borrowed */
     struct sim_replay_disks disks; /* of real nodes */
     bool is_real;
+    uint32_t releases; /* one bit for each release that a mark named */
     struct sim_paths paths;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;

@@ -4,8 +4,10 @@ target_sources(replisim_sim PRIVATE
     decision_lua.c
     expect.c
     failure_message.c
+    limit.c
     novelty.c
     property.c
     reach.c
+    reason.c
     result.c
     warning.c)

@@ -1,6 +1,7 @@
 #include "sim/result/expect.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -154,6 +155,89 @@ static int add_loss(struct sim_result *result, uint64_t lost_max)
     return error;
 }
 
+#define LIMIT_PLACE "expect/at-most-"
+
+const char *sim_limit_at(const char *place)
+{
+    bool is_limit = strncmp(place, LIMIT_PLACE, sizeof LIMIT_PLACE - 1) == 0;
+    return is_limit ? place + sizeof LIMIT_PLACE - 1 : NULL;
+}
+
+void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit)
+{
+    struct sim_limit *known = &expect->at_most[limit->measure];
+    if (known->text[0] == '\0' || limit->amount < known->amount) {
+        *known = *limit;
+    }
+}
+
+/* The value of a measure in a run, and where and when it was reached if one node decides it. */
+struct reading {
+    double value; /* NAN: the run had nothing to measure */
+    const char *node;
+    double time_s;
+};
+
+static struct reading read_measure(const struct sim_result *result, enum sim_measure measure)
+{
+    const struct sim_lag_report *lag = &result->lag;
+    struct reading stalest = {0, "", result->virtual_seconds}, reading = stalest;
+    double behind_s = 0;
+    for (size_t row = 0; row < lag->staleness_count; row += 1) {
+        const struct sim_lag_staleness *node = &lag->staleness[row];
+        behind_s += node->behind_s;
+        if (node->max_s > stalest.value) {
+            stalest = (struct reading){node->max_s, node->node, node->max_at_s};
+        }
+    }
+    const double values[SIM_MEASURE_COUNT] = {
+        [SIM_MEASURE_LAG_P50] = lag->all.p50_s,
+        [SIM_MEASURE_LAG_P90] = lag->all.p90_s,
+        [SIM_MEASURE_LAG_P99] = lag->all.p99_s,
+        [SIM_MEASURE_LAG_MAX] = lag->all.max_s,
+        [SIM_MEASURE_BEHIND] = behind_s,
+        [SIM_MEASURE_BYTES] = (double)result->bytes_replicated,
+        [SIM_MEASURE_MISSING] = (double)lag->all.ends[SIM_LAG_MISSING],
+        [SIM_MEASURE_LOST] = (double)result->lost_count,
+    };
+    reading.value = values[measure];
+    return measure == SIM_MEASURE_STALE_MAX ? stalest : reading;
+}
+
+static int add_excess(struct sim_result *result, const struct sim_limit *limit,
+                      const struct reading *reading)
+{
+    const char *name = sim_measure_name(limit->measure);
+    enum sim_unit unit = sim_measure_unit(limit->measure);
+    char place[64], value[64], detail[400];
+    if (isinf(reading->value)) {
+        (void)snprintf(value, sizeof value, "unbounded, because copies never arrived");
+    } else if (unit == SIM_UNIT_SECONDS) {
+        (void)snprintf(value, sizeof value, "%.6g s", reading->value);
+    } else {
+        (void)snprintf(value, sizeof value, "%.0f", reading->value);
+    }
+    (void)snprintf(place, sizeof place, LIMIT_PLACE "%s", name);
+    (void)snprintf(detail, sizeof detail, "%s is %s%s%.200s (at most %s allowed)", name, value,
+                   reading->node[0] == '\0' ? "" : " on ", reading->node, limit->text);
+    return add_judgement(result, place, reading->node, reading->time_s, detail);
+}
+
+static int apply_limit(struct sim_result *result, const struct sim_limit *limit)
+{
+    struct reading reading = read_measure(result, limit->measure);
+    if (reading.value > limit->amount) {
+        return limit->measure == SIM_MEASURE_LOST ? add_loss(result, (uint64_t)limit->amount)
+                                                  : add_excess(result, limit, &reading);
+    }
+    if (limit->measure != SIM_MEASURE_LOST && sim_lag_count(&result->lag.all) == 0) {
+        sim_warnings_add(
+            &result->warnings,
+            "The limits on replication were not tested: no copy of a file was measured.", false);
+    }
+    return 0;
+}
+
 int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
                      enum rp_release (*release_of)(void *context, const char *node))
 {
@@ -164,6 +248,7 @@ int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result,
             strcmp(violation->property, sim_property_name(expect->violates)) == 0) {
             is_seen = true; /* awaited: neither a failure nor an exception */
             violation->is_tolerated = false;
+            violation->is_awaited = true;
             continue;
         }
         violation->is_tolerated = is_tolerated(expect, violation, context, release_of);
@@ -174,11 +259,14 @@ int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result,
         error = add_unseen(result, expect->violates);
         is_failed = true;
     }
-    if (expect->has_lost_max && result->lost_count > expect->lost_max &&
-        result->verdict != SIM_VERDICT_ERROR && error == 0) {
-        error = add_loss(result, expect->lost_max);
-        is_failed = true;
+    size_t count_before = result->violation_count;
+    for (size_t measure = 0; measure < SIM_MEASURE_COUNT && error == 0; measure += 1) {
+        const struct sim_limit *limit = &expect->at_most[measure];
+        if (limit->text[0] != '\0' && result->verdict != SIM_VERDICT_ERROR) {
+            error = apply_limit(result, limit);
+        }
     }
+    is_failed = is_failed || result->violation_count > count_before;
     if (result->verdict != SIM_VERDICT_ERROR) {
         result->verdict = is_failed ? SIM_VERDICT_FAIL : SIM_VERDICT_PASS;
     }

@@ -3,6 +3,7 @@
 #define REPLISIM_SIM_RESULT_EXPECT_H
 
 #include "protocol/release.h"
+#include "sim/result/limit.h"
 #include "sim/result/property.h"
 
 struct sim_result;
@@ -11,16 +12,19 @@ struct sim_expect {
     bool has_violates;
     enum sim_property violates; /* must be seen at least once */
     bool is_accepting;
-    bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
-    bool has_lost_max;
-    uint64_t lost_max; /* so many files may be lost (sim/cluster/loss.h) */
+    bool accepts[RP_RELEASE_COUNT];              /* exceptions of these releases are no failures */
+    struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
 };
+
+/* Adds a limit. Of two limits on one measure the stricter one applies. */
+void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit);
 
 /* Sets `is_tolerated` of each violation and the verdict (one that is `error` stays). A violation
  * belongs to its node and is looked up under `release_of` that node; one without a node is not
  * tolerated, but for a wait of the story (`liveness`) that names invariants which do not hold, all of them
  * awaited or excepted. Added as `scenario-check`: an awaited violation that was not seen, at the place
- * "expect/not-seen"; and more lost files than there may be, at "expect/lost-" and the cause of the first.
+ * "expect/not-seen"; a measure above its limit, at "expect/at-most-" and its name;
+ * and more lost files than there may be, at "expect/lost-" and the cause of the first.
  * Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result,
                                  void *context,
@@ -30,5 +34,7 @@ RP_MUST_USE int sim_expect_apply(const struct sim_expect *expect, struct sim_res
 bool sim_is_unseen(const char *place);
 /* Is it that more files are lost than the scenario allows? */
 bool sim_is_loss(const char *place);
+/* Returns the name of the measure whose limit was exceeded at this place, or NULL for other places. */
+const char *sim_limit_at(const char *place);
 
 #endif

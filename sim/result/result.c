@@ -10,6 +10,7 @@
 #include "protocol/limits.h"
 #include "sim/engine/json_value.h"
 #include "sim/engine/printable.h"
+#include "sim/result/reason.h"
 
 /* ---- Texts ----------------------------------------------------------------------------------- */
 
@@ -361,9 +362,25 @@ static int write_head(const struct sim_result *result, FILE *file)
     return status;
 }
 
-static int write_lag(const struct sim_result *result, FILE *file)
+json_t *sim_result_remarks(const struct sim_result *result)
 {
-    json_t *members = sim_lag_report_json(&result->lag);
+    json_t *releases = json_array();
+    for (int release = 0; release < RP_RELEASE_COUNT; release++) {
+        const char *name = rp_release_name((enum rp_release)release);
+        if ((result->releases & 1U << release) != 0 &&
+            json_array_append_new(releases, json_string(name)) != 0) {
+            json_decref(releases);
+            return NULL;
+        }
+    }
+    return json_pack("{so so so}", "releases", releases, "warnings",
+                     make_names(result->warnings.texts, result->warnings.count), "warnings_first",
+                     sim_json_count(result->warnings.first_count));
+}
+
+/* Takes the object; NULL is a failure to make it. */
+static int write_members(FILE *file, json_t *members)
+{
     int status = members == NULL ? RP_ERR_NOMEM : 0;
     const char *key;
     json_t *value;
@@ -379,8 +396,11 @@ static int write_lag(const struct sim_result *result, FILE *file)
 
 int sim_result_write_json(const struct sim_result *result, FILE *file)
 {
+    char reason[SIM_REASON_BYTES];
+    sim_result_reason(result, reason);
     int status = write_head(result, file);
-    status = status == 0 ? write_lag(result, file) : status;
+    status = status == 0 ? write_members(file, sim_lag_report_json(&result->lag)) : status;
+    status = status == 0 ? write_members(file, sim_result_remarks(result)) : status;
     if (status != 0) {
         return status;
     }
@@ -388,6 +408,7 @@ int sim_result_write_json(const struct sim_result *result, FILE *file)
         const char *key;
         json_t *value;
     } members[] = {
+        {"reason", sim_json_text(reason[0] != '\0' ? reason : NULL)},
         {"virtual_seconds", sim_json_real(result->virtual_seconds)},
         {"wall_seconds", sim_json_real(result->wall_seconds)},
         {"events", sim_json_count(result->events)},
@@ -396,15 +417,13 @@ int sim_result_write_json(const struct sim_result *result, FILE *file)
         {"bytes_replicated", sim_json_count(result->bytes_replicated)},
         {"bytes_hashed", sim_json_count(result->bytes_hashed)},
         {"violations", make_violations(result)},
-        {"warnings", make_names(result->warnings.texts, result->warnings.count)},
-        {"warnings_first", sim_json_count(result->warnings.first_count)},
         {"reached", make_names(result->reached, result->reached_count)},
         {"missed", make_names(result->missed, result->missed_count)},
         {"reach", make_reach(&result->reach)},
         {"without", make_without(result)},
         {"params", make_object(result->params_json)},
         {"config", make_object(result->config_json)},
-        {"release", sim_json_text(rp_release_name(result->release))},
+        {"release", sim_json_text(result->releases != 0 ? rp_release_name(result->release) : NULL)},
         {"repeat", sim_json_text(result->repeat)},
         {"counters", make_counters(result)},
         {"metrics", make_metrics(result)},

@@ -33,6 +33,7 @@ struct sim_violation {
     bool is_of_closing;      /* by a life that the closing's own restart began */
     struct sim_unmet unmet[SIM_UNMET_COUNT]; /* of `liveness`; else zero */
     bool is_tolerated; /* an accepted exception of the violating node's release */
+    bool is_awaited;   /* the scenario expects it: `expect.violates` */
 };
 
 struct sim_metric_summary {
@@ -133,6 +134,7 @@ struct sim_result {
     char *params_json; /* one JSON object, set by the caller */
     char *config_json; /* likewise: what is set for all nodes */
     enum rp_release release; /* of the cluster, set by the caller */
+    uint32_t releases;       /* one bit for each release as which a node started */
     char *repeat;            /* the command that repeats the run, set by the caller */
     bool is_closing_short;
     struct sim_decision *decisions; /* of random trouble, in the order of their times */
@@ -151,6 +153,9 @@ const char *sim_verdict_name(enum sim_verdict verdict);
 /* Escapes what the texts of an ended run took from its scenario and paths (sim/engine/printable.h); once, before
  * anybody shows them. Decisions keep their paths, by which they are repeated. Out of memory is a panic. */
 void sim_result_make_printable(struct sim_result *result);
+/* Returns an object with the keys `releases`, `warnings` and `warnings_first` of result.json, which the caller
+ * releases; NULL: no memory. */
+struct json_t *sim_result_remarks(const struct sim_result *result);
 /* One JSON object on one line, ended by a newline; keys as docs/results.md lists them.
  * Errors: RP_ERR_NOMEM, RP_ERR_IO. */
 RP_MUST_USE int sim_result_write_json(const struct sim_result *result, FILE *file);

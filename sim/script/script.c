@@ -60,6 +60,15 @@ static void append_word(char **text, const char *word)
     append(text, "'");
 }
 
+/* Returns the prefix of a set, or "" for a parameter. */
+static const char *option_of(const char *set)
+{
+    static const char config[] = SCRIPT_SET_CONFIG, limit[] = SCRIPT_SET_LIMIT;
+    return strncmp(set, config, strlen(config)) == 0 ? config
+           : strncmp(set, limit, strlen(limit)) == 0 ? limit
+                                                     : "";
+}
+
 char *script_repeat(const struct script_options *options)
 {
     char *text = NULL;
@@ -71,9 +80,10 @@ char *script_repeat(const struct script_options *options)
     append(&text, seed);
     for (size_t index = 0; index < options->set_count; index += 1) {
         const char *set = options->sets[index];
-        bool is_config = strncmp(set, SCRIPT_SET_CONFIG, strlen(SCRIPT_SET_CONFIG)) == 0;
-        append(&text, is_config ? " " SCRIPT_SET_CONFIG : " --set ");
-        append_word(&text, set + (is_config ? strlen(SCRIPT_SET_CONFIG) : 0));
+        const char *option = option_of(set);
+        append(&text, " ");
+        append(&text, option[0] == '\0' ? "--set " : option);
+        append_word(&text, set + strlen(option));
     }
     for (size_t index = 0; index < options->without_count; index += 1) {
         append(&text, " --without ");
@@ -136,8 +146,7 @@ static int declare(struct script *script, const struct script_options *options,
     outcome->params_json = declaration.params_json;
     outcome->expect = declaration.expect;
     if (options->is_no_loss) {
-        outcome->expect.has_lost_max = true;
-        outcome->expect.lost_max = 0;
+        sim_expect_limit(&outcome->expect, &(struct sim_limit){SIM_MEASURE_LOST, 0, "0"});
     }
     declaration.name = declaration.params_json = NULL;
     script_declaration_clear(&declaration);

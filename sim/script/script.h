@@ -16,12 +16,14 @@
 #define SCRIPT_TEXT_MAX 1024
 /* Begins a set that is a configuration key of all nodes: "--config key=value". */
 #define SCRIPT_SET_CONFIG "--config "
+/* Begins a set that is a limit (sim/result/limit.h): "--at-most stale.max=10s". */
+#define SCRIPT_SET_LIMIT "--at-most "
 
 /* What the user asked for on the command line; all borrowed for the call. */
 struct script_options {
     const char *path;        /* of the scenario; also the place of the files it names */
     const char *text;        /* of the file, as sim_text_read gives it; NULL: it is read */
-    const char *const *sets; /* each "key=value", as after --set, or a key of SCRIPT_SET_CONFIG */
+    const char *const *sets; /* each "key=value", as after --set, or with a prefix from above */
     size_t set_count;
     uint64_t seed;
     uint64_t permutation_key; /* of simultaneous events; 0: first in, first out */

@@ -169,6 +169,28 @@ static void declare_breaks(lua_State *lua, struct script_breaks *breaks)
     lua_settop(lua, base);
 }
 
+/* `what` precedes the limit in an error. */
+static void declare_limit(lua_State *lua, const char *what, const char *text,
+                          struct sim_expect *expect)
+{
+    struct sim_limit limit;
+    char note[SIM_LIMIT_NOTE_BYTES];
+    if (!sim_limit_parse(text, &limit, note)) {
+        luaL_error(lua, "%s%s: %s", what, text, note);
+    }
+    sim_expect_limit(expect, &limit);
+}
+
+static void declare_command_limits(lua_State *lua, const char *const *sets, size_t set_count,
+                                   struct sim_expect *expect)
+{
+    for (size_t index = 0; index < set_count; index += 1) {
+        if (strncmp(sets[index], SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0) {
+            declare_limit(lua, SCRIPT_SET_LIMIT, sets[index] + strlen(SCRIPT_SET_LIMIT), expect);
+        }
+    }
+}
+
 /* Stack: reading, table. Leaves the parameters. */
 static int declare_head(lua_State *lua)
 {
@@ -193,6 +215,7 @@ static int declare_head(lua_State *lua)
         declaration->phase = (int64_t)script_take_count(lua, -1, "phase", 100);
     }
     declare_breaks(lua, &declaration->breaks);
+    declare_command_limits(lua, reading->sets, reading->set_count, &declaration->expect);
     (void)script_get(lua, 2, "params");
     script_push_params(lua, lua_gettop(lua), reading->sets, reading->set_count, &release);
     int params = lua_gettop(lua);
@@ -300,9 +323,30 @@ static void declare_closing(lua_State *lua, struct sim_world_spec *spec)
     lua_settop(lua, 3);
 }
 
+/* The table `expect.at_most` is on top of the stack. */
+static void declare_at_most(lua_State *lua, struct sim_expect *expect)
+{
+    const char *names[SIM_MEASURE_COUNT + 1] = {NULL};
+    int table = lua_gettop(lua);
+    for (int measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
+        names[measure] = sim_measure_name((enum sim_measure)measure);
+    }
+    script_check_keys(lua, table, "expect.at_most", names);
+    for (int measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
+        if (script_get(lua, table, names[measure])) {
+            const char *value =
+                lua_isstring(lua, -1) ? lua_tostring(lua, -1) : luaL_typename(lua, -1);
+            declare_limit(lua,
+                          "expect.at_most: ", lua_pushfstring(lua, "%s=%s", names[measure], value),
+                          expect);
+        }
+        lua_settop(lua, table);
+    }
+}
+
 static void declare_expect(lua_State *lua, struct sim_expect *expect)
 {
-    static const char *const keys[] = {"violates", "accept", "lost", NULL};
+    static const char *const keys[] = {"violates", "accept", "lost", "at_most", NULL};
     if (get_section(lua, "expect")) {
         int table = lua_gettop(lua);
         script_check_keys(lua, table, "expect", keys);
@@ -311,8 +355,11 @@ static void declare_expect(lua_State *lua, struct sim_expect *expect)
             expect->has_violates = true;
         }
         if (script_get(lua, table, "lost")) {
-            expect->lost_max = script_take_count(lua, -1, "expect.lost", SCRIPT_FILE_COUNT_MAX);
-            expect->has_lost_max = true;
+            uint64_t count = script_take_count(lua, -1, "expect.lost", SCRIPT_FILE_COUNT_MAX);
+            declare_limit(lua, "expect.", lua_pushfstring(lua, "lost=%d", (int)count), expect);
+        }
+        if (script_get(lua, table, "at_most")) {
+            declare_at_most(lua, expect);
         }
         if (script_get(lua, table, "accept")) {
             int list = lua_gettop(lua);

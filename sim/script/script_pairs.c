@@ -292,10 +292,11 @@ void script_say(struct script *script, const char *text)
     if (script->log != NULL) {
         rp_time_ns now_ns = script->world == NULL ? 0 : sim_world_now(script->world);
         char *printable = sim_printable_copy(text);
-        (void)fprintf(script->log, "[%5llu.%06llu] %s\n",
-                      (unsigned long long)(now_ns / RP_NS_PER_S),
-                      (unsigned long long)(now_ns % RP_NS_PER_S / RP_NS_PER_US),
-                      printable == NULL ? "" : printable);
+        char stamp[48];
+        (void)snprintf(stamp, sizeof stamp, "[%5llu.%06llu] ",
+                       (unsigned long long)(now_ns / RP_NS_PER_S),
+                       (unsigned long long)(now_ns % RP_NS_PER_S / RP_NS_PER_US));
+        sim_lines_write(stamp, printable == NULL ? "" : printable, script->log);
         free(printable);
     }
 }

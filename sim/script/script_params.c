@@ -173,7 +173,8 @@ void script_push_params(lua_State *lua, int defaults, const char *const *sets, s
     }
     int params = lua_gettop(lua);
     for (size_t index = 0; index < set_count; index += 1) {
-        if (!script_keep_command_config(lua, sets[index])) {
+        bool is_limit = strncmp(sets[index], SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0;
+        if (!is_limit && !script_keep_command_config(lua, sets[index])) {
             apply_set(lua, params, sets[index], release_out);
         }
     }

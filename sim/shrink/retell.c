@@ -251,9 +251,8 @@ char *shrink_story_name_files(const struct shrink_story *story, const char *text
 
 /* ---- The head --------------------------------------------------------------------------------- */
 
-/* Of what was expected only what is accepted anyhow stays, and that no file is lost where that is the failure: the
- * file shall fail. */
-static void put_expect(const char *lua, const char *lost, struct shrink_text *text)
+/* The small scenario must fail, so `expect` keeps only `accept`. `required` is the limit that was exceeded, or NULL. */
+static void put_expect(const char *lua, const char *required, struct shrink_text *text)
 {
     struct shrink_tree tree;
     struct shrink_text whole = {.bytes = NULL}, kept = {.bytes = NULL};
@@ -271,8 +270,8 @@ static void put_expect(const char *lua, const char *lost, struct shrink_text *te
         }
         shrink_tree_clear(&tree);
     }
-    if (lost != NULL) {
-        shrink_say(&kept, "%slost = %s", kept.bytes == NULL ? "" : ", ", lost);
+    if (required != NULL) {
+        shrink_say(&kept, "%s%s", kept.bytes == NULL ? "" : ", ", required);
     }
     if (kept.bytes != NULL) {
         shrink_say(text, "  expect = { %s },\n", kept.bytes);
@@ -290,7 +289,7 @@ void shrink_story_put_head(const struct shrink_story *story, const char *params,
     for (size_t row = 0; row < sizeof names / sizeof names[0]; row += 1) {
         const char *lua = shrink_story_section(story, names[row]);
         if (strcmp(names[row], "expect") == 0) {
-            put_expect(lua, shrink_story_section(story, "lost"), text);
+            put_expect(lua, shrink_story_section(story, "required"), text);
         } else if (lua != NULL) {
             shrink_say(text, "  %s = %s,\n", names[row], lua);
         }

@@ -295,8 +295,9 @@ static bool judge_first(const struct shrink_request *request, struct shrink_smal
 }
 
 /* It is another scenario now, with a name of its own. */
-static void name_story(struct shrink_story *story, const struct shrink_failure *failure)
+static void name_story(struct shrink_story *story, const struct shrink_report *first)
 {
+    const struct shrink_failure *failure = &first->failure;
     const char *name = shrink_story_section(story, "name");
     struct shrink_text text = {.bytes = NULL};
     if (name != NULL && strlen(name) > 2) {
@@ -312,7 +313,11 @@ static void name_story(struct shrink_story *story, const struct shrink_failure *
     shrink_story_set_section(story, "about", text.bytes);
     free(shrink_take(&text));
     if (sim_is_loss(failure->place)) { /* one lost file is enough to show it */
-        shrink_story_set_section(story, "lost", "0");
+        shrink_story_set_section(story, "required", "lost = 0");
+    } else if (first->at_most[0] != '\0') {
+        shrink_say(&text, "at_most = { %s }", first->at_most);
+        shrink_story_set_section(story, "required", text.bytes);
+        free(shrink_take(&text));
     }
 }
 
@@ -349,7 +354,7 @@ static bool run_first(struct search *search, struct shrink_story *story)
     shrink_story_read(story, record, small->failure.property, small->failure.place);
     (void)fclose(record);
     small->fault_count = shrink_story_fault_count(story);
-    name_story(story, &small->failure);
+    name_story(story, &small->first);
     search->trials.target = small->failure;
     return is_failed;
 }

@@ -1,5 +1,6 @@
 #include "sim/shrink/trial.h"
 
+#include <jansson.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -170,6 +171,29 @@ static void tell_result(const struct shrink_trials *trials, const struct sim_res
     }
 }
 
+static void note_limit(const struct sim_expect *expect, struct shrink_report *report)
+{
+    const char *name = sim_limit_at(report->failure.place);
+    for (int measure = 0; name != NULL && measure < SIM_MEASURE_COUNT; measure += 1) {
+        if (strcmp(name, sim_measure_name((enum sim_measure)measure)) == 0) {
+            (void)snprintf(report->at_most, sizeof report->at_most, "[\"%.32s\"] = \"%s\"", name,
+                           expect->at_most[measure].text);
+        }
+    }
+}
+
+/* Drops the last warnings until the rest fits. */
+static void note_remarks(const struct sim_result *result, struct shrink_report *report)
+{
+    json_t *remarks = sim_result_remarks(result);
+    json_t *warnings = json_object_get(remarks, "warnings");
+    while (json_dumpb(remarks, NULL, 0, JSON_COMPACT) >= sizeof report->remarks) {
+        (void)json_array_remove(warnings, json_array_size(warnings) - 1);
+    }
+    (void)json_dumpb(remarks, report->remarks, sizeof report->remarks - 1, JSON_COMPACT);
+    json_decref(remarks);
+}
+
 struct runs {
     const struct shrink_trials *trials;
     struct shrink_report *report; /* of a run alone */
@@ -223,6 +247,10 @@ static void run_text(const struct shrink_trials *trials, const struct job *job,
     (void)snprintf(report_out->error, sizeof report_out->error, "%s", outcome.error);
     if (outcome.result != NULL) {
         tell_result(trials, outcome.result, report_out);
+        note_limit(&outcome.expect, report_out);
+    }
+    if (outcome.result != NULL && job->record != NULL) {
+        note_remarks(outcome.result, report_out);
     }
     report_out->record_count = watched.record_count;
     if (job->witness != NULL) {

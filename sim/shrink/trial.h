@@ -39,6 +39,9 @@ struct shrink_report {
     double lost_s;          /* ... when the first went, and which and why */
     char lost[1024];
     char error[1024];
+    char at_most
+        [128]; /* the exceeded limit as a field of `expect.at_most`; "": the failure is another one */
+    char remarks[16384]; /* sim_result_remarks as JSON; only a run that is recorded has them */
 };
 
 /* What a run says about the target; the higher, the better. */

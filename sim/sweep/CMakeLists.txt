@@ -1,6 +1,6 @@
 # Part of the program, beside sim/cli: it forks, waits, reads clocks and writes files.
 replisim_room(replisim_sweep
-    DEPENDS replisim_script replisim_process PkgConfig::JANSSON
+    DEPENDS replisim_script replisim_reports replisim_process PkgConfig::JANSSON
     PRIVATE PkgConfig::SQLITE3 PkgConfig::XXHASH
     SOURCES
         coverage.c

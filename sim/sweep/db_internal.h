@@ -29,7 +29,7 @@ enum sweep_db_statement {
 };
 
 /* Tables about replication lag, which a file of version 3 may lack. */
-#define SWEEP_DB_LAG_TABLES 6
+#define SWEEP_DB_LAG_TABLES 7
 
 struct sweep_db {
     sqlite3 *handle;     /* owned */

@@ -1,4 +1,4 @@
-/* Tables of what a run says of replication lag: one a list of its result, one to one (docs/results.md). They came into
+/* Tables that hold one part of a result each, most of them about lag (docs/results.md). They came into
  * version 3 later than the others, so a file of it may lack them. */
 #include <stdlib.h>
 #include <string.h>
@@ -14,8 +14,9 @@ struct column {
 
 struct lag_table {
     const char *name;
-    const char *key;    /* of the result: a list of rows, or an object of rows by node */
-    const char *unique; /* with the run, which comes first */
+    const char *
+        key; /* of the result: a list of rows, or an object of rows by node; NULL: the result is the one row */
+    const char *unique;                 /* with the run, which comes first */
     struct column columns[COLUMNS_MAX]; /* up to the first without a name */
 };
 
@@ -104,6 +105,14 @@ static const struct lag_table lag_tables[SWEEP_DB_LAG_TABLES] = {
       {"server", "TEXT", "server"},
       COUNT("attempts"),
       {"last_code", "TEXT", "last_code"}}},
+    {"remark",
+     NULL,
+     "number",
+     {{"number", "INTEGER NOT NULL", NULL},
+      {"reason", "TEXT", "reason"},
+      {"releases", "TEXT", "releases"},
+      {"warnings", "TEXT", "warnings"},
+      COUNT("warnings_first")}},
 };
 
 /* Each column behind a comma: its name, with the type where a table is made. */
@@ -212,6 +221,10 @@ int sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *resul
 {
     int code = SQLITE_OK;
     for (int table = 0; table < SWEEP_DB_LAG_TABLES && code == SQLITE_OK; table++) {
+        if (lag_tables[table].key == NULL) {
+            code = add_row(db, run, table, 0, NULL, result);
+            continue;
+        }
         json_t *rows = json_object_get(result, lag_tables[table].key), *row;
         const char *node;
         size_t number;

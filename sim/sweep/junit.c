@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "protocol/wire/json.h"
+#include "reports/remarks.h"
 #include "sim/sweep/group.h"
 #include "sim/sweep/loss.h"
 
@@ -22,11 +23,14 @@ struct one_case {
     char *lost_bytes;
     size_t lost_size_bytes;
     char type[SWEEP_CAUSE_BYTES];
+    struct report_remarks remarks;
+    struct sweep_reason reason;
 };
 
 struct sweep_junit {
     char *suite;
-    struct one_case **cases; /* owned; in the order in which they were first heard of */
+    struct report_remarks remarks; /* of all cases */
+    struct one_case **cases;       /* owned; in the order in which they were first heard of */
     size_t count;
     size_t last; /* heard of last: runs of one scenario mostly come together */
 };
@@ -109,6 +113,7 @@ static void free_case(struct one_case *one)
     if (one->lost_text != NULL) {
         fclose(one->lost_text);
     }
+    report_remarks_clear(&one->remarks);
     free(one->bytes);
     free(one->lost_bytes);
     free(one->path);
@@ -134,16 +139,41 @@ static struct one_case *new_case(const char *path, const char *scenario)
     return one;
 }
 
-static void write_summary(FILE *file, const struct one_case *one)
+/* Writes each warning between `before` and `after`, which are written as they are. */
+static void write_warnings(FILE *file, const struct report_remarks *remarks, bool is_first,
+                           const char *before, const char *after)
 {
-    char text[200];
-    int used = snprintf(text, sizeof text, "%" PRIu64 " of %" PRIu64 " runs failed",
-                        one->failed_count + one->error_count, one->run_count);
-    if (one->error_count > 0) {
-        snprintf(text + used, sizeof text - (size_t)used, ", %" PRIu64 " of them without a verdict",
-                 one->error_count);
+    char text[REPORT_REMARK_BYTES];
+    for (size_t index = 0; report_remarks_next(remarks, is_first, &index, text);) {
+        fputs(before, file);
+        write_text(file, text, true);
+        fputs(after, file);
     }
-    write_attribute(file, "message", text);
+}
+
+/* CI systems show this attribute first, and some show nothing else. */
+static void write_message(FILE *file, const struct one_case *one)
+{
+    fputs(" message=\"", file);
+    write_warnings(file, &one->remarks, true, "", " ");
+    write_text(file, one->reason.text, true);
+    fprintf(file, "%s%" PRIu64 " of %" PRIu64 " runs failed",
+            one->reason.text[0] == '\0' ? "" : "; ", one->failed_count + one->error_count,
+            one->run_count);
+    if (one->error_count > 0) {
+        fprintf(file, ", %" PRIu64 " of them without a verdict", one->error_count);
+    }
+    fputc('"', file);
+}
+
+static void write_release(FILE *file, const struct report_remarks *remarks, const char *before,
+                          const char *after)
+{
+    char text[REPORT_REMARK_BYTES];
+    report_remarks_release(remarks, text);
+    fputs(before, file);
+    write_text(file, text, true);
+    fputs(after, file);
 }
 
 static void write_skipped(FILE *file, const struct one_case *one)
@@ -157,7 +187,7 @@ static void write_problem(FILE *file, const struct one_case *one)
     const char *element = one->error_count > 0 ? "error" : "failure";
     uint64_t bad_count = one->failed_count + one->error_count;
     fprintf(file, "      <%s", element);
-    write_summary(file, one);
+    write_message(file, one);
     write_attribute(file, "type", one->type);
     fputc('>', file);
     write_text(file, one->bytes, false);
@@ -196,10 +226,15 @@ static int write_case(const struct one_case *one, FILE *file)
     } else if (one->run_count == 0) {
         write_skipped(file, one);
     }
-    fprintf(file, "      <system-out>%" PRIu64 " runs, %" PRIu64 " passed", one->run_count,
-            one->passed_count);
+    fputs("      <system-out>", file);
+    write_warnings(file, &one->remarks, true, "warning ", "\n");
+    fprintf(file, "%" PRIu64 " runs, %" PRIu64 " passed", one->run_count, one->passed_count);
     if (one->unreached_count > 0) {
         fprintf(file, ", %" PRIu64 " not begun", one->unreached_count);
+    }
+    if (one->run_count > 0) {
+        write_warnings(file, &one->remarks, false, "\nwarning ", "");
+        write_release(file, &one->remarks, "\nrelease ", "");
     }
     write_lost(file, one);
     fputs("</system-out>\n    </testcase>\n", file);
@@ -250,6 +285,7 @@ void sweep_junit_free(struct sweep_junit *junit)
     for (size_t i = 0; i < junit->count; i++) {
         free_case(junit->cases[i]);
     }
+    report_remarks_clear(&junit->remarks);
     free(junit->cases);
     free(junit->suite);
     free(junit);
@@ -341,6 +377,9 @@ int sweep_junit_add(struct sweep_junit *junit, const struct sweep_run *run)
     }
     int code = sweep_end_code(run->end);
     bool is_first_bad = one->failed_count + one->error_count == 0;
+    report_remarks_add(&junit->remarks, run->scenario, run->result);
+    report_remarks_add(&one->remarks, run->scenario, run->result);
+    sweep_reason_add(&one->reason, run);
     one->run_count += 1;
     one->wall_s += run->wall_s;
     one->passed_count += code == 0;
@@ -400,6 +439,13 @@ int sweep_junit_write(struct sweep_junit *junit, FILE *file)
     fputs(">\n  <testsuite", file);
     write_counts(junit, &totals, file);
     fprintf(file, " skipped=\"%" PRIu64 "\">\n", totals.skipped);
+    write_release(file, &junit->remarks,
+                  "    <properties>\n      <property name=\"release\" value=\"", "\"/>\n");
+    write_warnings(file, &junit->remarks, true, "      <property name=\"warning\" value=\"",
+                   "\"/>\n");
+    write_warnings(file, &junit->remarks, false, "      <property name=\"warning\" value=\"",
+                   "\"/>\n");
+    fputs("    </properties>\n", file);
     for (size_t i = 0; i < junit->count && status == SWEEP_OK; i++) {
         status = write_case(junit->cases[i], file);
     }

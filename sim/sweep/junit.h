@@ -1,7 +1,8 @@
 /* JUnit's XML, the dialect that Jenkins, GitLab and GitHub's actions read: one suite, a test case a
  * scenario. A scenario fails when one of its runs did; its failing seeds stand in it, each with the causes
  * (group.h) and the command that repeats it. `error` is the program's failure (exit code 3) or a wrong scenario (2),
- * `failure` a property's. Lost files stand in `system-out`, since they fail no run by themselves. Whatever
+ * `failure` a property's. Lost files, warnings and the release are in `system-out`; the last two are also
+ * properties of the suite. Whatever
  * bytes texts hold, the file is valid XML. */
 #ifndef REPLISIM_SWEEP_JUNIT_H
 #define REPLISIM_SWEEP_JUNIT_H

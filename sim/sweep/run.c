@@ -1,5 +1,7 @@
 #include "sim/sweep/run.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -56,6 +58,33 @@ bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_v
         return true;
     }
     return false;
+}
+
+/* Results of older programs have no `reason`. */
+static const char *reason_of(const struct sweep_run *run)
+{
+    struct sweep_violation first;
+    size_t at = 0;
+    const char *reason = text_of(run->result, "reason");
+    if (reason[0] != '\0') {
+        return reason;
+    }
+    bool is_violated = run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &first);
+    return is_violated ? first.detail : text_of(run->result, "error");
+}
+
+void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
+{
+    static const int gravity_of_code[] = {0, 2, 1, 3};
+    const json_t *lost = json_object_get(json_object_get(run->result, "lost"), "count");
+    int rank = 2 * gravity_of_code[sweep_end_code(run->end)] + (json_number_value(lost) > 0);
+    const char *text = rank > reason->rank ? reason_of(run) : "";
+    if (text[0] != '\0') {
+        size_t length = strcspn(text, "\n");
+        reason->rank = rank;
+        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 ")",
+                       (int)(length < 1024 ? length : 1024), text, run->scenario, run->seed);
+    }
 }
 
 /* Jansson's integers are signed: a seed beyond them is read as 0. No text holds `"seed":`, whose

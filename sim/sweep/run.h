@@ -63,6 +63,16 @@ struct sweep_violation {
 };
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out);
 
+/* The reason of the worst run so far, which stands for a sweep or a test case. Start with zeros. */
+#define SWEEP_REASON_BYTES 1400
+struct sweep_reason {
+    int rank;
+    char text
+        [SWEEP_REASON_BYTES]; /* the run's `reason`, then its scenario and seed; "": there is none */
+};
+/* Keeps the first run with the gravest exit code, and of those one that lost files. */
+void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run);
+
 /* The object of a line of `run --json`, with or without its end. A seed beyond 2^63-1, which Jansson has
  * no number for, is 0 in it. NULL: no JSON, or no memory. */
 json_t *sweep_run_parse(const char *line, size_t length_bytes);

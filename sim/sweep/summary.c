@@ -99,6 +99,8 @@ static bool add_run(void *context, const struct sweep_run *run)
     sum->runs += 1;
     sum->wrong_runs += run->end == SWEEP_END_ERROR;
     add_numbers(summary, run);
+    report_remarks_add(&summary->remarks, run->scenario, run->result);
+    sweep_reason_add(&summary->reason, run);
     note_names(summary, sum, json_object_get(run->result, "reached"), true);
     note_names(summary, sum, json_object_get(run->result, "missed"), false);
     build->status = sweep_groups_add(summary->groups, run);
@@ -204,6 +206,7 @@ void sweep_summary_clear(struct sweep_summary *summary)
     sweep_seen_free(summary->seen);
     sweep_lags_clear(&summary->lags);
     sweep_losses_clear(&summary->losses);
+    report_remarks_clear(&summary->remarks);
     sweep_ranges_clear(&summary->missing);
     memset(summary, 0, sizeof *summary);
 }

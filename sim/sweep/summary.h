@@ -3,6 +3,7 @@
 #ifndef REPLISIM_SWEEP_SUMMARY_H
 #define REPLISIM_SWEEP_SUMMARY_H
 
+#include "reports/remarks.h"
 #include "sim/result/reach.h"
 #include "sim/sweep/coverage.h"
 #include "sim/sweep/db.h"
@@ -41,6 +42,8 @@ struct sweep_summary {
     struct sweep_lags lags;                 /* how late copies were */
     struct sweep_losses losses;             /* files that runs lost */
     struct sweep_ranges missing;            /* runs that were not reached */
+    struct report_remarks remarks;          /* releases and warnings */
+    struct sweep_reason reason;
     bool is_out_of_memory;
 };
 

@@ -1,6 +1,7 @@
 /* The last line of `sweep --json`. */
 #include <inttypes.h>
 
+#include "sim/engine/json_value.h"
 #include "sim/sweep/summary.h"
 
 static json_t *make_count(uint64_t count)
@@ -121,7 +122,7 @@ static json_t *make_shorts(const struct sweep_summary *summary)
 json_t *sweep_summary_json(const struct sweep_summary *summary)
 {
     const struct sweep_plan *plan = summary->plan;
-    return json_pack(
+    json_t *object = json_pack(
         "{sb so so s[oo] s[ii] so so so so so so so so so so so so so}", "summary", 1, "runs",
         make_count(summary->runs), "ends", make_ends(summary), "seeds", make_seed(plan->seed_first),
         make_seed(plan->seed_last), "shard", (int)plan->shard_index, (int)plan->shard_count,
@@ -132,4 +133,8 @@ json_t *sweep_summary_json(const struct sweep_summary *summary)
         "groups", make_groups(summary), "not_reached", make_missing(summary),
         "never_reached_states", make_unseen(summary), "reach", make_reach(summary), "under_floor",
         make_shorts(summary), "novelty", sweep_seen_json(summary->seen));
+    const char *reason = summary->reason.text;
+    report_remarks_json(&summary->remarks, object);
+    json_object_set_new(object, "reason", sim_json_text(reason[0] != '\0' ? reason : NULL));
+    return object;
 }

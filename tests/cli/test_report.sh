@@ -221,7 +221,7 @@ run report a.db --at-most lag.max=1ms --markdown
 expect 1 '' "a limit in Markdown"
 says '^\*\*1 of 1 limit exceeded\*\*$' "a limit in Markdown"
 run report a.db --at-most stale.max=5%
-expect 2 '--at-most stale.max=5%: the limit is no duration' "a limit of 5 %"
+expect 2 '--at-most stale.max=5%: the limit is not a duration' "a limit of 5 %"
 
 # ---- Lost files and failed runs come before lateness, with the command that shows them ----
 cp a.db trouble.db

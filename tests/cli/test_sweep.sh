@@ -348,7 +348,7 @@ done
 GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=page.md "$program" sweep many --seeds 1 >out.txt 2>err.txt && fail "it passed"
 [ "$(grep -c '^::' err.txt)" -eq 10 ] || fail "annotations: $(cat err.txt)"
 grep -q '^::error title=replisim::3 more causes are in the summary of this job$' err.txt || fail "the rest: $(cat err.txt)"
-[ "$(grep -c 'because of' page.md)" -eq 12 ] || fail "the page of the job: $(cat page.md)"
+[ "$(grep -c 'lua.*because of' page.md)" -eq 12 ] || fail "the page of the job: $(cat page.md)"
 grep -q '^  version: ' page.md || fail "a page without a version: $(cat page.md)"
 
 finish

@@ -44,4 +44,187 @@ scenario wrong 'c:warn("x", { frist = true })'
 run run wrong.lua
 expect 2 "wrong.lua:3: .*frist" "a misspelt option of c:warn"
 
+# everywhere PATTERN NAME DATABASE: each form of `report` shows the text.
+everywhere()
+{
+    for form in '' --markdown --json; do
+        run report "$3" ${form:+"$form"}
+        has out.txt "$1" "$2 in report $form"
+    done
+}
+
+run run warned.lua -q
+has out.txt 'warning +Not reproduced' "run -q"
+has warned/index.html 'answer warn">Not reproduced' "the page of a run"
+has warned/index.html 'a &lt;guess&gt; of' "the page of a run"
+for shard in 0 1; do
+    run sweep warned.lua plain.lua --seeds 1..2 --shard $shard/2 --db shard$shard.db -q
+    expect 0 '' "a sweep with warnings"
+done
+run merge warned.db shard0.db shard1.db
+resume() { run sweep warned.lua plain.lua --seeds 1..2 --resume --budget 0 --db warned.db "$@"; }
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=step.md resume --junit warned.xml
+line out.txt 2 'warning +Not reproduced\. \(warned; 2 of 4 runs\)$' "a merged sweep"
+has err.txt '^::warning title=replisim::Not reproduced' "GitHub's annotations"
+has step.md 'warning +a <guess>' "GitHub's step summary"
+has warned.xml '<property name="warning" value="a &lt;guess&gt;' JUnit
+has warned.xml '<system-out>warning Not reproduced\.$' JUnit
+resume -q
+has out.txt 'warning +a <guess>' "sweep -q"
+resume --json
+has out.txt '"warnings":\[\{"text":"Not reproduced.","first":true,"runs":2,"scenario":"warned"\}' "sweep --json"
+everywhere 'a <guess> of' "a warning" warned.db
+run report warned.db --out pages
+line out.txt 1 '^warning +Not reproduced' report
+has pages/index.html 'Not reproduced' "report --out"
+has pages/scenario-warned.html 'Not reproduced' "report --out"
+lacks pages/scenario-plain.html 'Not reproduced' "the page of another scenario"
+
+# ---- Releases
+
+own="current \(replisim(&#39;|')s own implementation, not Arc\)"
+run run plain.lua
+has out.txt "^  release +$own$" run
+has warned/index.html "release $own" "the page of a run"
+has step.md "^  release +$own$" sweep
+has warned.xml "<property name=\"release\" value=\"$own\"" JUnit
+has pages/index.html "release $own" "report --out"
+scenario upgrade 'c:node("reader-1"):replace{ release = "arc-26.09" }' 'expect = { accept = { "arc", "arc-26.09" } },'
+both='arc \(a model of Arc\), arc-26.09 \(a model of Arc\)$'
+run run upgrade.lua --set release=arc --trace upgrade.jsonl
+has out.txt "^  release +$both" "an upgrade"
+run report upgrade.jsonl
+has out.txt "^release +$both" "the trace of an upgrade"
+run sweep upgrade.lua --set release=arc --seeds 1 --db upgrade.db
+has out.txt "^  release +$both" "a sweep of an upgrade"
+everywhere 'arc-26.09' "a release" upgrade.db
+run run missing.lua --json
+has out.txt '"release":null' "a scenario that never ran"
+
+# ---- Reasons
+
+# fails NAME PATTERN [OPTION...]: the reason opens the summary, the page, the sweep and the JUnit failure.
+fails()
+{
+    name=$1 reason=$2
+    shift 2
+    run run "$name.lua" --out "$name" "$@"
+    expect 1 '' "$name"
+    line out.txt 2 "^  reason +$reason" "$name"
+    grep -A 1 '<h1>' "$name/index.html" >head.html
+    line head.html 2 "answer bad\">$reason" "the page of $name"
+    run sweep "$name.lua" --seeds 1 --junit "$name.xml" --db "$name.db" "$@"
+    expect 1 '' "the sweep of $name"
+    line out.txt 2 "^  reason +$reason" "the sweep of $name"
+    has "$name.xml" "<failure message=\"$reason" "JUnit of $name"
+    run report "$name.db"
+    has out.txt "^  $reason" "the report of $name"
+}
+
+scenario check 'c:sleep(2) c:check(false, "the sky is green")'
+fails check 'A check of the scenario failed at 2.000 s: the sky is green\.'
+scenario leaderless 'c:leader():kill() c:wait(function() return false end, "5s", "a leader")' 'cluster = { writers = 2, readers = 0 },'
+fails leaderless 'The cluster has no leader \(.*voters.*\), and a wait timed out at 5.000 s'
+lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
+    c:node("writer-1"):replace{ identity = "stable", volume = "lost", grace = 0 }'
+one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
+scenario lossy "$lose" "$one_voter"
+fails lossy '1 file was lost.*; it is gone because writer-1' --no-loss
+run run lossy.lua --out passed
+expect 0 '' "a loss alone"
+line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
+run report lossy.db --out lossy-pages
+cat out.txt passed/index.html lossy-pages/*.html >all.txt
+lacks all.txt 'No copy is missing|none missing|had to be|every property held|No node (was|said)' "lost files"
+scenario awaited 'c:check(false)' 'expect = { violates = "scenario-check" },'
+run run awaited.lua
+line out.txt 2 'reason +The run passes because the scenario expects' "an expected violation"
+
+# ---- Limits
+
+stall='c:warn("a \"guess\"") c:node("reader-1"):stop{} c:flush{} c:sleep("7s") c:node("reader-1"):start{} c:settle("1m")'
+scenario stale "$stall" "$one_voter"
+fails stale 'A limit was exceeded: stale.max is [78][.0-9]* s on reader-1 \(at most 5s allowed\)' --at-most stale.max=5s
+has stale/result.json '"repeat":"replisim run stale.lua --seed 1 --at-most stale.max=5s"' "the command with a limit"
+# A run and its report agree on every measure.
+for limit in lag.p50=5s lag.p90=1m lag.p99=5s lag.max=1m stale.max=1m behind=1ms bytes=1 bytes=1GiB missing=0 lost=0; do
+    run report stale.db --at-most $limit
+    reported=$code
+    run run stale.lua --at-most $limit
+    expect $reported '' "--at-most $limit"
+done
+scenario limited "$stall" "$one_voter"'expect = { at_most = { ["lag.max"] = 5, missing = 0 } },'
+run run limited.lua --at-most lag.max=1m
+expect 1 '' "the stricter of two limits"
+scenario idle ''
+run run idle.lua --at-most lag.p99=1s
+has out.txt 'warning +The limits on replication were not tested' "a limit without copies"
+run run stale.lua --at-most stale=5s
+expect 2 'run: --at-most stale=5s: .*one of lag.p50' "an unknown measure"
+run sweep stale.lua --at-most missing=1s
+expect 2 'sweep: --at-most missing=1s: the limit is not a whole number' "a wrong unit"
+scenario soon '' 'expect = { at_most = { behind = "soon" } },'
+run run soon.lua
+expect 2 'soon.lua: expect.at_most: behind=soon: the limit is not a duration.*line 1' "a wrong limit in a scenario"
+
+run explain stale.lua --at-most stale.max=5s -q --out cause
+expect 0 '' "explain of a limit"
+has out.txt 'reader-1.*stop' "explain of a limit"
+has out.txt 'warning +a "guess"' explain
+has cause/index.html "release +$own" explain
+run shrink stale.lua --at-most stale.max=5s -q --out small.lua
+expect 0 '' "shrink of a limit"
+run run small.lua
+expect 1 '' "the small scenario"
+has out.txt 'reason +A limit was exceeded: stale.max' "the small scenario"
+has out.txt 'warning +a "guess"$' "the small scenario"
+
+# ---- Times in traces
+
+run run check.lua --trace check.jsonl
+has check.jsonl '"note":"violation".*"time_s":2\.000000000\}' "the time of a violation"
+line check.jsonl 1 '^\{"time_ns":0,.*"time_s":-[1-9]' "the time of the set-up"
+run run check.lua --trace check.json
+has check.json '"name":"violation".*"time_s":2\.000000000' "a Chrome trace"
+has check.json '"ph":"B","name":"2 s"' "the track of story time"
+sed -e '/"mark":"release"/d' -e 's/,"time_s":[-.0-9]*//' check.jsonl >older.jsonl
+run diff check.lua --against older.jsonl
+expect 0 '' "a trace of an older program"
+sed 's/"note":"violation"/"note":"other"/' older.jsonl >other.jsonl
+run diff other.jsonl check.jsonl
+has out.txt 'at 2\.000000000 s of virtual time$' diff
+
+# ---- Text of users stays text
+
+scenario formula 'c:flush{ path = "=1+1/a.parquet" } c:flush{ path = "\39-2/b.parquet" }
+    c:add{ role = "reader", id = "-x" }:pause(1) c:settle("1m")'
+run run formula.lua --out formula
+cat formula/*.csv >all.csv
+lacks all.csv '(^|,)"?[-=+@][^0-9]|,=' "a formula in a CSV file"
+has formula/lag.csv ",'=1\\+1/a.parquet," lag.csv
+has formula/lag.csv ",''-2/b.parquet," lag.csv
+has formula/index.html '>-x<' "the page, which is made from the CSV files"
+
+bad='x\n::error::made up'
+scenario lines "print('$bad') c:warn('$bad') c:sometimes('$bad', false) c:sometimes('a$bad', true) c:window('$bad')
+    $lose c:check(false, '$bad')
+    c:wait(function() return false end, 1, '::error::$bad')" \
+    "params = { p = '' }, cluster = { writers = 1, readers = 1, voters = 1 },"
+value=$(printf 'p=x\n::error::made up')
+stays_text()
+{
+    run "$@"
+    cat out.txt err.txt >all.txt
+    has all.txt 'made up' "$1 $2"
+    lacks all.txt '^[[:space:]]*::' "$1 $2"
+}
+stays_text run lines.lua --set "$value"
+stays_text run lines.lua --set "$value" -q
+stays_text sweep lines.lua --set "$value" --seeds 1 --db lines.db
+stays_text report lines.db
+stays_text report lines.db --markdown
+stays_text explain lines.lua --set "$value" -q
+stays_text explain lines.lua --no-loss -q
+stays_text shrink lines.lua --set "$value" -q --out lines-small.lua
+
 finish

@@ -33,7 +33,7 @@ static double draw_normal(uint64_t *state)
 
 static void set_lags(struct many_run *run, double lag_s)
 {
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
         run->values[i] = i < MANY_QUANTILES ? lag_s * (1 + i) : 0;
     }
 }
@@ -194,11 +194,11 @@ START_TEST(a_missing_copy_closes_every_gate)
     struct many_comparison comparison;
     make(&old, 8, 1, 7);
     make(&new, 8, 1, 7);
-    new.runs[5].values[MANY_MISSING] = 1;
+    new.runs[5].values[SIM_MEASURE_MISSING] = 1;
     ck_assert(many_gate_read("lag.p50=50%", &gate, note));
     ck_assert_int_eq(many_compare(&old.set, &new.set, &gate, 1, false, &comparison, note), MANY_OK);
     ck_assert_uint_eq(comparison.closed, 1);
-    ck_assert_int_eq(comparison.changes[1].gate.what, MANY_MISSING);
+    ck_assert_int_eq(comparison.changes[1].gate.what, SIM_MEASURE_MISSING);
     many_comparison_clear(&comparison);
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note), MANY_OK);
     ck_assert_uint_eq(comparison.closed, 0);
@@ -227,9 +227,9 @@ START_TEST(strangers_are_not_compared)
     many_comparison_clear(&comparison);
     make(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {
-        new.runs[i].values[MANY_BEHIND] = NAN;
+        new.runs[i].values[SIM_MEASURE_BEHIND] = NAN;
     }
-    const struct many_gate behind = {.what = MANY_BEHIND, .factor = 1.05};
+    const struct many_gate behind = {.what = SIM_MEASURE_BEHIND, .factor = 1.05};
     ck_assert_int_eq(many_compare(&old.set, &new.set, &behind, 1, false, &comparison, note),
                      MANY_OK); /* missing copies can be compared */
     ck_assert_int_eq(comparison.changes[0].verdict, MANY_CANNOT_TELL);
@@ -369,9 +369,9 @@ START_TEST(no_run_may_be_above_a_limit)
     for (size_t i = 0; i < 4; i++) {
         set_lags(&side.runs[i], 0.5);
     }
-    side.runs[2].values[MANY_LAG_MAX] = 2.5;
-    side.runs[2].values[MANY_MISSING] = 1;
-    side.runs[2].values[MANY_STALE_MAX] = INFINITY;
+    side.runs[2].values[SIM_MEASURE_LAG_MAX] = 2.5;
+    side.runs[2].values[SIM_MEASURE_MISSING] = 1;
+    side.runs[2].values[SIM_MEASURE_STALE_MAX] = INFINITY;
     ck_assert(many_limit_read(rows[_i].text, &limit, note));
     ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), MANY_OK);
     ck_assert_msg(limits.exceeded == rows[_i].is_exceeded, "%s", rows[_i].text);
@@ -382,7 +382,7 @@ START_TEST(no_run_may_be_above_a_limit)
     ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), MANY_ERR_READ);
     many_limits_clear(&limits);
     ck_assert(!many_limit_read("lag.max=5%", &limit, note));
-    ck_assert_str_eq(note, "--at-most lag.max=5%: the limit is no duration such as 200ms");
+    ck_assert_str_eq(note, "--at-most lag.max=5%: the limit is not a duration such as 200ms");
 }
 END_TEST
 
@@ -392,13 +392,13 @@ static const struct {
              {"stale.max=1m30s", NULL},
              {"bytes=10MiB", NULL},
              {"missing=3", NULL},
-             {"missing=3%", "no whole number"},
+             {"missing=3%", "not a whole number"},
              {"lag.p98=5%", "one of lag.p50, lag.p90"},
              {"lag.p99", "WHAT=LIMIT"},
-             {"lag.p99=", "no percentage"},
-             {"lag.p99=-5%", "no percentage"},
-             {"lag.p99=5%%", "no percentage"},
-             {"bytes=5s", "no size"}};
+             {"lag.p99=", "neither a percentage"},
+             {"lag.p99=-5%", "neither a percentage"},
+             {"lag.p99=5%%", "neither a percentage"},
+             {"bytes=5s", "nor a size"}};
 
 START_TEST(a_wrong_gate_is_told)
 {

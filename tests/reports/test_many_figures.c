@@ -45,7 +45,7 @@ static void draw_group(struct many_set *set, struct many_group *group, struct ma
         for (size_t k = 0; k < COPIES; k++) {
             double lag_s = 0.1 * exp(shared + draw_normal(state));
             slots[group->slot_count++] = (struct many_slot){i, (uint16_t)many_bucket(lag_s), 1};
-            runs[i].values[MANY_LAG_MAX] = fmax(runs[i].values[MANY_LAG_MAX], lag_s);
+            runs[i].values[SIM_MEASURE_LAG_MAX] = fmax(runs[i].values[SIM_MEASURE_LAG_MAX], lag_s);
         }
     }
 }
@@ -95,8 +95,8 @@ START_TEST(a_database_is_read_as_it_is_written)
     ck_assert_str_eq(set.groups[0].params, "readers=3");
     const struct many_figures *figures = &report.figures[0];
     ck_assert_uint_eq(figures->copies, 320);
-    ck_assert_double_eq_tol(figures->lag[MANY_LAG_P50].value, 0.01, 0.0002);
-    ck_assert(isinf(figures->lag[MANY_LAG_P99].value));
+    ck_assert_double_eq_tol(figures->lag[SIM_MEASURE_LAG_P50].value, 0.01, 0.0002);
+    ck_assert(isinf(figures->lag[SIM_MEASURE_LAG_P99].value));
     ck_assert_uint_eq(figures->watched_runs, 8);
     ck_assert_uint_eq(figures->behind_runs, 8);
     ck_assert_double_eq(figures->stages_s[MANY_DOWN], 8 * 2.5);
@@ -106,8 +106,8 @@ START_TEST(a_database_is_read_as_it_is_written)
     many_report_clear(&report);
     many_clear(&set);
     ck_assert_msg(read_one("a.db", &window, &set) == MANY_OK, "%s", note);
-    ck_assert_double_eq(set.runs[0].values[MANY_MISSING], 0);
-    ck_assert_double_eq_tol(set.runs[0].values[MANY_LAG_P99], 0.02, 0.0005);
+    ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_MISSING], 0);
+    ck_assert_double_eq_tol(set.runs[0].values[SIM_MEASURE_LAG_P99], 0.02, 0.0005);
     ck_assert_uint_eq(set.runs[0].copies, 10);
     many_clear(&set);
 }
@@ -123,9 +123,9 @@ START_TEST(older_results_count_what_is_missing)
               "UPDATE run SET lag_count = 100, lag_unbounded = 5, lag_p90 = 0.2, lag_p99 = 0.3,"
               " lag_max = 0.4");
     ck_assert_int_eq(read_one("a.db", &whole_story, &set), MANY_OK);
-    ck_assert_double_eq(set.runs[0].values[MANY_LAG_P90], 0.2);
-    ck_assert(isinf(set.runs[0].values[MANY_LAG_P99]));
-    ck_assert(isinf(set.runs[0].values[MANY_LAG_MAX]));
+    ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_LAG_P90], 0.2);
+    ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_P99]));
+    ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_MAX]));
     many_clear(&set);
 }
 END_TEST

@@ -240,8 +240,11 @@ START_TEST(lost_files_fail_as_expected)
     result.lost_count = loss_rows[_i].lost;
     result.lost_listed_count = 1;
     result.lost = &lost;
-    struct sim_expect expect = {.has_lost_max = loss_rows[_i].has_max,
-                                .lost_max = loss_rows[_i].max};
+    struct sim_expect expect = {.has_violates = false};
+    if (loss_rows[_i].has_max) {
+        const struct sim_limit limit = {SIM_MEASURE_LOST, (double)loss_rows[_i].max, "n"};
+        sim_expect_limit(&expect, &limit);
+    }
     ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
     ck_assert_int_eq(result.verdict, loss_rows[_i].verdict);
     ck_assert_uint_eq(result.violation_count, loss_rows[_i].said != NULL);

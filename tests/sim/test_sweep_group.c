@@ -263,12 +263,13 @@ START_TEST(junit_tells_each_scenario)
     static const char *const parts[] = {
         "<testsuites name=\"sweep\" tests=\"4\" failures=\"1\" errors=\"1\" time=\"0.875\">",
         "<testcase name=\"held\" classname=\"scenarios.held\" time=\"0.250\">\n"
-        "      <system-out>2 runs, 2 passed, 3 not begun</system-out>",
-        "<failure message=\"2 of 3 runs failed\" type=\"query-complete\">seed 1: "
+        "      <system-out>2 runs, 2 passed, 3 not begun\nrelease not recorded</system-out>",
+        "<failure message=\"lacks a file (mixed, seed 1); 2 of 3 runs failed\" "
+        "type=\"query-complete\">seed 1: "
         "query-complete at reader/walk-done/pull-failed: lacks a file (reader-2)\n"
         "  repeat: replisim run scenarios/mixed.lua --seed 1\nseed 18446744073709551615: ",
         "--seed 18446744073709551615\n</failure>",
-        "<error message=\"2 of 2 runs failed, 1 of them without a verdict\" type=\"crash\">",
+        "(worse, seed 2); 2 of 2 runs failed, 1 of them without a verdict\" type=\"crash\">",
         "repeat: replisim run scenarios/worse.lua --seed 2",
         "<skipped message=\"none of 5 runs was begun\"/>",
         "skipped=\"1\"",

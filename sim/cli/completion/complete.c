@@ -156,9 +156,9 @@ static void put_config(const char *behind)
 /* What `replisim report` compares and limits. */
 static void put_figures(const char *behind)
 {
-    for (int i = 0; i < MANY_WHAT_COUNT; i++) {
-        printf("%s%s\t%s\n", many_what_name((enum many_what)i), behind,
-               many_what_about((enum many_what)i));
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        printf("%s%s\t%s\n", sim_measure_name((enum sim_measure)i), behind,
+               sim_measure_about((enum sim_measure)i));
     }
 }
 

@@ -1,0 +1,56 @@
+/* The measures by which a run is judged, and upper limits on them: `--at-most`, `expect.at_most`, `report --gate`. */
+#ifndef REPLISIM_SIM_RESULT_LIMIT_H
+#define REPLISIM_SIM_RESULT_LIMIT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* X(id, name, unit, about) */
+#define SIM_MEASURE_TABLE(X)                                                                       \
+    X(SIM_MEASURE_LAG_P50, "lag.p50", SIM_UNIT_SECONDS,                                            \
+      "Half of all copies of files arrived within this time after their commit.")                  \
+    X(SIM_MEASURE_LAG_P90, "lag.p90", SIM_UNIT_SECONDS,                                            \
+      "90 % of all copies of files arrived within this time after their commit.")                  \
+    X(SIM_MEASURE_LAG_P99, "lag.p99", SIM_UNIT_SECONDS,                                            \
+      "99 % of all copies of files arrived within this time after their commit.")                  \
+    X(SIM_MEASURE_LAG_MAX, "lag.max", SIM_UNIT_SECONDS,                                            \
+      "The slowest copy of a file arrived this long after its commit.")                            \
+    X(SIM_MEASURE_STALE_MAX, "stale.max", SIM_UNIT_SECONDS,                                        \
+      "How far the stalest node was behind: the age of the oldest committed file that it was "     \
+      "missing, whether it was ready, starting or down.")                                          \
+    X(SIM_MEASURE_BEHIND, "behind", SIM_UNIT_SECONDS,                                              \
+      "How long nodes said that they were ready while they lacked a committed file, after the "    \
+      "first second of each such time. The times of all nodes are added up.")                      \
+    X(SIM_MEASURE_BYTES, "bytes", SIM_UNIT_BYTES, "What nodes downloaded from one another.")       \
+    X(SIM_MEASURE_MISSING, "missing", SIM_UNIT_COUNT,                                              \
+      "How many copies of files never arrived, although nodes should have had them.")              \
+    X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")
+
+enum sim_unit { SIM_UNIT_SECONDS, SIM_UNIT_BYTES, SIM_UNIT_COUNT /* of copies or files */ };
+#define SIM_MEASURE_ENUM(id, name, unit, about) id,
+enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
+#undef SIM_MEASURE_ENUM
+
+const char *sim_measure_name(enum sim_measure measure);
+enum sim_unit sim_measure_unit(enum sim_measure measure);
+const char *sim_measure_about(enum sim_measure measure);
+
+#define SIM_LIMIT_TEXT_BYTES 48
+#define SIM_LIMIT_NOTE_BYTES 256
+
+struct sim_limit {
+    enum sim_measure measure;
+    double amount;                   /* in the unit of the measure */
+    char text[SIM_LIMIT_TEXT_BYTES]; /* the amount as the user wrote it; "": there is no limit */
+};
+
+/* Parses the name in "NAME=VALUE". Returns the value, or NULL with the cause in `note_out`. */
+const char *sim_limit_parse_name(const char *text, enum sim_measure *measure_out,
+                                 char note_out[SIM_LIMIT_NOTE_BYTES]);
+/* Parses "lag.p99=10s", "bytes=1MiB" or "missing=0". Returns false with the cause in `note_out`. */
+bool sim_limit_parse(const char *text, struct sim_limit *limit_out,
+                     char note_out[SIM_LIMIT_NOTE_BYTES]);
+/* Describes the values that a measure takes: "duration such as 200ms". */
+const char *sim_limit_form(enum sim_measure measure);
+
+#endif

@@ -1,0 +1,198 @@
+#include "sim/result/reason.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include "sim/result/expect.h"
+#include "sim/result/failure_message.h"
+
+#define QUOTE_BYTES_MAX  300
+#define OTHERS_NAMED_MAX 5
+
+/* sim/cluster/recover_note.c begins its explanation with these words. */
+#define NO_LEADER "no leader can "
+
+__attribute__((format(printf, 2, 3))) static void append(char *text, const char *format, ...)
+{
+    size_t used = strlen(text);
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text + used, SIM_REASON_BYTES - used, format, arguments);
+    va_end(arguments);
+}
+
+/* Appends the text up to the first byte of `stops`, without its final period. A long text is cut between two
+ * characters. */
+static void append_quote(char *text, const char *quote, const char *stops)
+{
+    size_t length = strcspn(quote, stops);
+    bool is_cut = length > QUOTE_BYTES_MAX;
+    length = is_cut ? QUOTE_BYTES_MAX : length;
+    while (length > 0 &&
+           (((unsigned char)quote[length] & 0xC0) == 0x80 || quote[length - 1] == '.')) {
+        length -= 1;
+    }
+    append(text, "%.*s%s", (int)length, quote, is_cut ? " [...]" : "");
+}
+
+static bool fails_run(const struct sim_violation *violation)
+{
+    return !violation->is_tolerated && !violation->is_awaited;
+}
+
+/* The user's own criteria matter more to the reader than the properties, however early those were violated. */
+static int rank_of(const struct sim_violation *violation)
+{
+    return sim_is_loss(violation->place)            ? 3
+           : sim_limit_at(violation->place) != NULL ? 2
+           : sim_is_judgement(violation->place)     ? 1
+                                                    : 0;
+}
+
+/* Returns the earliest violation of the highest rank, or NULL. */
+static const struct sim_violation *find_cause(const struct sim_result *result)
+{
+    const struct sim_violation *cause = NULL;
+    for (size_t i = 0; i < result->violation_count; i++) {
+        const struct sim_violation *violation = &result->violations[i];
+        if (fails_run(violation) && (cause == NULL || rank_of(violation) > rank_of(cause))) {
+            cause = violation;
+        }
+    }
+    return cause;
+}
+
+/* Returns the explanation of why no leader can be elected, or NULL. */
+static const char *find_no_leader(const struct sim_result *result)
+{
+    for (size_t i = 0; i < result->violation_count; i++) {
+        const char *found = strstr(result->violations[i].detail, "; " NO_LEADER);
+        if (found != NULL && strcmp(result->violations[i].property, "liveness") == 0) {
+            return found + 2;
+        }
+    }
+    for (size_t i = 0; i < result->unrecoverable_count; i++) {
+        if (strcmp(result->unrecoverable[i].what, "leader") == 0) {
+            return result->unrecoverable[i].reason;
+        }
+    }
+    return NULL;
+}
+
+/* Appends lost files and a missing leader, which matter whatever the verdict is. Returns false if there are none. */
+static bool append_damage(const struct sim_result *result, char *text)
+{
+    const char *no_leader = find_no_leader(result);
+    if (result->lost_count > 0) {
+        append(text, "%" PRIu64 " file%s lost%s", result->lost_count,
+               result->lost_count == 1 ? " was" : "s were", no_leader != NULL ? " and " : "");
+    }
+    if (no_leader != NULL) {
+        const char *colon = strstr(no_leader, ": ");
+        append(text, "the cluster has no leader (");
+        append_quote(text, colon != NULL ? colon + 2 : no_leader, ";\n");
+        append(text, ")");
+    }
+    return result->lost_count > 0 || no_leader != NULL;
+}
+
+static void append_cause(const struct sim_violation *cause, char *text)
+{
+    double time_s = (double)cause->time_ns / 1e9;
+    bool is_wait = strcmp(cause->property, "liveness") == 0;
+    if (sim_limit_at(cause->place) != NULL) {
+        append(text, "a limit was exceeded: ");
+    } else if (sim_is_unseen(cause->place)) {
+        append(text, "the scenario ");
+    } else if (is_wait && strcmp(cause->place, "story/limit") != 0) {
+        append(text, "a wait timed out at %.3f s: ", time_s);
+    } else if (is_wait) {
+        append(text, "the scenario ran out of time: ");
+    } else if (sim_is_judgement(cause->place)) {
+        append(text, "a check of the scenario failed at %.3f s: ", time_s);
+    } else {
+        append(text, "the property %s was violated%s%.100s at %.3f s: ", cause->property,
+               cause->node[0] == '\0' ? "" : " on ", cause->node, time_s);
+    }
+    append_quote(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
+}
+
+static void append_other_properties(const struct sim_result *result,
+                                    const struct sim_violation *cause, char *text)
+{
+    const char *named[OTHERS_NAMED_MAX + 1] = {cause->property};
+    size_t count = 1;
+    for (size_t i = 0; i < result->violation_count; i++) {
+        const struct sim_violation *violation = &result->violations[i];
+        size_t row = 0;
+        while (row < count && strcmp(named[row], violation->property) != 0) {
+            row += 1;
+        }
+        if (row < count || !fails_run(violation)) {
+            continue;
+        }
+        if (count > OTHERS_NAMED_MAX) {
+            append(text, " and more");
+            break;
+        }
+        append(text, "%s%s", count == 1 ? " Also violated: " : ", ", violation->property);
+        named[count++] = violation->property;
+    }
+    append(text, "%s", count > 1 ? "." : "");
+}
+
+static void explain_failure(const struct sim_result *result, const struct sim_violation *cause,
+                            char *text)
+{
+    bool has_damage = append_damage(result, text);
+    if (sim_is_loss(cause->place)) {
+        append(text, "; %s because ", result->lost_count == 1 ? "it is gone" : "the first is gone");
+        append_quote(text, result->lost[0].reason, "\n");
+    } else {
+        append(text, "%s", has_damage ? ", and " : "");
+        append_cause(cause, text);
+    }
+    append(text, ".");
+    append_other_properties(result, cause, text);
+}
+
+static void explain_pass(const struct sim_result *result, char *text)
+{
+    const char *awaited = NULL;
+    bool has_tolerated = false;
+    for (size_t i = 0; i < result->violation_count; i++) {
+        awaited = result->violations[i].is_awaited ? result->violations[i].property : awaited;
+        has_tolerated = has_tolerated || result->violations[i].is_tolerated;
+    }
+    if (append_damage(result, text)) {
+        append(text, ", which does not fail the run by itself%s.",
+               result->lost_count > 0 ? " (--no-loss makes a loss fail it)" : "");
+    }
+    if (awaited != NULL) {
+        append(text, "%sThe run passes because the scenario expects the violation of %s.",
+               text[0] == '\0' ? "" : " ", awaited);
+    } else if (has_tolerated) {
+        append(text,
+               "%sThe run passes because the scenario accepts the known defects of its release.",
+               text[0] == '\0' ? "" : " ");
+    }
+}
+
+void sim_result_reason(const struct sim_result *result, char text_out[SIM_REASON_BYTES])
+{
+    const struct sim_violation *cause = find_cause(result);
+    text_out[0] = '\0';
+    if (result->verdict == SIM_VERDICT_ERROR) {
+        append(text_out, "the run ended without a verdict: ");
+        append_quote(text_out, result->error != NULL ? result->error : "", "\n");
+        append(text_out, ".");
+    } else if (result->verdict == SIM_VERDICT_FAIL && cause != NULL) {
+        explain_failure(result, cause, text_out);
+    } else {
+        explain_pass(result, text_out);
+    }
+    if (text_out[0] >= 'a' && text_out[0] <= 'z') {
+        text_out[0] = (char)(text_out[0] - 'a' + 'A');
+    }
+}
