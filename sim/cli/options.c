@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/quantity.h"
+#include "protocol/release_version.h"
 
 #define OPTION_COUNT_MAX 32
 #define SECONDS_MAX      1000000000
@@ -213,8 +214,14 @@ bool cli_take_pair(const char *command, const char *name, const char *value, con
 bool cli_take_release(const char *command, const char *value, enum rp_release *release_out)
 {
     const char *names[RP_RELEASE_COUNT];
-    if (rp_release_parse(rp_view_text(value), release_out)) {
-        return true;
+    char note[RP_RELEASE_NOTE_BYTES];
+    const bool is_known = rp_release_resolve(rp_view_text(value), release_out, note);
+    if (note[0] != '\0') {
+        cli_error("replisim %s: %s--release %s: %s", command, is_known ? "warning: " : "", value,
+                  note);
+    }
+    if (is_known || note[0] != '\0') {
+        return is_known;
     }
     for (int i = 0; i < RP_RELEASE_COUNT; i++) {
         names[i] = rp_release_name((enum rp_release)i);

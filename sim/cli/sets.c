@@ -292,7 +292,9 @@ bool cli_take_config(const char *command, const char *value, struct cli_sets *se
 
 /* What the scenarios of a command declare. */
 struct survey {
-    bool has_arc, has_current;
+    bool has_arc, has_current, has_pipe;
+    size_t scenario_count;
+    size_t env_counts[SIM_CONFIG_KEYS_MAX]; /* by key: how many scenarios have it in cluster.env */
 };
 
 /* A scenario that cannot be read counts for nothing here; its run reports the error. */
@@ -312,14 +314,35 @@ static struct survey survey_scenarios(struct cli_sets *sets, const char *const *
         struct stat about;
         options.path = paths[i];
         if (stat(paths[i], &about) == 0 && !S_ISREG(about.st_mode)) {
-            survey.has_arc = survey.has_current = true; /* a pipe can be read only once */
+            /* A pipe can be read only once. */
+            survey.has_arc = survey.has_current = survey.has_pipe = true;
         } else if (script_read_spec(&options, &spec, error) == 0) {
             *(spec.cluster.release == RP_RELEASE_CURRENT ? &survey.has_current : &survey.has_arc) =
                 true;
+            survey.scenario_count += 1;
+            for (size_t key = 0; key < rp_config_key_count(); key++) {
+                survey.env_counts[key] += spec.cluster.is_env_key[key];
+            }
             sim_world_spec_clear(&spec);
         }
     }
     return survey;
+}
+
+/* Returns how many scenarios override this key of a file with a variable. */
+static size_t count_overrides(const struct cli_set *set, const struct survey *survey)
+{
+    if (!set->is_of_file || set->text == NULL) {
+        return 0;
+    }
+    const char *name = set->text + strlen(SCRIPT_SET_CONFIG);
+    const struct rp_config_key *key = rp_config_key_find(rp_view_make(name, strcspn(name, "=")));
+    for (size_t index = 0; index < rp_config_key_count(); index++) {
+        if (rp_config_key_at(index) == key) {
+            return survey->env_counts[index];
+        }
+    }
+    return 0;
 }
 
 static void print_warning(const char *command, const struct cli_set *set, struct survey survey)
@@ -346,9 +369,24 @@ bool cli_sets_resolve(const char *command, struct cli_sets *sets, const char *co
         return true;
     }
     const struct survey survey = survey_scenarios(sets, paths, path_count);
+    if (survey.has_pipe) {
+        cli_error("replisim %s: warning: the scenario is a pipe, so --config FILE also overrides "
+                  "its cluster.env",
+                  command);
+    }
     sets->count = 0;
     for (size_t i = 0; i < sets->entry_count; i++) {
         const struct cli_set *set = &sets->entries[i];
+        const size_t override_count = count_overrides(set, &survey);
+        if (override_count > 0 && override_count < survey.scenario_count) {
+            cli_error("replisim %s: %s comes from a file, and only some of the scenarios override "
+                      "it in cluster.env; run them separately",
+                      command, set->text);
+            return false;
+        }
+        if (override_count > 0) {
+            continue;
+        }
         if (set->refusal != NULL && survey.has_current && !survey.has_arc) {
             cli_error("replisim %s: %s", command, set->refusal);
             return false;

@@ -204,6 +204,9 @@ static int run_world(struct script *script, const struct script_options *options
         return error;
     }
     script->world = outcome->world;
+    for (size_t index = 0; index < script->early_warnings.count; index += 1) {
+        sim_world_warn(script->world, script->early_warnings.texts[index]);
+    }
     sim_net_set_redial(sim_world_net(outcome->world), script->redial_ns);
     script_record_world(script, outcome->world);
     if (options->world_begins != NULL) {

@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
+#include "protocol/release_version.h"
 #include "sim/script/script_record.h"
 
 /* Objects by the letters before the colon of their calls, and the names of their types. */
@@ -322,8 +323,19 @@ const char *script_take_name(lua_State *lua, int index, const char *what)
 enum rp_release script_take_release(lua_State *lua, int index, const char *what)
 {
     enum rp_release release = RP_RELEASE_CURRENT;
-    if (lua_type(lua, index) != LUA_TSTRING || !rp_release_parse(text_view(lua, index), &release)) {
-        refuse(lua, index, what, "a release (" RP_RELEASE_NAMES ")");
+    struct script *script = script_of(lua);
+    char note[RP_RELEASE_NOTE_BYTES] = "";
+    if (lua_type(lua, index) != LUA_TSTRING ||
+        !rp_release_resolve(text_view(lua, index), &release, note)) {
+        if (note[0] != '\0') {
+            luaL_error(lua, "%s: %s", what, note);
+        }
+        refuse(lua, index, what, "a release (" RP_RELEASE_FORMS ")");
+    }
+    if (note[0] != '\0' && script->world != NULL) {
+        sim_world_warn(script->world, note);
+    } else if (note[0] != '\0') {
+        sim_warnings_add(&script->early_warnings, note, false);
     }
     return release;
 }

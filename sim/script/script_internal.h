@@ -51,8 +51,9 @@ struct script {
     bool has_further;
     struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
     struct script_story *story; /* owned; NULL until the run */
-    struct script_attacker *attackers; /* in Lua's memory; newest first */
-    struct script_record *record;      /* owned; NULL: the run is not recorded */
+    struct script_attacker *attackers;  /* in Lua's memory; newest first */
+    struct script_record *record;       /* owned; NULL: the run is not recorded */
+    struct sim_warnings early_warnings; /* raised before the world exists */
     char error[SCRIPT_TEXT_MAX];
 };
 

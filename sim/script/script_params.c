@@ -3,6 +3,7 @@
 
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
+#include "protocol/release_version.h"
 #include "sim/engine/printable.h"
 #include "sim/script/script_declare.h"
 #include "sim/script/script_fields.h"
@@ -141,8 +142,10 @@ static void apply_set(lua_State *lua, int params, const char *set, const char **
     int type = script_get(lua, params, key) ? lua_type(lua, -1) : LUA_TNIL;
     if (type == LUA_TNIL && strcmp(key, "release") == 0) {
         enum rp_release release;
-        if (!rp_release_parse(rp_view_text(equals + 1), &release)) {
-            luaL_error(lua, "--set %s: the releases are " RP_RELEASE_NAMES, set);
+        char note[RP_RELEASE_NOTE_BYTES];
+        if (!rp_release_resolve(rp_view_text(equals + 1), &release, note)) {
+            luaL_error(lua, "--set %s: %s", set,
+                       note[0] != '\0' ? note : "the releases are " RP_RELEASE_FORMS);
         }
         *release_out = equals + 1;
         lua_pop(lua, 2);

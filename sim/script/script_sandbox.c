@@ -572,5 +572,6 @@ void script_free(struct script *script)
     free(script->folder);
     free(script->root);
     free(script->config_json);
+    sim_warnings_clear(&script->early_warnings);
     free(script);
 }

@@ -1,0 +1,399 @@
+#!/bin/sh
+# replisim import-k8s simulates what is deployed: the release of the image, and the configuration as Arc reads it.
+# usage: test_import_setup.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+
+# has FILE TEXT...
+has()
+{
+    holder=$1
+    shift
+    for text in "$@"; do
+        grep -qF -- "$text" "$holder" || fail "$title: $holder lacks '$text': $(cat "$holder")"
+    done
+}
+
+# lacks FILE TEXT...
+lacks()
+{
+    holder=$1
+    shift
+    for text in "$@"; do
+        ! grep -qF -- "$text" "$holder" || fail "$title: $holder has '$text': $(cat "$holder")"
+    done
+}
+
+# variables NAME=VALUE...: prints entries of `env`; ARC_CLUSTER_ precedes a name that does not begin with ARC_.
+variables()
+{
+    for pair in "$@"; do
+        case $pair in ARC_*) ;; *) pair=ARC_CLUSTER_$pair ;; esac
+        printf '{name: %s, value: "%s"}, ' "${pair%%=*}" "${pair#*=}"
+    done
+}
+
+# begin TITLE: starts a case with a workload that Arc runs as it stands.
+begin()
+{
+    title=$1
+    name=metrics replicas=3 image=basekicklabs/arc:26.09.4 data=/app/data
+    base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2)
+    env=$(variables REPLICATION_ENABLED=true)
+    container='' mounts='' volumes='' spec=''
+    : >in.yaml
+}
+
+# workload: appends a StatefulSet, made of the variables above, to in.yaml.
+workload()
+{
+    cat >>in.yaml <<END
+---
+kind: StatefulSet
+metadata: {name: $name}
+spec:
+  replicas: $replicas
+  $spec
+  volumeClaimTemplates: [{metadata: {name: store}}]
+  template:
+    metadata: {labels: {app: $name}}
+    spec:
+      volumes: [$volumes]
+      containers:
+        - name: server
+          image: "$image"
+          ports: [{name: http, containerPort: 8000}]
+          env: [$base $env]
+          volumeMounts: [{name: store, mountPath: $data}, $mounts]
+          $container
+END
+}
+
+# object KIND NAME FIELDS
+object()
+{
+    printf -- '---\n{kind: %s, metadata: {name: %s}, %s}\n' "$1" "$2" "$3" >>in.yaml
+}
+
+# imports [OPTION...]: adds the workload and writes s.lua. No secret may leak.
+imports()
+{
+    workload
+    run import-k8s in.yaml --out s.lua "$@"
+    expect 0 '^Simulated:' "$title"
+    lacks s.lua hunter2
+    lacks err.txt hunter2
+}
+
+# refused PATTERN [OPTION...]
+refused()
+{
+    pattern=$1
+    shift
+    workload
+    rm -f s.lua
+    run import-k8s in.yaml --out s.lua "$@"
+    expect 2 "$pattern" "$title"
+    [ ! -e s.lua ] || fail "$title: a scenario was written"
+}
+
+# ---- The release ----
+
+digest=@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
+while read -r tagged release warning; do
+    begin "$tagged"
+    image=$tagged
+    imports
+    has s.lua "release = \"$release\""
+    if [ -n "$warning" ]; then has s.lua "c:warn(\"$warning"; else lacks s.lua c:warn; fi
+done <<END
+ghcr.io/basekick-labs/arc:26.09.2 arc-26.09
+mirror.example:5000/cache/arc:v26.09.4-fips$digest arc-26.09
+mirror.example/basekick-labs-arc:26.09.3 arc-26.09
+arc:26.05.1 arc Arc 26.05.1 has no model
+arc:26.06 arc Arc 26.06 has no model
+arc:26.09.1 arc Arc 26.09.1 has no model
+arc:26.09.10 arc-26.09 Arc 26.09.10 may differ
+arc:27.01.1 arc-26.09 Arc 27.01.1 may differ
+arc:latest arc-26.09 The image arc:latest names no version
+arc:current arc-26.09 The image arc:current names no version
+mirror.example:5000/arc arc-26.09 The image arc names no version
+arc$digest arc-26.09 The image arc@sha256
+example/arc/search:26.09.4 current The image search:26.09.4 is not Arc
+registry.example/replisim:1.0 current
+END
+
+for old in 26.04.1 v25.12.1-fips 26.04; do
+    begin "Arc $old"
+    image=arc:$old
+    refused '^in.yaml:[0-9]+: metrics: .*no peer replication'
+done
+begin "--release overrides the tag"
+image=arc:26.04.1
+imports --release 26.09.4
+has s.lua 'release = "arc-26.09"'
+lacks s.lua c:warn
+begin "--release says that a custom image is Arc"
+image=example/tsdb:7 env=''
+imports --release 26.06.3
+has s.lua 'release = "arc"' 'c:warn("Arc 26.06.3' 'replication_enabled = false'
+begin "a wrong --release"
+refused 'no peer replication' --release 26.03.2
+refused 'no release of that name' --release newest
+
+# ---- Defaults and files ----
+
+begin "replication is off by default"
+env='' data=/srv
+imports
+has s.lua 'config = { replication_enabled = false }' 'no volume is mounted at storage.local_path'
+lacks s.lua 'volumeClaimTemplates = '
+run run s.lua
+expect 1 '' "$title"
+has out.txt 'replication is off' '  lost  '
+
+begin "pods without replication fail, although their volumes keep all files"
+env='' replicas=2
+imports
+run run s.lua
+expect 1 '' "$title"
+has out.txt 'so queries on writer-2 miss files'
+
+begin "clustering is off by default"
+base='' data=/srv
+imports
+run run s.lua
+expect 1 '' "$title"
+has out.txt 'clustering is off' '  lost  '
+
+begin "storage.local_path chooses the volume"
+data=/srv env="$env $(variables ARC_STORAGE_LOCAL_PATH=/srv/files)"
+mounts='{name: data, mountPath: /app/data}' volumes='{name: data, emptyDir: {}}'
+imports
+has s.lua volumeClaimTemplates 'raft_data_dir is not on the volume of the files'
+
+toml='"[cluster]\nreplication_pull_workers = \"010\"\nreplication_queue_size = 7\nshared_secret = \"hunter2\"\n"'
+while IFS='|' read -r mount volume more; do
+    begin "arc.toml through $volume"
+    object ConfigMap files "data: {arc.toml: $toml, prod.conf: $toml}"
+    object Secret files "data: {arc.toml: $(printf '[cluster]\nreplication_queue_size=7\nreplication_pull_workers=8' | base64 -w0)}"
+    mounts="{name: files, $mount}" volumes="{name: files, $volume}" container=$more
+    env="$env $(variables REPLICATION_QUEUE_SIZE=9 ARC_STORAGE_LOCAL_PATH=/app/data/arc)"
+    imports
+    has s.lua 'config = { replication_pull_workers = "8" }' 'replication_queue_size = "9"'
+done <<'END'
+mountPath: /app/arc.toml, subPath: arc.toml|configMap: {name: files}|
+mountPath: /app/arc.toml, subPath: prod.conf|configMap: {name: files}|
+mountPath: /app/arc.toml, subPath: a/b|configMap: {name: files, items: [{key: prod.conf, path: a/b}]}|
+mountPath: /app/arc.toml, subPath: arc.toml|secret: {secretName: files}|
+mountPath: /conf/|projected: {sources: [{configMap: {name: files}}, {secret: {name: absent}}]}|workingDir: /conf
+mountPath: /etc/arc|configMap: {name: files}|workingDir: /tmp
+mountPath: /conf|configMap: {name: files}|args: ["cp /conf/arc.toml . && exec ./arc"]
+END
+
+begin "the image's own arc.toml hides /etc/arc"
+object ConfigMap files "data: {arc.toml: $toml}"
+mounts='{name: files, mountPath: /etc/arc}' volumes='{name: files, configMap: {name: files}}'
+imports
+has s.lua 'Arc does not read the mounted /etc/arc/arc.toml'
+lacks s.lua replication_pull_workers
+
+# ---- Variables ----
+
+begin "envFrom, valueFrom, references and their order"
+object ConfigMap first 'data: {REPLICATION_PULL_WORKERS: "2", REPLICATION_QUEUE_SIZE: "3", UNHEALTHY_THRESHOLD: "4"}'
+object ConfigMap second 'data: {ARC_CLUSTER_REPLICATION_QUEUE_SIZE: "5", tries: "6", TENS: "7"}'
+container='envFrom: [{prefix: ARC_CLUSTER_, configMapRef: {name: first}}, {configMapRef: {name: second}}]'
+# shellcheck disable=SC2016
+env="$env $(variables 'UNHEALTHY_THRESHOLD=$(TENS)0' 'HEALTH_CHECK_TIMEOUT=$$(TENS)' REPLICATION_FETCH_TIMEOUT_MS=10m REPLICATON=1)
+            {name: ARC_CLUSTER_REPLICATION_RETRY_MAX_ATTEMPTS, valueFrom: {configMapKeyRef: {name: second, key: tries}}}"
+imports
+has s.lua 'replication_pull_workers = "2"' 'replication_queue_size = "5"' 'unhealthy_threshold = "70"' \
+    'replication_retry_max_attempts = "6"' 'health_check_timeout = "0"' 'Arc reads \"10m\" as 0'
+has err.txt ARC_CLUSTER_REPLICATON
+
+begin "values from Secrets"
+object Secret keys 'stringData: {workers: hunter2}'
+base=$(variables ENABLED=true ROLE=writer)
+env='{name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: absent, key: a}}},
+            {name: ARC_CLUSTER_REPLICATION_ENABLED, valueFrom: {secretKeyRef: {name: absent, key: b}}},
+            {name: ARC_CLUSTER_REPLICATION_PULL_WORKERS, valueFrom: {secretKeyRef: {name: keys, key: workers}}}'
+imports
+has s.lua 'replication_enabled = true' 'although Secret absent is not' 'It is assumed to be true' 'Arc misreads'
+lacks s.lua 'would not start'
+
+while IFS='|' read -r field mount volume variable; do
+    begin "an absent source: $field$volume$variable"
+    container=$field mounts=$mount volumes=$volume env="$env $variable"
+    imports
+    grep -qE 'c:warn.*(not in the input|are unknown)' s.lua || fail "$title: $(cat s.lua)"
+done <<'END'
+envFrom: [{configMapRef: {name: absent}}]|||
+envFrom: [{secretRef: {name: absent, optional: true}}]|||
+|{name: f, mountPath: /app/arc.toml, subPath: arc.toml}|{name: f, configMap: {name: absent}}|
+|{name: f, mountPath: /app/arc.toml, subPath: arc.toml}|{name: f, emptyDir: {}}|
+|||{name: ARC_STORAGE_BACKEND, valueFrom: {configMapKeyRef: {name: absent, key: a}}}
+END
+
+begin "variables override --config FILE, but not --config KEY=VALUE"
+replicas=2
+imports
+printf '[cluster]\nreplication_enabled = false\nreplication_pull_workers = 2\n' >arc.toml
+run run s.lua --config arc.toml
+lacks out.txt ' 0 B replicated' replication_enabled=false
+has out.txt replicated replication_pull_workers=2
+run run s.lua --config replication_enabled=false
+has out.txt ' 0 B replicated'
+sed '/^    env = /d; s/name = "metrics-rollout"/name = "other"/' s.lua >other.lua
+run sweep s.lua other.lua --seeds 1..2 --config arc.toml
+expect 2 'only some of the scenarios override it' "$title"
+
+# ---- Arc would not start ----
+
+while IFS='|' read -r settings cause; do
+    begin "$settings"
+    base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2 "$settings")
+    imports
+    grep -qE "c:warn\(.*$cause.*first = true" s.lua || fail "$title: $(cat s.lua)"
+done <<'END'
+ARC_SERVER_TLS_ENABLED=1|would not start without a certificate
+TLS_ENABLED=true|would not join a cluster without a private key
+ARC_DATABASE_MEMORY_LIMIT=4Gi|would not start.*memory_limit
+ARC_STORAGE_LOCAL_PATH=/usr/share/arc|would not start.*system directory
+ROLE=Writer|would not start.*cluster.role
+RAFT_HEARTBEAT_TIMEOUT=200|would not join.*raft_heartbeat_timeout
+NODE_ID=one|same ARC_CLUSTER_NODE_ID
+SHARED_SECRET=|would not start without a shared secret
+END
+run run s.lua
+has out.txt 'would not start without a shared secret'
+
+begin "invalid TOML, and a missing key"
+object ConfigMap files 'data: {arc.toml: "[cluster]\nshared_secret = hunter2"}'
+mounts='{name: files, mountPath: /app/arc.toml, subPath: arc.toml}' volumes='{name: files, configMap: {name: files}}'
+env="$env {name: TZ, valueFrom: {configMapKeyRef: {name: files, key: zone}}}"
+imports
+has s.lua 'is not valid TOML: line 2' 'ConfigMap files has no key zone'
+
+# ---- Refusals ----
+
+for setting in ARC_STORAGE_BACKEND=minio ARC_STORAGE_BACKEND=azure SHARED_STORAGE_MODE=1; do
+    begin "$setting"
+    env=$(variables "$setting")
+    refused 'peers copy no files'
+done
+begin "S3 in arc.toml"
+object ConfigMap files 'data: {arc.toml: "storage = { backend = \"S3\" }"}'
+mounts='{name: files, mountPath: /app/arc.toml, subPath: arc.toml}' volumes='{name: files, configMap: {name: files}}'
+refused 'peers copy no files'
+begin "S3 in a shell command"
+container='args: ["export ARC_STORAGE_BACKEND=s3; exec ./arc"]'
+refused 'peers copy no files'
+begin "a partition that holds all pods back"
+spec='updateStrategy: {rollingUpdate: {partition: 3}}'
+refused 'would replace no pod'
+begin "two clusters"
+workload
+name=logs env=$(variables CLUSTER_NAME=logs)
+refused 'metrics and logs differ in ARC_CLUSTER_CLUSTER_NAME.*--select'
+
+# ---- Seeds, bootstrap and roles ----
+
+begin "seeds are unset, and a shell command sets raft_bootstrap"
+# shellcheck disable=SC2016
+container='args: ["[ $HOSTNAME != metrics-0 ] || export ARC_CLUSTER_RAFT_BOOTSTRAP=true; exec ./arc"]'
+imports
+has s.lua 'seeds = { "writer-1", "writer-2", "writer-3" }' 'bootstrap = { "writer-1" }'
+has err.txt 'all writers are the seeds' 'metrics-0 (ordinal 0) is the founder'
+
+begin "seeds and raft_bootstrap are set"
+# shellcheck disable=SC2016
+env="$env {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
+            $(variables 'SEEDS=metrics-1.peers:9100, metrics-20.peers:9100' RAFT_BOOTSTRAP=false 'ADVERTISE_ADDR=$(POD):9100')"
+imports
+has s.lua 'seeds = { "writer-2" }' 'advertise = "name"'
+lacks s.lua 'bootstrap = {'
+
+begin "Arc reads a TOML list as no seeds"
+object ConfigMap files 'data: {arc.toml: "cluster.seeds = [\"metrics-0:9100\"]"}'
+mounts='{name: files, mountPath: /app/arc.toml, subPath: arc.toml}' volumes='{name: files, configMap: {name: files}}'
+imports
+has s.lua 'seeds = {}' 'so has no seeds'
+
+begin "a Service as the seed"
+object Service peers 'spec: {selector: {app: metrics}}'
+replicas=2 env="$env $(variables SEEDS=peers:9100 RAFT_BOOTSTRAP=true)"
+imports
+has s.lua 'seeds = { "writer-1", "writer-2" }' 'bootstrap = { "writer-1", "writer-2" }'
+lacks s.lua c:warn
+
+begin "a name does not give Arc a role"
+name=metrics-reader base=$(variables ENABLED=true SHARED_SECRET=hunter2)
+imports
+has s.lua 'writers = 3, readers = 0' "default role, standalone"
+
+# ---- Probes ----
+
+while IFS='|' read -r handler path warning; do
+    begin "the probe $handler"
+    container="readinessProbe: {$handler}"
+    imports
+    has s.lua "readinessProbe = { path = \"$path\" }"
+    if [ -n "$warning" ]; then has s.lua "$warning"; else lacks s.lua c:warn; fi
+done <<'END'
+httpGet: {path: "/ready?full=1", port: http}|/ready|
+httpGet: {path: /health, port: 8000}|/health|
+httpGet: {path: /metrics, port: 8000}|/health|
+tcpSocket: {port: 9100}|/health|
+exec: {command: [sh, -c, "curl -f http://localhost:8000/ready && true"]}|/ready|
+exec: {command: [pgrep, arc]}|/health|
+httpGet: {path: /readyz, port: 8000}|/ready|would always fail
+grpc: {port: 8000}|/ready|would always fail
+httpGet: {path: /ready, port: 9100}|/ready|does not use Arc's HTTP port
+END
+
+# ---- Several workloads ----
+
+begin "all workloads of Arc roll out together"
+name=ingest replicas=2
+workload
+name=cache image=example/cache:1
+workload
+for budget in one two; do
+    object PodDisruptionBudget $budget 'spec: {maxUnavailable: 1, selector: {matchLabels: {app: query}}}'
+done
+name=query image=basekicklabs/arc:26.09.4 env="$env $(variables ROLE=reader REPLICATION_PULL_WORKERS=2)"
+imports
+has s.lua 'writers = 2, readers = 2' 'configs["query"] = { replication_pull_workers = "2" }' \
+    'podDisruptionBudget = { { maxUnavailable = 1 }, { maxUnavailable = 1 } }'
+has err.txt 'other applications (--select): cache'
+lacks err.txt ports
+sed 's/^    c:settle.*/print("first", c:controller("ingest"):events()[1].time, c:controller("query"):events()[1].time)/' \
+    s.lua >times.lua
+run run times.lua
+grep -qE 'first[[:space:]]+30(\.0)?[[:space:]]+30(\.0)?$' err.txt || fail "$title: $(cat err.txt out.txt)"
+run import-k8s in.yaml --verbose
+has err.txt 'containers[server]: ports'
+
+begin "what is not simulated is flagged"
+object DaemonSet edge 'spec: {template: {spec: {containers: [{image: arc}]}}}'
+data=/srv mounts='{name: nas, mountPath: /app/data}' volumes='{name: nas, nfs: {server: nas, path: /}}'
+imports
+has s.lua 'c:warn("DaemonSet edge runs nodes' 'c:warn("metrics: the volume of the files is shared'
+
+# ---- Versions in scenarios ----
+
+title="versions in scenarios"
+echo 'return { name = "v", closing = "short", cluster = { release = "26.05.1" }, run = function() end }' >v.lua
+run run v.lua --json
+has out.txt 'Arc 26.05.1 has no model'
+run run v.lua --set release=v26.09.3
+has out.txt arc-26.09
+lacks out.txt warning
+run sweep v.lua --seeds 1..2 --set release=27.01.1
+has out.txt 'Arc 27.01.1 may differ'
+run run v.lua --set release=26.04.1
+expect 2 'no peer replication' "$title"
+
+finish
