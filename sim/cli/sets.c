@@ -319,6 +319,10 @@ static struct survey survey_scenarios(struct cli_sets *sets, const char *const *
         } else if (script_read_spec(&options, &spec, error) == 0) {
             *(spec.cluster.release == RP_RELEASE_CURRENT ? &survey.has_current : &survey.has_arc) =
                 true;
+            for (size_t row = 0; row < spec.cluster.exception_count; row++) {
+                const struct sim_node_spec *node = &spec.cluster.exceptions[row];
+                survey.has_arc |= node->has_release && node->release != RP_RELEASE_CURRENT;
+            }
             survey.scenario_count += 1;
             for (size_t key = 0; key < rp_config_key_count(); key++) {
                 survey.env_counts[key] += spec.cluster.is_env_key[key];

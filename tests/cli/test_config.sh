@@ -93,13 +93,25 @@ expect 2 "^replisim run: --config slip.toml:2: expected a value" "a value withou
 
 # ---- Files are read as Arc reads them when an Arc release runs ----
 printf '[cluster]\nreplication_fetch_timeout_ms = "2s"\nreplication_pull_workers = 2.5\n' >lenient.toml
-run describe converges copy.lua --config lenient.toml
+run run copy.lua --config lenient.toml
 expect 2 "lenient.toml:3: replication_pull_workers: expected an integer" "a fraction for current"
-"$program" describe converges copy.lua --config lenient.toml --set release=arc >arc.txt 2>err.txt
-grep -q 'lenient.toml:2: replication_fetch_timeout_ms: Arc reads "2s" as 0.*is simulated' err.txt ||
-    fail "no warning about the duration: $(cat err.txt)"
-run describe converges copy.lua --set release=arc --config replication_pull_workers=2
-cmp -s out.txt arc.txt || fail "the values are not those that Arc reads: $(diff out.txt arc.txt)"
+sed 's/readers = 1,/readers = 1, releases = { ["reader-1"] = "arc" },/' copy.lua >mixed.lua
+for command in 'sweep copy.lua --seeds 1..2 --set release=arc' 'describe converges mixed.lua' 'run copy.lua --set release=arc'; do
+    # shellcheck disable=SC2086
+    run $command --config lenient.toml
+    expect 0 'lenient.toml:2: replication_fetch_timeout_ms: Arc reads "2s" as 0.*is simulated' "$command"
+done
+grep -q 'repeat: .* --config replication_fetch_timeout_ms=0 --config replication_pull_workers=2$' out.txt ||
+    fail "the values are not those that Arc reads: $(cat out.txt)"
+printf '[cluster]\nreplication_enabled = "yes"\n' >lenient.toml
+run run copy.lua --set release=arc --config lenient.toml
+expect 1 'Arc reads "yes" as false' "a switch that Arc takes for off"
+printf '[cluster]\nreplication_fetch_timeout_ms = "2s"\n' >lenient.toml
+run run copy.lua --config lenient.toml
+{ [ "$code" -eq 0 ] && [ ! -s err.txt ]; } || fail "a warning about Arc for current: $(cat err.txt)"
+printf 'reconciliation = { schedule = "TZ=Asia/Tokyo 0 3 * * ?" }\n' >zone.toml
+run run copy.lua --config zone.toml
+expect 0 'zone.toml:1: .*ignores the time zone' "a time zone"
 
 # ---- Wrong ones: one line, before anything runs ----
 while read -r given told; do
