@@ -94,6 +94,3 @@ if(REPLISIM_TESTS OR REPLISIM_FUZZ OR REPLISIM_FUZZ_REPLAY)
 endif()
 
 install(DIRECTORY scenarios DESTINATION ${REPLISIM_DATA})
-# What `replisim describe` reads.
-install(FILES docs/scenario-api.md docs/results.md docs/running.md docs/invariants.md
-    DESTINATION ${REPLISIM_DATA}/docs)

@@ -1,7 +1,7 @@
 # An image with replisim and its scenarios, for docker run, Kubernetes and GitHub Actions.
 #
 #   docker build -f docs/ci/Dockerfile -t registry.example.com/replisim:latest .
-#   docker run --rm registry.example.com/replisim:latest run /usr/share/replisim/scenarios/rotation/rolling.lua
+#   docker run --rm registry.example.com/replisim:latest run pod-rotation
 #
 # The first stage makes the Debian package, the second installs it with the libraries that it asks for.
 FROM debian:12-slim AS build

@@ -46,9 +46,11 @@ spec:
             runAsUser: 10001
             runAsGroup: 10001
             fsGroup: 10001
+            seccompProfile: {type: RuntimeDefault}
           containers:
             - name: sweep
               image: registry.example.com/replisim:latest
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               command: ["sh", "-c"]
               # Each night has a folder of its own, and a hundred seeds that no other night has. A pod that
               # resumes finds them there. Folders are kept for thirty days.

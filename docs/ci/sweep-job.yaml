@@ -48,9 +48,11 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: shard
           image: registry.example.com/replisim:latest
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           command: ["sh", "-c"]
           # What the runs found is judged when all shards are joined (--no-verdict).
           args:

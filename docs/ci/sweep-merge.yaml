@@ -24,9 +24,11 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: merge
           image: registry.example.com/replisim:latest
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           command: ["sh", "-c"]
           # With a budget of 0 nothing is run: the sweep tells what the joined database holds.
           args:

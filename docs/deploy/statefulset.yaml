@@ -45,10 +45,18 @@ spec:
       labels: {app: replisim}
     spec:
       terminationGracePeriodSeconds: 45 # above shutdown_timeout (25 s) and the 9 s that the rest of a stop may take
-      securityContext: {runAsNonRoot: true, runAsUser: 10001, runAsGroup: 10001, fsGroup: 10001}
+      securityContext: # with that of the container, this meets the Pod Security Standard "restricted"
+        runAsNonRoot: true
+        runAsUser: 10001 # the user of the image
+        runAsGroup: 10001
+        fsGroup: 10001 # makes the volume writable for that user
+        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: node
           image: registry.example.com/replisim:latest # docs/ci/Dockerfile
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
           command:
             - sh
             - -c

@@ -22,7 +22,8 @@ const char cli_help_fuzz[] =
     "\n"
     "  replisim fuzz frame\n"
     "\n"
-    "A package brings its targets. In a checkout the target is built first, with clang, which\n"
+    "A package brings its targets, as does an installation of the CMake preset `package`.\n"
+    "In a checkout, or with --source, the target is built first, with clang, which\n"
     "takes a minute. Inputs that reach new code are kept in a folder, the corpus, and the next\n"
     "call goes on from there. Ctrl-C stops early and keeps them. An input that fails is written\n"
     "to fuzz-TARGET-... in the current folder.\n"
@@ -601,8 +602,20 @@ static int prepare(struct run *run, const char *source, const char *corpus)
     snprintf(name, sizeof name, "fuzz_%s", run->target);
     cli_helper_path(name, run->binary);
     cli_data_path(".", data);
-    return access(run->binary, F_OK) == 0 ? prepare_installed(run, data)
-                                          : prepare_from_sources(run, data);
+    if (access(run->binary, F_OK) == 0) {
+        return prepare_installed(run, data);
+    }
+    if (is_there(data, "CMakePresets.json")) {
+        return prepare_from_sources(run, data);
+    }
+    return cli_error(
+        "replisim fuzz: replisim was installed without the fuzz targets (%s is missing).\n"
+        "They are built from a checkout, with clang. To install them, run there:\n"
+        "  cmake --preset package && cmake --build build/package\n"
+        "  cmake --install build/package --prefix PREFIX\n"
+        "The packages of sim/package/make.sh contain them. To fuzz without installing:\n"
+        "  replisim fuzz %s --source CHECKOUT",
+        run->binary, run->target);
 }
 
 static int prepare_and_fuzz(struct run *run, const char *source, const char *corpus)

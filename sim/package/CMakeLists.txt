@@ -14,9 +14,10 @@ add_custom_target(replisim_compressed ALL DEPENDS replisim.1.gz changelog.gz)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/replisim.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-# The manual and the recipes for CI, for those who have no checkout.
-install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR}
-    FILES_MATCHING PATTERN *.md PATTERN ci/*.sh PATTERN ci/*.y*ml)
+# The manual with the files that it links to. `replisim describe` reads the second copy, since slim images leave out the first.
+foreach(destination ${CMAKE_INSTALL_DOCDIR} ${REPLISIM_DATA}/docs)
+    install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${destination} PATTERN replisim.1 EXCLUDE)
+endforeach()
 
 if(REPLISIM_FUZZ_INSTALL)
     include(fuzz.cmake)

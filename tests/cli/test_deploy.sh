@@ -20,6 +20,24 @@ if ! python3 -c 'import yaml' 2>/dev/null; then
     finish
     exit 77
 fi
+check=$sources/tests/cli/pod_security.py
+python3 "$check" "$deploy/statefulset.yaml" "$sources"/docs/ci/*.yaml >out.txt || fail "Pod Security: $(cat out.txt)"
+while read -r field change; do
+    sed "$change" "$deploy/statefulset.yaml" >changed.yaml
+    python3 "$check" changed.yaml | grep -q ": $field\$" || fail "Pod Security: $change is not noticed"
+done <<'END'
+allowPrivilegeEscalation /allowPrivilegeEscalation/d
+capabilities s/\[ALL\]/[NET_RAW]/
+seccompProfile s/RuntimeDefault/Unconfined/
+runAsNonRoot s/runAsUser: 10001/runAsUser: 0/
+privileged s/allowPrivilegeEscalation: false/privileged: true/
+hostPort s/containerPort: 9100/hostPort: 9100/
+hostPath s/^      containers:/      volumes: [{name: h, hostPath: {path: x}}]\n&/
+fsGroup /fsGroup/d
+END
+user=$(sed -n 's/^USER \(.*\):.*/\1/p' "$sources/docs/ci/Dockerfile")
+grep -q "runAsUser: $user " "$deploy/statefulset.yaml" || fail "the pod does not run as the user of the image"
+
 python3 - "$deploy/statefulset.yaml" >command.sh <<'END' || fail "statefulset.yaml cannot be read"
 import sys, yaml
 found = {part["kind"]: part for part in yaml.safe_load_all(open(sys.argv[1]))}

@@ -106,7 +106,7 @@ grep -qF "kept in $scratch/home/.cache/replisim/corpus/frame" out.txt || fail "i
 run_installed HOME= frame
 expect 2 'name a folder with --corpus' 'no home'
 run_installed "HOME=$scratch/home" path
-expect 2 'does not hold the sources' 'a target that is not installed'
+expect 2 'installed without the fuzz targets' 'a target that is not installed'
 run_installed "HOME=$scratch/home" frame --source mini
 expect 2 'clang is not installed' 'sources go before what is installed'
 cp finds usr/libexec/replisim/fuzz_frame

@@ -41,6 +41,26 @@ for path in "$sources" "$build"; do
 done
 check_program moved "$prefix/bin/replisim" "$prefix/share/replisim/scenarios"
 
+run run pod-rotation --set files=2
+expect 0 '' "an installed scenario by its name"
+run sweep scenarios/rotation/pod_rotation.lua --seeds 1..1 --set files=2
+expect 0 '' "an installed scenario by its path in the manual"
+
+# No installed page links to a file that is missing.
+[ -s "$prefix/share/doc/replisim/deploy/statefulset.yaml" ] || fail "docs/deploy is not installed"
+find "$prefix" -name '*.md' | while read -r page; do
+    grep -o '](\([A-Za-z0-9._/-]*\)[)#]' "$page" | sed 's/^..//;s/.$//' | while read -r link; do
+        [ -e "$(dirname "$page")/$link" ] || echo "$page: $link"
+    done
+done >broken.txt
+[ ! -s broken.txt ] || fail "broken links: $(cat broken.txt)"
+
+if [ ! -e "$prefix/libexec/replisim/fuzz_frame" ]; then
+    run fuzz frame
+    expect 2 'installed without.*fuzz' "fuzz without its targets"
+    expect 2 'cmake --install build/package' "how to install the fuzz targets"
+fi
+
 ln -s "$prefix/bin/replisim" link
 check_scenarios link "$scratch/link" "$prefix/share/replisim/scenarios"
 PATH=$prefix/bin:$PATH
