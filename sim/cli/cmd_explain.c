@@ -166,6 +166,10 @@ static void take_events(struct explanation *explanation)
     if (lines != NULL && picture != NULL) {
         bool is_run = shrink_trial_witness(&explanation->trials, explanation->found->text,
                                            &explanation->found->last, lines, picture, report);
+        if (sim_is_loss(explanation->found->failure.place)) {
+            /* That run ended at the loss, when files that are saved later still counted as lost. */
+            *report = explanation->found->last;
+        }
         explanation->is_reduced = is_run && report->has_target;
         take_lines(explanation, lines);
         explanation->picture = take_all(picture);
@@ -221,6 +225,11 @@ static char *verdict_of(const struct explanation *explanation, const struct faul
         shrink_say(&text, "crashes: %s", report->error);
     } else if (report->end == SCRIPT_END_ERROR) {
         shrink_say(&text, "proves nothing, since the script stops: %s", report->error);
+    } else if (report->has_failure && strcmp(report->failure.place, target->place) == 0 &&
+               target->file[0] != '\0') {
+        shrink_say(&text,
+                   "fails in another way: it loses %llu file%s, but not this file in this way",
+                   (unsigned long long)report->lost_count, report->lost_count == 1 ? "" : "s");
     } else if (report->has_failure) {
         bool is_judgement = report->failure.what[0] != '\0'; /* the place says little of it */
         shrink_say(&text, "fails in another way: %s at %s%s%s", report->failure.property,

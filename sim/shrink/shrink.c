@@ -289,6 +289,9 @@ static bool judge_first(const struct shrink_request *request, struct shrink_smal
              "nothing that could be left out makes it so");
     } else {
         small->failure = first->failure;
+        if (!request->is_faults_only) {
+            small->failure.file[0] = '\0'; /* A smaller scenario may lose any file. */
+        }
         return true;
     }
     return false;
@@ -386,6 +389,12 @@ static bool find_own_text(struct search *search, struct shrink_story *story)
     char *texts[TELLINGS];
     tell_story(search, story, texts);
     size_t first = shrink_trials_first(&search->trials, texts, TELLINGS);
+    if (first == TELLINGS && small->failure.file[0] != '\0') {
+        /* No text loses the same file, so another file must do. */
+        small->failure.file[0] = search->trials.target.file[0] = '\0';
+        shrink_trials_clear(&search->trials);
+        first = shrink_trials_first(&search->trials, texts, TELLINGS);
+    }
     if (first < TELLINGS) {
         small->text = shrink_copy(texts[first], strlen(texts[first]));
         small->is_told = first < 5;

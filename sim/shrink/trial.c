@@ -151,6 +151,28 @@ static void tell_lost(const struct sim_result *result, struct shrink_report *rep
     }
 }
 
+/* The violation names only the first lost file, but the target's file may be any of them. */
+static void find_target_loss(const struct shrink_failure *target, const struct sim_result *result,
+                             struct shrink_report *report)
+{
+    const char *cause = strchr(target->place, '-') + 1; /* "expect/lost-CAUSE" */
+    for (size_t row = 0; row < result->lost_listed_count; row += 1) {
+        const struct sim_lost *lost = &result->lost[row];
+        if (strcmp(lost->path, target->file) != 0 || strcmp(lost->cause, cause) != 0) {
+            continue;
+        }
+        if (row > 0) {
+            report->time_s = lost->time_s;
+            (void)snprintf(report->node, sizeof report->node, "%s", lost->node);
+            (void)snprintf(report->detail, sizeof report->detail, "%s is lost: %s", lost->path,
+                           lost->reason);
+        }
+        report->has_target = true;
+        return;
+    }
+    report->has_target = false;
+}
+
 static void tell_result(const struct shrink_trials *trials, const struct sim_result *result,
                         struct shrink_report *report)
 {
@@ -159,6 +181,10 @@ static void tell_result(const struct shrink_trials *trials, const struct sim_res
     tell_lost(result, report);
     if (asked != NULL) {
         tell_failure(report, asked);
+        if (sim_is_loss(asked->place)) {
+            (void)snprintf(report->failure.file, sizeof report->failure.file, "%s",
+                           result->lost[0].path);
+        }
     }
     for (size_t row = 0; row < result->violation_count; row += 1) {
         const struct sim_violation *violation = &result->violations[row];
@@ -168,6 +194,9 @@ static void tell_result(const struct shrink_trials *trials, const struct sim_res
             report->has_target = true;
             tell_violation(report, violation);
         }
+    }
+    if (trials->target.file[0] != '\0') {
+        find_target_loss(&trials->target, result, report);
     }
 }
 

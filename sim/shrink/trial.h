@@ -19,6 +19,7 @@ struct shrink_failure {
     char place[SHRINK_NAME_MAX];
     char what[SHRINK_NAME_MAX]; /* of a judgement of the script's own: its message
                                    (sim/result/failure_message.h) without digits; else "" */
+    char file[256];             /* of a loss: the file that must be lost; "": any */
 };
 
 /* What a run came to; flat, so that it goes through a pipe as it is. */

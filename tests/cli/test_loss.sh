@@ -130,6 +130,23 @@ has out.txt 'repeat: replisim run lost.lua --seed 1 --no-loss' explain
 has cause/index.html '<h1>1 file is lost</h1>' "the page of explain"
 has cause/index.html '^<p class="soft">db/cpu/.*: writer-1 was killed and lost its volume' "the page of explain"
 has cause/index.html 'class="violated"[^>]*>db.cpu.*is lost: writer-1' "the page of explain"
+# Of several lost files the first is explained throughout, although other faults lose another file in the same way.
+cat >several.lua <<'LUA'
+return { name = "several", closing = "short", cluster = { writers = 3, readers = 2 }, run = function(c)
+    for _, pair in ipairs{ { "writer-2", "second" }, { "writer-3", "first" } } do
+      local w = c:node(pair[1])
+      c.net:isolate(w, { for_ = "10s" })
+      w:flush{ path = "db/cpu/" .. pair[2] .. ".parquet" }
+      c:at(3, function() w:replace{ identity = "stable", volume = "lost", grace = 0 } end)
+    end
+    c:sleep("15s")
+  end }
+LUA
+run explain several.lua --no-loss -q --out several
+expect 0 '' "explain of several lost files"
+has several/index.html 'The file is <code>db/cpu/first.parquet' "the diagram of several lost files"
+has out.txt 'c.net:isolate."writer-3' "the fault that loses the first file"
+lacks several/index.html 'second.parquet' "the page of several lost files"
 # Who had the file, and how it went: nothing else.
 cat >copies.lua <<'LUA'
 return { name = "copies", about = "All who have a file lose it, each in another way.", closing = "short",
