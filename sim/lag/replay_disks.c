@@ -332,6 +332,19 @@ static void on_published(struct sim_replay *replay, const struct replay_node *no
     note_copy(replay, file, node);
 }
 
+/* A node that replays its log looks for old versions too. That one of them is absent says nothing
+ * about the version on its disk. */
+static void on_absent(struct sim_replay *replay, const struct replay_node *node,
+                      const struct rp_observation *seen)
+{
+    struct replay_file *file = file_of(replay, node, seen->path);
+    uint32_t version = held(file, node);
+    if (version != 0 && (seen->sha256.length_bytes == 0 ||
+                         file->versions[version - 1] == sim_replay_version(seen->sha256))) {
+        lose(replay, file, node);
+    }
+}
+
 void replay_see_file(struct sim_replay *replay, const struct replay_node *node,
                      const struct rp_observation *seen)
 {
@@ -343,7 +356,9 @@ void replay_see_file(struct sim_replay *replay, const struct replay_node *node,
     } else if ((seen->kind == RP_SEE_PUBLISHED && seen->error == 0) ||
                (is_real && seen->kind == RP_SEE_PRESENT)) {
         on_published(replay, node, seen);
-    } else if (is_real && (seen->kind == RP_SEE_ABSENT || seen->kind == RP_SEE_REMOVED)) {
+    } else if (is_real && seen->kind == RP_SEE_ABSENT) {
+        on_absent(replay, node, seen);
+    } else if (is_real && seen->kind == RP_SEE_REMOVED) {
         lose(replay, file_of(replay, node, seen->path), node);
     }
 }

@@ -51,6 +51,32 @@ for traces in 1.jsonl real/night-1; do
     figures "$traces" | diff wanted.txt - >difference.txt || fail "$traces: other figures: $(head difference.txt)"
 done
 
+# ---- A node that replays its log looks for old versions, and has lost nothing by not finding them ----
+# see MILLISECONDS NAME VERSION INDEX: a line of node n about one file.
+see()
+{
+    printf '{"time_ns":17759232%05d000000,"name":"%s","number":0,"node":"n","path":"db/f","sha256":"%064d",' "$1" "$2" "$3"
+    printf '"peer":"w","size_bytes":1,"lsn":%d,"value":%d,"value2":0}\n' "$4" "$4"
+}
+starts()
+{
+    printf '{"time_ns":17759232%05d000000,"mark":"process","number":0,"node":"n","text":"reader"}\n' "$1"
+}
+{
+    starts 0
+    see 100 registered 1 10 && see 110 absent 1 0 && see 120 published 1 0
+    see 200 registered 2 11 && see 210 absent 2 0 && see 220 published 2 0
+    starts 1000
+    see 1100 registered 1 10 && see 1110 absent 1 0
+    see 1200 registered 2 11 && see 1210 present 2 0
+} >replayed.jsonl
+run report replayed.jsonl
+says '2 copies, none missing' "a replayed log"
+! grep -q refill out.txt || fail "a replayed log counts as a lost disk: $(cat out.txt)"
+{ see 2000 absent 2 0 && see 2300 published 2 0; } >>replayed.jsonl
+run report replayed.jsonl
+says 'refill .* 3[0-9][0-9] ms' "a copy that is really lost"
+
 # ---- Clocks: a reader's is 3 s ahead, which is found and corrected ----
 mkdir ahead
 awk -v dir=ahead -v ahead=reader-2:3 -f "$sources/tests/cli/lag/real.awk" 1.jsonl
