@@ -60,11 +60,13 @@ bool cli_file_open(struct cli_file *output, const char *path)
         unlink(output->temporary);
         return tell(path, "cannot be written");
     }
+    cli_watch_temporary(output->temporary);
     return true;
 }
 
 bool cli_file_commit(struct cli_file *output)
 {
+    cli_watch_temporary(NULL);
     bool is_written = !ferror(output->file) && fflush(output->file) == 0;
     is_written = fclose(output->file) == 0 && is_written;
     output->file = NULL;
@@ -78,6 +80,7 @@ bool cli_file_commit(struct cli_file *output)
 void cli_file_drop(struct cli_file *output)
 {
     if (output->file != NULL) {
+        cli_watch_temporary(NULL);
         fclose(output->file);
         output->file = NULL;
         unlink(output->temporary);

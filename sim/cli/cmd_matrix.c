@@ -142,7 +142,11 @@ static bool add_declared(struct matrix *matrix, const char *path, const struct s
 static bool add_scenario(struct matrix *matrix, const char *path)
 {
     struct script_about about;
-    if (script_read_about(path, &about) != 0) {
+    cli_watch_alarm(matrix->timeout_s);
+    cli_watch_script(path);
+    int error = script_read_about(path, &about);
+    cli_watch_end();
+    if (error != 0) {
         cli_error("%s", about.error);
         script_about_clear(&about);
         return false;

@@ -9,8 +9,10 @@
 
 #include "sim/cluster/world.h"
 
-/* After the world was told to stop, this long until the process is ended where it stands. */
-#define GRACE_S 5
+/* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
+ * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
+#define RUN_GRACE_S    1
+#define OUTPUT_GRACE_S 5
 
 /* A script that goes on for so long, of processor time, without an event of its run is stuck: in a text pattern,
  * which no count of instructions ends. */
@@ -21,6 +23,8 @@ static struct {
     const char *script;               /* borrowed: the scenario that is loaded and run */
     uint64_t progress;                /* at the last look; UINT64_MAX: there was none */
     volatile sig_atomic_t has_script; /* it is loaded or runs */
+    const char *volatile temporary;   /* borrowed: a file to remove if the process ends at once */
+    volatile sig_atomic_t overdue_s;  /* since the time-out */
     volatile sig_atomic_t is_timed_out;
     volatile sig_atomic_t is_interrupted;
 } watch;
@@ -38,17 +42,30 @@ static void say(const char *text)
     (void)ignored;
 }
 
-/* The second alarm comes only when the world did not heed the first. */
+static void end_process(enum cli_exit code)
+{
+    if (watch.temporary != NULL) {
+        unlink(watch.temporary);
+    }
+    _exit((int)code);
+}
+
+/* Runs at the time-out or after an interrupt, and every RUN_GRACE_S from then on. */
 static void on_alarm(int signal_number)
 {
     (void)signal_number;
-    if (watch.is_timed_out) {
+    if (watch.is_interrupted && watch.has_script) {
+        end_process(CLI_EXIT_INTERRUPTED);
+    } else if (watch.is_interrupted) {
+        return;
+    } else if (!watch.is_timed_out) {
+        watch.is_timed_out = 1;
+        if (watch.world != NULL) {
+            sim_world_abandon(watch.world);
+        }
+    } else if (watch.has_script || (watch.overdue_s += RUN_GRACE_S) >= OUTPUT_GRACE_S) {
         say("replisim: the run exceeded --timeout and did not react; the program ends\n");
-        _exit(CLI_EXIT_BROKEN);
-    }
-    watch.is_timed_out = 1;
-    if (watch.world != NULL) {
-        sim_world_interrupt(watch.world);
+        end_process(CLI_EXIT_BROKEN);
     }
 }
 
@@ -65,13 +82,13 @@ static void on_look(int signal_number)
     uint64_t progress = watch.world != NULL ? sim_world_progress(watch.world) : 0;
     if (progress == watch.progress) {
         if (watch.is_interrupted) {
-            _exit(CLI_EXIT_INTERRUPTED);
+            end_process(CLI_EXIT_INTERRUPTED);
         }
         say("replisim: ");
         say(watch.script);
         say(": the script did not return control for a minute; "
             "can one of its text patterns match in too many ways?\n");
-        _exit(CLI_EXIT_WRONG);
+        end_process(CLI_EXIT_WRONG);
     }
     watch.progress = progress;
 }
@@ -80,14 +97,14 @@ static void on_interrupt(int signal_number)
 {
     (void)signal_number;
     if (watch.is_interrupted) {
-        _exit(CLI_EXIT_INTERRUPTED);
+        end_process(CLI_EXIT_INTERRUPTED);
     }
     watch.is_interrupted = 1;
     if (watch.world != NULL) {
-        sim_world_interrupt(watch.world);
+        sim_world_abandon(watch.world);
     }
     if (watch.has_script) {
-        look_each(GRACE_S); /* the script may be stuck, and hear of nothing */
+        alarm(RUN_GRACE_S); /* The run may be stuck in one event. */
     }
 }
 
@@ -101,11 +118,12 @@ static void handle(int signal_number, void (*handler)(int))
     sigaction(signal_number, &action, NULL);
 }
 
-void cli_watch_alarm(double timeout_s)
+static void set_alarm(double timeout_s)
 {
     watch.is_timed_out = 0;
+    watch.overdue_s = 0;
     if (timeout_s > 0) {
-        struct itimerval timer = {.it_interval = {.tv_sec = GRACE_S}};
+        struct itimerval timer = {.it_interval = {.tv_sec = RUN_GRACE_S}};
         timer.it_value.tv_sec = (time_t)timeout_s;
         timer.it_value.tv_usec =
             (suseconds_t)((timeout_s - (double)timer.it_value.tv_sec) * 1e6) + 1;
@@ -117,11 +135,18 @@ void cli_watch_alarm(double timeout_s)
     }
 }
 
+void cli_watch_alarm(double timeout_s)
+{
+    watch.temporary = NULL; /* That file is the parent's. */
+    set_alarm(timeout_s);
+}
+
 void cli_watch_begin(double timeout_s)
 {
+    handle(SIGALRM, on_alarm);
     handle(SIGINT, on_interrupt);
     handle(SIGTERM, on_interrupt);
-    cli_watch_alarm(timeout_s);
+    set_alarm(timeout_s);
 }
 
 void cli_watch_script(const char *path)
@@ -140,8 +165,13 @@ void cli_watch_world(struct sim_world *world)
         watch.has_script = 0;
         look_each(0);
     } else if (watch.is_timed_out || watch.is_interrupted) {
-        sim_world_interrupt(world);
+        sim_world_abandon(world);
     }
+}
+
+void cli_watch_temporary(const char *path)
+{
+    watch.temporary = path;
 }
 
 void cli_watch_end(void)

@@ -578,6 +578,9 @@ static bool is_repeat(const struct sim_violation *known, const struct violation_
 static void add_violation(struct sim_world *world, const struct violation_words *words)
 {
     struct sim_result *result = &world->run->result;
+    if (sim_bodies_are_abandoned(world->run->bodies)) {
+        return; /* A hash that was cut short may be the cause. */
+    }
     for (size_t row = 0; row < result->violation_count; row += 1) {
         if (is_repeat(&result->violations[row], words)) {
             return;

@@ -125,6 +125,8 @@ void sim_world_story_done(struct sim_world *world);
 void sim_world_story_error(struct sim_world *world, const char *text);
 /* Set from a signal handler or a --timeout watch: the loop ends at the next event. */
 void sim_world_interrupt(struct sim_world *world);
+/* Interrupts the run and cuts hashing short too, so that no later violation is recorded. */
+void sim_world_abandon(struct sim_world *world);
 /* Grows with each event of the run. May be read by a signal handler. */
 uint64_t sim_world_progress(const struct sim_world *world);
 struct sim_violation;
@@ -195,6 +197,9 @@ RP_MUST_USE int sim_world_join(struct sim_world *world, const struct sim_cluster
                                struct sim_world **joined_out, char note_out[160]);
 /* Every node is ready, or has been refused its start. False: `note_out` names one that is not. */
 bool sim_world_has_come_up(struct sim_world *world, char note_out[160]);
+/* Checks `cluster.leader` once the cluster has come up. Returns false, with the reason, if that node
+ * cannot keep its vote. If it only lost an election, the result gets a warning. */
+bool sim_world_check_leader(struct sim_world *world, char note_out[160]);
 /* Nodes of all clusters of the run, ever. */
 size_t sim_world_node_count(const struct sim_world *world);
 /* More are never made in a run: each that was replaced by another identity counts. */

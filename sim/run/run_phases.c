@@ -213,7 +213,8 @@ static int set_up(struct sim_run *run, char note_out[160])
     if (!sim_world_has_come_up(world, note_out)) {
         return RP_ERR_TIMEOUT;
     }
-    return is_begun_with_files(world) ? fill(run, note_out) : 0;
+    error = is_begun_with_files(world) ? fill(run, note_out) : 0;
+    return error;
 }
 
 /* ---- The story --------------------------------------------------------------------------------------------- */
@@ -249,6 +250,16 @@ void sim_world_interrupt(struct sim_world *world)
     run->is_interrupted = true;
     if (run->rehearsal != NULL) {
         run->rehearsal->is_interrupted = true;
+    }
+}
+
+void sim_world_abandon(struct sim_world *world)
+{
+    struct sim_run *run = world->run;
+    sim_world_interrupt(world);
+    sim_bodies_abandon(run->bodies);
+    if (run->rehearsal != NULL) {
+        sim_bodies_abandon(run->rehearsal->bodies);
     }
 }
 

@@ -1,5 +1,6 @@
 #include "sim/store/body.h"
 
+#include <signal.h>
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
@@ -41,6 +42,7 @@ struct sim_bodies {
     struct rp_hasher *hasher; /* owned */
     struct rp_hash *hash;     /* owned: for sim_body_sha256 */
     struct sim_hash_check check;
+    volatile sig_atomic_t is_abandoned;
     struct rp_table digests; /* by `of` -> struct digest, owned */
 };
 
@@ -299,6 +301,16 @@ int sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes, sim_body
     return 0;
 }
 
+void sim_bodies_abandon(struct sim_bodies *bodies)
+{
+    bodies->is_abandoned = 1;
+}
+
+bool sim_bodies_are_abandoned(const struct sim_bodies *bodies)
+{
+    return bodies->is_abandoned != 0;
+}
+
 const struct rp_alloc *sim_bodies_alloc(const struct sim_bodies *bodies)
 {
     return bodies->alloc;
@@ -332,7 +344,7 @@ void sim_body_feed(struct sim_bodies *bodies, sim_body_key key, uint64_t length_
 {
     uint8_t scratch[SCRATCH_BYTES];
     struct rp_block block = {.reference_count = 1, .bytes = scratch};
-    for (uint64_t at = 0; at < length_bytes; at += sizeof scratch) {
+    for (uint64_t at = 0; at < length_bytes && !bodies->is_abandoned; at += sizeof scratch) {
         uint64_t rest = length_bytes - at;
         block.length_bytes = rest < sizeof scratch ? (size_t)rest : sizeof scratch;
         sim_body_fill(bodies, key, at, scratch, block.length_bytes);

@@ -47,6 +47,10 @@ void sim_body_feed(struct sim_bodies *bodies, sim_body_key key, uint64_t length_
  * bytes when first asked for, then remembered. */
 void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
                      char hex_out[64]);
+/* Ends all hashing early, so that later digests are wrong. This is for a run whose result is
+ * discarded, and may be called from a signal handler. */
+void sim_bodies_abandon(struct sim_bodies *bodies);
+bool sim_bodies_are_abandoned(const struct sim_bodies *bodies);
 const struct rp_alloc *sim_bodies_alloc(const struct sim_bodies *bodies);
 /* The work so far: bytes made for chunks, and bytes that sim_body_feed gave to hashes. */
 uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies);

@@ -443,7 +443,8 @@ int sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t
 
 static int hash_chunks(const struct sim_content *content, struct rp_hash *hash)
 {
-    for (uint64_t offset_bytes = 0; offset_bytes < content->length_bytes;) {
+    for (uint64_t offset_bytes = 0;
+         offset_bytes < content->length_bytes && !sim_bodies_are_abandoned(content->bodies);) {
         struct rp_chunk chunk;
         int error = sim_content_read(content, offset_bytes, (size_t)SIM_BODY_PIECE_BYTES, &chunk);
         if (error != 0) {

@@ -60,7 +60,7 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
         rp_hash_begin(own->real);
         sim_body_feed(hasher->bodies, own->key, own->length_bytes, own->real);
     }
-    if (own->is_real_fed) {
+    if (own->is_real_fed && !sim_bodies_are_abandoned(hasher->bodies)) {
         rp_hash_update(own->real, chunk);
     }
     if (hasher->hashed != NULL) {
@@ -93,7 +93,7 @@ static void finish(struct rp_hash *hash, char hex_out[RP_SHA256_HEX])
         return;
     }
     sim_body_sha256(own->hasher->bodies, own->key, own->length_bytes, hex_out);
-    if (own->is_real_fed) {
+    if (own->is_real_fed && !sim_bodies_are_abandoned(own->hasher->bodies)) {
         compare(own, hex_out);
     }
 }
