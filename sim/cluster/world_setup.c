@@ -177,3 +177,47 @@ bool sim_world_has_come_up(struct sim_world *world, char note_out[160])
     sim_world_mark_formed(world);
     return true;
 }
+
+/* Votes go to writers first, then to compactors, then to readers. */
+static int vote_order(const struct sim_pod *pod)
+{
+    return strcmp(pod->role, "writer") == 0 ? 0 : strcmp(pod->role, "compactor") == 0 ? 1 : 2;
+}
+
+/* The hand-over that takes the founder's vote may come only after set-up, so the voters of the moment
+ * do not show it. */
+static bool keeps_vote(const struct sim_world *world, const struct sim_pod *founder)
+{
+    size_t preferred_count = 0;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        preferred_count += sim_pod_is_ready(pod) && vote_order(pod) < vote_order(founder);
+    }
+    return world->spec.cluster.consensus != SIM_CONSENSUS_RAFT ||
+           !rp_release_manages_votes(rp_release_traits(sim_pod_release(founder))) ||
+           preferred_count < world->spec.cluster.voter_max;
+}
+
+bool sim_world_check_leader(struct sim_world *world, char note_out[160])
+{
+    const struct sim_pod *wanted = first_leader(world), *leader = sim_world_leader(world);
+    if (world->spec.cluster.leader == NULL || leader == NULL) {
+        return true;
+    }
+    if (!keeps_vote(world, wanted)) {
+        (void)snprintf(note_out, 160,
+                       "cluster.leader: %.40s has no vote with voters = %hu, as writers and "
+                       "compactors come first; raise `voters` or name another node",
+                       wanted->label, (unsigned short)world->spec.cluster.voter_max);
+        return false;
+    }
+    if (leader != wanted) {
+        char warning[256];
+        (void)snprintf(warning, sizeof warning,
+                       "cluster.leader: %.80s lost the leadership during set-up, so the scenario "
+                       "begins with another leader.",
+                       wanted->label);
+        sim_world_warn(world, warning);
+    }
+    return true;
+}

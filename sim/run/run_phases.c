@@ -214,7 +214,7 @@ static int set_up(struct sim_run *run, char note_out[160])
         return RP_ERR_TIMEOUT;
     }
     error = is_begun_with_files(world) ? fill(run, note_out) : 0;
-    return error;
+    return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
 }
 
 /* ---- The story --------------------------------------------------------------------------------------------- */

@@ -219,6 +219,7 @@ static int run_world(struct script *script, const struct script_options *options
     if (error == RP_ERR_TIMEOUT || error == RP_ERR_INVALID) {
         /* The cluster as declared does not come up: the scenario's to mend. */
         script_place_error(script, note);
+        script_add_key_line(script);
         fail_outcome(outcome, SCRIPT_END_ERROR, script->error);
         return 0;
     }

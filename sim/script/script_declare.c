@@ -66,8 +66,7 @@ bool script_open_file(struct script *script)
 
 /* ---- Places of errors ---------------------------------------------------------------------------- */
 
-/* "scenario.lua: network.latency: ..." gets the line of that key at its end. */
-static void add_key_line(struct script *script)
+void script_add_key_line(struct script *script)
 {
     size_t path_length = strlen(script->path);
     const char *message = script->error + path_length + 2;
@@ -107,7 +106,7 @@ static bool call_reading(struct script *script, int argument_count, int result_c
 {
     bool is_ok = script_call(script, argument_count, result_count);
     if (!is_ok) {
-        add_key_line(script);
+        script_add_key_line(script);
     }
     return is_ok;
 }
@@ -249,7 +248,7 @@ static bool get_section(lua_State *lua, const char *key)
         lua_pushvalue(lua, 3);
         lua_call(lua, 1, 1);
     }
-    script_join_section(lua, key);
+    script_join_section(lua, key, 3);
     script_record_section(lua, key);
     return !lua_isnil(lua, -1);
 }
@@ -319,6 +318,10 @@ static void declare_closing(lua_State *lua, struct sim_world_spec *spec)
     }
     if (get_section(lua, "limit")) {
         spec->limit_ns = script_draw_duration(lua, -1, "limit");
+        if (spec->limit_ns == 0) {
+            luaL_error(lua,
+                       "limit: must be more than 0; it is the virtual time that `run` may take");
+        }
     }
     lua_settop(lua, 3);
 }
@@ -363,7 +366,9 @@ static void declare_expect(lua_State *lua, struct sim_expect *expect)
         }
         if (script_get(lua, table, "accept")) {
             int list = lua_gettop(lua);
-            if (!lua_istable(lua, list)) {
+            lua_pushnil(lua);
+            if (!lua_istable(lua, list) ||
+                (lua_rawlen(lua, list) == 0 && lua_next(lua, list) != 0)) {
                 luaL_error(lua, "expect.accept: expected a list of releases");
             }
             expect->is_accepting = true;
@@ -401,6 +406,28 @@ static void declare_cluster(lua_State *lua, struct sim_cluster_spec *cluster)
     lua_settop(lua, base);
 }
 
+/* Refuses values with which set-up could only time out, since that error would not name the key. */
+static void check_can_form(lua_State *lua, const struct sim_world_spec *spec)
+{
+    static const char no_room[] = "a volume of 0 bytes cannot hold the consensus log";
+    const struct sim_cluster_spec *cluster = &spec->cluster;
+    if (spec->network.loss >= SIM_CHANCE_ALWAYS && sim_cluster_node_count(cluster) > 1) {
+        luaL_error(lua, "network.loss: the cluster cannot form if all packets are lost");
+    }
+    if (cluster->consensus != SIM_CONSENSUS_RAFT) {
+        return;
+    }
+    if (spec->storage.capacity_bytes == 0) {
+        luaL_error(lua, "storage.capacity: %s", no_room);
+    }
+    for (size_t row = 0; row < cluster->exception_count; row += 1) {
+        const struct sim_node_spec *node = &cluster->exceptions[row];
+        if (node->has_capacity && node->capacity_bytes == 0) {
+            luaL_error(lua, "cluster.capacities.%s: %s", node->id, no_room);
+        }
+    }
+}
+
 /* Stack: 1 reading, 2 table, 3 params. */
 static int declare_world(lua_State *lua)
 {
@@ -409,6 +436,7 @@ static int declare_world(lua_State *lua)
     declare_cluster(lua, &script->spec.cluster);
     declare_network(lua, &script->spec.network);
     declare_storage(lua, &script->spec.storage);
+    check_can_form(lua, &script->spec);
     declare_closing(lua, &script->spec);
     declare_expect(lua, &reading->declaration->expect);
     if (!script_get(lua, 2, "run") || !lua_isfunction(lua, -1)) {

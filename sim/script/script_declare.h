@@ -45,10 +45,13 @@ const char *script_push_json(lua_State *lua, int table);
 /* For script_sections.c. Keeps a key such as "storage.write" that the command line sets; false: it is in no such section. */
 bool script_keep_section_key(lua_State *lua, const char *key, const char *value);
 bool script_is_section_key(lua_State *lua, struct rp_view key); /* was it kept? */
+/* Appends the line of the key to an error of the form "scenario.lua: network.latency: ...". */
+void script_add_key_line(struct script *script);
 /* Sets all that were kept, by their whole names, in the table at `target`. */
 void script_add_section_keys(lua_State *lua, int target);
-/* Those of this section over the scenario's table, or nil, on top of the stack. */
-void script_join_section(lua_State *lua, const char *section);
+/* Applies the kept keys of this section to the scenario's table, or nil, on top of the stack. Functions
+ * in place of inner tables are called with the parameters at `params`. */
+void script_join_section(lua_State *lua, const char *section, int params);
 
 /* For script_config.c. Keeps a set of SCRIPT_SET_CONFIG for all clusters; false: it is none. Raises. */
 bool script_keep_command_config(lua_State *lua, const char *set);

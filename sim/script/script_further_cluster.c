@@ -75,7 +75,11 @@ static struct sim_cluster_spec *fresh_spec(lua_State *lua)
 
 static int push_joined(lua_State *lua, int status, lua_KContext world)
 {
+    char note[160];
     (void)status;
+    if (!sim_world_check_leader((struct sim_world *)world, note)) {
+        return luaL_error(lua, "c:cluster: %s", note);
+    }
     (void)lua_getfield(lua, 1, "params");
     script_push_cluster(lua, (struct sim_world *)world);
     return 1;

@@ -376,6 +376,30 @@ bool script_load(lua_State *lua, struct script *script, const char *name)
     return is_loaded;
 }
 
+static int require_file(lua_State *lua);
+
+/* Raises an error that lists the cycle if an outer call of `require` is still loading `module`. */
+static void check_cycle(lua_State *lua, const char *module)
+{
+    lua_Debug activation;
+    lua_pushstring(lua, module);
+    int cycle = lua_gettop(lua);
+    for (int level = 1; lua_getstack(lua, level, &activation) != 0; level += 1) {
+        lua_getinfo(lua, "f", &activation);
+        if (lua_tocfunction(lua, -1) == require_file && lua_getlocal(lua, &activation, 1) != NULL) {
+            const char *outer = lua_tostring(lua, -1);
+            lua_pushfstring(lua, "%s -> %s", outer, lua_tostring(lua, cycle));
+            lua_replace(lua, cycle);
+            if (strcmp(outer, module) == 0) {
+                luaL_error(lua, "require '%s': the files require each other in a cycle: %s", module,
+                           lua_tostring(lua, cycle));
+            }
+        }
+        lua_settop(lua, cycle);
+    }
+    lua_pop(lua, 1);
+}
+
 /* `require "_lib"`: dots separate folders as everywhere in Lua; each file runs once. */
 static int require_file(lua_State *lua)
 {
@@ -388,6 +412,7 @@ static int require_file(lua_State *lua)
     if (strstr(module, "..") != NULL || module[0] == '/' || module[0] == '.') {
         return luaL_error(lua, "require '%s': only files of the scenario's own folder", module);
     }
+    check_cycle(lua, module);
     const char *name = luaL_gsub(lua, module, ".", "/");
     name = lua_pushfstring(lua, "%s.lua", name);
     if (!script_load(lua, script_of(lua), name)) {

@@ -150,7 +150,7 @@ bad binary '^binary\.lua: '
 # A cluster that its own declaration keeps from coming up.
 scenario hopeless <<'LUA'
 return { name = "hopeless", about = "x", cluster = { writers = 1, readers = 1 },
-  network = { loss = 1 }, run = function(c) end }
+  network = { bandwidth = 1 }, run = function(c) end }
 LUA
 bad hopeless '^hopeless\.lua: reader-1 was not ready'
 
