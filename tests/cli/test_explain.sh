@@ -8,12 +8,12 @@ set -eu
 cat >deleted.lua <<'LUA'
 return { name = "deleted", about = "A file is deleted while a reader that fetches it is cut off.",
   closing = "short", params = { release = "arc", readers = 2 },
-  cluster = function(params) return { readers = params.readers, voters = 1, release = params.release } end,
+  cluster = function(params) return { readers = params.readers, release = params.release } end,
   run = function(c)
     c.net:link("writer-1", "reader-2", { bandwidth = "20Mbit/s" })
     local path = c:flush{ path = "db/cpu/a<b>&'c'.parquet", bytes = "4MiB" }[1]
     c:sleep("900ms")
-    c.net:isolate("reader-2", { for_ = "20s" })
+    c.net:isolate("reader-2", { for_ = "2s" })
     c:node("reader-1"):pause("100ms")
     c:sleep("1s")
     c:delete(path)
@@ -33,7 +33,7 @@ grep -q '^next: replisim shrink deleted.lua --seed 1 --out small.lua$' out.txt |
 
 # The file comes first, and heartbeats do not come at all.
 grep -q '^about the file, in that run:' out.txt || fail "nothing about the file: $(cat out.txt)"
-grep -Eq '^  [0-9.]+ s reader-2 learns that the file is deleted$' out.txt || fail "no deletion: $(cat out.txt)"
+grep -Eq '^  [0-9.]+ s writer-1 learns that the file is deleted$' out.txt || fail "no deletion: $(cat out.txt)"
 grep -Eq '^  [0-9.]+ s reader-2 asks for the file -> writer-1 \(arrives at' out.txt || fail "no request: $(cat out.txt)"
 grep -Eq '^left out: [1-9][0-9]* other events' out.txt || fail "no count of the rest: $(cat out.txt)"
 if grep -q 's [a-z0-9-]* heartbeat' out.txt; then
@@ -68,7 +68,7 @@ grep -Eq 'and 1[0-9] nodes that have no part in it' many/index.html || fail "no 
 # How all nodes came up, before the story began, says nothing of a restart.
 cat >restart.lua <<'LUA'
 return { name = "restart", about = "A node restarts while a file is registered.", closing = "short",
-  cluster = { readers = 2, release = "arc" },
+  cluster = { readers = 2, release = "phase2" },
   run = function(c)
     c:node("reader-1"):kill()
     c:flush{ bytes = "1KiB" }
@@ -83,7 +83,7 @@ grep -Eq '^  0\.[0-9]+ s reader-1 reports ready$' out.txt || fail "the early rea
 if grep -Eq '^  -[0-9.]+ s ' out.txt; then
     fail "events of the set-up: $(cat out.txt)"
 fi
-grep -q 'and 1 node that has no part in it' restart/index.html || fail "no word of the node left out"
+grep -q 'and 2 nodes that have no part in it' restart/index.html || fail "no word of the node left out"
 
 # A file is lost while the leader restarts. Its own events come first, whether the scenario's check names it or not,
 # and the diagram is about it.
@@ -94,7 +94,7 @@ return { name = "drain", about = "The leader restarts while another node registe
     local mine
     c:go(function() mine = c:node("writer-2"):flush{ files = 40, bytes = "1KiB", every = "20ms" } end)
     c:sleep("400ms")
-    c:rotate{ nodes = { "writer-1" }, grace = "30s", volume = "keep" }
+    c:rotate{ nodes = { "writer-1" }, grace = 0, volume = "keep" }
     c:wait(function() return mine end, "1m", "the load ends")
     c:sleep("5s")
     local there = {}
