@@ -8,6 +8,7 @@
 
 #include "sim/cli/version.h"
 #include "protocol/base/nearest.h"
+#include "sim/engine/printable.h"
 #include "sim/run/process.h"
 
 static const struct cli_command commands[] = {
@@ -56,11 +57,19 @@ const struct cli_command *cli_command_at(size_t index)
 
 int cli_error(const char *format, ...)
 {
+    char *text = NULL;
+    size_t length = 0;
     va_list arguments;
-    va_start(arguments, format);
-    vfprintf(stderr, format, arguments);
-    va_end(arguments);
-    fputc('\n', stderr);
+    FILE *memory = open_memstream(&text, &length);
+    if (memory != NULL) {
+        va_start(arguments, format);
+        vfprintf(memory, format, arguments);
+        va_end(arguments);
+        fclose(memory);
+    }
+    /* The message may quote the user's text, which must not become a command to a CI system. */
+    sim_lines_write("", text != NULL ? text : "out of memory", stderr);
+    free(text);
     return CLI_EXIT_WRONG;
 }
 

@@ -71,6 +71,9 @@ for word in pod_rotation.lua ./scenarios/rotation/pod_rotation.lua ../scenarios/
     run run "$word"
     expect 2 'No such file.*did you mean scenarios/rotation/pod_rotation\.lua\?' "$word"
 done
+run run "$(printf 'x\n::error::y')"
+expect 2 'No such file' "a name with a line break"
+! grep -q '^::' err.txt || fail "an error prints a workflow command: $(cat err.txt)"
 run run scenarios/clock
 expect 2 'replisim sweep runs the scenarios of a folder' "run of a folder"
 run run qqqqqqqq --json
