@@ -76,7 +76,10 @@ static void write_figures(const struct report_run *run, FILE *page)
     fputs("<dl class=\"figures\">\n", page);
     write_count("files lost", report_number(json_object_get(run->root, "lost"), "count"), true,
                 page);
-    write_count("copies never arrived", report_lag_missing(run), true, page);
+    if (report_lag_missing(run) > 0 ||
+        !report_lag_has_lost_files(run)) { /* Lag does not count lost files. */
+        write_count("copies never arrived", report_lag_missing(run), true, page);
+    }
     write_seconds("median lag", report_lag_quantile(run, "p50"), page);
     write_seconds("99 % within", report_lag_quantile(run, "p99"), page);
     write_seconds("slowest copy", report_lag_quantile(run, "max"), page);

@@ -67,8 +67,10 @@ void report_lag_write_answer(const struct report_run *run, FILE *page)
         }
     }
     report_format_seconds(worst_s, text);
-    if (behind_count == 0 && (report_lag_has_lost_files(run) || report_lag_missing(run) > 0)) {
-        return; /* An all-clear would mislead beside files that are lost or never arrived. */
+    bool is_pass = strcmp(report_text(run->root, "verdict", "pass"), "pass") == 0;
+    if (behind_count == 0 &&
+        (!is_pass || report_lag_has_lost_files(run) || report_lag_missing(run) > 0)) {
+        return; /* An all-clear would mislead beside a failure, or files that are lost or never arrived. */
     }
     if (behind_count == 0) {
         fputs("<p class=\"answer\">No node was behind for more than a second while it said that it "

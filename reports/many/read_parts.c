@@ -359,14 +359,20 @@ static int take_remark(struct many_reader *reader, sqlite3_stmt *row)
     return MANY_OK;
 }
 
+/* The first violation stands in for the reason of a run of an older program. */
+#define FIRST_VIOLATION                                                                            \
+    "CASE end WHEN 'fail' THEN (SELECT property || ': ' || detail FROM violation"                  \
+    " WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number) END"
+
 static int read_remarks(struct many_reader *reader)
 {
-    return many_each(reader,
-                     many_has_table(reader, "remark")
-                         ? "SELECT id, reason, releases, warnings, warnings_first FROM run"
-                           " LEFT JOIN remark ON remark.run = run.id ORDER BY id"
-                         : "SELECT id, NULL, NULL, NULL, NULL FROM run ORDER BY id",
-                     NULL, take_remark);
+    return many_each(
+        reader,
+        many_has_table(reader, "remark")
+            ? "SELECT id, coalesce(reason, " FIRST_VIOLATION "), releases, warnings,"
+              " warnings_first FROM run LEFT JOIN remark ON remark.run = run.id ORDER BY id"
+            : "SELECT id, " FIRST_VIOLATION ", NULL, NULL, NULL FROM run ORDER BY id",
+        NULL, take_remark);
 }
 
 /* ---- All of it --------------------------------------------------------------------------------- */

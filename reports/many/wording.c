@@ -306,8 +306,9 @@ static void tell_ready(const struct many_report *report, const struct many_figur
     if (figures->watched_runs == 0) {
         return;
     }
-    if (figures->behind_runs == 0 && (figures->lost_files > 0 || figures->missing > 0)) {
-        return; /* An all-clear would mislead beside files that are lost or never arrived. */
+    if (figures->behind_runs == 0 &&
+        figures->lost_files + figures->missing + figures->failed_runs > 0) {
+        return; /* An all-clear would mislead beside a failure, or files that are lost or never arrived. */
     }
     if (figures->behind_runs == 0) {
         report_format_seconds(report->query->fresh_s, how_far);
@@ -335,14 +336,16 @@ void many_sentence(const struct many_report *report, const struct many_figures *
     many_value(SIM_MEASURE_LAG_MAX, figures->lag[SIM_MEASURE_LAG_MAX].value, late);
     if (figures->copies == 0) {
         snprintf(text_out, 512, "No file %s replicated.",
-                 figures->lost_files > 0 ? "was" : "had to be");
+                 figures->lost_files + figures->failed_runs > 0 ? "was" : "had to be");
     } else if (figures->missing > 0) {
         snprintf(text_out, 512, "%s%s of %s copies never arrived.", ready, missing, copies);
     } else if (figures->lost_files > 0) {
         snprintf(text_out, 512, "%sLag does not count the lost files%s%s.", ready,
                  late[0] != '\0' ? "; the slowest copy of the others took " : "", late);
     } else {
-        snprintf(text_out, 512, "%sNo copy is missing%s%s.", ready,
+        snprintf(text_out, 512, "%s%s%s%s.", ready,
+                 figures->failed_runs > 0 ? "All copies of registered files arrived"
+                                          : "No copy is missing",
                  late[0] != '\0' ? ", and the latest took " : "", late);
     }
 }
@@ -357,6 +360,7 @@ void many_answer(const struct many_report *report, char text_out[512])
         all.copies += one->copies;
         all.missing += one->missing;
         all.lost_files += one->lost_files;
+        all.failed_runs += one->failed_runs;
         all.watched_runs += one->watched_runs;
         all.behind_runs += one->behind_runs;
         all.ready_stalest_s = fmax(all.ready_stalest_s, one->ready_stalest_s);

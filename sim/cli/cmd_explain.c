@@ -377,6 +377,8 @@ static char *title_of(const struct explanation *explanation)
         shrink_say(&title, "The program crashes");
     } else if (sim_is_loss(failure->place)) {
         shrink_say(&title, "%llu file%s lost", count, count == 1 ? " is" : "s are");
+    } else if (sim_limit_at(failure->place) != NULL) {
+        shrink_say(&title, "The limit on %s is exceeded", sim_limit_at(failure->place));
     } else {
         shrink_say(&title, "%s", failure->property);
     }

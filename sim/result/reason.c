@@ -105,10 +105,12 @@ static void append_cause(const struct sim_violation *cause, char *text)
         append(text, "a limit was exceeded: ");
     } else if (sim_is_unseen(cause->place)) {
         append(text, "the scenario ");
-    } else if (is_wait && strcmp(cause->place, "story/limit") != 0) {
-        append(text, "a wait timed out at %.3f s: ", time_s);
-    } else if (is_wait) {
+    } else if (is_wait && strcmp(cause->place, "story/limit") == 0) {
         append(text, "the scenario ran out of time: ");
+    } else if (is_wait && strstr(cause->detail, " timed out") == NULL) {
+        append(text, "a wait timed out at %.3f s before this held: ", time_s);
+    } else if (is_wait) {
+        append(text, "a wait failed at %.3f s: ", time_s);
     } else if (sim_is_judgement(cause->place)) {
         append(text, "a check of the scenario failed at %.3f s: ", time_s);
     } else {
@@ -147,7 +149,7 @@ static void explain_failure(const struct sim_result *result, const struct sim_vi
 {
     bool has_damage = append_damage(result, text);
     if (sim_is_loss(cause->place)) {
-        append(text, "; %s because ", result->lost_count == 1 ? "it is gone" : "the first is gone");
+        append(text, ". The %sfile is gone because ", result->lost_count == 1 ? "" : "first ");
         append_quote(text, result->lost[0].reason, "\n");
     } else {
         append(text, "%s", has_damage ? ", and " : "");

@@ -123,13 +123,14 @@ fails()
 
 scenario check 'c:sleep(2) c:check(false, "the sky is green")'
 fails check 'A check of the scenario failed at 2.000 s: the sky is green\.'
+lacks out.txt 'No copy is missing|had to be|No node said' "the report of a failed run"
 scenario leaderless 'c:leader():kill() c:wait(function() return false end, "5s", "a leader")' 'cluster = { writers = 2, readers = 0 },'
 fails leaderless 'The cluster has no leader \(.*voters.*\), and a wait timed out at 5.000 s'
 lose='c:node("reader-1"):stop{} c:flush{ path = "db/x.parquet" } c:sleep(1)
     c:node("writer-1"):replace{ identity = "stable", volume = "lost", grace = 0 }'
 one_voter='cluster = { writers = 1, readers = 1, voters = 1 },'
 scenario lossy "$lose" "$one_voter"
-fails lossy '1 file was lost.*; it is gone because writer-1' --no-loss
+fails lossy '1 file was lost.*\. The file is gone because writer-1' --no-loss
 run run lossy.lua --out passed
 expect 0 '' "a loss alone"
 line out.txt 2 'reason +1 file was lost.*, which does not fail the run by itself' "a loss alone"
@@ -178,6 +179,15 @@ run run small.lua
 expect 1 '' "the small scenario"
 has out.txt 'reason +A limit was exceeded: stale.max' "the small scenario"
 has out.txt 'warning +a "guess"$' "the small scenario"
+# This failure needs the scenario's own text, in which `run` is not written as usual.
+cat >odd.lua <<'END'
+local function play(cluster) cluster:warn("odd\27") cluster:check(cluster:now() < 0, "never") end
+return { name = "odd", closing = "short", run = play }
+END
+run shrink odd.lua -q --out odd-small.lua
+run run odd-small.lua
+expect 1 '' "a small scenario with its own text"
+has out.txt 'warning +odd\\x1b$' "a small scenario with its own text"
 
 # ---- Times in traces
 
