@@ -43,10 +43,7 @@ static void insert_warning(struct report_remarks *remarks, struct report_warning
     while (index < remarks->warning_count && remarks->warnings[index].is_first) {
         index += 1;
     }
-    if (remarks->warnings == NULL) {
-        remarks->warnings = calloc(REPORT_WARNINGS_MAX, sizeof warning);
-    }
-    if (remarks->warnings == NULL || warning.text == NULL || index == REPORT_WARNINGS_MAX) {
+    if (warning.text == NULL || index == REPORT_WARNINGS_MAX) {
         remarks->has_dropped_warnings = true;
         clear_warning(&warning);
         return;
@@ -106,7 +103,6 @@ void report_remarks_clear(struct report_remarks *remarks)
     for (size_t i = 0; i < remarks->warning_count; i++) {
         clear_warning(&remarks->warnings[i]);
     }
-    free(remarks->warnings);
     *remarks = (struct report_remarks){.run_count = 0};
 }
 

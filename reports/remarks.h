@@ -21,7 +21,7 @@ struct report_warning {
 struct report_remarks {
     char releases[REPORT_RELEASES_MAX][32]; /* in the order in which they were added */
     size_t release_count;
-    struct report_warning *warnings; /* owned; those with `is_first` lead */
+    struct report_warning warnings[REPORT_WARNINGS_MAX]; /* those with `is_first` lead */
     size_t warning_count;
     size_t run_count;
     bool has_dropped_warnings;
