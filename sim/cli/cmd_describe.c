@@ -205,7 +205,7 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
         cli_describe_heading(about.name == NULL ? path : about.name, "scenario");
         printf("  file        %s\n", path);
         if (about.about != NULL) {
-            printf("  about       %s\n", about.about);
+            cli_line(stdout, "  about       %s", about.about);
         }
         if (about.phase != 0) {
             printf("  phase       %" PRId64 "\n", about.phase);

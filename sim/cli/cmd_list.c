@@ -46,9 +46,9 @@ static int list_scenario(const char *path)
     if (status != 0) {
         cli_error("%s", about.error);
     } else {
-        printf("%-24s %s\n", about.name == NULL ? "(no name)" : about.name, path);
+        cli_line(stdout, "%-24s %s", about.name == NULL ? "(no name)" : about.name, path);
         if (about.about != NULL) {
-            printf("%-24s %s\n", "", about.about);
+            cli_line(stdout, "%-24s %s", "", about.about);
         }
     }
     script_about_clear(&about);

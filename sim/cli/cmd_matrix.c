@@ -293,7 +293,7 @@ void matrix_print_seen(const struct matrix_row *row)
     const struct matrix_report *report = &row->report;
     bool is_first = true;
     if (report->error[0] != '\0') {
-        printf("%s\n", report->error);
+        cli_line(stdout, "%s", report->error);
         return;
     }
     for (int property = 0; property < SIM_PROPERTY_COUNT; property += 1) {

@@ -219,7 +219,7 @@ bad='x\n::error::made up'
 scenario lines "print('$bad') c:warn('$bad') c:sometimes('$bad', false) c:sometimes('a$bad', true) c:window('$bad')
     $lose c:check(false, '$bad')
     c:wait(function() return false end, 1, '::error::$bad')" \
-    "params = { p = '' }, cluster = { writers = 1, readers = 1, voters = 1 },"
+    "about = '$bad', params = { p = '' }, cluster = { writers = 1, readers = 1, voters = 1 },"
 value=$(printf 'p=x\n::error::made up')
 stays_text()
 {
@@ -236,5 +236,10 @@ stays_text report lines.db --markdown
 stays_text explain lines.lua --set "$value" -q
 stays_text explain lines.lua --no-loss -q
 stays_text shrink lines.lua --set "$value" -q --out lines-small.lua
+stays_text list scenarios lines.lua
+stays_text describe lines.lua
+scenario raises "error('$bad')" "breaks = { arc = 'converges' },"
+stays_text run raises.lua
+stays_text matrix raises.lua
 
 finish
