@@ -66,6 +66,9 @@ void rp_node_limit_handover(struct rp_node *node, rp_time_ns limit_ns);
  * behaviour.md 13.4 */
 RP_MUST_USE int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *context);
 
+/* Returns true between rp_node_stop and the first step of the stop, in releases that keep working after SIGTERM. */
+bool rp_node_is_delaying_stop(const struct rp_node *node);
+
 /* ---- The flush path (behaviour.md 2) ---------------------------------------------------------- */
 
 /* A file that the database above just produced. Owned by the caller until `done`, which comes once:

@@ -159,6 +159,15 @@ static bool is_misrecorded(const struct rp_node *node)
     return is_about_us && leader != NULL && leader->is_bound_fetch;
 }
 
+/* Arc's leader sends only to the recorded address, so a node that has moved hears no leader until it has joined. Our
+ * consensus also learns addresses from messages. */
+static bool has_moved(const struct rp_node *node)
+{
+    const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
+    return own != NULL &&
+           !rp_view_equal(own->raft_address, rp_view_text(node->config.raft_advertise_addr));
+}
+
 /* behaviour.md 13.3: do the others list this node, as far as its release looks? If not, a leader proposes its
  * record, and another node asks to join. */
 static bool is_listed(const struct rp_node *node, const struct rp_consensus_status *status)
@@ -169,7 +178,7 @@ static bool is_listed(const struct rp_node *node, const struct rp_consensus_stat
     case RP_DISCOVERY_UNTIL_LEADER_KNOWN:
         return status->is_leader ? membership->has_proposed ||
                                        rp_manifest_node(node->manifest, node_id(node)) != NULL
-                                 : status->has_leader;
+                                 : status->has_leader && !has_moved(node);
     case RP_DISCOVERY_UNTIL_JOINED:
         return status->is_leader ? membership->has_proposed || is_old : membership->has_joined;
     case RP_DISCOVERY_UNTIL_RECORDED: break;
@@ -480,8 +489,8 @@ void rp_node_guard_joins(struct rp_node *node)
     node->membership->guards_joins = true;
 }
 
-/* behaviour.md 13.3: at once, then until the node is listed. The pauses double from half a second to the
- * five of the reference, because an election takes about one. */
+/* behaviour.md 13.3: at once, then until the node is listed. Arc asks every five seconds. In `current` the
+ * pauses double from half a second to five, because an election takes about one. */
 static void on_discovery_timer(void *context)
 {
     struct rp_node *node = context;
@@ -492,8 +501,9 @@ static void on_discovery_timer(void *context)
     node_alias_check(node);
     bool is_settled = status.is_leader || is_listed(node, &status);
     node->is_joined = node->is_joined || is_settled;
+    bool is_eager = !is_settled && node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED;
     rp_time_ns pause_ns =
-        is_settled ? RP_DISCOVERY_INTERVAL_NS : node->membership->discovery_pause_ns * 2;
+        is_eager ? node->membership->discovery_pause_ns * 2 : RP_DISCOVERY_INTERVAL_NS;
     pause_ns = pause_ns < RP_DISCOVERY_FIRST_NS ? RP_DISCOVERY_FIRST_NS : pause_ns;
     pause_ns = pause_ns > RP_DISCOVERY_INTERVAL_NS ? RP_DISCOVERY_INTERVAL_NS : pause_ns;
     node->membership->discovery_pause_ns = is_settled ? 0 : pause_ns;

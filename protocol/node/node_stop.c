@@ -364,6 +364,11 @@ int rp_node_stop(struct rp_node *node, void (*done)(void *context), void *contex
     return 0;
 }
 
+bool rp_node_is_delaying_stop(const struct rp_node *node)
+{
+    return rp_timer_is_armed(&node->stop->delay_timer);
+}
+
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
 int node_stop_init(struct rp_node *node)

@@ -381,6 +381,17 @@ static void receive_candidacy(struct rp_guards *guards, struct raft_message *mes
     seat->role = role;
 }
 
+/* The library votes only if its own configuration lists this node, which an empty one does not. */
+static void receive_candidacy_without_log(struct rp_guards *guards, struct raft_message *message)
+{
+    struct raft *raft = guards->raft;
+    if (raft_configuration_add(&raft->configuration, raft->id, raft->address, RAFT_STANDBY) == 0) {
+        receive_candidacy(guards, message);
+        raft_configuration_close(&raft->configuration);
+        raft_configuration_init(&raft->configuration);
+    }
+}
+
 /* The library promotes a member only once it has caught up. It does submit whatever remains of its configuration after
  * a removal, so the vote is written there, beside an extra server that is then removed. */
 int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
@@ -429,6 +440,9 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
     if (raft->state == RAFT_LEADER && leader_term == raft->current_term) {
         rp_guards_drop(message);
         rp_guards_step_down(guards);
+    } else if (message->type == RAFT_REQUEST_VOTE && guards->votes_without_log &&
+               raft->configuration.n == 0) {
+        receive_candidacy_without_log(guards, message);
     } else if (message->type == RAFT_REQUEST_VOTE) {
         receive_candidacy(guards, message);
     } else if (message->type == RAFT_APPEND_ENTRIES) {

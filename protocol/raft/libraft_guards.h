@@ -16,6 +16,7 @@ struct rp_guards {
         raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* when a leader that is not outdated last spoke */
+    bool votes_without_log;    /* as a member of Arc's consensus does (behaviour.md 15.1) */
     raft_io_tick_cb tick;      /* the library's */
     raft_io_recv_cb receive;
     int (*send)(struct raft_io *io, struct raft_io_send *request,

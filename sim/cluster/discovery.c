@@ -106,11 +106,13 @@ static bool is_listed(const char *ids, const struct sim_pod *pod)
     return false;
 }
 
-static bool is_running(const struct sim_world *world, uint64_t raft_id)
+/* A voter on an empty volume counts, but the founder would vote only in its own cluster. */
+static bool is_running(const struct sim_pod *founder, uint64_t raft_id)
 {
+    const struct sim_world *world = founder->world;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (sim_pod_is_up(pod) && !sim_raft_folder_is_empty(pod->folder) &&
+        if (pod != founder && sim_pod_is_up(pod) &&
             sim_raft_folder_raft_id(pod->folder) == raft_id) {
             return true;
         }
@@ -119,12 +121,12 @@ static bool is_running(const struct sim_world *world, uint64_t raft_id)
 }
 
 /* Returns whether most voters that this member knows are running, so that it has a leader or will soon have one. */
-static bool has_majority(const struct sim_pod *member)
+static bool has_majority(const struct sim_pod *member, const struct sim_pod *founder)
 {
     uint64_t voters[SIM_NODE_COUNT_MAX];
     size_t count = sim_pod_counted_voters(member, voters, SIM_NODE_COUNT_MAX), running_count = 0;
     for (size_t row = 0; row < count && row < SIM_NODE_COUNT_MAX; row += 1) {
-        running_count += is_running(member->world, voters[row]);
+        running_count += is_running(founder, voters[row]);
     }
     return 2 * running_count > count;
 }
@@ -134,7 +136,7 @@ static bool is_cluster_reachable(struct sim_pod *pod)
     struct sim_world *world = pod->world;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *other = world->pods[index];
-        if (other != pod && !sim_world_is_cut(world, other, pod) && has_majority(other)) {
+        if (other != pod && !sim_world_is_cut(world, other, pod) && has_majority(other, pod)) {
             return true;
         }
     }

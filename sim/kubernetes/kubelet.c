@@ -75,7 +75,8 @@ static void back_off(struct kube_pod *pod)
     if (pod->back_off_ns > BACK_OFF_MAX_NS) {
         pod->back_off_ns = BACK_OFF_MAX_NS;
     }
-    pod->start_at_ns = now_ns + wait_ns;
+    /* A new container must not overtake the leave notices of the old one. */
+    pod->start_at_ns = now_ns + (wait_ns == 0 && pod->node->was_stopped ? RP_NS_PER_S : wait_ns);
     pod->is_backing_off = wait_ns > 0;
     if (pod->is_backing_off) {
         kube_tell(pod, "BackOff", "");

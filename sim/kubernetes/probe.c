@@ -86,8 +86,13 @@ static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
-static bool passes(const struct sim_pod *node, enum sim_probe_test test)
+static bool passes(struct sim_pod *node, enum sim_probe_test test)
 {
+    if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
+        sim_world_warn(sim_pod_world(node),
+                       "A probe asks /readyz, which waits for catch-up. Arc has only /ready, which "
+                       "does not: set path = \"/ready\" to simulate it.");
+    }
     switch (test) {
     case SIM_PROBE_SERVES: return sim_pod_state(node) == SIM_POD_UP;
     case SIM_PROBE_CAUGHT_UP: return sim_pod_is_ready(node);

@@ -691,7 +691,8 @@ static int flush(lua_State *lua, lua_KContext since)
     if (sim_pod_is_gone(pod)) {
         return luaL_error(lua, "n:flush: the node was replaced by a pod with another name");
     }
-    if (!sim_pod_is_up(pod) || sim_pod_state(pod) == SIM_POD_STOPPING) {
+    if (!sim_pod_is_up(pod) ||
+        (sim_pod_state(pod) == SIM_POD_STOPPING && !rp_node_is_delaying_stop(sim_pod_node(pod)))) {
         return script_wait_for_process(lua, task, "n:flush", "the node is down", since,
                                        flush_again);
     }

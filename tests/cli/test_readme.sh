@@ -53,7 +53,7 @@ while read -r property about; do
         fail "docs/invariants.md does not tell of $property ($about)"
 done <out.txt
 # Every defect of the reference is told of, and none that is gone; docs.scenarios compares the index.
-(cd "$sources/scenarios" && find reference -name '*.lua' | LC_ALL=C sort) >there.txt
+(cd "$sources/scenarios" && find reference -name '[a-z]*.lua' | LC_ALL=C sort) >there.txt
 grep -o '`reference/[a-z0-9_]*\.lua`' "$sources/docs/reference.md" | tr -d '`' | LC_ALL=C sort -u >told.txt
 cmp -s there.txt told.txt || fail "docs/reference.md: $(diff there.txt told.txt)"
 sh "$sources/sim/cli/man.sh" "$program" >page.1

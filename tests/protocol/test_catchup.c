@@ -269,6 +269,7 @@ START_TEST(results_are_classified)
     bench.result = ROWS[_i].result;
     bench.entries[0].origin_node_id = rp_view_text(ROWS[_i].is_own ? "self" : "writer");
     step(RP_CATCHUP_EV_START);
+    fire(); /* the first poll for a leader */
     ck_assert_uint_eq(rp_readiness_tagged_count(bench.readiness), ROWS[_i].tagged);
     ck_assert_uint_eq(rp_readiness_dropped_count(bench.readiness), ROWS[_i].dropped);
     ck_assert_uint_eq(counters()->enqueued, ROWS[_i].enqueued);
@@ -311,6 +312,12 @@ START_TEST(barrier_is_asked_as_the_release_does)
     setup(ROWS[_i].release, ON, 1);
     bench.facts.is_leader = ROWS[_i].is_leader;
     step(RP_CATCHUP_EV_START);
+    if (ROWS[_i].release != RP_RELEASE_CURRENT) { /* Arc sees a leader only when it polls */
+        step(RP_CATCHUP_EV_CHANGED);
+        ck_assert_uint_eq(bench.begin_count, 0);
+        fire();
+        ck_assert_uint_eq(bench.now_ns, 100 * RP_NS_PER_MS);
+    }
     ck_assert_uint_eq(bench.barrier_count, ROWS[_i].asked);
     ck_assert_int_eq(bench.barrier_end_error, ROWS[_i].error);
     ck_assert(bench.is_complete && rp_catchup_is_done(bench.catchup));

@@ -65,8 +65,8 @@ static const struct story_row rows[] = {
     {"rewritten", "release=arc", "scenario-check", true},
     {"rewritten", "release=arc-26.09", "scenario-check", false},
     {"rewritten", "release=current", "scenario-check", false},
-    /* behaviour.md 15.2: five vote, or all writers. */
-    {"seven_writers", "release=arc", "scenario-check", true},
+    /* behaviour.md 15.2: more than five nodes vote. */
+    {"seven_writers", "release=arc", "scenario-check", false},
     {"seven_writers", "release=arc-26.09", "scenario-check", false},
     /* behaviour.md 12.3: a node that lost its files deletes their entries, or pulls them first. */
     {"lost_files_reconciled", "release=arc", "scenario-check", true},

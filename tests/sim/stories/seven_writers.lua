@@ -1,7 +1,7 @@
 -- Three of seven writers crash at once. Where all of them vote the others go on; five votes are not enough.
 return {
   name = "seven-writers",
-  about = "In `arc-26.09` all writers vote, also beyond five.",
+  about = "In Arc's releases all writers vote, also beyond five.",
   cluster = { writers = 7, readers = 1 },
   closing = "short",
   run = function(c)

@@ -6,12 +6,13 @@ return {
   cluster = { writers = 2, readers = 1 },
   run = function(c)
     local writer = c:node("writer-1")
-    c:go(function()
+    local delay = writer.release:match("^arc") and 10 or 0 -- from SIGTERM to the stop
+    c:at(math.max(delay - 0.2, 0), function()
       for _ = 1, 400 do
         if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- until it takes no more
       end
     end)
-    c:sleep("200ms")
+    c:sleep(math.max(0.2 - delay, 0))
     writer:stop{}
     c:sleep("10s") -- it starts when the story is over, and takes in no more
   end,

@@ -1,0 +1,213 @@
+-- What the models of Arc's releases do, one fact a run: replisim run arc_model.lua --set release=arc --set "fact=...".
+-- Without a fact, the facts are listed with the releases for which they hold. Arc violates properties in most of these
+-- runs, so a fact holds if its function returns, and the run then prints "holds".
+local ALL, LATE, EARLY = "phase2 phase3 arc arc-26.09", "arc arc-26.09", "phase2 phase3"
+local facts, names = {}, {}
+
+local function fact(name, releases, cluster, run)
+  facts[name], names[#names + 1] = { releases = releases, cluster = cluster, run = run }, name
+end
+
+local function voters(c)
+  local ids = {}
+  for _, node in ipairs(c:nodes{ votes = true }) do ids[#ids + 1] = node.id end
+  return table.concat(ids, " ")
+end
+
+local function stop_time(c, node)
+  local began = c:now()
+  node:stop{}
+  return c:now() - began
+end
+
+-- Returns whether a reader receives a new file after `disturb` has acted on it.
+local function keeps_up(c, disturb)
+  local reader = c:node("reader-1")
+  disturb(reader)
+  c:sleep("40s")
+  local path = c:leader():flush{}[1]
+  c:sleep("30s")
+  return reader:has(path)
+end
+
+local function restart_behind(c, latency)
+  return function(reader)
+    reader:stop{}
+    c.net:link(reader, c:writers(), { latency = latency })
+    reader:start{}
+  end
+end
+
+-- Returns whether a stopped reader applies a deletion that is 40 entries old at its return.
+local function sees_old_deletion(c)
+  local reader, path = c:node("reader-1"), c:flush{}[1]
+  c:settle("1m")
+  reader:kill{ host = false }
+  c:delete(path)
+  c:flush{ files = 40, every = "200ms" }
+  reader:start{}
+  c:sleep("1m")
+  return not reader:has(path)
+end
+
+fact("every node votes, whatever voters says", "phase2 phase3 arc", { writers = 2, readers = 5, voters = 1 }, function(c)
+  assert(#c:nodes{ votes = true } == 7, voters(c))
+end)
+
+fact("every writer votes, and nobody else", "arc-26.09", { writers = 6, readers = 2, voters = 1 }, function(c)
+  assert(#c:nodes{ votes = true } == 6 and #c:nodes{ votes = true, role = "writer" } == 6, voters(c))
+end)
+
+fact("a follower that stops is removed", ALL, { writers = 3, readers = 0 }, function(c)
+  c:node("writer-3"):stop{}
+  c:sleep("1s")
+  c:node("writer-2"):stop{}
+  c:flush{}
+  c:sleep("10s")
+  assert(voters(c) == "writer-1" and #c:manifest() == 1, voters(c))
+end)
+
+fact("after a stop from the top only the last node can lead", ALL, { writers = 3, readers = 0 }, function(c)
+  for ordinal = 3, 1, -1 do
+    c:node("writer-" .. ordinal):stop{}
+    c:sleep("1s")
+  end
+  c:node("writer-2"):start{}
+  c:node("writer-3"):start{}
+  c:sleep("1m")
+  assert(c:leader() == nil)
+  c:node("writer-1"):start{}
+  c:sleep("1m")
+  assert(c:leader() ~= nil)
+end)
+
+fact("an operator can remove a crashed voter", ALL, { writers = 3, readers = 0 }, function(c)
+  c:node("writer-3"):kill{}
+  c:sleep("5m")
+  assert(#c:nodes{ votes = true } == 3, voters(c))
+  c:leader():propose{ type = "RemoveNode", node_id = "writer-3" }
+  c:sleep("5s")
+  assert(voters(c) == "writer-1 writer-2", voters(c))
+end)
+
+fact("a node that consensus cannot reach gets a vote", ALL, { writers = 1, readers = 0 }, function(c)
+  local added = c:add{ role = "writer" }
+  local attacker = c:attacker{ on_path = { "writer-1", added } }
+  attacker:drop{ type = "AppendEntries" }
+  attacker:drop{ type = "RequestVote" }
+  c:sleep("30s")
+  assert(c:leader() == nil)
+end)
+
+fact("a leader on an empty volume is the same voter", ALL, { writers = 2, readers = 0 }, function(c)
+  c:flush{ files = 3 }
+  c:settle("1m")
+  c:leader():replace{ identity = "stable", volume = "lost", start_delay = "5s" }
+  c:sleep("1m")
+  assert(c:leader() == c:node("writer-2") and #c:nodes{ votes = true } == 2, voters(c))
+end)
+
+fact("a follower on an empty volume gets the log without an election", ALL, { writers = 3, readers = 0 }, function(c)
+  local node = c:node("writer-3"):replace{ identity = "stable", volume = "lost", grace = 0, start_delay = "5s" }
+  c:always("the leader stays", function() assert(c:leader() == c:node("writer-1")) return true end, { every = "50ms" })
+  c:sleep("20s")
+  local path = c:flush{}[1]
+  c:sleep("5s")
+  assert(node:has(path) and #c:nodes{ votes = true } == 3, voters(c))
+end)
+
+fact("a new name on the old volume is a new voter", ALL, { writers = 3, readers = 0 }, function(c)
+  c:leader():replace{ identity = "new", volume = "keep", start_delay = "10s" }
+  c:sleep("1m")
+  c:node("writer-2"):kill{}
+  c:sleep("30s")
+  assert(c:leader() == nil, "two of four voters elected a leader")
+end)
+
+local SMALL = { writers = 3, readers = 1 }
+
+fact("a stop begins 10 s after SIGTERM", LATE, SMALL, function(c)
+  local took = stop_time(c, c:node("reader-1"))
+  assert(took >= 10 and took < 11, took)
+end)
+
+fact("a file that is flushed after SIGTERM is replicated", LATE, SMALL, function(c)
+  local writer = c:node("writer-2")
+  c:go(function() writer:stop{} end)
+  c:sleep("5s")
+  local path = writer:flush{}[1]
+  c:sleep("1s")
+  assert(c:now() < 10 and c:node("reader-1"):has(path))
+end)
+
+fact("a node at a new address joins again", ALL, { writers = 2, readers = 0 }, function(c)
+  c:leader():replace{ identity = "stable", volume = "keep", grace = 0, start_delay = "5s" }
+  c:sleep("1m")
+  assert(c:node("writer-2"):members()["writer-1"] == "healthy")
+end)
+
+fact("a stop begins at once", EARLY, SMALL, function(c)
+  assert(stop_time(c, c:node("reader-1")) < 1)
+end)
+
+fact("a short grace period leaves no time for a leave notice", LATE, SMALL, function(c)
+  c:node("writer-3"):stop{ grace = "9s" }
+  c:sleep("10s")
+  assert(#c:nodes{ votes = true, role = "writer" } == 3, voters(c))
+end)
+
+local SNAPSHOTS = { raft_snapshot_threshold = 5, raft_snapshot_interval = 1 }
+
+fact("the log is kept behind a snapshot", LATE, { writers = 3, readers = 1, config = SNAPSHOTS }, function(c)
+  assert(sees_old_deletion(c))
+end)
+
+fact("raft_trailing_logs shortens the kept log", "arc", {
+  writers = 3, readers = 1, config = { raft_snapshot_threshold = 5, raft_snapshot_interval = 1, raft_trailing_logs = 5 },
+}, function(c)
+  assert(not sees_old_deletion(c))
+end)
+
+fact("a pause of 11 s is survived, and one of 12 s is not", LATE, SMALL, function(c)
+  assert(keeps_up(c, function(reader) reader:pause("11s") end))
+  assert(not keeps_up(c, function(reader) reader:pause("12s") end))
+end)
+
+fact("the handshake fails above 100 ms each way", LATE, SMALL, function(c)
+  assert(keeps_up(c, restart_behind(c, "95ms")))
+  assert(not keeps_up(c, restart_behind(c, "105ms")))
+end)
+
+fact("an open connection needs no handshake", LATE, SMALL, function(c)
+  assert(keeps_up(c, function(reader) c.net:link(reader, c:writers(), { latency = "150ms" }) end))
+end)
+
+fact("there is no handshake", EARLY, SMALL, function(c)
+  assert(keeps_up(c, restart_behind(c, "150ms")))
+  assert(keeps_up(c, function(reader) reader:pause("20s") end))
+end)
+
+fact("a fresh reader has replayed a short log when it becomes ready", LATE, SMALL, function(c)
+  c:flush{ files = 10 }
+  c:settle("1m")
+  local reader = c:add{ role = "reader" }
+  c:wait(function() return reader:ready() end, "1m")
+  assert(#reader:files() == 10, #reader:files())
+end)
+
+return {
+  name = "arc-model",
+  about = "The models of Arc's releases do what was measured in Arc or read in its source.",
+  params = { fact = "" },
+  cluster = function(params) return facts[params.fact] and facts[params.fact].cluster or {} end,
+  closing = "short",
+  run = function(c)
+    if c.params.fact ~= "" then
+      facts[c.params.fact].run(c)
+      return print("holds")
+    end
+    for _, name in ipairs(names) do
+      for release in facts[name].releases:gmatch("%S+") do print(("fact %s %s"):format(release, name)) end
+    end
+  end,
+}
