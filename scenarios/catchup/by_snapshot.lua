@@ -7,7 +7,7 @@ return {
   phase = 4,
   params = { files = 30 },
   cluster = { writers = 1, readers = 2 },
-  breaks = { arc = "query-complete", phase3 = "no-resurrection" },
+  breaks = { arc = "no-resurrection", phase3 = "no-resurrection" },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

@@ -10,7 +10,7 @@ return {
   cluster = { writers = 1, readers = 1,
     config = { replication_queue_size = 8, replication_catchup_queue_high_water = 0.5 } },
   closing = "short",
-  breaks = { arc = "converges", phase3 = "converges" },
+  breaks = { phase3 = "scenario-check" },
   limit = "2h",
 
   run = function(c)

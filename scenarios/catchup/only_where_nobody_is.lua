@@ -8,7 +8,7 @@ return {
   params = { files = 10 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { arc = "converges", phase3 = "query-complete", phase2 = "query-complete" },
   limit = "2h",
 
   run = function(c)

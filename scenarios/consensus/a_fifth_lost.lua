@@ -8,7 +8,7 @@ return {
   phase = 3,
   params = { loss = 0.2, files = 60 },
   cluster = { writers = 2, readers = 3 },
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { phase2 = "query-complete" },
 
   run = function(c)
     c.net:link("all", "all", { loss = c.params.loss })

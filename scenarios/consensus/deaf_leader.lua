@@ -7,7 +7,7 @@ return {
   phase = 3,
   params = { cut = "40s", within = 15, mute = false },
   cluster = { writers = 2, readers = 3 },
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { arc = "no-vain-election", phase3 = "no-vain-election", phase2 = "query-complete" },
 
   run = function(c)
     local leader, other = c:leader(), c:node("writer-2")

@@ -7,7 +7,7 @@ return {
   phase = 4,
   params = { rounds = 6, inputs = 6 },
   cluster = { writers = 2, readers = 3, compactors = 1 },
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { arc = "rows-stay", phase3 = "rows-stay", phase2 = "query-complete" },
 
   run = function(c)
     c:flush{ files = c.params.rounds * c.params.inputs, bytes = "10KiB" }

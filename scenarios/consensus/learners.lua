@@ -7,7 +7,7 @@ return {
   phase = 3,
   params = { readers = 8, files = 40 },
   cluster = function(params) return { writers = 1, readers = params.readers, voters = 3 } end,
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { arc = "lists-members", phase3 = "query-complete", phase2 = "query-complete" },
 
   run = function(c)
     local late = { c:node("reader-4"), c:node("reader-7") }

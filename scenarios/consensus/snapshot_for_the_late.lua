@@ -8,7 +8,7 @@ return {
   phase = 3,
   params = { files = 30 },
   cluster = { writers = 1, readers = 3 },
-  breaks = { arc = "converges", phase3 = "converges", phase2 = "converges" },
+  breaks = { arc = "no-resurrection", phase3 = "converges", phase2 = "converges" },
 
   run = function(c)
     local late, n = c:node("reader-2"), c.params.files

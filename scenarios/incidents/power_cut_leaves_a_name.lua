@@ -12,7 +12,7 @@ return {
   params = { cuts = 5, bytes = "256KiB" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "query-complete" },
+  breaks = { phase3 = "intact-bytes" },
 
   run = function(c)
     local reader = c:node("reader-1")

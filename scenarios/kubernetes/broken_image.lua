@@ -9,8 +9,8 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  violates no-resurrection, liveness: the pod keeps the deleted files
---   arc        violates no-resurrection, query-complete, liveness: likewise, and it is ready too early
---   phase3     violates no-resurrection, query-complete, liveness: likewise
+--   arc        violates no-resurrection, liveness; may violate query-complete: likewise, and it may be ready too early
+--   phase3     violates no-resurrection, query-complete, liveness: likewise, and it is ready too early
 --   phase2     violates no-resurrection, converges, liveness: likewise, and it never gets the files that it missed
 local load = require("_load")
 

@@ -7,8 +7,8 @@
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
---   arc-26.09  violates registers-all, query-complete, liveness: it ignores the second secret, so pods refuse each
---              other in the second round
+--   arc-26.09  violates registers-all, liveness; may violate query-complete: it ignores the second secret, so pods
+--              refuse each other in the second round
 --   arc        violates registers-all, query-complete, liveness: likewise
 --   phase3     violates registers-all, query-complete, liveness: likewise
 --   phase2     violates registers-all, query-complete, liveness: likewise

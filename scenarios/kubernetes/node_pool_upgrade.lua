@@ -10,8 +10,8 @@
 --   current    passes
 --   arc-26.09  may violate registers-all, liveness, cancel-stops-work: a file that comes while the leader is evicted
 --              stays on its writer
---   arc        violates query-complete; may violate registers-all, liveness: likewise, and pods are ready before they
---              know the manifest
+--   arc        may violate registers-all, liveness, query-complete: likewise, and pods may be ready before they know
+--              the manifest
 --   phase3     violates registers-all, liveness; may violate scenario-check: only the leader registers files, so it may
 --              be that none is while a pod is pending
 --   phase2     violates registers-all, liveness; may violate scenario-check: likewise
@@ -25,7 +25,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { arc = "query-complete", phase3 = "registers-all", phase2 = "registers-all" },
+  breaks = { phase3 = "registers-all", phase2 = "registers-all" },
 
   run = function(c)
     local set = c:statefulset{

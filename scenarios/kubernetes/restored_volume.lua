@@ -8,9 +8,9 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  passes
---   arc        violates query-complete: the pod is ready with its old manifest
---   phase3     violates no-resurrection, query-complete, liveness: likewise, and it keeps the deleted files
---   phase2     violates no-resurrection, query-complete, liveness: likewise
+--   arc        passes
+--   phase3     violates no-resurrection, liveness: the pod keeps the deleted files
+--   phase2     violates no-resurrection, query-complete, liveness: likewise, and it is ready with its old manifest
 local load = require("_load")
 
 return {
@@ -20,7 +20,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { arc = "query-complete", phase3 = "no-resurrection", phase2 = "no-resurrection" },
+  breaks = { phase3 = "no-resurrection", phase2 = "no-resurrection" },
 
   run = function(c)
     local set = c:statefulset{

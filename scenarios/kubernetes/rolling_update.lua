@@ -8,9 +8,9 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  violates registers-all, liveness: files that come while the leader changes stay on their writer
---   arc        violates registers-all, query-complete, liveness: likewise, and pods are ready before they know the
---              manifest
---   phase3     violates registers-all, query-complete, liveness: only the leader registers files
+--   arc        violates registers-all, liveness; may violate query-complete: likewise, and pods may be ready before
+--              they know the manifest
+--   phase3     violates registers-all, liveness; may violate query-complete: only the leader registers files
 --   phase2     violates registers-all, query-complete, liveness: likewise
 local load, watch = require("_load"), require("_watch")
 

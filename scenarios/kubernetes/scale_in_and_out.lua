@@ -10,9 +10,9 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  violates no-resurrection, liveness: the old claims bring the deleted files back
---   arc        violates no-resurrection, query-complete, liveness: likewise, and pods are ready before they know the
---              manifest
---   phase3     violates no-resurrection, query-complete, liveness: likewise
+--   arc        violates no-resurrection, liveness: likewise
+--   phase3     violates no-resurrection, query-complete, liveness: likewise, and pods are ready before they have the
+--              files
 --   phase2     violates no-resurrection, query-complete, liveness: likewise
 local load = require("_load")
 

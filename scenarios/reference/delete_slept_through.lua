@@ -5,7 +5,11 @@ return {
   about = "In `arc` a deletion never reaches the disk of a node that was down, and its rows return; `current` "
     .. "remembers deletions.",
   params = {},
-  cluster = { writers = 1, readers = 2, config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1 } },
+  cluster = {
+    writers = 1, readers = 2,
+    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
+  },
   closing = "short",
   breaks = { arc = "no-resurrection" },
 

@@ -4,7 +4,11 @@ return {
   name = "reference-deleted-by-snapshot",
   about = "In `arc` a node keeps files that were deleted while it was cut off, if a snapshot brings it up to date.",
   params = {},
-  cluster = { writers = 1, readers = 2, config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1 } },
+  cluster = {
+    writers = 1, readers = 2,
+    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
+  },
   closing = "short",
   breaks = { arc = "no-resurrection", phase3 = "no-resurrection", phase2 = "no-resurrection" },
 

@@ -1,11 +1,11 @@
--- A writer takes in five files and is stopped at once, in good order and with half a minute to spare. Its files are
--- registered, and on no other disk: if the volume does not come back, neither do they.
+-- A writer stores five files and is stopped at once, with a grace period of 30 s. Copying them takes longer than the 10 s
+-- for which Arc keeps working. They are registered, and on no other disk: if the volume does not come back, they are lost.
 return {
   name = "reference-last-copy-leaves",
   about = "Older releases stop with files that only they have; `current` hands them over first.",
   params = { files = 5 },
   cluster = { writers = 2, readers = 1 },
-  network = { bandwidth = "100Mbit/s" },
+  network = { bandwidth = "5Mbit/s" },
   closing = "short",
   breaks = { arc = "last-copy", ["arc-26.09"] = "last-copy", phase3 = "last-copy", phase2 = "last-copy" },
 

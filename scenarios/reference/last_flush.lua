@@ -2,6 +2,8 @@
 -- buffers are a component: all hooks stop before the first component does, so the last flush hands its
 -- files to a registrar that is gone. They lie on the disk and are in no manifest. `arc-26.09` flushes first, and
 -- loses here only what it takes in after its restart, before it knows a leader.
+local signal_stop = require "_stop"
+
 return {
   name = "reference-last-flush",
   about = "In older releases files that a writer flushes while it stops are never registered, so each rolling "
@@ -13,13 +15,13 @@ return {
 
   run = function(c)
     local writer = c:node("writer-1")
+    signal_stop(c, writer, 0.2)
     for _ = 1, 4 do
       c:go(function()
         pcall(function() writer:flush{ files = c.params.files, bytes = "64KiB", every = "5ms" } end)
       end)
     end
-    c:sleep("200ms")
-    writer:stop{}
+    c:wait(function() return not writer:up() end, "1m", "the writer has stopped")
     writer:start{}
     c:sleep("2m")
   end,

@@ -6,7 +6,7 @@ return {
   about = "In `arc` a leader that is restarted in good order stays out of the others' lists of members, so nobody "
     .. "fetches files from it.",
   params = {},
-  cluster = { writers = 2, readers = 1, voters = 2 },
+  cluster = { writers = 2, readers = 0 },
   closing = "short",
   breaks = { arc = "lists-members", phase3 = "lists-members", phase2 = "lists-members" },
 

@@ -4,7 +4,11 @@ return {
   name = "reference-left-while-cut-off",
   about = "In `arc` a node that restores a snapshot goes on listing nodes that left meanwhile, and asks them for files.",
   params = {},
-  cluster = { writers = 1, readers = 3, config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1 } },
+  cluster = {
+    writers = 1, readers = 3,
+    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
+  },
   closing = "short",
   breaks = { arc = "lists-members", phase3 = "lists-members", phase2 = "lists-members" },
 

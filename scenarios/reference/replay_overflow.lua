@@ -1,4 +1,4 @@
--- A reader comes back without its disk, and the log is played to it. Backpressure is the walker's
+-- A reader comes back without its disk, and the log reaches it over a slow link. Backpressure is the walker's
 -- alone, and its walk ended over an almost empty manifest: the replay overflows the queue, untagged,
 -- and the reader is ready with most files missing.
 return {
@@ -14,6 +14,7 @@ return {
   run = function(c)
     c:flush{ files = c.params.files, every = "500ms" }
     c:settle("2m")
+    c.net:link("reader-1", "all", { latency = "80ms" })
     local reader = c:node("reader-1"):replace{ identity = "stable", volume = "lost", grace = "30s" }
     c:wait(function() return reader:ready() end, "5m", "the reader never became ready")
     c:sleep("1m")

@@ -5,7 +5,11 @@ return {
   about = "In older releases files that a running node learns of from a snapshot are never fetched; `current` "
     .. "treats them as if the log had announced them.",
   params = { files = 60 },
-  cluster = { writers = 1, readers = 2, config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1 } },
+  cluster = {
+    writers = 1, readers = 2,
+    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
+  },
   closing = "short",
   breaks = { arc = "converges", phase3 = "converges", phase2 = "converges",
              ["arc-26.09"] = "callback-order" },

@@ -2,7 +2,7 @@
 -- nothing had happened, answers queries, and never hears of a new file again, until somebody restarts it.
 return {
   name = "reference-stood-still-and-deaf",
-  about = "In older releases a node that stood still for 15 s hears of no new file until its restart.",
+  about = "In older releases a node that stood still for 12 s hears of no new file until its restart.",
   params = { pause = "20s" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",

@@ -1,5 +1,7 @@
 -- Pods are updated while retention deletes old files. The reference holds a lock from its goodbye until
 -- consensus has ended, consensus ends after the callback of the last deletion, and that wants the lock.
+local signal_stop = require "_stop"
+
 return {
   name = "reference-stop-during-retention",
   about = "In `arc` a stop hangs when a file is deleted meanwhile, and the pod is killed at the end of its grace.",
@@ -11,11 +13,13 @@ return {
   breaks = { arc = "stops-in-time" },
 
   run = function(c)
+    local reader = c:node("reader-1")
+    signal_stop(c, reader, 1)
     c:go(function()
       for _, file in ipairs(c:manifest()) do c:delete(file.path) end
     end)
-    c:sleep("1s")
-    for _, reader in ipairs(c:readers()) do reader:restart{} end
+    c:wait(function() return not reader:up() end, "1m", "the reader has stopped")
+    reader:start{}
     c:sleep("1m")
   end,
 }

@@ -9,7 +9,7 @@ return {
   cluster = { writers = 2, readers = 2 },
   network = { latency = "10ms..30ms", bandwidth = "20Mbit/s" },
   closing = "short",
-  breaks = { arc = "last-copy", phase3 = "last-copy", phase2 = "last-copy" },
+  breaks = { arc = "registers-all", phase3 = "last-copy", phase2 = "last-copy" },
 
   run = function(c)
     local is_over, count = false, 0

@@ -8,7 +8,7 @@ return {
   params = { files = 12, bytes = "256KiB" },
   cluster = { writers = 3, readers = 0, voters = 1 },
   closing = "short",
-  breaks = { arc = "scenario-check", phase3 = "scenario-check", phase2 = "scenario-check" },
+  breaks = { arc = "converges", phase3 = "scenario-check", phase2 = "scenario-check" },
 
   run = function(c)
     local kept, paths = c:node("writer-1"), {}

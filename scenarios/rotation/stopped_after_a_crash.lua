@@ -8,7 +8,7 @@ return {
   params = { files = 8, bytes = "256KiB", bandwidth = "4Mbit/s" },
   cluster = { writers = 1, readers = 2 },
   closing = "short",
-  breaks = { arc = "scenario-check", phase3 = "scenario-check", phase2 = "scenario-check" },
+  breaks = { arc = "converges", phase3 = "scenario-check", phase2 = "scenario-check" },
 
   run = function(c)
     local writer = c:node("writer-1")

@@ -8,7 +8,7 @@ return {
   params = { down = "5m" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
-  breaks = { arc = "no-resurrection", phase3 = "converges", phase2 = "converges" },
+  breaks = { arc = "no-resurrection", phase3 = "nothing-forgotten", phase2 = "converges" },
 
   run = function(c)
     local writer = c:node("writer-2")

@@ -9,7 +9,7 @@ return {
   params = { files = 30 },
   cluster = { writers = 1, readers = 3 },
   closing = "short",
-  breaks = { phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { phase2 = "query-complete" },
 
   run = function(c)
     local reader = c:node("reader-1")

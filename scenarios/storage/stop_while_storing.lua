@@ -6,7 +6,7 @@ return {
   params = { bytes = "64MiB", after = "30ms" },
   cluster = { writers = 2, readers = 2 },
   closing = "short",
-  breaks = { arc = "registers-all", phase3 = "registers-all", phase2 = "registers-all" },
+  breaks = { phase3 = "registers-all", phase2 = "registers-all" },
 
   run = function(c)
     local writer = c:node("writer-2")

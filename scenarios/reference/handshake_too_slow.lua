@@ -1,0 +1,18 @@
+-- A reader is added in a distant region. The handshake of a consensus connection takes two round trips, and Arc allows
+-- 400 ms for it. The reader joins, never receives the log, and reports ready after 30 s without a file.
+return {
+  name = "reference-handshake-too-slow",
+  about = "In `arc` and `arc-26.09` a node that is more than 100 ms away from the leader never receives the log.",
+  params = { latency = "120ms" },
+  cluster = { writers = 3, readers = 0 },
+  closing = "short",
+  breaks = { arc = "liveness", ["arc-26.09"] = "liveness" },
+
+  run = function(c)
+    c:flush{ files = 5 }
+    c:settle("1m")
+    local reader = c:add{ role = "reader" }
+    c.net:link(reader, c:writers(), { latency = c.params.latency })
+    c:wait(function() return reader:holds_all() end, "10m", "the distant reader has no files")
+  end,
+}
