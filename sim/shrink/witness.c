@@ -82,9 +82,19 @@ static struct shrink_event *find_alike(const struct shrink_events *events,
     return NULL;
 }
 
+/* A limit is judged on the whole run, so the run goes on after it is exceeded. Later events do not
+ * explain the failure. */
+static bool is_past_limit(const struct shrink_witness *witness, double time_s)
+{
+    return sim_limit_at(witness->known.failure.place) != NULL && time_s > witness->known.time_s;
+}
+
 void witness_add(struct shrink_witness *witness, enum shrink_rank rank,
                  const struct shrink_event *event)
 {
+    if (is_past_limit(witness, event->time_s)) {
+        return;
+    }
     struct shrink_events *events = &witness->events[rank];
     witness->number += 1;
     struct shrink_event *alike = find_alike(events, event);
@@ -191,6 +201,9 @@ static void on_record(void *context, const struct sim_trace_record *record)
     struct shrink_witness *witness = context;
     if (is_afterwards(witness, record)) {
         sim_world_interrupt(witness->world);
+        return;
+    }
+    if (is_past_limit(witness, sim_world_seconds(witness->world, record->time_ns))) {
         return;
     }
     switch (record->sort) {

@@ -171,6 +171,9 @@ expect 2 'soon.lua: expect.at_most: behind=soon: the limit is not a duration.*li
 run explain stale.lua --at-most stale.max=5s -q --out cause
 expect 0 '' "explain of a limit"
 has out.txt 'reader-1.*stop' "explain of a limit"
+awk '/^in a run/ { for (i = 1; i < NF; i++) if ($i == "at" && !failed) failed = $(i + 1) }
+    failed && /^  [0-9.]+ s / && $1 > failed + 0.001' out.txt >later.txt
+[ ! -s later.txt ] || fail "explain of a limit lists events after the failure: $(cat later.txt)"
 has out.txt 'warning +a "guess"' explain
 has cause/index.html "release +$own" explain
 run shrink stale.lua --at-most stale.max=5s -q --out small.lua
