@@ -96,7 +96,7 @@ return { name = "lost", about = "A reader loses its volume, and reports ready.",
   run = function(c)
     c:flush{ files = 20, bytes = "64KiB" }
     c:settle()
-    local n = c:node("reader-2"):replace{ identity = "stable", volume = "lost" }
+    local n = c:node("reader-2"):replace{ identity = "stable", volume = "lost", grace = 0 }
     c:wait(function() return n:ready() end, "1m", "reader-2 is ready again")
     c:check(n:holds_all(), "reader-2 is ready without its files")
   end }
@@ -107,7 +107,7 @@ return { name = "drain", about = "The leader restarts while another node registe
   cluster = function(params) return { writers = 3, readers = 0, release = params.release } end,
   run = function(c)
     local mine
-    c:go(function() mine = c:node("writer-2"):flush{ files = 40, bytes = "1KiB", every = "20ms" } end)
+    c:go(function() mine = c:node("writer-2"):flush{ files = 60, bytes = "1KiB", every = "200ms" } end)
     c:sleep("400ms")
     c:rotate{ nodes = { "writer-1" }, grace = "30s", volume = "keep" }
     c:wait(function() return mine end, "1m", "the load ends")
@@ -174,7 +174,7 @@ expect 2 'passes with seed 1' "nothing to explain"
 # Both say the same of a fault that the restarts of the final checks make needless.
 cat >closing.lua <<'LUA'
 return { name = "closing", about = "A writer restarts, as all nodes do in the final checks.",
-  cluster = { writers = 3, readers = 0, release = "arc" },
+  cluster = { writers = 3, readers = 0, release = "phase2" },
   run = function(c)
     c:flush{ files = 3, bytes = "1KiB" }
     c:sleep("2s")

@@ -13,3 +13,9 @@ rp_time_ns sim_world_now(const struct sim_world *world)
     (void)world;
     return 0;
 }
+
+void sim_world_warn(struct sim_world *world, const char *text)
+{
+    (void)world;
+    (void)text;
+}
