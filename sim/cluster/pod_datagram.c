@@ -69,6 +69,7 @@ void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view
     }
     struct rp_block *block = block_new(pod->world, message, true, 0);
     if (block != NULL) {
+        address = sim_pod_connected_address(pod, message, address);
         sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
         rp_block_release(block);
     }

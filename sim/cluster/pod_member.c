@@ -1,5 +1,5 @@
-/* A pod as a member of consensus, where Arc's releases differ from `current` outside the protocol code: the member's
- * identity, and the time limit of the handshake on a new connection (behaviour.md 15.1, 15.4).
+/* A pod as a member of consensus: its identity, and the connections that its datagrams stand for. A new connection
+ * needs a name that resolves and, in Arc, a handshake within a time limit (behaviour.md 15.1, 15.4).
  *
  * Packet loss and low bandwidth do not slow the handshake down. Two pods with one node id remain two members. */
 #include "sim/cluster/world_internal.h"
@@ -62,24 +62,67 @@ static rp_time_ns draw_handshake(struct sim_pod *pod, sim_site from)
     return total_ns;
 }
 
+/* An answer uses the connection of its request. */
+static bool is_answer(const struct sim_raft_message *message)
+{
+    const enum rp_raft_kind kind = sim_raft_message_kind(message);
+    return kind == RP_RAFT_APPEND_RESULT || kind == RP_RAFT_VOTE_RESULT;
+}
+
+static const struct sim_pod *pod_at_site(const struct sim_world *world, sim_site site)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        if (world->pods[index]->site == site) {
+            return world->pods[index];
+        }
+    }
+    return NULL;
+}
+
 bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_message *message,
                                 sim_site from)
 {
+    struct sim_world *world = pod->world;
     const rp_time_ns limit_ns =
         rp_release_traits(pod->life_release)->handshake_limit_ms * RP_NS_PER_MS;
-    const enum rp_raft_kind kind = sim_raft_message_kind(message);
-    /* An answer uses the connection of its request. */
-    if (limit_ns == 0 || kind == RP_RAFT_APPEND_RESULT || kind == RP_RAFT_VOTE_RESULT) {
+    if (limit_ns == 0 && !world->spec.cluster.advertises_names) {
         return true;
     }
     struct sim_raft_connection *connection = &pod->connections[from % SIM_RAFT_CONNECTION_MAX];
     const uint64_t session = sim_raft_message_source_session(message);
-    const rp_time_ns now_ns = sim_world_true_now(pod->world);
-    const bool is_open =
-        connection->session == session && now_ns - connection->used_ns < CONNECTION_TIMEOUT_NS;
-    if (!is_open && pod->world->is_formed && draw_handshake(pod, from) > limit_ns) {
+    const rp_time_ns now_ns = sim_world_true_now(world);
+    if (connection->session != session) {
+        *connection = (struct sim_raft_connection){session, pod_at_site(world, from), 0, 0};
+    }
+    if (is_answer(message)) {
+        connection->outbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
+        return true;
+    }
+    if (now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed &&
+        draw_handshake(pod, from) > limit_ns) {
         return false;
     }
-    *connection = (struct sim_raft_connection){session, now_ns};
+    connection->inbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
     return true;
+}
+
+/* A terminating pod loses its DNS name, but keeps its connections. */
+struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
+                                         const struct sim_raft_message *message,
+                                         struct rp_view address)
+{
+    const size_t count = pod->world->spec.cluster.advertises_names ? SIM_RAFT_CONNECTION_MAX : 0;
+    for (size_t slot = 0; slot < count; slot += 1) {
+        const struct sim_raft_connection *connection = &pod->connections[slot];
+        const struct sim_pod *peer = connection->peer;
+        const rp_time_ns until_ns =
+            is_answer(message) ? connection->inbound_until_ns : connection->outbound_until_ns;
+        if (peer != NULL && peer->endpoint != NULL &&
+            sim_endpoint_session(peer->endpoint) == connection->session &&
+            peer->member_id == sim_raft_message_target(message) &&
+            sim_world_true_now(pod->world) < until_ns) {
+            return sim_endpoint_address(peer->endpoint);
+        }
+    }
+    return address;
 }

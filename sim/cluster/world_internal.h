@@ -68,6 +68,11 @@ void sim_pod_prepare_member(struct sim_pod *pod);
 bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_message *message,
                                 sim_site from);
 
+/* Returns the IP address and port of the message's target if a connection to it is open, else `address`. */
+struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
+                                         const struct sim_raft_message *message,
+                                         struct rp_view address);
+
 /* pod.c */
 RP_MUST_USE int sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */

@@ -44,10 +44,11 @@ struct sim_pod_keeper {
     void (*changed)(void *context);
 };
 
-/* An inbound consensus connection, by the session of its sender. Senders share slots by site. */
+/* The consensus connections between a pod and one process of a peer. Peers share slots by site. */
 struct sim_raft_connection {
-    uint64_t session;
-    rp_time_ns used_ns;
+    uint64_t session;           /* of that process; 0: the slot is free */
+    const struct sim_pod *peer; /* NULL: the sender is not a pod of this cluster */
+    rp_time_ns inbound_until_ns, outbound_until_ns; /* each is open until then */
 };
 #define SIM_RAFT_CONNECTION_MAX 16
 

@@ -146,6 +146,17 @@ fact("a node at a new address joins again", ALL, { writers = 2, readers = 0 }, f
   assert(c:node("writer-2"):members()["writer-1"] == "healthy")
 end)
 
+fact("a terminating leader keeps its connections without its DNS name", LATE, {
+  writers = 3, readers = 0, advertise = "name",
+}, function(c)
+  local leader = c:leader()
+  c:statefulset{ name = "db", dns_delay = 1 }
+  c:sleep("5s")
+  leader:delete_pod()
+  c:sleep("9s")
+  assert(c:leader() == leader)
+end)
+
 fact("a stop begins at once", EARLY, SMALL, function(c)
   assert(stop_time(c, c:node("reader-1")) < 1)
 end)
