@@ -429,12 +429,14 @@ static const struct {
     const char *about;
 } TEXTS[RP_RELEASE_COUNT] = {
     [RP_RELEASE_PHASE2] =
-        {"phase2", "fetches files only from the node that wrote them; no catch-up, no ack codes"},
-    [RP_RELEASE_PHASE3] = {"phase3", "adds catch-up, fetches from other peers, and ack codes"},
-    [RP_RELEASE_ARC] = {"arc", "Arc as it was in August 2026, with its defects"},
-    [RP_RELEASE_ARC_26_09] = {"arc-26.09", "Arc 26.09.4 of autumn 2026, with its defects"},
+        {"phase2",
+         "a model of early Arc: fetches only from a file's origin; no catch-up, no ack codes"},
+    [RP_RELEASE_PHASE3] =
+        {"phase3", "a model of early Arc: adds catch-up, fetches from other peers, and ack codes"},
+    [RP_RELEASE_ARC] = {"arc", "a model of Arc as of August 2026, with its defects"},
+    [RP_RELEASE_ARC_26_09] = {"arc-26.09", "a model of Arc 26.09.4, with its defects"},
     [RP_RELEASE_CURRENT] = {"current",
-                            "the improved release, in which every property holds (default)"},
+                            "replisim's own implementation, not a release of Arc (default)"},
 };
 
 const struct rp_traits *rp_release_traits(enum rp_release release)
