@@ -331,6 +331,8 @@ void incident_write(struct incident *incident)
     write_options(incident);
     import_print(job->scenario, "\n");
     import_lua_begin(job, &declaration);
+    import_print(job->scenario,
+                 "    c:every(c.params.every, function() c:flush{ bytes = c.params.bytes } end)\n");
     write_story(incident, &tally);
     import_lua_end(job);
 }

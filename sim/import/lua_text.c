@@ -108,8 +108,8 @@ void import_lua_begin(struct import_job *job, const struct import_declaration *d
         }
     }
     import_print(
-        lua, "    c:go(function() c:flush{ files = c.params.files, bytes = c.params.bytes } end)\n"
-             "    c:every(c.params.every, function() c:flush{ bytes = c.params.bytes } end)\n");
+        lua,
+        "    c:go(function() c:flush{ files = c.params.files, bytes = c.params.bytes } end)\n");
 }
 
 void import_lua_end(struct import_job *job)

@@ -24,7 +24,7 @@ struct import_declaration {
     const char *params_more;         /* further parameters, each after a comma */
     int64_t span_s;                  /* about how long the story takes */
 };
-/* Writes everything from `return {` to the warnings and the load at the beginning of `run`. */
+/* Writes everything from `return {` to the warnings and the first files at the beginning of `run`. */
 void import_lua_begin(struct import_job *job, const struct import_declaration *declaration);
 void import_lua_end(struct import_job *job);
 

@@ -7,6 +7,23 @@
 #define TIMEOUT_MAX_S   86400
 #define NODES_SHOWN_MAX 6
 
+static const char CLIENT[] =
+    "\n"
+    "    -- The client reaches a writer whose pod is ready, and keeps that connection while the "
+    "pod terminates.\n"
+    "    local writer\n"
+    "    local function serves(node)\n"
+    "      local pod = node:up() and node:pod()\n"
+    "      return pod and (pod.state == \"Terminating\" and node == writer or pod.state == "
+    "\"Running\" and pod.ready)\n"
+    "    end\n"
+    "    c:every(c.params.every, function()\n"
+    "      for _, node in ipairs(c:writers()) do\n"
+    "        if not (writer and serves(writer)) then writer = serves(node) and node or nil end\n"
+    "      end\n"
+    "      if writer then writer:flush{ bytes = c.params.bytes } end\n"
+    "    end)\n";
+
 static const struct manifest_controller *controller_at(const struct manifests *manifests,
                                                        size_t index)
 {
@@ -212,6 +229,7 @@ void manifest_write(const struct manifests *manifests)
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         write_controller(controller_at(manifests, index));
     }
+    import_print(job->scenario, "%s", CLIENT);
     write_rollouts(manifests);
     write_final_checks(manifests);
     import_lua_end(job);
