@@ -143,7 +143,7 @@ static void write_rollouts(const struct manifests *manifests)
     }
     import_print(lua,
                  "\n    -- All workloads roll out together, as with `helm upgrade`. Edit these "
-                 "steps as you like.\n    c:sleep(\"30s\")\n");
+                 "steps as you like.\n    c:sleep(\"30s..35s\")\n");
     void (*const steps[])(const struct manifest_controller *) = {begin_rollout, await_rollout};
     for (size_t step = 0; step < IMPORT_ROWS(steps); step += 1) {
         for (size_t index = 0; index < manifests->controllers.count; index += 1) {
