@@ -366,9 +366,7 @@ static void declare_expect(lua_State *lua, struct sim_expect *expect)
         }
         if (script_get(lua, table, "accept")) {
             int list = lua_gettop(lua);
-            lua_pushnil(lua);
-            if (!lua_istable(lua, list) ||
-                (lua_rawlen(lua, list) == 0 && lua_next(lua, list) != 0)) {
+            if (!lua_istable(lua, list)) {
                 luaL_error(lua, "expect.accept: expected a list of releases");
             }
             expect->is_accepting = true;

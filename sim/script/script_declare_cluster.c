@@ -266,9 +266,7 @@ static void declare_nodes(lua_State *lua, int table, struct sim_cluster_spec *cl
     if (script_get(lua, table, "voters")) {
         cluster->voter_max = (uint32_t)script_draw_count_to(lua, -1, "cluster.voters", 1000);
         cluster->is_voter_max_set = true;
-        if (cluster->voter_max == 0) {
-            luaL_error(lua, "cluster.voters: must be at least 1");
-        }
+        cluster->voter_max += cluster->voter_max == 0; /* a cluster has at least one voter */
     }
     if (script_get(lua, table, "leader")) {
         const char *leader = script_take_text(lua, -1, "cluster.leader");

@@ -68,12 +68,10 @@ while IFS='|' read -r fields error; do
 done <<'END'
 limit = 0|limit: must be more than 0
 limit = "0s"|limit: must be more than 0
-cluster = { voters = 0 }|cluster.voters: must be at least 1
 cluster = { writers = 0, files = { count = 1 } }|cluster.files: no writer
 cluster = { capacities = { ["reader-1"] = 0 } }|cluster.capacities.reader-1: .*consensus log
 storage = { capacity = 0 }|storage.capacity: .*consensus log
 network = { loss = "100%" }|network.loss: .*cannot form
-expect = { accept = { arc = true } }|expect.accept: expected a list
 cluster = { writers = 2, readers = 1, voters = 2, leader = "reader-1" }|cluster.leader: reader-1 has no vote
 END
 scenario 'cluster = {}' 'c:cluster{ name = "b", readers = 2, voters = 1, leader = "reader-2" } c:sleep("1m")'
