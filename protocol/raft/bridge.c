@@ -262,6 +262,11 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
     if (message->server_id != 0) {
         rp_members_heard(bridge->members, message->server_id);
     }
+    if (message->type == RAFT_APPEND_ENTRIES_RESULT &&
+        rp_bridge_is_empty_again(bridge, message->server_id, &message->append_entries_result) &&
+        rp_members_renew(bridge->members, message->server_id)) {
+        return; /* after such a refusal the library would send that member nothing more */
+    }
     if (message->type == RAFT_APPEND_ENTRIES_RESULT) {
         rp_bridge_watch_answer(bridge, message->server_id, &message->append_entries_result);
     }

@@ -115,6 +115,9 @@ RP_MUST_USE int rp_bridge_force(struct rp_bridge *bridge);
 
 /* ---- bridge_setback.c ------------------------------------------------------------------------ */
 
+/* Returns true if the answer shows that a member which had confirmed entries has no log at all. */
+bool rp_bridge_is_empty_again(struct rp_bridge *bridge, uint64_t raft_id,
+                              const struct raft_append_entries_result *answer);
 /* Before the library gets the answer. */
 void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
                             const struct raft_append_entries_result *answer);

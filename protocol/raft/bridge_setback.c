@@ -29,6 +29,15 @@ static void end_leadership(struct rp_bridge *bridge)
     setback->since_ns = rp_bridge_now(bridge);
 }
 
+bool rp_bridge_is_empty_again(struct rp_bridge *bridge, uint64_t raft_id,
+                              const struct raft_append_entries_result *answer)
+{
+    raft_index match_index = 0;
+    return answer->rejected != 0 && answer->last_log_index == 0 && rp_bridge_is_leader(bridge) &&
+           answer->term == bridge->raft.current_term &&
+           raft_match_index(&bridge->raft, raft_id, &match_index) == 0 && match_index != 0;
+}
+
 void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
                             const struct raft_append_entries_result *answer)
 {

@@ -37,7 +37,7 @@ void members_finish(struct rp_members *members, struct rp_consensus_request *req
     members->host.finish(members->host.context, request, error);
 }
 
-static const struct raft_server *server_of(const struct rp_members *members, uint64_t raft_id)
+const struct raft_server *members_server(const struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
@@ -52,7 +52,7 @@ static const struct raft_server *server_of(const struct rp_members *members, uin
 
 static bool is_configured(void *context, uint64_t raft_id)
 {
-    return server_of(context, raft_id) != NULL;
+    return members_server(context, raft_id) != NULL;
 }
 
 /* NULL: no memory; the member then counts as silent, which is safe. */
@@ -239,7 +239,7 @@ static bool has_other_voter(const struct rp_members *members, uint64_t raft_id)
 
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id)
 {
-    const struct raft_server *server = server_of(members, raft_id);
+    const struct raft_server *server = members_server(members, raft_id);
     if (server == NULL) {
         return false;
     }
@@ -257,7 +257,7 @@ static bool pursue_admit(struct rp_members *members, struct wish *wish)
     if (predecessor != 0 && members_remove_if_allowed(members, predecessor)) {
         return true;
     }
-    const struct raft_server *server = server_of(members, wish->raft_id);
+    const struct raft_server *server = members_server(members, wish->raft_id);
     struct rp_contact *contact = members_contact(members, wish->raft_id);
     if (contact != NULL) {
         contact->admitted_ns = members_now(members);
@@ -274,7 +274,7 @@ static bool pursue_admit(struct rp_members *members, struct wish *wish)
 
 static bool pursue_expel(struct rp_members *members, struct wish *wish)
 {
-    if (server_of(members, wish->raft_id) == NULL) {
+    if (members_server(members, wish->raft_id) == NULL) {
         wish_end(members, wish, 0);
         return false;
     }

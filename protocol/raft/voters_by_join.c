@@ -6,7 +6,9 @@
 /* hashicorp/raft resends the log to a member that has lost it, and libraft does so only to a new member. */
 bool rp_members_renew(struct rp_members *members, uint64_t raft_id)
 {
-    if (!members->is_vote_by_join || !members_may_lose(members, raft_id)) {
+    const struct raft_server *server = members_server(members, raft_id);
+    if (!members->is_vote_by_join || server == NULL ||
+        (server->role == RAFT_VOTER && !members_may_lose(members, raft_id))) {
         return false;
     }
     if (members->renewed_id == 0) {

@@ -68,6 +68,8 @@ struct rp_members {
 /* voters.c */
 rp_time_ns members_now(const struct rp_members *members);
 bool members_lead(const struct rp_members *members);
+/* Returns NULL if the raft id is not in the configuration. */
+const struct raft_server *members_server(const struct rp_members *members, uint64_t raft_id);
 void members_run_soon(struct rp_members *members);
 void members_finish(struct rp_members *members, struct rp_consensus_request *request, int error);
 /* Heard of lately, and not gone; ourselves always. */

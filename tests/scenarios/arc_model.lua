@@ -116,6 +116,16 @@ fact("a follower on an empty volume gets the log without an election", ALL, { wr
   assert(node:has(path) and #c:nodes{ votes = true } == 3, voters(c))
 end)
 
+fact("readers on empty volumes do not disturb a single writer", "arc-26.09", { writers = 1, readers = 6 }, function(c)
+  c:flush{ files = 3 }
+  c:settle("1m")
+  c:always("the leader stays", function() return assert(c:leader() ~= nil) end, { every = "50ms" })
+  for _, reader in ipairs(c:readers()) do reader:replace{ identity = "stable", volume = "lost", grace = 0 } end
+  c:flush{ files = 20, every = "1ms" }
+  c:sleep("5s")
+  for _, reader in ipairs(c:readers()) do assert(reader:holds_all(), reader.id) end
+end)
+
 fact("a new name on the old volume is a new voter", ALL, { writers = 3, readers = 0 }, function(c)
   c:leader():replace{ identity = "new", volume = "keep", start_delay = "10s" }
   c:sleep("1m")
