@@ -34,7 +34,7 @@ void sim_pod_publish(struct sim_pod *pod, const char *host)
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
     set_record(world, pod->label, world->is_formed && cluster->seeds != NULL ? "" : cluster->name,
                host);
-    if (cluster->seeds != NULL || cluster->advertises_names) {
+    if (cluster->seeds != NULL || cluster->advertises_names || strcmp(pod->role, "writer") == 0) {
         /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
         char key[32], name[SIM_ADDRESS_BYTES_MAX];
         (void)snprintf(key, sizeof key, "pod %llu", (unsigned long long)pod->number);
@@ -69,30 +69,42 @@ void sim_pod_advertised(const struct sim_pod *pod, const char *port,
     }
 }
 
-/* A node that starts during set-up gets the Service and the seeds, because it keeps them for as long as it runs. As in
- * Arc, a node is not its own seed. */
+static void add_seed(struct rp_buffer *seeds, const struct sim_pod *pod, struct rp_view id)
+{
+    char address[2 * SIM_ADDRESS_BYTES_MAX];
+    (void)snprintf(address, sizeof address, POD_NAME PORT ",", id_length(id.length_bytes),
+                   (const char *)id.bytes, pod->world->spec.cluster.name);
+    if (!rp_view_equal(id, sim_pod_id(pod))) { /* as in Arc, a node is not its own seed */
+        RP_ASSERT(rp_buffer_append_text(seeds, address) == 0);
+    }
+}
+
+/* Arc tries its seeds only every five seconds, so by default it gets all writers, as from its charts. A node that starts
+ * during set-up always gets the Service too, because it keeps its seeds for as long as it runs. */
 char *sim_pod_seed_addresses(const struct sim_pod *pod)
 {
     const struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
-    const char *ids = cluster->seeds != NULL ? cluster->seeds : "";
-    size_t count = 1;
-    for (const char *at = ids; *at != '\0'; at += 1) {
-        count += *at == ',';
+    struct rp_buffer seeds;
+    rp_buffer_init(&seeds, &world->alloc, SIZE_MAX);
+    for (const char *id = cluster->seeds; id != NULL && *id != '\0'; id += strcspn(id, ",") + 1) {
+        add_seed(&seeds, pod, rp_view_make(id, strcspn(id, ",")));
     }
-    size_t size = strlen(ids) + count * (strlen(cluster->name) + sizeof "." PORT), used = 0;
-    char *text = rp_allocate_zeroed(&world->alloc, size);
-    RP_ASSERT(text != NULL);
-    if (!world->is_formed || cluster->seeds == NULL) {
-        used = (size_t)snprintf(text, size, "%s" PORT, cluster->name);
-    }
-    for (const char *id = ids; *id != '\0'; id += strcspn(id, ",") + 1) {
-        size_t length = strcspn(id, ",");
-        if (!rp_view_equal(rp_view_make(id, length), sim_pod_id(pod))) {
-            used += (size_t)snprintf(text + used, size - used, "%s" POD_NAME PORT,
-                                     used == 0 ? "" : ",", id_length(length), id, cluster->name);
+    if (cluster->seeds == NULL && pod->release != RP_RELEASE_CURRENT) {
+        for (size_t index = 0; index < cluster->writer_count; index += 1) {
+            add_seed(&seeds, pod, sim_pod_id(world->pods[index]));
         }
     }
+    if (!world->is_formed || cluster->seeds == NULL) {
+        RP_ASSERT(rp_buffer_append_text(&seeds, cluster->name) == 0);
+        RP_ASSERT(rp_buffer_append_text(&seeds, PORT ",") == 0);
+    }
+    char *text = rp_allocate_zeroed(&world->alloc, seeds.length_bytes + 1);
+    RP_ASSERT(text != NULL);
+    if (seeds.length_bytes > 0) {
+        memcpy(text, seeds.bytes, seeds.length_bytes - 1); /* without the last comma */
+    }
+    rp_buffer_clear(&seeds);
     return text;
 }
 
