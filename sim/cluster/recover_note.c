@@ -110,6 +110,10 @@ static void note_leader(struct sim_world *world)
     char text[256];
     if (sim_recover_leader_text(world, text, sizeof text)) {
         add_note(world, "leader", rp_view_text(""), text);
+        if (world->run->phase == SIM_PHASE_CLOSING && world->run->result.violation_count == 0) {
+            sim_world_warn(world, "The cluster can elect no leader, so the final checks did not "
+                                  "require files to be registered or copied.");
+        }
     }
 }
 

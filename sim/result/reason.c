@@ -41,13 +41,23 @@ static bool fails_run(const struct sim_violation *violation)
     return !violation->is_tolerated && !violation->is_awaited;
 }
 
-/* The user's own criteria matter more to the reader than the properties, however early those were violated. */
+/* The user's own criteria matter most to the reader, however early others were violated. Next come the properties whose
+ * violation users of the database notice, the worst first. */
 static int rank_of(const struct sim_violation *violation)
 {
+    static const enum sim_property NOTICED[] = {SIM_PROP_CONSENSUS_SAFE,  SIM_PROP_INTACT_BYTES,
+                                                SIM_PROP_NO_WRONG_DELETE, SIM_PROP_REGISTERS_ALL,
+                                                SIM_PROP_CONVERGES,       SIM_PROP_NO_RESURRECTION,
+                                                SIM_PROP_QUERY_COMPLETE,  SIM_PROP_ROWS_STAY};
+    const int count = (int)(sizeof NOTICED / sizeof *NOTICED);
+    int row = 0;
+    while (row < count && strcmp(violation->property, sim_property_name(NOTICED[row])) != 0) {
+        row += 1;
+    }
     return sim_is_loss(violation->place)            ? 3
            : sim_limit_at(violation->place) != NULL ? 2
            : sim_is_judgement(violation->place)     ? 1
-                                                    : 0;
+                                                    : -row;
 }
 
 /* Returns the earliest violation of the highest rank, or NULL. */
