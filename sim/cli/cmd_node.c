@@ -217,6 +217,9 @@ static int on_opened(void *context, const struct rp_config *config, struct rp_po
         around->trace = node_trace_open(options->trace_path, config, ports);
         around->is_told = around->trace == NULL;
     }
+    if (around->trace != NULL) {
+        node_trace_mark(around->trace, "release", rp_view_text(rp_release_name(options->release)));
+    }
     if (around->is_told || options->faults_path == NULL) {
         return around->is_told ? RP_ERR_INVALID : 0;
     }

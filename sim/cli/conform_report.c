@@ -150,6 +150,10 @@ static bool write_junit(const struct conform_report *report, const char *junit)
                   rp_release_name(report->release));
     write_counts(output.file, report);
     (void)fprintf(output.file, " skipped=\"%zu\">\n", report->counts[CONFORM_SKIPPED]);
+    (void)fprintf(output.file,
+                  "    <properties>\n      <property name=\"release\" value=\"%s\"/>\n"
+                  "    </properties>\n",
+                  rp_release_name(report->release));
     for (size_t i = 0; i < report->suite->count(); i++) {
         write_case(output.file, report, i);
     }
