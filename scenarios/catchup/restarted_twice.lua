@@ -10,7 +10,7 @@ return {
   network = { bandwidth = "50Mbit/s" },
   cluster = { writers = 1, readers = 2, config = { replication_pull_workers = 2 } },
   closing = "short",
-  breaks = { arc = "query-complete", phase3 = "query-complete" },
+  breaks = { arc = "scenario-check", phase3 = "query-complete" },
 
   run = function(c)
     local reader = c:node("reader-1")

@@ -8,9 +8,9 @@
 -- Verdicts, with seeds 1 to 20:
 --   current    passes
 --   arc-26.09  passes
---   arc        violates query-complete: successors are ready with an empty volume
---   phase3     violates query-complete: likewise
---   phase2     violates query-complete: likewise
+--   arc        may violate query-complete: a successor may be ready before it has replayed the log
+--   phase3     may violate query-complete: likewise
+--   phase2     violates query-complete: successors are ready with an empty volume
 local load, watch = require("_load"), require("_watch")
 
 return {
@@ -21,7 +21,7 @@ return {
   cluster = { writers = 3, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
-  breaks = { arc = "query-complete", phase3 = "query-complete", phase2 = "query-complete" },
+  breaks = { phase2 = "query-complete" },
 
   run = function(c)
     local set = c:statefulset{

@@ -9,7 +9,7 @@ return {
   params = {},
   cluster = { writers = 2, readers = 3 },
   closing = "short",
-  breaks = { arc = "scenario-check" },
+  breaks = { arc = "no-replay" },
 
   run = function(c)
     local leader, reader = c:node("writer-1"), c:node("reader-1")

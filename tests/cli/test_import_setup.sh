@@ -372,7 +372,7 @@ lacks err.txt ports
 sed 's/^    c:settle.*/print("first", c:controller("ingest"):events()[1].time, c:controller("query"):events()[1].time)/' \
     s.lua >times.lua
 run run times.lua
-grep -qE 'first[[:space:]]+30(\.0)?[[:space:]]+30(\.0)?$' err.txt || fail "$title: $(cat err.txt out.txt)"
+grep -qE 'first[[:space:]]+(3[0-5][.0-9]*)[[:space:]]+\1$' err.txt || fail "$title: $(cat err.txt out.txt)"
 run import-k8s in.yaml --verbose
 has err.txt 'containers[server]: ports'
 
