@@ -26,6 +26,7 @@ struct cli_set {
     char *warning;  /* how Arc's reading differs */
     char *refusal;  /* why replisim's own implementation does not take the value */
     bool is_of_file, is_warning_for_all;
+    bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
 };
 
 static bool make_room(struct cli_sets *sets)
@@ -225,10 +226,11 @@ static void take_storage(void *context, const struct rp_arc_setting *arc)
         (strcmp(key, "shared_storage_mode") == 0 && arc->value.bytes[0] == 't')) {
         format_remark(
             reading, arc->line,
-            "with shared storage Arc's peers copy no files, but local storage is simulated",
+            "with shared storage Arc's peers copy no files, so there is no replication to simulate",
             warning);
-        reading->has_failed |= !add_set(reading->command, reading->sets,
-                                        (struct cli_set){.warning = warning, .is_of_file = true});
+        reading->has_failed |= !add_set(
+            reading->command, reading->sets,
+            (struct cli_set){.warning = warning, .is_of_file = true, .is_fatal_for_arc = true});
     }
 }
 
@@ -393,6 +395,10 @@ bool cli_sets_resolve(const char *command, struct cli_sets *sets, const char *co
         }
         if (set->refusal != NULL && survey.has_current && !survey.has_arc) {
             cli_error("replisim %s: %s", command, set->refusal);
+            return false;
+        }
+        if (set->is_fatal_for_arc && survey.has_arc) {
+            cli_error("replisim %s: %s", command, set->warning);
             return false;
         }
         print_warning(command, set, survey);
