@@ -111,13 +111,14 @@ static void append_cause(const struct sim_violation *cause, char *text)
 {
     double time_s = (double)cause->time_ns / 1e9;
     bool is_wait = strcmp(cause->property, "liveness") == 0;
+    bool is_rollout = is_wait && strstr(cause->detail, "the rollout of ") == cause->detail;
     if (sim_limit_at(cause->place) != NULL) {
         append(text, "a limit was exceeded: ");
     } else if (sim_is_unseen(cause->place)) {
         append(text, "the scenario ");
     } else if (is_wait && strcmp(cause->place, "story/limit") == 0) {
         append(text, "the scenario ran out of time: ");
-    } else if (is_wait && strstr(cause->detail, " timed out") == NULL) {
+    } else if (is_wait && !is_rollout && strstr(cause->detail, " timed out") == NULL) {
         append(text, "a wait timed out at %.3f s before this held: ", time_s);
     } else if (is_wait) {
         append(text, "a wait failed at %.3f s: ", time_s);
@@ -128,6 +129,11 @@ static void append_cause(const struct sim_violation *cause, char *text)
                cause->node[0] == '\0' ? "" : " on ", cause->node, time_s);
     }
     append_quote(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
+    const char *pod = is_rollout ? strstr(cause->detail, "; pod ") : NULL;
+    if (pod != NULL) { /* the pod that holds the rollout up */
+        append(text, "; ");
+        append_quote(text, pod + 2, ";\n");
+    }
 }
 
 static void append_other_properties(const struct sim_result *result,
