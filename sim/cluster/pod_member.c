@@ -28,7 +28,9 @@ void sim_pod_prepare_member(struct sim_pod *pod)
     if (!rp_release_manages_votes(traits)) {
         warn_of_settings(world);
     }
-    if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER) {
+    /* Nodes without replication stand in for standalone pods, whose successors take over their volume. */
+    const bool inherits = pod->member_id == 0 && !pod->config.is_replication_enabled;
+    if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER || inherits) {
         pod->member_id = sim_raft_folder_raft_id(pod->folder);
     } else {
         pod->member_id = pod->member_id != 0 ? pod->member_id : pod->ideal_raft_id;

@@ -105,12 +105,18 @@ bool sim_recover_leader_text(struct sim_world *world, char *text_out, size_t tex
     return true;
 }
 
+/* A run that passes must say what its final checks excused. */
+static bool is_passing(const struct sim_world *world)
+{
+    return world->run->phase == SIM_PHASE_CLOSING && world->run->result.violation_count == 0;
+}
+
 static void note_leader(struct sim_world *world)
 {
     char text[256];
     if (sim_recover_leader_text(world, text, sizeof text)) {
         add_note(world, "leader", rp_view_text(""), text);
-        if (world->run->phase == SIM_PHASE_CLOSING && world->run->result.violation_count == 0) {
+        if (is_passing(world)) {
             sim_world_warn(world, "The cluster can elect no leader, so the final checks did not "
                                   "require files to be registered or copied.");
         }
@@ -205,8 +211,22 @@ static void note_files(struct sim_world *world)
     }
 }
 
+static void warn_without_replication(struct sim_world *world)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_up(pod) && !pod->config.is_replication_enabled) {
+            sim_world_warn(world, "Replication is off on some nodes, so the final checks did not "
+                                  "require them to have any file.");
+        }
+    }
+}
+
 void sim_recover_note(struct sim_world *world)
 {
+    if (is_passing(world)) {
+        warn_without_replication(world);
+    }
     note_leader(world);
     note_files(world);
 }

@@ -62,9 +62,19 @@ static void import_named_claim(const struct importer *importer, const struct man
     put_claim(importer, NULL, false);
 }
 
+/* Whether such files survive depends on how long copying them takes. */
+static void warn_of_load(const struct importer *importer)
+{
+    import_note(importer->job, IMPORT_WARNING,
+                "%s: the files are deleted with each pod, so the verdict holds only for this "
+                "amount of data. Give yours with --set files=, bytes= and every=.",
+                importer->controller->base.name);
+}
+
 static void put_empty_dir(const struct importer *importer, const struct manifest_field *size)
 {
     struct import_list pairs = {NULL, 0, 0};
+    warn_of_load(importer);
     import_lua_put(importer->job, &pairs, "sizeLimit", manifest_lua_size(size));
     import_lua_put(importer->job, &importer->controller->fields, "emptyDir",
                    pairs.count == 0 ? "{}" : import_lua_table(importer->job, &pairs));
@@ -117,12 +127,14 @@ void manifest_import_volume(const struct manifests *manifests,
         import_note(importer.job, IMPORT_ASSUMED,
                     "%s: it mounts no volume for files, so they go with the pod",
                     controller->base.name);
+        warn_of_load(&importer);
     } else if (!import_entry(&importer,
                              manifest_find(manifest_at(spec, "template.spec.volumes"), volume))) {
-        import_note(importer.job, IMPORT_WARNING,
-                    "%s: the volume of the files is shared or of a type that is not simulated. "
-                    "Each pod gets an emptyDir instead.",
-                    controller->base.name);
+        import_note(
+            importer.job, IMPORT_FIRST_WARNING,
+            "%s: the volume of the files is shared or of a type that is not simulated. "
+            "Each pod gets an emptyDir instead, which may lose files that the volume keeps.",
+            controller->base.name);
         return;
     }
     if (mount != NULL) {

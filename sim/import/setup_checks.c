@@ -105,10 +105,41 @@ static bool has_bad_raft_timeouts(const struct import_setup *setup)
             milliseconds_of(setup, "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT", 1000) < heartbeat_ms);
 }
 
+static const json_t *files_mount(const struct import_setup *setup)
+{
+    return import_knows_files_path(setup)
+               ? import_container_mount(&setup->container, import_files_path(setup))
+               : NULL;
+}
+
 static bool has_unmounted_files(const struct import_setup *setup)
 {
-    return import_knows_files_path(setup) &&
-           import_container_mount(&setup->container, import_files_path(setup)) == NULL;
+    return import_knows_files_path(setup) && files_mount(setup) == NULL;
+}
+
+static bool has_read_only_files(const struct import_setup *setup)
+{
+    return json_is_true(json_object_get(files_mount(setup), "readOnly"));
+}
+
+static bool has_computed_sub_path(const struct import_setup *setup)
+{
+    return json_object_get(files_mount(setup), "subPathExpr") != NULL;
+}
+
+static bool has_init_container_on_files(const struct import_setup *setup)
+{
+    const char *name = import_text(files_mount(setup), "name");
+    const json_t *containers = import_get(setup->container.pod, "spec.initContainers");
+    for (size_t index = 0; *name != '\0' && index < json_array_size(containers); index += 1) {
+        const json_t *mounts = json_object_get(json_array_get(containers, index), "volumeMounts");
+        for (size_t row = 0; row < json_array_size(mounts); row += 1) {
+            if (strcmp(import_text(json_array_get(mounts, row), "name"), name) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 static bool has_separate_raft_volume(const struct import_setup *setup)
@@ -173,6 +204,14 @@ static const struct {
      "no volume is mounted at storage.local_path (default: /app/data/arc), so the files are "
      "deleted "
      "with the pod."},
+    {has_read_only_files, true, IMPORT_FIRST_WARNING,
+     "the volume of the files is mounted read-only, so Arc cannot store any." ANYWAY},
+    {has_computed_sub_path, true, IMPORT_WARNING,
+     "the volume of the files has a subPathExpr. The simulation assumes that a new pod gets the "
+     "same directory."},
+    {has_init_container_on_files, true, IMPORT_WARNING,
+     "an init container mounts the volume of the files. The simulation assumes that it deletes "
+     "nothing."},
     {has_separate_raft_volume, true, IMPORT_WARNING,
      "cluster.raft_data_dir is not on the volume of the files. The simulation keeps or loses both "
      "together."},

@@ -173,6 +173,44 @@ static bool is_seed(const char *seeds, const struct import_setup *setup,
     return is_listed;
 }
 
+/* Returns true if the address names a pod of the workload, but under another Service or with another port. */
+static bool is_misaddressed(const char *address, const struct import_setup *setup)
+{
+    const size_t label = strcspn(address, ".:, \t\n");
+    bool names_pod = false, has_service = setup->services.count == 0;
+    for (size_t row = 0; row < setup->nodes.count; row += 1) {
+        const char *name = ((const struct import_node *)setup->nodes.items[row])->pod_name;
+        names_pod = names_pod || (strlen(name) == label && import_begins(address, name));
+    }
+    for (size_t row = 0; address[label] == '.' && row < setup->services.count; row += 1) {
+        const char *name = setup->services.items[row];
+        has_service = has_service || (strcspn(address + label + 1, ".:, \t\n") == strlen(name) &&
+                                      import_begins(address + label + 1, name));
+    }
+    const char *port = address + strcspn(address, ":,");
+    const char *own =
+        strrchr(import_setting_text(setup, "ARC_CLUSTER_COORDINATOR_ADDR", ":9100"), ':');
+    const bool has_port =
+        own == NULL || (strcspn(port, ", \t\n") == strlen(own) && import_begins(port, own));
+    const bool is_known = strcspn(address, IMPORT_MARK_UNKNOWN) >= strcspn(address, ",");
+    return names_pod && is_known && !(has_service && has_port);
+}
+
+static void check_seeds(struct import_job *job, const struct import_list *setups, const char *seeds)
+{
+    for (; *(seeds += strspn(seeds, ", \t\n")) != '\0'; seeds += strcspn(seeds, ",")) {
+        for (size_t index = 0; index < setups->count; index += 1) {
+            if (is_misaddressed(seeds, setups->items[index])) {
+                import_note(job, IMPORT_FIRST_WARNING,
+                            "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
+                            "pod that restarts cannot join through it. The simulation assumes "
+                            "that this is fixed.");
+                return;
+            }
+        }
+    }
+}
+
 struct chosen {
     struct import_list ids;
     bool has_replaceable; /* one is a pod of a Deployment, whose successor has another id */
@@ -218,6 +256,7 @@ static void write_seeds(struct import_job *job, const struct import_list *setups
         }
     }
     struct chosen chosen = choose_seeds(setups, import_join(job, &lists, SIZE_MAX));
+    check_seeds(job, setups, import_join(job, &lists, SIZE_MAX));
     if (chosen.ids.count > 0) {
         import_note(job, lists.count > 1 ? IMPORT_ASSUMED : IMPORT_SIMULATED, "%s: %s",
                     lists.count > 1 ? "every pod has the seed addresses of all workloads"

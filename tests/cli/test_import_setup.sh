@@ -382,6 +382,59 @@ data=/srv mounts='{name: nas, mountPath: /app/data}' volumes='{name: nas, nfs: {
 imports
 has s.lua 'c:warn("DaemonSet edge runs nodes' 'c:warn("metrics: the volume of the files is shared'
 
+# flags TITLE WARNING SED: the workload gets the warning only after the edit.
+flags()
+{
+    begin "$1"
+    spec='serviceName: peers'
+    env="$env $(variables SEEDS=metrics-0.peers.db.svc:9100,metrics-1.peers:9100)"
+    imports
+    lacks s.lua "$2"
+    sed "$3" in.yaml >edited.yaml
+    run import-k8s edited.yaml --out s.lua
+    has s.lua "$2"
+}
+flags "a seed under another Service" 'wrong Service or port' 's/metrics-1.peers/metrics-1.pears/'
+flags "a seed with another port" 'wrong Service or port' 's/svc:9100/svc:910/'
+flags "a read-only volume" 'mounted read-only' 's/mountPath:/readOnly: true, &/'
+flags "a directory for each pod" 'subPathExpr' 's/mountPath:/subPathExpr: x, &/'
+flags "an init container" 'an init container mounts' \
+    's/^      containers:/      initContainers: [{name: i, volumeMounts: [{name: store}]}]\n&/'
+flags "a scratch volume" 'only for this amount of data' \
+    '/volumeClaimTemplates/d; s/volumes: \[/&{name: store, emptyDir: {}}/'
+
+begin "a writer that the importer adds takes the load"
+base=$(variables ENABLED=true ROLE=reader SHARED_SECRET=hunter2)
+imports
+run run s.lua --set files=1 --set every=1s
+grep -qE 'cluster .* [0-9]{2,} registered files' out.txt || fail "$title: $(cat out.txt)"
+
+title="a standalone pod needs no consensus"
+cat >alone.yaml <<'END'
+kind: Deployment
+metadata: {name: solo}
+spec:
+  strategy: {type: Recreate}
+  template:
+    spec:
+      volumes: [{name: store, persistentVolumeClaim: {claimName: solo}}]
+      containers: [{name: server, image: "arc:26.06.3", volumeMounts: [{name: store, mountPath: /app/data}]}]
+END
+run import-k8s alone.yaml --out s.lua
+run run s.lua
+expect 0 '' "$title"
+lacks out.txt 'no leader'
+
+title="settings of the command line"
+echo 'return { name = "e", closing = "short", run = function() end }' >empty.lua
+run run empty.lua --config replication_enabled=false
+has out.txt 'Replication is off'
+printf '[storage]\nbackend = "s3"\n' >s3.toml
+run run empty.lua --config s3.toml --set release=arc
+expect 2 's3.toml:2: .*peers copy no files' "$title"
+run run empty.lua --config s3.toml
+expect 0 '' "$title: current has no such key"
+
 # ---- Versions in scenarios ----
 
 title="versions in scenarios"
