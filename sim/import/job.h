@@ -15,7 +15,7 @@
 
 /* The sections of the summary, in order. Warnings are whole sentences, and also appear in every verdict. */
 enum import_section {
-    IMPORT_FIRST_WARNING, /* opens the verdict, because the deployment would not work as it is simulated */
+    IMPORT_FIRST_WARNING, /* precedes other warnings, because the deployment would not work as it is simulated */
     IMPORT_WARNING,
     IMPORT_SIMULATED,
     IMPORT_ASSUMED,

@@ -102,9 +102,8 @@ void import_lua_begin(struct import_job *job, const struct import_declaration *d
     for (enum import_section section = IMPORT_FIRST_WARNING; section <= IMPORT_WARNING;
          section += 1) {
         for (size_t index = 0; index < job->notes[section].count; index += 1) {
-            import_print(lua, "    c:warn(%s%s)\n",
-                         import_lua_string(job, import_note_text(job, section, index)),
-                         section == IMPORT_FIRST_WARNING ? ", { first = true }" : "");
+            import_print(lua, "    c:warn(%s)\n",
+                         import_lua_string(job, import_note_text(job, section, index)));
         }
     }
     import_print(

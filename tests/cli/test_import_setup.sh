@@ -255,7 +255,7 @@ while IFS='|' read -r settings cause; do
     begin "$settings"
     base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2 "$settings")
     imports
-    grep -qE "c:warn\(.*$cause.*first = true" s.lua || fail "$title: $(cat s.lua)"
+    grep -qE "c:warn\(.*$cause" s.lua || fail "$title: $(cat s.lua)"
 done <<'END'
 ARC_SERVER_TLS_ENABLED=1|would not start without a certificate
 TLS_ENABLED=true|would not join a cluster without a private key
