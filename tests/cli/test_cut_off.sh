@@ -11,7 +11,7 @@ count=': [1-9][0-9]* requests? (was|were) refused'
 
 run run "$sources/scenarios/mixed/cut_off.lua"
 expect 0 '' "the cluster that is cut in two"
-says "reader-2 ran phase3, which signs requests in another way than arc on writer-1 and reader-1$count" "the releases"
+says "reader-2 ran phase3, which signs requests in another way than arc on writer-1$count" "the releases"
 
 run run "$sources/scenarios/mixed/cut_off.lua" --json
 grep -Eq '"cut_off":\[\{"nodes":\["reader-2","writer-1"\],"releases":\["phase3","arc"\],"refused":[1-9]' out.txt ||

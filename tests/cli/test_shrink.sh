@@ -92,7 +92,7 @@ fi
 # needs: a wait, a loop that fills a table, or a release that is a parameter.
 cat >lost.lua <<'LUA'
 return { name = "lost", about = "A reader loses its volume, and reports ready.", closing = "short",
-  cluster = { readers = 2 }, expect = { accept = { "arc" } },
+  cluster = { readers = 2 }, network = { latency = "60ms" }, expect = { accept = { "arc" } },
   run = function(c)
     c:flush{ files = 20, bytes = "64KiB" }
     c:settle()

@@ -8,7 +8,10 @@ end
 -- The readers hear of the file, and cannot fetch it.
 local function flush_unfetched(c)
   local writer = c:node("writer-1")
-  for _, n in ipairs(c:readers()) do n:stop{} end
+  for _, n in ipairs(c:readers()) do
+    n:stop{}
+    c:sleep("1s") -- Arc removes one voter at a time, and needs the other one for that
+  end
   local path = writer:flush{}[1]
   c:wait(function() return #c:manifest() == 1 end, "1m", "it is committed")
   return writer, path
