@@ -11,7 +11,7 @@
 
 /* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
-#define RUN_GRACE_S    1
+#define RUN_GRACE_S    2
 #define OUTPUT_GRACE_S 5
 
 /* A script that goes on for so long, of processor time, without an event of its run is stuck: in a text pattern,

@@ -99,7 +99,8 @@ static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct r
     struct sim_flush *flush = context;
     uint64_t rest = flush->request.size_bytes - offset;
     size_t wanted = rest < max_bytes ? (size_t)rest : max_bytes;
-    return sim_body_chunk(flush->world->bodies, flush->key, offset, wanted, chunk_out) == 0;
+    return !sim_bodies_are_abandoned(flush->world->bodies) &&
+           sim_body_chunk(flush->world->bodies, flush->key, offset, wanted, chunk_out) == 0;
 }
 
 static void keep_path(struct sim_flush *flush)
