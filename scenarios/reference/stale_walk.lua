@@ -17,7 +17,7 @@ return {
     reader:stop{}
     c:flush{ files = c.params.files }
     c:settle("1m")
-    c.net:link(reader, "all", { latency = "80ms" })
+    c.net:link(reader, "all", { latency = "50ms" })
     reader:start{}
     c:wait(function() return reader:ready() end, "5m", "the reader never became ready")
   end,
