@@ -1,4 +1,4 @@
-/* Who votes in Arc's releases (behaviour.md 15.2). A node gets its vote when it joins, whether or not consensus can reach
+/* The voter policy of Arc's releases (behaviour.md 15.2). A node gets its vote when it joins, whether or not consensus can reach
  * it, and keeps it until its leave notice or an operator removes it from the node table. The leader never reacts to
  * silence, and no vote moves from one node to another. */
 #include "protocol/raft/voters_internal.h"

@@ -292,7 +292,7 @@ bool cli_take_config(const char *command, const char *value, struct cli_sets *se
 
 /* ---- The reading that counts ------------------------------------------------------------------- */
 
-/* What the scenarios of a command declare. */
+/* The declarations of a command's scenarios. */
 struct survey {
     bool has_arc, has_current, has_pipe;
     size_t scenario_count;

@@ -1,4 +1,4 @@
-/* What runs in the pods of a workload: the release of their image and their configuration, read as that program reads
+/* The setup of a workload's pods: the release of their image and their configuration, read as that program reads
  * it. Manifests and incidents share this. Only switches and numbers reach the scenario, never a text.
  *
  * Call import_keep_source for every object of the input, import_read_setup for each workload, import_add_node for each

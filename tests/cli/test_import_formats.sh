@@ -4,16 +4,8 @@
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
-
-# has FILE TEXT...
-has()
-{
-    holder=$1
-    shift
-    for text in "$@"; do
-        grep -qF -- "$text" "$holder" || fail "$holder lacks '$text': $(cat "$holder")"
-    done
-}
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 
 # calls NAME EXPECTED: the scenario in out.txt stops and starts pods at these minutes and seconds.
 calls()

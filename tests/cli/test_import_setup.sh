@@ -4,26 +4,8 @@
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
-
-# has FILE TEXT...
-has()
-{
-    holder=$1
-    shift
-    for text in "$@"; do
-        grep -qF -- "$text" "$holder" || fail "$title: $holder lacks '$text': $(cat "$holder")"
-    done
-}
-
-# lacks FILE TEXT...
-lacks()
-{
-    holder=$1
-    shift
-    for text in "$@"; do
-        ! grep -qF -- "$text" "$holder" || fail "$title: $holder has '$text': $(cat "$holder")"
-    done
-}
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 
 # variables NAME=VALUE...: prints entries of `env`; ARC_CLUSTER_ precedes a name that does not begin with ARC_.
 variables()

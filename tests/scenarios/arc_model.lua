@@ -1,4 +1,4 @@
--- What the models of Arc's releases do, one fact a run: replisim run arc_model.lua --set release=arc --set "fact=...".
+-- Checks the models of Arc's releases, one fact a run: replisim run arc_model.lua --set release=arc --set "fact=...".
 -- Without a fact, the facts are listed with the releases for which they hold. Arc violates properties in most of these
 -- runs, so a fact holds if its function returns, and the run then prints "holds".
 local ALL, LATE, EARLY = "phase2 phase3 arc arc-26.09", "arc arc-26.09", "phase2 phase3"
