@@ -167,7 +167,7 @@ static void take_events(struct explanation *explanation)
         bool is_run = shrink_trial_witness(&explanation->trials, explanation->found->text,
                                            &explanation->found->last, lines, picture, report);
         if (sim_is_loss(explanation->found->failure.place)) {
-            /* That run ended at the loss, when files that are saved later still counted as lost. */
+            /* The run ended at the loss, when files that are saved later still counted as lost. */
             *report = explanation->found->last;
         }
         explanation->is_reduced = is_run && report->has_target;

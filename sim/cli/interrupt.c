@@ -137,7 +137,7 @@ static void set_alarm(double timeout_s)
 
 void cli_watch_alarm(double timeout_s)
 {
-    watch.temporary = NULL; /* That file is the parent's. */
+    watch.temporary = NULL; /* The temporary file belongs to the parent process. */
     set_alarm(timeout_s);
 }
 

@@ -165,7 +165,7 @@ bool import_deliver(struct import_job *job, const struct import_taker *taker,
 {
     if (!json_is_object(item->value)) {
         return import_fail(job, item->place,
-                           "this is no object of Kubernetes; kubectl prints those with -o json or "
+                           "this is not a Kubernetes object; kubectl prints those with -o json or "
                            "-o yaml");
     }
     const json_t *elements = json_object_get(item->value, "items");

@@ -29,7 +29,7 @@ struct import_table {
     bool has_coarse_times; /* some times are known only to the minute or less */
 };
 
-/* What was found in a file of an incident besides its objects. */
+/* Facts about an incident's file other than its objects. */
 struct import_source {
     size_t skipped_count, first_skipped_line;
     struct import_table table;

@@ -4,17 +4,9 @@
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 data=$sources/tests/data/kubernetes
-
-# has FILE TEXT...
-has()
-{
-    holder=$1
-    shift
-    for text in "$@"; do
-        grep -qF -- "$text" "$holder" || fail "$holder lacks '$text': $(cat "$holder")"
-    done
-}
 
 # ---- Incidents ----
 
