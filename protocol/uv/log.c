@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
+#include <stdarg.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -11,7 +12,14 @@
 #include "protocol/base/panic.h"
 #include "protocol/wire/json.h"
 
-#define RETRY_MS 100
+#define RETRY_MS   100
+#define KIND_COUNT 64
+
+struct line_kind {
+    uint64_t key;
+    uint64_t rested_ms; /* from then on a whole burst is allowed again */
+    uint64_t suppressed_count;
+};
 
 struct real_log {
     const struct rp_alloc *alloc;
@@ -22,6 +30,7 @@ struct real_log {
     struct rp_buffer line;    /* scratch */
     struct rp_buffer waiting; /* what the reader has not taken yet */
     uint64_t lost_count;
+    struct line_kind kinds[KIND_COUNT];
 };
 
 static const char *level_name(enum rp_log_level level)
@@ -40,8 +49,12 @@ static int append_time(struct rp_buffer *line)
     return rp_wall_time_append(line, time);
 }
 
-static int compose(struct real_log *log, enum rp_log_level level, struct rp_view text)
+static int compose(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                   uint64_t suppressed_count)
 {
+    char end[48];
+    (void)snprintf(end, sizeof end, ",\"suppressed\":%llu}\n",
+                   (unsigned long long)suppressed_count);
     struct rp_buffer *line = &log->line;
     rp_buffer_reset(line);
     int error = rp_buffer_append_text(line, "{\"time\":\"");
@@ -52,12 +65,13 @@ static int compose(struct real_log *log, enum rp_log_level level, struct rp_view
     error = error != 0 ? error : rp_json_append_text(line, rp_buffer_view(&log->node_id));
     error = error != 0 ? error : rp_buffer_append_text(line, ",\"text\":");
     error = error != 0 ? error : rp_json_append_text(line, text);
-    return error != 0 ? error : rp_buffer_append_text(line, "}\n");
+    return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
 }
 
-static void enqueue(struct real_log *log, enum rp_log_level level, struct rp_view text)
+static void enqueue(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                    uint64_t suppressed_count)
 {
-    if (compose(log, level, text) != 0 ||
+    if (compose(log, level, text, suppressed_count) != 0 ||
         rp_buffer_append(&log->waiting, rp_buffer_view(&log->line)) != 0) {
         log->lost_count += 1;
     }
@@ -70,7 +84,7 @@ static void tell_lost(struct real_log *log)
     log->lost_count = 0;
     int length = snprintf(text, sizeof text, "%llu lines of this log were lost: nobody read it",
                           (unsigned long long)lost_count);
-    enqueue(log, RP_LOG_WARN, rp_view_make(text, (size_t)length));
+    enqueue(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
 }
 
 /* ---- Writing ---------------------------------------------------------------------------------- */
@@ -135,8 +149,80 @@ static void port_write(void *state, enum rp_log_level level, struct rp_view text
 {
     struct real_log *log = state;
     if (level >= log->least) {
-        enqueue(log, level, text);
+        enqueue(log, level, text, 0);
         flush(log);
+    }
+}
+
+/* ---- Rate limit ------------------------------------------------------------------------------- */
+
+static uint64_t kind_key(struct rp_view text)
+{
+    uint64_t words = 0, cause = 0;
+    unsigned blank_count = 0;
+    bool has_cause = false;
+    for (size_t at = 0; at < text.length_bytes; at += 1) {
+        uint8_t byte = text.bytes[at];
+        blank_count += byte == ' ';
+        words = blank_count < 2 ? words * 31 + byte : words;
+        if (byte == ' ' && at > 0 && text.bytes[at - 1] == ':') {
+            has_cause = true;
+            cause = 0;
+        } else if (has_cause && (byte < '0' || byte > '9')) {
+            cause = cause * 131 + byte;
+        }
+    }
+    return words ^ cause;
+}
+
+/* A new kind replaces the one that has been quiet longest. */
+static struct line_kind *find_kind(struct real_log *log, uint64_t key)
+{
+    struct line_kind *quietest = log->kinds;
+    for (struct line_kind *kind = log->kinds; kind < log->kinds + KIND_COUNT; kind += 1) {
+        if (kind->key == key) {
+            return kind;
+        }
+        quietest = kind->rested_ms < quietest->rested_ms ? kind : quietest;
+    }
+    *quietest = (struct line_kind){.key = key};
+    return quietest;
+}
+
+static void port_write_limited(void *state, enum rp_log_level level, struct rp_view text)
+{
+    struct real_log *log = state;
+    if (level < RP_LOG_WARN || level < log->least) {
+        port_write(log, level, text);
+        return;
+    }
+    uint64_t now_ms = uv_now(log->retry.loop);
+    struct line_kind *kind = find_kind(log, kind_key(text));
+    if (kind->rested_ms > now_ms + (uint64_t)(REAL_LOG_BURST_COUNT - 1) * REAL_LOG_REPEAT_MS) {
+        kind->suppressed_count += 1;
+        return;
+    }
+    kind->rested_ms = (kind->rested_ms > now_ms ? kind->rested_ms : now_ms) + REAL_LOG_REPEAT_MS;
+    enqueue(log, level, text, kind->suppressed_count);
+    kind->suppressed_count = 0;
+    flush(log);
+}
+
+struct rp_log_port real_log_limited_port(struct real_log *log)
+{
+    return (struct rp_log_port){log, port_write_limited};
+}
+
+void real_log_printf(const struct rp_log_port *port, enum rp_log_level level, const char *format,
+                     ...)
+{
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (port->write != NULL) {
+        port->write(port->state, level, rp_view_text(text));
     }
 }
 

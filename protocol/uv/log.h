@@ -12,6 +12,8 @@
 #include "protocol/ports.h"
 
 #define REAL_LOG_WAITING_BYTES_MAX 262144u
+#define REAL_LOG_BURST_COUNT       10u
+#define REAL_LOG_REPEAT_MS         30000u
 
 struct real_log;
 
@@ -26,7 +28,19 @@ RP_MUST_USE int real_log_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                              const struct real_log_spec *spec, struct real_log **log_out);
 /* Valid until the loop runs again after real_log_close. */
 struct rp_log_port real_log_port(struct real_log *log);
+/* Like real_log_port, but limits the warnings and errors of each kind to REAL_LOG_BURST_COUNT, and then to one per
+ * REAL_LOG_REPEAT_MS. The next line of the kind counts the omitted ones in the field "suppressed". A kind is the first
+ * two words of the text and its cause: what follows the last ": ", without digits. So one fault does not hide another. */
+struct rp_log_port real_log_limited_port(struct real_log *log);
 /* Writes what can be written without waiting. The object frees itself from the loop. */
 void real_log_close(struct real_log *log);
+
+/* Formats a line for any log port, whose `write` may be NULL. */
+__attribute__((format(printf, 3, 4))) void
+real_log_printf(const struct rp_log_port *port, enum rp_log_level level, const char *format, ...);
+/* The arguments of "%.*s" for a view. A long one is cut, so that the cause at the end of the line fits. */
+#define REAL_LOG_VIEW(view)                                                                        \
+    (int)((view).length_bytes < 300 ? (view).length_bytes : 300),                                  \
+        (view).length_bytes == 0 ? "" : (const char *)(view).bytes
 
 #endif

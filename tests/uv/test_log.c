@@ -163,6 +163,37 @@ START_TEST(lost_reader_is_no_error)
 }
 END_TEST
 
+/* A persistent fault is logged in a burst, and hides neither another cause nor informational lines. */
+START_TEST(each_kind_of_warning_has_its_own_limit)
+{
+    struct fixture *fixture = malloc(sizeof *fixture);
+    size_t at = 0;
+    unsigned count = 0;
+    start(fixture);
+    fixture->port = real_log_limited_port(fixture->log);
+    for (int i = 0; i < 40; i++) {
+        real_log_printf(&fixture->port, RP_LOG_ERROR,
+                        "cannot write %c.parquet: %d bytes are missing", 'A' + i, i);
+        write_line(fixture, RP_LOG_INFO, "ready");
+    }
+    write_line(fixture, RP_LOG_ERROR, "cannot write a.parquet: Input/output error");
+    write_line(fixture, RP_LOG_ERROR, "cannot read a.parquet: 1 bytes are missing");
+    fixture->loop.time += REAL_LOG_REPEAT_MS;
+    write_line(fixture, RP_LOG_ERROR, "cannot write b.parquet: 1 bytes are missing");
+    write_line(fixture, RP_LOG_ERROR, "cannot write c.parquet: 1 bytes are missing");
+    read_all(fixture);
+    json_int_t suppressed_count = 0;
+    for (json_t *line; (line = next_line(fixture, &at)) != NULL; json_decref(line)) {
+        suppressed_count += json_integer_value(json_object_get(line, "suppressed"));
+        count += 1;
+    }
+    ck_assert_uint_eq(count, REAL_LOG_BURST_COUNT + 40 + 3);
+    ck_assert_int_eq(suppressed_count, 40 - REAL_LOG_BURST_COUNT);
+    end(fixture);
+    free(fixture);
+}
+END_TEST
+
 int main(void)
 {
     Suite *suite = suite_create("uv.log");
@@ -170,6 +201,7 @@ int main(void)
     tcase_add_test(tcase, each_event_is_one_line_of_json);
     tcase_add_test(tcase, blocked_reader_costs_lines_and_no_time);
     tcase_add_test(tcase, lost_reader_is_no_error);
+    tcase_add_test(tcase, each_kind_of_warning_has_its_own_limit);
     suite_add_tcase(suite, tcase);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
