@@ -1,6 +1,5 @@
 #include "protocol/uv/net.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -8,10 +7,10 @@
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/net_internal.h"
 
 #define SWEEP_MS      500
-#define NOTE_PAUSE_MS 5000
 #define LAST_WORDS_MS 2000 /* of closed connections: when the peer has all, or the process ends */
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
@@ -45,15 +44,8 @@ static void part_gone(struct real_net *net)
 
 void net_note(struct real_net *net, const char *host, const char *reason)
 {
-    char text[512];
-    uint64_t now_ms = uv_now(net->loop);
-    if (net->log.write == NULL || (net->noted_ms != 0 && now_ms < net->noted_ms + NOTE_PAUSE_MS)) {
-        return;
-    }
-    net->noted_ms = now_ms;
-    int length = snprintf(text, sizeof text, "connection %s%s failed: %s",
-                          host == NULL ? "from a peer" : "to ", host == NULL ? "" : host, reason);
-    net->log.write(net->log.state, RP_LOG_WARN, rp_view_make(text, (size_t)length));
+    real_log_printf(&net->log, RP_LOG_WARN, "connection %s%s failed: %s",
+                    host == NULL ? "from a peer" : "to ", host == NULL ? "" : host, reason);
 }
 
 /* ---- Connections ------------------------------------------------------------------------------ */
@@ -320,11 +312,9 @@ static int port_listen(void *state)
         status = uv_ip4_addr("0.0.0.0", atoi(net->address.port), (struct sockaddr_in *)&socket);
         status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
     }
-    if (status != 0 && net->log.write != NULL) {
-        char text[REAL_HOST_BYTES + 128];
-        int length = snprintf(text, sizeof text, "cannot listen at %s:%s: %s", net->address.host,
-                              net->address.port, uv_strerror(status));
-        net->log.write(net->log.state, RP_LOG_ERROR, rp_view_make(text, (size_t)length));
+    if (status != 0) {
+        real_log_printf(&net->log, RP_LOG_ERROR, "cannot listen at %s:%s: %s", net->address.host,
+                        net->address.port, uv_strerror(status));
     }
     return status == 0 ? 0 : RP_ERR_IO;
 }
@@ -339,6 +329,11 @@ unsigned real_net_listen_port(const struct real_net *net)
     }
     return ntohs(socket.ss_family == AF_INET6 ? ((struct sockaddr_in6 *)&socket)->sin6_port
                                               : ((struct sockaddr_in *)&socket)->sin_port);
+}
+
+size_t real_net_idle_max(const struct real_net *net)
+{
+    return net->idle_max;
 }
 
 /* ---- The port --------------------------------------------------------------------------------- */

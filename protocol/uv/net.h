@@ -4,7 +4,11 @@
  * another channel with an address and events of its own can be a second.
  *
  * Strangers cost little: nothing is allocated by what they announce, TLS begins with their first bytes, and a handshake
- * that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended without a word. */
+ * that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended without a word.
+ *
+ * An inbound connection is idle until its owner sends on it or pauses it, and again when the owner has closed it and the
+ * kernel has all its bytes. Beyond real_net_idle_max, a new connection ends the oldest idle one with RP_ERR_RESET. A
+ * listener keeps one file descriptor in reserve, so it accepts even when the process has no other left. */
 #ifndef REPLISIM_PROTOCOL_UV_NET_H
 #define REPLISIM_PROTOCOL_UV_NET_H
 
@@ -13,6 +17,7 @@
 #include "protocol/ports.h"
 #include "protocol/uv/tls.h"
 
+#define REAL_NET_IDLE_MAX  4096u
 #define REAL_NET_SHAKE_MS  10000u
 #define REAL_NET_SHAKE_MAX 512u /* inbound handshakes at a time */
 #define REAL_NET_SEND_BYTES_MAX                                                                    \
@@ -33,7 +38,7 @@ struct real_net_spec {
     struct rp_view
         listen_address; /* "host:port", copied; port 0: any; empty: there is no listener */
     const struct real_tls_context *tls; /* borrowed; NULL: plain TCP */
-    struct rp_log_port log;             /* failures of TLS; `write` may be NULL */
+    struct rp_log_port log; /* for causes that no error code conveys; `write` may be NULL */
 };
 
 /* The host ignores SIGPIPE, allows some ten thousand open files, and does not fork. Errors: RP_ERR_NOMEM,
@@ -46,6 +51,8 @@ void real_net_attach(struct real_net *net, const struct rp_net_events *events);
 struct rp_net_port real_net_port(struct real_net *net);
 /* The port that it listens at; 0: it does not. */
 unsigned real_net_listen_port(const struct real_net *net);
+/* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */
+size_t real_net_idle_max(const struct real_net *net);
 /* Ends all connections that the node did not close itself; those that it did have two seconds to deliver. No event
  * comes any more. The object frees itself from the loop. */
 void real_net_close(struct real_net *net);

@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include "protocol/base/error.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/net_internal.h"
 
 /* An address that says nothing for so long is left for the next one. The last one has as long as the node gives it. */
@@ -81,6 +82,10 @@ static void attempt(struct net_conn *conn, const struct sockaddr *address)
     conn->dial->error = 0;
     conn->dial->is_connecting = true;
     int error = connect_to(conn, address);
+    if (error != 0 && conn->fd < 0 && error != EAFNOSUPPORT) {
+        net_note(conn->net, conn->dial->address.host,
+                 strerror(error)); /* the owner sees only "unreachable" */
+    }
     if (error != 0) {
         end_attempt(conn, error);
     }
@@ -144,7 +149,10 @@ static void on_resolved(uv_getaddrinfo_t *lookup, int status, struct addrinfo *f
     conn->dial->found = found;
     conn->dial->next = found;
     conn->dial->error = EHOSTUNREACH; /* unless an address answers */
-    (void)status;                     /* then there are none */
+    if (status != 0 && conn->phase != NET_CLOSED) {
+        real_log_printf(&conn->net->log, RP_LOG_WARN, "cannot resolve the host name %s: %s",
+                        conn->dial->address.host, uv_strerror(status));
+    }
     net_conn_is_due(conn);
 }
 

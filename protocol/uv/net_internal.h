@@ -36,6 +36,7 @@ struct net_conn {
     size_t left_bytes; /* LINGERING: what the peer had not acknowledged at the last look */
     size_t discarded_bytes;
     int error;           /* found inside a call of the node, to be told later */
+    bool is_claimed;     /* the owner has sent on it or paused it */
     bool has_sent;       /* anything at all */
     unsigned push_count; /* calls that gave the system bytes; no more than two are counted */
     bool wants_room;     /* a `send` took less than offered */
@@ -66,6 +67,7 @@ struct real_net {
     struct real_address address;
     bool has_address, is_closed;
     int listen_fd;          /* -1: it does not listen */
+    int reserve_fd;         /* -1: a connection uses it, or there is no listener */
     bool is_held_up;        /* there was no room for a connection: the next sweep tries again */
     int poll_fd;            /* of epoll: the listener, and each connection once and for all */
     uv_poll_t poll;         /* of poll_fd */
@@ -77,7 +79,7 @@ struct real_net {
     struct net_conn *first, *last;
     struct net_conn *due_first, *due_last;
     size_t phase_count[NET_CLOSED + 1];
-    uint64_t noted_ms; /* when a failure was last logged */
+    size_t idle_max;
     /* Received bytes lie behind one another in a block, as long as somebody keeps parts of it. */
     struct rp_block *block; /* owned reference */
     uint8_t *block_bytes;
@@ -101,7 +103,7 @@ void net_conn_reset(struct net_conn *conn); /* as it, but the peer sees a reset 
 void net_conn_is_due(struct net_conn *conn);
 /* There is something to be looked at every half second. */
 void net_sweep_on(struct real_net *net);
-/* Not more often than every few seconds: strangers must not fill a log. */
+/* Logs why a connection failed. `host` is the dialled host, or NULL for an inbound connection. */
 void net_note(struct real_net *net, const char *host, const char *reason);
 
 /* ---- net_socket.c: what the system has ---------------------------------------------------------- */

@@ -2,18 +2,22 @@
  * tell the system anew whenever they wait for something else, which costs more than a small file. */
 #define _GNU_SOURCE /* accept4 */
 #include <errno.h>
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/net_internal.h"
 
-#define BACKLOG   1024
-#define EVENT_MAX 64
+#define BACKLOG        1024
+#define EVENT_MAX      64
+#define FIXED_FD_COUNT 32u /* about what a node has open without any connection */
 
 socklen_t net_socket_length(const struct sockaddr *address)
 {
@@ -30,18 +34,77 @@ bool net_socket_watch(struct net_conn *conn)
     return epoll_ctl(conn->net->poll_fd, EPOLL_CTL_ADD, conn->fd, &event) == 0;
 }
 
+static void take_reserve(struct real_net *net)
+{
+    if (net->reserve_fd < 0 && net->listen_fd >= 0) {
+        net->reserve_fd = fcntl(net->poll_fd, F_DUPFD_CLOEXEC, 0);
+    }
+}
+
+/* Returns false if there was none. */
+static bool release_reserve(struct real_net *net)
+{
+    bool is_released = net->reserve_fd >= 0 && close(net->reserve_fd) == 0;
+    net->reserve_fd = -1;
+    return is_released;
+}
+
 /* epoll forgets a socket that is closed, as long as no other process has it: a process with a node must not fork. */
 void net_socket_close(struct net_conn *conn)
 {
     if (conn->fd >= 0) {
         (void)close(conn->fd);
         conn->fd = -1;
+        take_reserve(conn->net);
     }
+}
+
+static bool is_idle(const struct net_conn *conn)
+{
+    return conn->dial == NULL && conn->fd >= 0 &&
+           (conn->phase == NET_LINGERING ? conn->is_shut : !conn->is_claimed);
+}
+
+/* Ends the oldest idle connection if there are at least `count_max`. */
+static void drop_idle(struct real_net *net, size_t count_max)
+{
+    struct net_conn *oldest = NULL;
+    size_t count = 0;
+    for (struct net_conn *conn = net->first; conn != NULL && net->part_count >= count_max;
+         conn = conn->next) {
+        oldest = oldest == NULL && is_idle(conn) ? conn : oldest;
+        count += is_idle(conn);
+    }
+    if (oldest == NULL || count < count_max) {
+        return;
+    }
+    if (oldest->phase != NET_LINGERING) {
+        real_log_printf(
+            &net->log, RP_LOG_WARN, "closed the oldest of %zu idle connections on port %u: %s",
+            count, real_net_listen_port(net),
+            count < REAL_NET_IDLE_MAX ? "the limit on open files (ulimit -n) allows no more"
+                                      : "no more are allowed");
+    }
+    net_stream_fail(oldest, RP_ERR_RESET);
+}
+
+static int accept_socket(struct real_net *net)
+{
+    drop_idle(net, net->idle_max);
+    int fd = accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd >= 0 || (errno != EMFILE && errno != ENFILE)) {
+        return fd;
+    }
+    if (!release_reserve(net)) {
+        drop_idle(net, 1);
+        (void)release_reserve(net); /* the reserve has taken the descriptor that was freed */
+    }
+    return accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }
 
 static void accept_one(struct real_net *net)
 {
-    int fd = accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = accept_socket(net);
     if (fd < 0 && (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED)) {
         return;
     }
@@ -64,26 +127,41 @@ static void accept_one(struct real_net *net)
     }
 }
 
-/* Connections that end meanwhile stay in memory until the next turn. */
+/* Connections that end meanwhile stay in memory until the next turn. The listener comes last, so that a
+ * request that has arrived is read before its connection can be dropped as idle. */
 static void on_events(uv_poll_t *poll, int status, int events)
 {
     struct real_net *net = poll->data;
     struct epoll_event found[EVENT_MAX];
     (void)status;
     (void)events;
+    bool has_caller = false;
     int count = epoll_wait(net->poll_fd, found, EVENT_MAX, 0);
     for (int i = 0; i < count; i += 1) {
         if (found[i].data.ptr != net) {
             net_stream_event(found[i].data.ptr, found[i].events);
-        } else if (net->listen_fd >= 0) {
-            accept_one(net);
+        } else {
+            has_caller = true;
         }
     }
+    if (has_caller && net->listen_fd >= 0) {
+        accept_one(net);
+    }
+}
+
+/* A node has three listeners, and needs most descriptors for files and for connections that are in use. */
+static size_t idle_limit(void)
+{
+    struct rlimit files = {.rlim_cur = RLIM_INFINITY};
+    (void)getrlimit(RLIMIT_NOFILE, &files);
+    rlim_t share = files.rlim_cur < FIXED_FD_COUNT + 16 ? 2 : (files.rlim_cur - FIXED_FD_COUNT) / 8;
+    return share < REAL_NET_IDLE_MAX ? (size_t)share : REAL_NET_IDLE_MAX;
 }
 
 int net_sockets_open(struct real_net *net)
 {
-    net->listen_fd = -1;
+    net->listen_fd = net->reserve_fd = -1;
+    net->idle_max = idle_limit();
     net->poll_fd = epoll_create1(EPOLL_CLOEXEC);
     if (net->poll_fd < 0) {
         return RP_ERR_NOMEM;
@@ -132,6 +210,7 @@ int net_socket_listen(struct real_net *net, const struct sockaddr *address)
     if (error != 0) {
         net_socket_listen_stop(net);
     }
+    take_reserve(net);
     return error;
 }
 
@@ -141,6 +220,7 @@ void net_socket_listen_stop(struct real_net *net)
         (void)close(net->listen_fd);
         net->listen_fd = -1;
     }
+    (void)release_reserve(net);
     net->is_held_up = false;
 }
 

@@ -253,7 +253,7 @@ size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
         conn->wants_room = true;
         return 0;
     }
-    conn->has_sent = true;
+    conn->has_sent = conn->is_claimed = true;
     size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
     conn->wants_room = taken < chunk.length_bytes;
     if (conn->wants_room && conn->queued_bytes == 0) {
@@ -449,6 +449,7 @@ void net_stream_begin(struct net_conn *conn)
 void net_stream_pause(struct net_conn *conn, bool is_paused)
 {
     conn->is_paused = is_paused;
+    conn->is_claimed = true;
     if (!is_paused && conn->phase == NET_OPEN && (conn->may_have_more || conn->tls != NULL)) {
         net_conn_is_due(conn); /* for what came during the pause */
     }
