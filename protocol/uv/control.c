@@ -6,6 +6,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/uv/control_internal.h"
+#include "protocol/uv/log.h"
 
 #define ANSWER_BYTES_MAX (UINT32_C(16) << 20)
 #define NONCES_MAX       100000u
@@ -32,7 +33,6 @@ static void forget(struct control_conn *conn)
         link = &(*link)->next;
     }
     *link = conn->next;
-    control->conn_count -= 1;
     if (conn->upload != NULL) {
         control_upload_leave(conn->upload);
     }
@@ -71,9 +71,7 @@ static void on_accepted(void *context, rp_conn id)
 {
     struct real_control *control = context;
     const struct rp_clock_port *clock = &control->spec.clock;
-    struct control_conn *conn = control->conn_count >= REAL_CONTROL_CONNECTIONS_MAX
-                                    ? NULL
-                                    : rp_allocate_zeroed(control->alloc, sizeof *conn);
+    struct control_conn *conn = rp_allocate_zeroed(control->alloc, sizeof *conn);
     if (conn == NULL) {
         control->port.abort(control->port.state, id);
         return;
@@ -85,13 +83,26 @@ static void on_accepted(void *context, rp_conn id)
     rp_buffer_init(&conn->head, control->alloc, REAL_HTTP_HEAD_BYTES_MAX);
     rp_buffer_init(&conn->text, control->alloc, ANSWER_BYTES_MAX);
     control->conns = conn;
-    control->conn_count += 1;
     if (!rp_timer_is_armed(&control->timer)) {
         clock->arm(clock->state, &control->timer, conn->active_ns + WATCH_NS);
     }
 }
 
 /* ---- Answers ----------------------------------------------------------------------------------- */
+
+static bool begins_with(struct rp_view text, const char *beginning)
+{
+    size_t length = strlen(beginning);
+    return text.length_bytes > length && memcmp(text.bytes, beginning, length) == 0;
+}
+
+/* HAProxy's health checks use OPTIONS by default. */
+static bool is_read_only(const struct real_http_head *head)
+{
+    return rp_view_equal(head->method, rp_view_text("GET")) ||
+           rp_view_equal(head->method, rp_view_text("HEAD")) ||
+           rp_view_equal(head->method, rp_view_text("OPTIONS"));
+}
 
 static void send_more(struct control_conn *conn)
 {
@@ -112,6 +123,8 @@ void control_answer(struct control_conn *conn, unsigned status, const char *type
     rp_buffer_init(&text, conn->control->alloc, ANSWER_BYTES_MAX + 256);
     int error = real_http_answer(&text, status, type, body);
     if (error == 0) {
+        text.length_bytes -=
+            begins_with(rp_buffer_view(&conn->head), "HEAD ") ? body.length_bytes : 0;
         error = rp_block_new(conn->control->alloc, text.length_bytes, &conn->answer.block, &bytes);
     }
     if (error == 0) {
@@ -126,9 +139,22 @@ void control_answer(struct control_conn *conn, unsigned status, const char *type
     send_more(conn);
 }
 
+/* The client of a failed write may be a script that discards the response, so the log gets the cause too. */
+static void log_refusal(const struct control_conn *conn, const char *cause)
+{
+    struct real_http_head head;
+    if (real_http_read(rp_buffer_view(&conn->head), &head) == REAL_HTTP_READY &&
+        !is_read_only(&head)) {
+        real_log_printf(&conn->control->spec.log, RP_LOG_WARN,
+                        "control request %.*s %.*s failed: %s", REAL_LOG_VIEW(head.method),
+                        REAL_LOG_VIEW(head.path), cause);
+    }
+}
+
 void control_refuse(struct control_conn *conn, unsigned status, const char *text)
 {
     char body[256];
+    log_refusal(conn, text);
     int length = snprintf(body, sizeof body, "{\"error\":\"%s\"}\n", text);
     control_answer(conn, status, "application/json", rp_view_make(body, (size_t)length));
 }
@@ -240,16 +266,23 @@ static void answer_flush(struct control_conn *conn, const struct real_http_head 
     }
 }
 
-static bool begins_with(struct rp_view text, const char *beginning)
+/* An upload holds up to three file descriptors, and must leave some for probes and for consensus. */
+static bool is_full_of_uploads(const struct real_control *control)
 {
-    size_t length = strlen(beginning);
-    return text.length_bytes > length && memcmp(text.bytes, beginning, length) == 0;
+    size_t count = 0;
+    for (const struct control_upload *upload = control->uploads; upload != NULL;
+         upload = upload->next) {
+        count += 1;
+    }
+    return count >= REAL_CONTROL_UPLOADS_MAX || count >= real_net_idle_max(control->net);
 }
 
 static void answer(struct control_conn *conn, const struct real_http_head *head)
 {
-    if (rp_view_equal(head->method, rp_view_text("GET"))) {
-        answer_get(conn, head->target);
+    if (is_read_only(head)) {
+        answer_get(conn, head->path);
+    } else if (is_full_of_uploads(conn->control)) {
+        control_refuse(conn, 503, "too many concurrent uploads");
     } else if (rp_view_equal(head->method, rp_view_text("POST")) &&
                begins_with(head->target, FLUSH_PATH)) {
         answer_flush(conn, head);
@@ -273,7 +306,7 @@ static void take_head(struct control_conn *conn, struct rp_chunk chunk)
     switch (real_http_read(rp_buffer_view(&conn->head), &head)) {
     case REAL_HTTP_MORE: return;
     case REAL_HTTP_READY: answer(conn, &head); break;
-    case REAL_HTTP_BAD: control_refuse(conn, 400, "this is no request of HTTP/1.1"); return;
+    case REAL_HTTP_BAD: control_refuse(conn, 400, "this is not an HTTP/1.x request"); return;
     case REAL_HTTP_TOO_LARGE: control_refuse(conn, 431, "the head is too long"); return;
     case REAL_HTTP_NO_LENGTH: control_refuse(conn, 411, "the body needs a Content-Length"); return;
     }

@@ -8,7 +8,9 @@
  *     GET  /status       the same and the peers, as JSON
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
  *
- * It is plain HTTP, on loopback unless the configuration says otherwise. What there is to tell is the host's; the
+ * HEAD and OPTIONS are answered like GET, and query strings are ignored. Idle connections never keep a request out
+ * (net.h). It is plain HTTP, on
+ * loopback unless the configuration says otherwise. What there is to tell is the host's; the
  * channel knows no node. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_H
@@ -19,7 +21,8 @@
 #include "protocol/ports.h"
 #include "protocol/uv/control_auth.h"
 
-#define REAL_CONTROL_CONNECTIONS_MAX 64u
+/* Concurrent uploads; fewer if the process may open few files. Further ones get 503. */
+#define REAL_CONTROL_UPLOADS_MAX 64u
 /* A client that neither sends nor takes anything for so long is cut off. */
 #define REAL_CONTROL_IDLE_NS (30 * RP_NS_PER_S)
 

@@ -30,7 +30,6 @@ struct real_control {
     struct rp_nonce_cache *nonces;
     struct rp_timer timer;
     struct control_conn *conns;
-    size_t conn_count;
     struct control_upload *uploads;
     bool is_closed; /* it goes with its last upload */
 };

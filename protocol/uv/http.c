@@ -93,11 +93,33 @@ static bool take_line(struct rp_view bytes, size_t *at, struct rp_view *line_out
     return true;
 }
 
+/* RFC 9112 3.2.2: a client that is configured for a proxy sends "http://host/path". */
+static struct rp_view without_authority(struct rp_view target)
+{
+    const size_t scheme_bytes = strlen("http://");
+    const uint8_t *slash = NULL;
+    if (target.length_bytes > scheme_bytes &&
+        is_named(rp_view_make(target.bytes, scheme_bytes), "http://")) {
+        slash = memchr(target.bytes + scheme_bytes, '/', target.length_bytes - scheme_bytes);
+    }
+    return slash == NULL
+               ? target
+               : rp_view_make(slash, target.length_bytes - (size_t)(slash - target.bytes));
+}
+
+static struct rp_view path_of(struct rp_view target)
+{
+    const uint8_t *query = memchr(target.bytes, '?', target.length_bytes);
+    size_t length = query == NULL ? target.length_bytes : (size_t)(query - target.bytes);
+    return rp_view_make(target.bytes, length - (length > 1 && target.bytes[length - 1] == '/'));
+}
+
 static enum real_http_verdict read_first(struct rp_view line, struct real_http_head *head)
 {
     static const char VERSION[] = "HTTP/1.";
     head->method = take_word(&line);
-    head->target = take_word(&line);
+    head->target = without_authority(take_word(&line));
+    head->path = path_of(head->target);
     bool is_right = head->method.length_bytes > 0 && head->target.length_bytes > 0 &&
                     head->target.bytes[0] == '/' && line.length_bytes == sizeof VERSION &&
                     memcmp(line.bytes, VERSION, sizeof VERSION - 1) == 0;
@@ -207,7 +229,9 @@ int real_http_answer(struct rp_buffer *out, unsigned status, const char *type, s
                    "HTTP/1.1 %u %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\n%sConnection: "
                    "close\r\n\r\n",
                    status, status_text(status), type, body.length_bytes,
-                   status == 503 ? "Retry-After: 5\r\n" : "");
+                   status == 503   ? "Retry-After: 5\r\n"
+                   : status == 405 ? "Allow: GET, HEAD, OPTIONS\r\n"
+                                   : "");
     int error = rp_buffer_append_text(out, head);
     return error != 0 ? error : rp_buffer_append(out, body);
 }

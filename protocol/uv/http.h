@@ -12,6 +12,7 @@
 /* Views into the bytes that were read. */
 struct real_http_head {
     struct rp_view method, target, authorization;
+    struct rp_view path;   /* the target without its query string and trailing slash */
     uint64_t length_bytes; /* of the body */
     bool is_awaited;       /* the client waits for "100 Continue" before it sends the body */
     size_t head_bytes;     /* behind which the body begins */
@@ -32,7 +33,7 @@ RP_MUST_USE int real_http_decode(struct rp_view text, struct rp_buffer *out);
 /* All but letters, digits and "-._~/" as "%20". Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
 RP_MUST_USE int real_http_encode(struct rp_view text, struct rp_buffer *out);
 
-/* A whole answer. Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
+/* Appends a whole response; the body is its last part. Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
 RP_MUST_USE int real_http_answer(struct rp_buffer *out, unsigned status, const char *type,
                                  struct rp_view body);
 #define REAL_HTTP_CONTINUE "HTTP/1.1 100 Continue\r\n\r\n"

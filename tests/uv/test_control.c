@@ -301,6 +301,26 @@ START_TEST(probes_are_answered)
 }
 END_TEST
 
+static const struct {
+    const char *request, *ending;
+} PROBES[] = {
+    {"HEAD /healthz HTTP/1.1\r\n\r\n", "Content-Length: 3\r\nConnection: close\r\n\r\n"},
+    {"OPTIONS /healthz HTTP/1.0\r\n\r\n", "\r\n\r\nok\n"},
+    {"GET /readyz?verbose&exclude=a/ HTTP/1.0\n\n", "\r\n\r\nready\n"},
+    {"GET /readyz/ HTTP/1.1\r\n\r\n", "\r\n\r\nready\n"},
+    {"GET http://node:9300/metrics? HTTP/1.1\r\n\r\n", "\r\n\r\nreplisim_ready 1\n"},
+};
+
+/* wget --spider, HAProxy, and clients behind a proxy do not send a plain GET. */
+START_TEST(common_forms_of_probes_are_answered)
+{
+    is_host_ready = true;
+    const char *answer = ask(PROBES[_i].request, 0);
+    ck_assert_msg(strncmp(answer, "HTTP/1.1 200 ", 13) == 0, "%s: %s", PROBES[_i].request, answer);
+    ck_assert_str_eq(answer + heard_bytes - strlen(PROBES[_i].ending), PROBES[_i].ending);
+}
+END_TEST
+
 /* Arc's /ready ignores catch-up and fails from SIGTERM on. Its /health never fails. */
 START_TEST(arc_probes_ignore_catch_up)
 {
@@ -407,6 +427,8 @@ int main(void)
     TCase *tests = tcase_create("control");
     tcase_add_checked_fixture(tests, setup, teardown);
     tcase_add_test(tests, probes_are_answered);
+    tcase_add_loop_test(tests, common_forms_of_probes_are_answered, 0,
+                        (int)(sizeof PROBES / sizeof PROBES[0]));
     tcase_add_test(tests, arc_probes_ignore_catch_up);
     tcase_add_test(tests, signed_file_reaches_the_host);
     tcase_add_test(tests, client_may_wait_and_not_dawdle);
