@@ -27,12 +27,13 @@
 #define ORDER_NS      RP_NS_PER_S /* signals this close together are one order to stop */
 /* A new node that met Arc has this long to get into a cluster through another seed address. */
 #define OTHER_SEEDS_NS RP_NS_PER_S
+#define SIGNAL_COUNT   3
 
 struct host {
     const struct real_host_spec *spec;
     struct rp_config config;
     uv_loop_t loop;
-    uv_signal_t signals[2];
+    uv_signal_t signals[SIGNAL_COUNT];
     struct real_clock *clock;
     struct real_log *log;
     struct real_tls_context *tls; /* NULL: plain TCP */
@@ -76,7 +77,7 @@ static void tell(const struct host *host, enum rp_log_level level, const char *t
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct host *host = state;
-    const struct rp_log_port log = real_log_port(host->log);
+    const struct rp_log_port log = real_log_limited_port(host->log);
     if (level == RP_LOG_ERROR) {
         size_t length = text.length_bytes < sizeof host->last_error ? text.length_bytes
                                                                     : sizeof host->last_error - 1;
@@ -138,11 +139,6 @@ static int name_node(struct host *host)
 
 /* ---- Ends -------------------------------------------------------------------------------------- */
 
-static void on_signal_closed(uv_handle_t *handle)
-{
-    (void)handle;
-}
-
 /* Everything that was opened. The clock is first, as a node that is freed leaves its timers as they are. The loop empties
  * itself. */
 static void close_all(struct host *host)
@@ -174,9 +170,10 @@ static void close_all(struct host *host)
     if (host->log != NULL) {
         real_log_close(host->log);
     }
-    for (size_t row = 0; row < 2; row += 1) {
-        uv_close((uv_handle_t *)&host->signals[row], on_signal_closed);
+    for (size_t row = 0; row < SIGNAL_COUNT; row += 1) {
+        uv_close((uv_handle_t *)&host->signals[row], NULL);
     }
+    (void)signal(SIGHUP, SIG_IGN); /* libuv has restored the default, which ends the process */
 }
 
 static void on_end(void *context)
@@ -226,6 +223,32 @@ static void on_signal(uv_signal_t *handle, int number)
     tell(host, RP_LOG_INFO, "stopping");
     if (rp_node_stop(host->node, on_stopped, host) != 0) {
         end_soon(host);
+    }
+}
+
+/* ---- Certificates ------------------------------------------------------------------------------ */
+
+static struct real_tls_files tls_files(const struct rp_config *config)
+{
+    return (struct real_tls_files){config->tls_cert_file, config->tls_key_file,
+                                   config->tls_ca_file};
+}
+
+static void on_hangup(uv_signal_t *handle, int number)
+{
+    struct host *host = handle->data;
+    const struct real_tls_files files = tls_files(&host->config);
+    const struct rp_log_port log = real_log_port(host->log);
+    char note[160] = "out of memory";
+    (void)number;
+    if (host->tls == NULL) {
+        tell(host, RP_LOG_INFO, "SIGHUP: no certificates to reload, since TLS is off");
+    } else if (real_tls_context_reload(host->tls, &files, note) != 0) {
+        real_log_printf(&log, RP_LOG_ERROR,
+                        "SIGHUP: reload failed, the previous certificates stay in use: %s", note);
+    } else {
+        tell(host, RP_LOG_INFO, "SIGHUP: reloaded the certificates");
+        real_tls_check_dates(&files, &log);
     }
 }
 
@@ -303,11 +326,12 @@ static int open_control(struct host *host)
 /* Before the loop runs, so that signals are heard from the first moment on. */
 static void open_signals(struct host *host)
 {
-    static const int NUMBERS[2] = {SIGTERM, SIGINT};
-    for (size_t row = 0; row < 2; row += 1) {
+    static const int NUMBERS[SIGNAL_COUNT] = {SIGTERM, SIGINT, SIGHUP};
+    for (size_t row = 0; row < SIGNAL_COUNT; row += 1) {
         (void)uv_signal_init(&host->loop, &host->signals[row]);
         host->signals[row].data = host;
-        (void)uv_signal_start(&host->signals[row], on_signal, NUMBERS[row]);
+        (void)uv_signal_start(&host->signals[row], NUMBERS[row] == SIGHUP ? on_hangup : on_signal,
+                              NUMBERS[row]);
     }
 }
 
@@ -348,12 +372,12 @@ static int open_clock_and_log(struct host *host)
 
 static int open_tls(struct host *host)
 {
-    const struct rp_config *config = &host->config;
-    const struct real_tls_files files = {config->tls_cert_file, config->tls_key_file,
-                                         config->tls_ca_file};
-    return config->is_tls_enabled
-               ? real_tls_context_new(host->spec->alloc, &files, &host->tls, host->note)
-               : 0;
+    const struct real_tls_files files = tls_files(&host->config);
+    if (!host->config.is_tls_enabled) {
+        return 0;
+    }
+    real_tls_check_dates(&files, &host->ports.log);
+    return real_tls_context_new(host->spec->alloc, &files, &host->tls, host->note);
 }
 
 static int listens_already(void *state)
@@ -476,9 +500,12 @@ static int surround(struct host *host)
     const struct real_host_around *around = &host->spec->around;
     host->node_ports = host->ports;
     host->is_surrounded = true;
-    return around->opened == NULL
-               ? 0
-               : around->opened(around->context, &host->config, &host->node_ports);
+    host->node_ports.log = real_log_port(host->log); /* a drill logs each fault, however many */
+    int error = around->opened == NULL
+                    ? 0
+                    : around->opened(around->context, &host->config, &host->node_ports);
+    host->node_ports.log = host->ports.log;
+    return error;
 }
 
 static const struct rp_net_events *net_events_of(const struct host *host)

@@ -8,6 +8,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "protocol/uv/log.h"
 
 struct real_tls_context {
     const struct rp_alloc *alloc;
@@ -57,11 +58,20 @@ static int load(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[
     if (SSL_CTX_use_PrivateKey_file(ssl, files->key_file, SSL_FILETYPE_PEM) != 1) {
         return refuse("tls_key_file", files->key_file, note_out);
     }
+    /* OpenSSL has compared the two only if they are of the same type. */
+    if (SSL_CTX_check_private_key(ssl) != 1) {
+        ERR_clear_error();
+        (void)snprintf(note_out, 160, "tls_key_file %.100s: the key does not match the certificate",
+                       files->key_file);
+        return RP_ERR_INVALID;
+    }
     if (files->ca_file[0] == 0) {
         return SSL_CTX_set_default_verify_paths(ssl) == 1
                    ? 0
                    : refuse("the system's certificates", "", note_out);
     }
+    /* As in Arc, each certificate of the file is a trust anchor, even if it is not self-signed. */
+    (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
     return SSL_CTX_load_verify_file(ssl, files->ca_file) == 1
                ? 0
                : refuse("tls_ca_file", files->ca_file, note_out);
@@ -104,6 +114,48 @@ int real_tls_context_new(const struct rp_alloc *alloc, const struct real_tls_fil
     }
     *context_out = context;
     return 0;
+}
+
+int real_tls_context_reload(struct real_tls_context *context, const struct real_tls_files *files,
+                            char note_out[160])
+{
+    struct real_tls_context *other = NULL;
+    int error = real_tls_context_new(context->alloc, files, &other, note_out);
+    if (error == 0) {
+        const struct real_tls_context former = *context;
+        *context = *other;
+        *other = former;
+        real_tls_context_free(other);
+    }
+    return error;
+}
+
+static void check_dates_in(const char *key, const char *file, const struct rp_log_port *log)
+{
+    BIO *pem = BIO_new_file(file, "r");
+    for (X509 *cert;
+         pem != NULL && (cert = PEM_read_bio_X509_AUX(pem, NULL, no_passphrase, NULL)) != NULL;
+         X509_free(cert)) {
+        char subject[200], date[32];
+        struct tm limit;
+        bool is_expired = X509_cmp_current_time(X509_get0_notAfter(cert)) < 0;
+        if ((is_expired || X509_cmp_current_time(X509_get0_notBefore(cert)) > 0) &&
+            ASN1_TIME_to_tm(is_expired ? X509_get0_notAfter(cert) : X509_get0_notBefore(cert),
+                            &limit) == 1) {
+            (void)strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%SZ", &limit);
+            real_log_printf(log, RP_LOG_WARN, "%s %s: the certificate %s %s %s", key, file,
+                            X509_NAME_oneline(X509_get_subject_name(cert), subject, sizeof subject),
+                            is_expired ? "expired on" : "is not yet valid; it starts on", date);
+        }
+    }
+    BIO_free(pem);
+    ERR_clear_error();
+}
+
+void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log)
+{
+    check_dates_in("tls_cert_file", files->cert_file, log);
+    check_dates_in("tls_ca_file", files->ca_file, log);
 }
 
 void real_tls_context_free(struct real_tls_context *context)

@@ -1,12 +1,12 @@
 /* TLS 1.2 and later by OpenSSL, without a socket: bytes go in and come out.
  *
- * Both sides show the node's certificate. With a CA, both must show one that the CA signed. Without, only the dialled
+ * Both sides show the node's certificate. With a CA, root or intermediate, both must show one that it signed. Without, only the dialled
  * side is checked, against the system's roots. In either case the certificate of the dialled side must be for the host
  * that was dialled, by a name or address under "subject alternative names". */
 #ifndef REPLISIM_PROTOCOL_UV_TLS_H
 #define REPLISIM_PROTOCOL_UV_TLS_H
 
-#include "protocol/base/types.h"
+#include "protocol/ports.h"
 
 struct real_tls_context; /* certificates and rules of a node */
 struct real_tls;         /* one connection */
@@ -20,6 +20,11 @@ struct real_tls_files {
 RP_MUST_USE int real_tls_context_new(const struct rp_alloc *alloc,
                                      const struct real_tls_files *files,
                                      struct real_tls_context **context_out, char note_out[160]);
+/* Reads the files again, for new connections. Errors: as real_tls_context_new; the context is then unchanged. */
+RP_MUST_USE int real_tls_context_reload(struct real_tls_context *context,
+                                        const struct real_tls_files *files, char note_out[160]);
+/* Logs a warning for each certificate in the files that has expired or is not valid yet. */
+void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log);
 void real_tls_context_free(struct real_tls_context *context); /* sessions may outlive it */
 
 /* `host` is whom we dialled, or NULL: we were. Errors: RP_ERR_NOMEM. */

@@ -1,3 +1,4 @@
+#include <signal.h>
 #include <string.h>
 
 #include "protocol/base/error.h"
@@ -24,9 +25,9 @@ const char cli_help_node[] =
     "It joins only other replisim nodes. Arc uses another consensus library, so the node probes\n"
     "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n"
     "\n"
-    "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it in order: it "
-    "hands\n"
-    "over what only it has. A second one, at least a second later, stops it at once.\n"
+    "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it gracefully: it\n"
+    "hands over what only it has. A second one, at least a second later, stops it at once. SIGHUP\n"
+    "reloads the TLS certificates.\n"
     "\n"
     "options:\n"
     "  --config FILE        a configuration file of Arc, such as arc.toml; may be given again\n"
@@ -310,6 +311,8 @@ int cli_node(int argc, char **argv)
 {
     static struct node_options options; /* too large for some stacks */
     struct rp_config config;
+    (void)signal(SIGHUP,
+                 SIG_IGN); /* until the node handles it; it has not read its certificates yet */
     options = (struct node_options){
         .settings = {.command = "node"}, .release = RP_RELEASE_CURRENT, .log_least = RP_LOG_INFO};
     const struct cli_reader reader = {
