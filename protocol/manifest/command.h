@@ -80,6 +80,8 @@ struct rp_file_record {
     /* Of a rewrite: the index of the log that its maker knew when it read the former version. Its registration
      * is refused if the file was merged or deleted later. 0: it is no rewrite. */
     uint64_t read_index;
+    uint64_t
+        request_id; /* of the signed request that brought the file (behaviour.md 1.10); 0: none */
 };
 
 /* Copies the record; one reference, the caller's. Errors: RP_ERR_NOMEM. */
@@ -142,7 +144,8 @@ struct rp_batch_operation {
     struct rp_view delete_sha256;
     /* and this version of the file that takes its place waits for it; */
     struct rp_view replaced_by, replaced_by_sha256;
-    bool takes_back; /* or unless the file to delete itself waits. */
+    bool takes_back;            /* or unless the file to delete itself waits. */
+    uint64_t delete_request_id; /* as request_id in struct rp_file_record */
 };
 RP_MUST_USE int rp_command_encode_batch(struct rp_buffer *out,
                                         const struct rp_batch_operation *operations, size_t count);

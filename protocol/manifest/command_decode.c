@@ -38,6 +38,7 @@ static int decode_file(struct draft *draft, const struct rp_command_envelope *en
             operation->replaced_by = payload.replaced_by;
             operation->replaced_by_sha256 = payload.replaced_by_sha256;
             operation->takes_back = payload.takes_back;
+            operation->request_id = payload.request_id;
         }
         return error;
     }
@@ -47,6 +48,7 @@ static int decode_file(struct draft *draft, const struct rp_command_envelope *en
     struct rp_file_payload payload;
     int error = decode_payload(draft, &RP_FILE_PAYLOAD_SHAPE, envelope->payload.view, &payload);
     if (error == 0) {
+        operation->request_id = payload.file.record.request_id;
         operation->replaces = payload.replaces;
         operation->read_index = payload.read_index;
         error =

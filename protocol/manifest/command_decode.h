@@ -31,6 +31,7 @@ struct rp_command_operation {
     uint64_t replaces, read_index;
     struct rp_view path, reason, sha256, replaced_by, replaced_by_sha256; /* delete */
     bool takes_back;
+    uint64_t request_id; /* 0: none */
 };
 
 struct rp_command {

@@ -32,6 +32,8 @@ static const struct rp_json_field FILE_PAYLOAD_FIELDS[] = {
     {RP_JSON_FIELD(struct rp_file_payload, replaces, "replaces", RP_JSON_UINT), .omit_zero = true},
     {RP_JSON_FIELD(struct rp_file_payload, read_index, "read_index", RP_JSON_UINT),
      .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_file_payload, file.record.request_id, "request_id", RP_JSON_UINT),
+     .omit_zero = true},
 };
 const struct rp_json_shape RP_FILE_PAYLOAD_SHAPE =
     RP_JSON_SHAPE(struct rp_file_payload, FILE_PAYLOAD_FIELDS);
@@ -46,6 +48,8 @@ static const struct rp_json_field DELETE_FIELDS[] = {
                    RP_JSON_TEXT),
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_delete_payload, takes_back, "takes_back", RP_JSON_BOOL),
+     .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_delete_payload, request_id, "request_id", RP_JSON_UINT),
      .omit_zero = true},
 };
 const struct rp_json_shape RP_DELETE_SHAPE = RP_JSON_SHAPE(struct rp_delete_payload, DELETE_FIELDS);
@@ -209,6 +213,7 @@ static int encode_operation(const struct rp_batch_operation *operation, struct r
             .replaced_by = operation->replaced_by,
             .replaced_by_sha256 = operation->replaced_by_sha256,
             .takes_back = operation->takes_back,
+            .request_id = operation->delete_request_id,
         };
         return rp_json_encode_object(&RP_DELETE_SHAPE, 0, &payload, json);
     }

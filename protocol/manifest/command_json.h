@@ -20,6 +20,7 @@ struct rp_file_payload {
 struct rp_delete_payload {
     struct rp_view path, reason, sha256, replaced_by, replaced_by_sha256;
     bool takes_back;
+    uint64_t request_id;
 };
 struct rp_node_payload {
     struct rp_node_record node;

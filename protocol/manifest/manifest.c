@@ -203,6 +203,11 @@ bool rp_manifest_is_overtaken(const struct rp_manifest *manifest, const struct r
            rp_state_is_overtaken(manifest->state, file->path, file->read_index);
 }
 
+bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id)
+{
+    return rp_state_has_request(manifest->state, request_id);
+}
+
 bool rp_manifest_knows_merges(const struct rp_manifest *manifest)
 {
     return rp_merge_is_known(manifest->traits);
@@ -357,8 +362,9 @@ bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_vie
     if (rp_command_decode(manifest->alloc, 0, bytes, &command) != 0) {
         return false; /* no memory: proposed once more */
     }
-    bool is_repetition = false;
-    if (command->error == 0) {
+    bool is_repetition = command->operation_count == 1 &&
+                         rp_manifest_has_request(manifest, command->operations[0].request_id);
+    if (command->error == 0 && !is_repetition) {
         struct registered registered = look_up(manifest, command);
         is_repetition =
             registered.unknown_count == 0 &&

@@ -117,8 +117,10 @@ bool rp_manifest_is_overtaken(const struct rp_manifest *manifest,
  * once, whatever became of it? Of those that were replaced or deleted the oldest are forgotten. */
 bool rp_manifest_was_registered(const struct rp_manifest *manifest,
                                 const struct rp_file_record *file);
-/* Was all that the command says said before? Then its sender did not hear the answer. Told by what it
- * registers: false for commands that register nothing, or mean nothing. */
+/* behaviour.md 1.10: returns true if the signed request with this id has taken effect; false for 0. */
+bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id);
+/* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
+ * out. Returns false for other commands. */
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view command);
 
 /* behaviour.md 1.5: entries after `cursor` in path order, at most `max` of them, each retained for

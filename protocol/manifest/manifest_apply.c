@@ -277,6 +277,11 @@ static int apply_files(struct change *change, const struct rp_command *command)
         const struct rp_command_operation *operation = &command->operations[i];
         error = operation->entry != NULL ? apply_register(change, operation)
                                          : apply_delete(change, operation);
+        if (error == 0 && operation->request_id != 0) {
+            change->has_untold = true;
+            error = rp_state_remember_request(change->next, change->traits, operation->request_id,
+                                              change->index);
+        }
     }
     return error == 0 && rp_merge_is_known(change->traits) ? finish_merges(change, command) : error;
 }

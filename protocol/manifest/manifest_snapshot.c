@@ -150,7 +150,6 @@ static size_t count_replaced(const struct rp_tree_node *deleted)
 static void put_memory(struct writer *writer, const struct rp_tree_node *memory)
 {
     struct rp_tree_walk walk;
-    put_number(writer, rp_tree_count(memory));
     rp_tree_walk_first(&walk, memory);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
     for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
@@ -199,8 +198,12 @@ static void put_state(struct writer *writer, const struct rp_state *state,
         put_entry(writer, entry);
     }
     put_roles(writer, state->nodes);
+    put_number(writer, rp_tree_count(state->deleted));
     put_memory(writer, state->deleted);
+    /* A reader that knows no requests takes them for former registrations, and passes them on. */
+    put_number(writer, rp_tree_count(state->former) + rp_tree_count(state->requests));
     put_memory(writer, state->former);
+    put_memory(writer, state->requests);
     if (has_memory) {
         put_number(writer, state->forgotten_index);
         put_merges(writer, state->deleted, count_replaced(state->deleted));

@@ -50,6 +50,8 @@ void rp_state_release(struct rp_state *state)
     rp_tree_release(&tree, state->deleted_by_age);
     rp_tree_release(&tree, state->former);
     rp_tree_release(&tree, state->former_by_age);
+    rp_tree_release(&tree, state->requests);
+    rp_tree_release(&tree, state->requests_by_age);
     rp_tree_release(&tree, state->merging);
     rp_node_table_release(state->alloc, state->nodes);
     rp_release(state->alloc, state);
@@ -65,6 +67,8 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
         (*copy_out)->deleted_by_age = rp_tree_retain(source->deleted_by_age);
         (*copy_out)->former = rp_tree_retain(source->former);
         (*copy_out)->former_by_age = rp_tree_retain(source->former_by_age);
+        (*copy_out)->requests = rp_tree_retain(source->requests);
+        (*copy_out)->requests_by_age = rp_tree_retain(source->requests_by_age);
         (*copy_out)->forgotten_index = source->forgotten_index;
         (*copy_out)->merging = rp_tree_retain(source->merging);
         (*copy_out)->nodes = rp_node_table_retain(source->nodes);
@@ -109,6 +113,7 @@ bool rp_state_equal(const struct rp_state *left, const struct rp_state *right)
     return left->forgotten_index == right->forgotten_index &&
            rp_tree_equal(left->merging, right->merging) &&
            rp_tree_equal(left->deleted, right->deleted) &&
+           rp_tree_equal(left->requests, right->requests) &&
            rp_tree_equal(left->former, right->former) && same_nodes(left->nodes, right->nodes) &&
            rp_tree_equal(left->files, right->files);
 }
@@ -279,7 +284,8 @@ static int forget_oldest(struct rp_state *state, const struct pair *memory)
         rp_tree_walk_first(&walk, *memory->in_order);
         const struct rp_file_entry *oldest = rp_file_entry_retain(rp_tree_walk_next(&walk));
         int error = forget(memory, oldest->path);
-        if (error == 0 && oldest->lsn > state->forgotten_index) {
+        if (error == 0 && memory->by_path != &state->requests &&
+            oldest->lsn > state->forgotten_index) {
             state->forgotten_index = oldest->lsn;
         }
         rp_file_entry_release(oldest);
@@ -316,12 +322,44 @@ int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
     return remember(state, &deleted, traits, file, index);
 }
 
+/* The key of a request is this text and its id. The digest of a registration has the same beginning with a
+ * probability of 2^-64. */
+#define REQUEST_PREFIX       "request:"
+#define REQUEST_PREFIX_BYTES 8u
+
 int rp_state_remember_former(struct rp_state *state, const struct rp_traits *traits,
                              struct rp_view identity, uint64_t index)
 {
     struct pair former = former_of(state);
+    struct pair requests = {state->alloc, RP_TREE_BY_AGE, &state->requests,
+                            &state->requests_by_age};
     struct rp_file_record record = {.path = identity};
-    return remember(state, &former, traits, &record, index);
+    bool is_request = memcmp(identity.bytes, REQUEST_PREFIX, REQUEST_PREFIX_BYTES) == 0;
+    return remember(state, is_request ? &requests : &former, traits, &record, index);
+}
+
+static struct rp_view request_key(uint64_t request_id, uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])
+{
+    for (size_t i = 0; i < REQUEST_PREFIX_BYTES; i++) {
+        bytes_out[i] = (uint8_t)REQUEST_PREFIX[i];
+        bytes_out[REQUEST_PREFIX_BYTES + i] = (uint8_t)(request_id >> (56 - 8 * i));
+    }
+    return rp_view_make(bytes_out, RP_STATE_IDENTITY_BYTES);
+}
+
+int rp_state_remember_request(struct rp_state *state, const struct rp_traits *traits,
+                              uint64_t request_id, uint64_t index)
+{
+    uint8_t bytes[RP_STATE_IDENTITY_BYTES];
+    return rp_state_remember_former(state, traits, request_key(request_id, bytes), index);
+}
+
+bool rp_state_has_request(const struct rp_state *state, uint64_t request_id)
+{
+    uint8_t bytes[RP_STATE_IDENTITY_BYTES];
+    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
+    struct rp_tree_key key = {.path = request_key(request_id, bytes)};
+    return request_id != 0 && rp_tree_find(&tree, state->requests, key) != NULL;
 }
 
 static void identify(const struct rp_file_record *file, uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])

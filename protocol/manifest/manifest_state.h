@@ -27,6 +27,10 @@ struct rp_state {
      * 16 bytes of rp_file_record_identity, its lsn the log index at which that came to pass. */
     const struct rp_tree_node *former;        /* owned, by path */
     const struct rp_tree_node *former_by_age; /* owned, the same entries */
+    /* The same trait: an entry for each signed request that took effect. Its path has the size of an identity, so
+     * that snapshots can list it among the former registrations. */
+    const struct rp_tree_node *requests;        /* owned, by path */
+    const struct rp_tree_node *requests_by_age; /* owned, the same entries */
     /* Of what either memory has lost: the log index of the latest. Where an older release kept the state,
      * that is all up to its snapshot. 0: nothing. */
     uint64_t forgotten_index;
@@ -107,6 +111,10 @@ RP_MUST_USE int rp_state_remember_version(struct rp_state *state, const struct r
                                           const struct rp_file_entry *entry, uint64_t index);
 /* Is it remembered that this very registration was replaced or deleted? */
 bool rp_state_had(const struct rp_state *state, const struct rp_file_record *file);
+/* Remembers that a signed request took effect at `index`. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int rp_state_remember_request(struct rp_state *state, const struct rp_traits *traits,
+                                          uint64_t request_id, uint64_t index);
+bool rp_state_has_request(const struct rp_state *state, uint64_t request_id);
 
 /* Was the file deleted or merged since `read_index`, or may it have been? A rewrite of what was read then would bring
  * its rows back. 0: it is no rewrite. */

@@ -91,8 +91,17 @@ struct rp_flush_request {
      * hold up the node while it is hashed. */
     char sha256[RP_SHA256_HEX];
     bool has_sha256;
+    /* Instead of `read`, with `has_sha256`: a writer of the node's store for `path` that holds the whole body. The node
+     * sets it to 0 when it takes the writer over; otherwise the caller discards it. */
+    rp_store_handle staged;
+    uint64_t
+        request_id; /* of a signed request, which takes effect once (behaviour.md 1.10); 0: none */
 };
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request);
+/* Returns true while the node has, or may have, a version of `path` that it has not seen registered. */
+bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path);
+/* Removes partial downloads from a full disk. Returns true if there were any. */
+bool rp_node_make_room(struct rp_node *node);
 
 /* ---- Compaction (behaviour.md 12.2) ------------------------------------------------------------ */
 

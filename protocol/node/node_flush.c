@@ -62,6 +62,7 @@ static struct rp_file_record record_of(const struct node_flush *flush)
         .origin_node_id = origin_of(flush),
         .tier = rp_view_text("hot"),
         .read_index = flush->read_index,
+        .request_id = request->request_id,
     };
     return record;
 }
@@ -70,6 +71,7 @@ static struct rp_file_record record_of(const struct node_flush *flush)
 
 static void on_staged(void *owner, int error);
 static void write_note(struct node_flush *flush);
+static void write_more(struct node_flush *flush);
 
 static void store_body(struct node_flush *flush)
 {
@@ -77,7 +79,15 @@ static void store_body(struct node_flush *flush)
         write_note(flush);
         return;
     }
-    const struct rp_flush_request *request = flush->request;
+    struct rp_flush_request *request = flush->request;
+    if (request->staged != 0) {
+        flush->writer = request->staged;
+        flush->offset_bytes = request->size_bytes;
+        flush->has_asked_room = true; /* the body cannot be written a second time */
+        request->staged = 0;
+        write_more(flush);
+        return;
+    }
     const struct rp_store_port *store = &flush->node->ports.store;
     store->stage_open(store->state, node_call_begin(&flush->call, on_staged), request->path,
                       rp_view_make(request->sha256, RP_SHA256_HEX), RP_STAGE_TRUNCATE);
@@ -152,6 +162,7 @@ static struct rp_flush_note note_of(const struct node_flush *flush)
         .partition_time = request->partition_time,
         .known_index = rp_manifest_applied_index(flush->node->manifest),
         .read_index = flush->read_index,
+        .request_id = request->request_id,
     };
     return note;
 }
@@ -231,8 +242,6 @@ static void on_published(void *owner, int error)
     node_registrar_run(node);
 }
 
-static void write_more(struct node_flush *flush);
-
 static void on_written(void *owner, int error)
 {
     struct node_flush *flush = owner;
@@ -310,6 +319,7 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
     if (rp_path_admit(node->traits, request->path) != RP_PATH_OK ||
         (node->traits->store_names == RP_STORE_NAMES_CHECKED &&
          rp_path_storable(request->path) != RP_PATH_OK) ||
+        (node->traits->admission == RP_ADMIT_STRICT && !rp_path_is_utf8(request->path)) ||
         request->size_bytes > INT64_MAX) {
         return RP_ERR_INVALID;
     }
@@ -423,6 +433,16 @@ static bool is_pending(const struct rp_node *node, struct rp_view path)
         }
     }
     return rp_registrar_is_pending(node->flushes->registrar, path);
+}
+
+bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path)
+{
+    return is_pending(node, path) || node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
+}
+
+bool rp_node_make_room(struct rp_node *node)
+{
+    return node_file_make_room(node, RP_ERR_NO_SPACE);
 }
 
 static bool is_newer(const struct rp_node *node, struct rp_view path)

@@ -51,12 +51,13 @@ struct node_flush_notes {
 /* ---- Notes of this life --------------------------------------------------------------------------- */
 
 /* What the manifest knows of a path, or may still come to know, does not tell which version lies on the disk.
- * Nor does the path of such a file tell whose rows it has, if it is not one that the database makes. */
+ * Nor does the path of such a file tell whose rows it has, if it is not one that the database makes,
+ * or which signed request brought it. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
-           (!rp_readiness_has_barrier(node->readiness) ||
+           (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
             node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
             !rp_partition_of(request->path, &partition) ||
@@ -223,6 +224,7 @@ static void recover(struct node_flush_notes *notes)
         .tier = rp_view_text("hot"),
         .created_at = node_wall_time_of(notes->check.stat.mtime_unix_ns),
         .read_index = left->read_index,
+        .request_id = left->request_id,
     };
     if (node_registrar_recover(notes->node, &record, left->known_index) != 0) {
         node_log(notes->node, RP_LOG_WARN, "a file is left to the next start to be registered");

@@ -93,7 +93,8 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
     struct rp_partition partition;
     return node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path) &&
            node_file_ask(node, NODE_USE_REGISTER, path) == NODE_FILE_FREE &&
-           rp_partition_of(path, &partition) && rp_path_admit(node->traits, path) == RP_PATH_OK;
+           rp_partition_of(path, &partition) && rp_path_admit(node->traits, path) == RP_PATH_OK &&
+           rp_path_is_utf8(path);
 }
 
 static void read_next(struct node_recovery *recovery);

@@ -132,10 +132,12 @@ static void look(struct registration *registration)
 }
 
 /* The version that was changed is gone, so the change is lost: its rows are where those of that version went. While
- * they are not here yet, queries read this copy, and nothing is final. */
+ * they are not here yet, queries read this copy, and nothing is final. A signed request that has taken effect
+ * through another registration is dropped in the same way. */
 static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action *action)
 {
-    if (!rp_manifest_is_overtaken(node->manifest, action->record)) {
+    if (!rp_manifest_is_overtaken(node->manifest, action->record) &&
+        !rp_manifest_has_request(node->manifest, action->record->request_id)) {
         return false;
     }
     struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);

@@ -15,6 +15,8 @@ static const struct rp_json_field FIELDS[] = {
     {RP_JSON_FIELD(struct rp_flush_note, known_index, "known_index", RP_JSON_UINT)},
     {RP_JSON_FIELD(struct rp_flush_note, read_index, "read_index", RP_JSON_UINT),
      .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_flush_note, request_id, "request_id", RP_JSON_UINT),
+     .omit_zero = true},
 };
 static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct rp_flush_note, FIELDS);
 

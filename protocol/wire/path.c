@@ -323,6 +323,16 @@ static size_t decode_rune(struct rp_view text, uint32_t *rune_out)
     return length;
 }
 
+bool rp_path_is_utf8(struct rp_view path)
+{
+    uint32_t rune;
+    size_t at = 0;
+    for (size_t length = 1; at < path.length_bytes && length > 0; at += length) {
+        length = decode_rune(rp_view_make(path.bytes + at, path.length_bytes - at), &rune);
+    }
+    return at == path.length_bytes;
+}
+
 /* Controls, spaces other than ' ', format characters and private use. Go also escapes what its
  * Unicode tables do not assign; those rare ones stay as they are here. */
 static bool is_printable(uint32_t rune)
