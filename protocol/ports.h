@@ -248,8 +248,9 @@ struct rp_member {
     struct rp_view raft_address; /* host:port of its consensus transport */
     struct rp_view role;         /* "writer", "compactor", "reader", "standalone" */
     uint64_t raft_id;            /* of its raft folder; never 0 */
-    bool is_reached;   /* describe_member: the last dial of its peer channel was answered */
-    enum rp_vote vote; /* describe_member: by its role (trait `suffrage`) */
+    bool is_reached;    /* describe_member: the last dial of its peer channel was answered */
+    enum rp_vote vote;  /* describe_member: by its role (trait `suffrage`) */
+    bool is_unwritable; /* describe_member: the node reports that it cannot write to its volume */
 };
 
 struct rp_consensus_request {
@@ -266,7 +267,8 @@ struct rp_consensus_status {
     uint64_t leader_raft_id; /* 0: unknown */
     uint64_t term;
     uint64_t applied_index;
-    uint64_t raft_id; /* our own */
+    uint64_t raft_id;        /* our own */
+    uint64_t unstored_index; /* the first log entry that is not on the disk yet; 0: none */
 };
 
 /* Given to the port by the node when it is born. */
@@ -289,6 +291,8 @@ struct rp_consensus_events {
                             uint64_t *born_index_out);
     /* `awaits_vote` said yes, and is over. */
     void (*vote_settled)(void *context);
+    /* Returns true if a known node has neither a seat in consensus nor left the cluster, so that it may join again. */
+    bool (*expects_member)(void *context);
 };
 
 struct rp_consensus_port {
@@ -321,9 +325,8 @@ struct rp_consensus_port {
     void (*departed)(void *state, uint64_t raft_id);
     /* Hand leadership on. Not the leader: success at once. */
     void (*transfer)(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns);
-    /* Before an orderly stop, once: as transfer, and then wait until the others can do without our vote.
-     * Success at once when nobody else stays. Errors: RP_ERR_NO_LEADER, _UNREACHABLE (nobody could
-     * lead), _TIMEOUT, _STOPPED; the stop goes on all the same. */
+    /* Before a graceful stop, once: as transfer, and then wait until the others can do without our vote, or
+     * waiting cannot help them (behaviour.md 15.3). Errors: RP_ERR_TIMEOUT, _STOPPED; the stop continues anyway. */
     void (*leave)(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns);
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);

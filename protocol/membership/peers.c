@@ -390,6 +390,14 @@ void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view 
     }
 }
 
+void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable)
+{
+    struct slot *slot = slot_of(peers, id);
+    if (slot != NULL) {
+        slot->peer.is_unwritable = is_unwritable;
+    }
+}
+
 void rp_peers_greeted(struct rp_peers *peers, struct rp_view id)
 {
     struct slot *slot = slot_of(peers, id);

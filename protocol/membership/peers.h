@@ -65,6 +65,7 @@ struct rp_peer {
     bool is_reached; /* we talked with it at its present address, and the last dial was answered */
     bool is_near;    /* in our own zone, as its present address says */
     bool has_heartbeat;
+    bool is_unwritable; /* the node cannot write to its volume, according to its last heartbeat */
     enum rp_peer_state state;
     uint32_t failed_check_count;
     rp_time_ns last_heartbeat_ns; /* monotonic, of the receiving node */
@@ -128,6 +129,8 @@ uint64_t rp_peers_heard_count(const struct rp_peers *peers);
  * as not. Unknown id, or an address that it has no more: nothing. */
 void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_reached);
+/* Records whether the node can write to its volume (behaviour.md 9.6). An unknown id is ignored. */
+void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable);
 /* Whether who answers at `address` is in our own zone. Only the order of candidates depends on it. Unknown
  * id, or an address that it has no more: nothing. */
 void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view address,

@@ -194,9 +194,23 @@ static bool on_describe(void *context, uint64_t raft_id, struct rp_member *membe
         .raft_id = record->raft_id,
         .is_reached = peer != NULL && peer->is_reached,
         .vote = vote_of(node, record->role),
+        .is_unwritable = peer != NULL && peer->is_unwritable,
     };
     *born_index_out = record->born_index;
     return true;
+}
+
+static bool on_expects_member(void *context)
+{
+    const struct rp_node *node = context;
+    size_t cursor = 0;
+    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        if (peer->raft_id != 0 && peer->state != RP_PEER_LEAVING &&
+            !node->ports.consensus.is_member(node->ports.consensus.state, peer->raft_id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- Making and freeing -------------------------------------------------------------------- */
@@ -211,6 +225,7 @@ int node_apply_init(struct rp_node *node)
         .leader_changed = on_leader_changed,
         .vote_settled = on_vote_settled,
         .describe_member = on_describe,
+        .expects_member = on_expects_member,
     };
     struct rp_manifest_events events = {
         .context = node,

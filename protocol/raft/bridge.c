@@ -477,6 +477,9 @@ static struct rp_consensus_status port_status(void *state)
         status.leader_raft_id = leader_of(bridge);
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
+        if (bridge->raft.last_stored < raft_last_index(&bridge->raft)) {
+            status.unstored_index = bridge->raft.last_stored + 1;
+        }
     }
     return status;
 }

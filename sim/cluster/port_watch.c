@@ -250,6 +250,12 @@ static bool on_describe(void *context, uint64_t raft_id, struct rp_member *membe
                                            born_index_out);
 }
 
+static bool on_expects_member(void *context)
+{
+    struct sim_port_watch *watch = context;
+    return watch->node_log.expects_member(watch->node_log.context);
+}
+
 /* ---- Birth and death ----------------------------------------------------------------------------- */
 
 int sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
@@ -290,8 +296,9 @@ sim_port_watch_consensus(struct sim_port_watch *watch,
                          const struct rp_consensus_events *node_events)
 {
     watch->node_log = *node_events;
-    watch->log = (struct rp_consensus_events){
-        watch, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, on_vote_settled};
+    watch->log = (struct rp_consensus_events){watch,           on_apply,          on_restore,
+                                              on_snapshot,     on_leader_changed, on_describe,
+                                              on_vote_settled, on_expects_member};
     return &watch->log;
 }
 

@@ -320,7 +320,7 @@ void node_start(struct node *node)
     };
     ck_assert_int_eq(sim_consensus_raft_new(&params, &node->member), 0);
     struct rp_consensus_events events = {
-        node, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL};
+        node, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL, NULL};
     sim_consensus_raft_bind(node->member, &events);
     node->port = sim_consensus_raft_port(node->member);
     bool is_bootstrap = node->number == 0 && node->life == 1;

@@ -82,7 +82,7 @@ static void begin(struct fixture *fixture, unsigned number, uint64_t incarnation
     };
     ck_assert_int_eq(sim_consensus_ideal_new(&params, &machine->member), 0);
     struct rp_consensus_events events = {machine,           on_apply, on_restore, on_snapshot,
-                                         on_leader_changed, NULL,     NULL};
+                                         on_leader_changed, NULL,     NULL,       NULL};
     sim_consensus_ideal_bind(machine->member, &events);
     machine->port = sim_consensus_ideal_port(machine->member);
     ck_assert_int_eq(machine->port.start(machine->port.state, number == 0), 0);

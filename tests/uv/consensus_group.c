@@ -216,7 +216,7 @@ bool peer_start(struct peer *peer)
 {
     struct group *group = peer->group;
     const struct rp_consensus_events events = {
-        peer, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL};
+        peer, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL, NULL};
     const struct real_consensus_spec spec = {.config = &peer->config,
                                              .traits = rp_release_traits(RP_RELEASE_CURRENT),
                                              .tls = group->tls,
