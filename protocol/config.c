@@ -197,6 +197,12 @@ static const struct row ROWS[] = {
      AT(flush_leader_timeout_ns),
      RP_NS_PER_S,
      0},
+    {{"max_staleness", RP_CONFIG_INTEGER, "s", "0", "0 or below: off",
+      "time behind the cluster, or without a leader, after which the node is not ready"},
+     FIELD_DURATION_OFF,
+     AT(max_staleness_ns),
+     RP_NS_PER_S,
+     0},
     {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's own",
       "log entries that are kept behind a snapshot; 0 stands for raft_snapshot_threshold, in Arc's "
       "releases for 10240"},

@@ -38,6 +38,7 @@ static const struct rp_config_key *arc_key(size_t index)
     static const char *const own_names[] = {"scrub_interval",
                                             "shutdown_timeout",
                                             "flush_leader_timeout",
+                                            "max_staleness",
                                             "nonce_memory_size",
                                             "zone",
                                             "shared_secret_file",

@@ -141,6 +141,9 @@ START_TEST(non_positive_numbers_are_the_default)
     ck_assert_uint_eq(config.flush_leader_timeout_ns, 0);
     ck_assert_int_eq(set("flush_leader_timeout", "30"), 0);
     ck_assert_uint_eq(config.flush_leader_timeout_ns, 30 * RP_NS_PER_S);
+    ck_assert_uint_eq(config.max_staleness_ns, 0);
+    ck_assert_int_eq(set("max_staleness", "1m"), 0);
+    ck_assert_uint_eq(config.max_staleness_ns, 60 * RP_NS_PER_S);
     ck_assert_int_eq(set("scrub_interval", "0"), 0);
     ck_assert_uint_eq(config.scrub_interval_ns, 0);
     ck_assert_int_eq(set("scrub_interval", "-1"), 0);
