@@ -270,6 +270,10 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
     if (message->type == RAFT_APPEND_ENTRIES_RESULT) {
         rp_bridge_watch_answer(bridge, message->server_id, &message->append_entries_result);
     }
+    if (message->type == RAFT_APPEND_ENTRIES &&
+        message->append_entries.term >= bridge->raft.current_term) {
+        bridge->leader_commit_index = message->append_entries.leader_commit;
+    }
     rp_guards_receive(&bridge->guards, message);
     rp_bridge_stepped(bridge);
 }
@@ -477,6 +481,8 @@ static struct rp_consensus_status port_status(void *state)
         status.leader_raft_id = leader_of(bridge);
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
+        status.commit_index =
+            status.is_leader ? bridge->raft.commit_index : bridge->leader_commit_index;
         if (bridge->raft.last_stored < raft_last_index(&bridge->raft)) {
             status.unstored_index = bridge->raft.last_stored + 1;
         }

@@ -77,6 +77,7 @@ struct rp_bridge {
     bool was_leader, has_said_awaits_vote;
     uint64_t known_leader;
     uint64_t applied_seen;
+    uint64_t leader_commit_index;
     uint64_t command_index; /* of the last command applied */
     uint64_t restored_index;
     int apply_error;

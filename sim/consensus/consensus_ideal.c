@@ -438,6 +438,7 @@ static struct rp_consensus_status port_status(void *state)
                                         .leader_raft_id = leader,
                                         .term = member->log->term,
                                         .applied_index = member->applied_index,
+                                        .commit_index = member->log->entry_count,
                                         .raft_id = member->raft_id};
 }
 
