@@ -8,6 +8,7 @@
 #include <linux/magic.h>
 #include <linux/openat2.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -16,8 +17,15 @@
 #include <unistd.h>
 
 #include "protocol/base/digest.h"
+#include "protocol/base/table.h"
 
-#define FOLDER_FLAGS (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+#define FOLDER_FLAGS  (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+#define DURABLE_COUNT 1024u
+
+/* Hashes of the folders whose names this process has made durable. A collision of slots costs a sync. */
+struct disk_durable {
+    _Atomic uint64_t keys[DURABLE_COUNT];
+};
 
 /* ---- The way to a name ------------------------------------------------------------------------ */
 
@@ -32,25 +40,42 @@ static int open_beneath(int root_fd, const char *name, int flags)
     return (int)syscall(SYS_openat2, root_fd, name, &how, sizeof how);
 }
 
-/* One part of a path after another, made where it is missing: for that, and for systems without openat2. */
-static int walk(int root_fd, const char *folder, bool is_made, int *fd_out)
+/* Opens the folder `part`, whose whole name has the hash `key`. That it exists does not make it durable: another thread
+ * may have made it just now, or the sync after its creation has failed, possibly in an earlier process. Returns -1 and
+ * sets errno, as openat. */
+static int open_durable(const struct disk *disk, int parent_fd, const char *part, uint64_t key)
 {
-    int fd = openat(root_fd, ".", FOLDER_FLAGS);
-    while (fd >= 0 && *folder != 0) {
+    _Atomic uint64_t *known = &disk->durable->keys[key % DURABLE_COUNT];
+    if (faccessat(parent_fd, part, F_OK, 0) != 0) {
+        *known = 0;
+        if (mkdirat(parent_fd, part, 0777) != 0 && errno != EEXIST) {
+            return -1;
+        }
+    }
+    if (*known != key && fsync(parent_fd) != 0) {
+        return -1;
+    }
+    int fd = openat(parent_fd, part, FOLDER_FLAGS);
+    *known = fd >= 0 ? key : 0;
+    return fd;
+}
+
+/* Opens one part of a path after another: to make them, and for systems without openat2. */
+static int walk(const struct disk *disk, const char *folder, bool is_made, int *fd_out)
+{
+    int fd = openat(disk->root_fd, ".", FOLDER_FLAGS);
+    for (const char *rest = folder; fd >= 0 && *rest != 0;) {
         char part[NAME_MAX + 1];
-        size_t length = strcspn(folder, "/");
-        if (length > NAME_MAX || (length == 2 && memcmp(folder, "..", 2) == 0)) {
+        size_t length = strcspn(rest, "/");
+        if (length > NAME_MAX || (length == 2 && memcmp(rest, "..", 2) == 0)) {
             (void)close(fd);
             return length > NAME_MAX ? ENAMETOOLONG : EXDEV; /* as openat2 */
         }
-        memcpy(part, folder, length);
+        memcpy(part, rest, length);
         part[length] = 0;
-        folder += length + (folder[length] == '/');
-        if (is_made && mkdirat(fd, part, 0777) == 0) {
-            (void)fsync(
-                fd); /* else its files would be lost with it; their own sync tells of a broken disk */
-        }
-        int next_fd = openat(fd, part, FOLDER_FLAGS);
+        uint64_t key = rp_table_hash(rp_view_make(folder, (size_t)(rest - folder) + length));
+        rest += length + (rest[length] == '/');
+        int next_fd = is_made ? open_durable(disk, fd, part, key) : openat(fd, part, FOLDER_FLAGS);
         int error = errno;
         (void)close(fd);
         errno = error;
@@ -60,15 +85,20 @@ static int walk(int root_fd, const char *folder, bool is_made, int *fd_out)
     return fd >= 0 ? 0 : errno;
 }
 
-static int open_folder(int root_fd, const char *folder, bool is_made, int *fd_out)
+static int open_folder(const struct disk *disk, const char *folder, bool is_made, int *fd_out)
 {
-    *fd_out = open_beneath(root_fd, folder[0] == 0 ? "." : folder, FOLDER_FLAGS);
-    if (*fd_out >= 0) {
+    uint64_t key = rp_table_hash(rp_view_text(folder));
+    *fd_out = open_beneath(disk->root_fd, folder[0] == 0 ? "." : folder, FOLDER_FLAGS);
+    if (*fd_out >= 0 && (!is_made || disk->durable->keys[key % DURABLE_COUNT] == key)) {
         return 0;
     }
-    bool is_unknown = errno == ENOSYS || errno == EPERM; /* an old system, or a sandbox */
-    return is_unknown || (is_made && errno == ENOENT) ? walk(root_fd, folder, is_made, fd_out)
-                                                      : errno;
+    if (*fd_out >= 0) {
+        (void)close(*fd_out);
+        *fd_out = -1;
+    }
+    /* ENOSYS and EPERM come from an old kernel or a sandbox. */
+    return is_made || errno == ENOSYS || errno == EPERM ? walk(disk, folder, is_made, fd_out)
+                                                        : errno;
 }
 
 int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made, int *fd_out,
@@ -83,7 +113,7 @@ int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made,
     memcpy(folder, name, length);
     folder[length] = 0;
     *base_out = slash == NULL ? name : slash + 1;
-    return open_folder(disk->root_fd, folder, is_made, fd_out);
+    return open_folder(disk, folder, is_made, fd_out);
 }
 
 /* ---- Files ------------------------------------------------------------------------------------ */
@@ -255,6 +285,23 @@ int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t length_bytes
 
 /* ---- The folder of all ------------------------------------------------------------------------ */
 
+/* Removes the new folder on failure, so that the next start does not take it for durable. A parent that we may not read
+ * cannot be synced. */
+static int sync_parent(const char *folder)
+{
+    char parent[PATH_MAX + 4];
+    (void)snprintf(parent, sizeof parent, "%s/..", folder);
+    int fd = open(parent, FOLDER_FLAGS);
+    int error = (fd < 0 ? errno == EACCES : fsync(fd) == 0) ? 0 : errno;
+    if (fd >= 0) {
+        (void)close(fd);
+    }
+    if (error != 0) {
+        (void)rmdir(folder);
+    }
+    return error;
+}
+
 int disk_make_folders(const char *folder)
 {
     char path[PATH_MAX];
@@ -264,8 +311,9 @@ int disk_make_folders(const char *folder)
     }
     for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
         *slash = 0;
-        if (mkdir(path, 0777) != 0 && errno != EEXIST) {
-            return errno;
+        int error = mkdir(path, 0777) == 0 ? sync_parent(path) : errno;
+        if (error != 0 && error != EEXIST) {
+            return error;
         }
         *slash = '/';
     }
@@ -281,7 +329,10 @@ int disk_open(const char *folder, struct disk *disk_out)
     if (disk_out->root_fd < 0) {
         return error != 0 ? error : errno;
     }
-    error = open_folder(disk_out->root_fd, DISK_PRIVATE "/staging", true, &disk_out->stage_fd);
+    disk_out->durable = calloc(1, sizeof *disk_out->durable);
+    error = disk_out->durable == NULL
+                ? ENOMEM
+                : open_folder(disk_out, DISK_PRIVATE "/staging", true, &disk_out->stage_fd);
     /* Some network file systems lock no folders. */
     if (error == 0 && flock(disk_out->stage_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         error = EWOULDBLOCK;
@@ -299,6 +350,7 @@ void disk_close(struct disk *disk)
         (void)close(disk->stage_fd);
     }
     (void)close(disk->root_fd);
+    free(disk->durable);
 }
 
 void disk_each_staged(const struct disk *disk, void (*found)(void *context, const char *name),

@@ -10,13 +10,14 @@
 
 struct disk {
     int root_fd;
-    int stage_fd;   /* DATA/.replisim/staging, which this process alone has */
-    bool is_memory; /* it never makes anybody wait */
+    int stage_fd;                 /* DATA/.replisim/staging, which this process alone has */
+    bool is_memory;               /* it never makes anybody wait */
+    struct disk_durable *durable; /* owned */
 };
 
 #define DISK_PRIVATE ".replisim" /* in the root: no object's name begins with it */
 
-/* Makes a folder and those above it, where they are missing. This part of a path is the user's, links included. */
+/* Makes a folder and those above it, durably, where they are missing. This part of a path is the user's, links included. */
 RP_MUST_USE int disk_make_folders(const char *folder);
 /* Makes what is missing. EWOULDBLOCK: another process has it. */
 RP_MUST_USE int disk_open(const char *folder, struct disk *disk_out);
@@ -35,7 +36,8 @@ void disk_describe(int fd, struct rp_store_stat *stat_out);
 RP_MUST_USE int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd_out,
                                struct rp_store_stat *stat_out);
 
-/* The folder of a file; `base_out` is the rest of the name. */
+/* Opens the folder of a file; `base_out` is the rest of the name. With `is_made`, missing folders are made, and the names
+ * of all folders on the way are durable. */
 RP_MUST_USE int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made,
                                     int *fd_out, const char **base_out);
 /* Durable at once. Folders that become empty go too. ENOENT as disk_stat. */

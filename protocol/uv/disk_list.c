@@ -116,8 +116,9 @@ static int add_item(struct page *page, int folder_fd, struct rp_view path, const
 {
     struct disk_list *list = page->list;
     struct stat found;
-    if (fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) != 0 || !S_ISREG(found.st_mode)) {
-        return 0; /* removed meanwhile */
+    int error = fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
+    if (error != 0 || !S_ISREG(found.st_mode)) {
+        return disk_is_absence(error) ? 0 : error; /* it may have been removed meanwhile */
     }
     if (list->item_count == list->item_max) {
         list->has_more = true;

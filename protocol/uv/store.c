@@ -13,10 +13,9 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/limits.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/store_internal.h"
 #include "protocol/wire/path.h"
-
-#define NOTE_PAUSE_MS 5000
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
@@ -329,18 +328,31 @@ static void job_free(struct store_job *job)
     rp_release(alloc, job);
 }
 
-static void note(struct real_store *store, const struct store_job *job)
+static const char *verb_of(enum store_job_kind kind)
 {
-    char text[512];
-    uint64_t now_ms = uv_now(store->loop);
-    if (job->system_error == 0 || job->error != RP_ERR_IO || store->log.write == NULL ||
-        (store->noted_ms != 0 && now_ms < store->noted_ms + NOTE_PAUSE_MS)) {
-        return;
+    switch (kind) {
+    case STORE_JOB_STAT:
+    case STORE_JOB_READ_OPEN:
+    case STORE_JOB_READ: return "read";
+    case STORE_JOB_REMOVE: return "remove";
+    case STORE_JOB_LIST:
+    case STORE_JOB_SPACE: return "examine the folder";
+    default: return "write";
     }
-    store->noted_ms = now_ms;
-    int length = snprintf(text, sizeof text, "the disk failed: %.300s: %s", job->name,
-                          strerror(job->system_error));
-    store->log.write(store->log.state, RP_LOG_ERROR, rp_view_make(text, (size_t)length));
+}
+
+/* Logs the errno, of which the caller sees only a class. A missing file is an answer, not a failure. */
+static void log_failure(const struct real_store *store, const struct store_job *job)
+{
+    int error = job->system_error;
+    const char *name = job->file != NULL && job->file->name != NULL ? job->file->name : job->name;
+    if (error != 0 && (error != ENOENT || job->kind == STORE_JOB_PUBLISH)) {
+        real_log_printf(&store->log, RP_LOG_ERROR, "cannot %s %.600s: %s", verb_of(job->kind),
+                        name[0] == 0 ? "." : name,
+                        error == ENOTDIR || error == ELOOP
+                            ? "one of its folders is a symbolic link or a file"
+                            : strerror(error));
+    }
 }
 
 static int give_handle(struct store_job *job)
@@ -354,6 +366,7 @@ static int give_handle(struct store_job *job)
         job->request->handle = handle_take(job->store, job->file);
         job->request->size_bytes = job->file->size_bytes;
         job->file->key = job->key;
+        (void)(job->file->name != NULL || set_name(job->file, job->name)); /* only for the log */
         job->error = job->request->handle == 0 ? RP_ERR_NOMEM : 0;
     }
     if (job->error != 0 && job->file->kind == STORE_FILE_STAGE) {
@@ -381,7 +394,7 @@ void store_job_end(struct store_job *job)
     struct real_store *store = job->store;
     if (!store->is_closed) {
         int error = give_handle(job);
-        note(store, job);
+        log_failure(store, job);
         lane_leave(job);
         if (job->request != NULL) {
             fill_request(job, job->request);

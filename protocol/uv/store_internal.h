@@ -30,9 +30,9 @@ struct store_file {
     uint64_t size_bytes;      /* on the disk */
     uint64_t key;             /* of its lane */
     struct rp_block *whole;   /* READ: owned; all of a small file, which then has no fd */
+    char *name;               /* owned; STAGE: under which it will be published */
     /* STAGE: */
     char stage_name[STAGE_NAME_BYTES];
-    char *name;    /* owned; under which it will be published */
     bool has_file; /* below the staging folder */
     bool is_open;  /* has a writer */
     uint8_t *held; /* owned; bytes that come behind those on the disk */
@@ -80,6 +80,11 @@ struct store_job {
     struct rp_store_stat stat;
     size_t taken_bytes;
     uint64_t free_bytes;
+    enum {
+        STORE_LANDED_NO_UNDO,
+        STORE_LANDED_NEW,
+        STORE_LANDED_SWAPPED
+    } landed; /* how a rename can be undone */
     struct disk_list list;
     struct store_lane *lane; /* NULL: it waits for nobody */
     struct store_job *lane_next;
@@ -120,7 +125,6 @@ struct real_store {
     uv_loop_t *loop;
     const struct rp_traits *traits;
     struct rp_log_port log;
-    uint64_t noted_ms;   /* when a failure was last logged */
     size_t folder_bytes; /* length of the data folder's name: it counts toward the longest */
     struct disk disk;
     struct store_landing landing; /* of work that needs no thread */

@@ -1,7 +1,9 @@
 /* What jobs do on the disk. */
-#define _GNU_SOURCE /* sync_file_range */
+#define _GNU_SOURCE /* sync_file_range, renameat2 */
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -148,14 +150,47 @@ void store_landing_close(struct store_landing *landing)
     }
 }
 
-/* `end`: the first job that has another folder. */
+/* Renames the staged file into the folder. A former version takes its place in the staging folder until the folder is
+ * synced, if the file system can exchange names. */
+static int put_in_place(const struct disk *disk, int folder_fd, const char *base,
+                        struct store_job *job)
+{
+    struct store_file *stage = job->file;
+    struct stat former;
+    bool is_new = fstatat(folder_fd, base, &former, AT_SYMLINK_NOFOLLOW) != 0;
+    if (is_new && errno != ENOENT) {
+        return errno;
+    }
+    if (!is_new && S_ISREG(former.st_mode) &&
+        renameat2(disk->stage_fd, stage->stage_name, folder_fd, base, RENAME_EXCHANGE) == 0) {
+        job->landed = STORE_LANDED_SWAPPED;
+    } else if (renameat(disk->stage_fd, stage->stage_name, folder_fd, base) == 0) {
+        job->landed = is_new ? STORE_LANDED_NEW : STORE_LANDED_NO_UNDO;
+        stage->has_file = false;
+    } else {
+        return errno;
+    }
+    return 0;
+}
+
+/* Syncs the folder for the jobs before `end`. If that fails, their renames are undone: the next attempt would take a
+ * file that it finds for durable, and a failed flush must not replace a confirmed one. */
 static void landing_sync(const struct disk *disk, struct store_landing *landing,
                          const struct store_job *end)
 {
     int error = landing->fd < 0 ? 0 : sync_fd(disk, landing->fd);
     for (struct store_job *job = landing->first; job != end && error != 0; job = job->next) {
-        if (job->kind == STORE_JOB_PUBLISH) {
-            fail(job, error);
+        if (job->kind != STORE_JOB_PUBLISH) {
+            continue;
+        }
+        const char *slash = strrchr(job->file->name, '/');
+        const char *base = slash == NULL ? job->file->name : slash + 1;
+        fail(job, error);
+        if (job->landed == STORE_LANDED_NEW) {
+            (void)unlinkat(landing->fd, base, 0);
+        } else if (job->landed == STORE_LANDED_SWAPPED) {
+            (void)renameat2(disk->stage_fd, job->file->stage_name, landing->fd, base,
+                            RENAME_EXCHANGE);
         }
     }
 }
@@ -186,8 +221,8 @@ static int land(const struct disk *disk, struct store_landing *landing, struct s
     for (int tries = 0; tries < 10 && error == ENOENT; tries += 1) {
         const char *base = NULL;
         error = landing_reach(disk, landing, job, &base);
-        if (error == 0 && renameat(disk->stage_fd, job->file->stage_name, landing->fd, base) != 0) {
-            error = errno;
+        error = error != 0 ? error : put_in_place(disk, landing->fd, base, job);
+        if (error != 0) {
             landing_sync(disk, landing, job);
             store_landing_close(landing);
         }
@@ -204,12 +239,10 @@ static void publish_name(const struct disk *disk, struct store_landing *landing,
     }
     if (job->error == 0) {
         fail(job, land(disk, landing, job));
-        stage->has_file = job->error != 0;
     }
     if (job->error == 0) {
         disk_describe(stage->fd, &job->stat);
     }
-    unlink_stage(disk, stage);
 }
 
 static void publish_all(const struct disk *disk, struct store_landing *landing,
@@ -222,6 +255,11 @@ static void publish_all(const struct disk *disk, struct store_landing *landing,
         }
     }
     landing_sync(disk, landing, NULL);
+    for (struct store_job *job = first; job != NULL; job = job->next) {
+        if (job->kind == STORE_JOB_PUBLISH) {
+            unlink_stage(disk, job->file);
+        }
+    }
 }
 
 /* ---- Plain files ---------------------------------------------------------------------------------- */

@@ -12,6 +12,8 @@ replisim_add_test(uv.random SOURCES test_random.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.refusals SOURCES test_refusals.c LINK replisim_uv LABELS unit)
 # Also over the simulator's store: both keep the same promises.
 replisim_add_test(uv.store SOURCES test_store.c LINK replisim_uv replisim_sim LABELS unit)
+replisim_add_test(uv.store_sync SOURCES test_store_sync.c LINK replisim_uv replisim_sim LABELS unit)
+target_link_options(test_uv_store_sync PRIVATE -Wl,--wrap=fsync)
 if(EXISTS /dev/shm)
     add_test(NAME uv.store_in_memory COMMAND test_uv_store) # where no threads are used
     set_tests_properties(uv.store_in_memory PROPERTIES LABELS unit TIMEOUT 120
