@@ -40,10 +40,16 @@ static double seconds(uint64_t duration_ns)
 
 /* ---- Prometheus -------------------------------------------------------------------------------- */
 
+static void sample(struct writer *writer, const char *type, const char *name, const char *help,
+                   uint64_t value)
+{
+    print(writer, "# HELP replisim_%s %s\n# TYPE replisim_%s %s\nreplisim_%s %" PRIu64 "\n", name,
+          help, name, type, name, value);
+}
+
 static void gauge(struct writer *writer, const char *name, const char *help, uint64_t value)
 {
-    print(writer, "# HELP replisim_%s %s\n# TYPE replisim_%s gauge\nreplisim_%s %" PRIu64 "\n",
-          name, help, name, name, value);
+    sample(writer, "gauge", name, help, value);
 }
 
 static void counter(struct writer *writer, const char *name, const char *help, uint64_t value)
@@ -88,8 +94,14 @@ static void write_pulls(struct writer *writer, const struct rp_pull_counters *co
         char full[64];
         RP_ASSERT(strcmp(PULLS[row].name, rp_pull_counter_name(row)) == 0);
         (void)snprintf(full, sizeof full, "pull_%s", PULLS[row].name);
-        (PULLS[row].is_gauge ? gauge : counter)(writer, full, PULLS[row].help,
-                                                rp_pull_counter_value(counters, row));
+        uint64_t value = rp_pull_counter_value(counters, row);
+        if (strcmp(full, "pull_inflight_count") == 0) {
+            /* Prometheus reserves the suffix for histograms, and allows it on untyped metrics. */
+            sample(writer, "untyped", full, "the same as replisim_pull_inflight", value);
+            gauge(writer, "pull_inflight", PULLS[row].help, value);
+        } else {
+            (PULLS[row].is_gauge ? gauge : counter)(writer, full, PULLS[row].help, value);
+        }
     }
 }
 
