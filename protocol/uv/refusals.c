@@ -4,11 +4,13 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/table.h"
 #include "protocol/limits.h"
+#include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
+#include "protocol/uv/log.h"
 
-#define WINDOW_NS      (10 * RP_NS_PER_S)
-#define LINE_COUNT_MAX 10u
+/* ---- Requests of others ------------------------------------------------------------------------ */
 
 /* The stamp is the sender's word, and may be any number. */
 static void explain_stamp(int64_t stamp_unix_s, int64_t now_unix_s, char reason_out[100])
@@ -20,57 +22,164 @@ static void explain_stamp(int64_t stamp_unix_s, int64_t now_unix_s, char reason_
                    apart_s, is_ahead ? "ahead of" : "behind", (int)RP_MAC_TOLERANCE_S);
 }
 
-/* Is there room for one more line? */
-static bool take_line(const struct rp_clock_port *clock, struct real_refusals_limit *limit)
+static void log_refused(struct real_refusals *refusals, const struct rp_observation *seen)
 {
-    rp_time_ns now_ns = clock->now_ns(clock->state);
-    if (now_ns - limit->window_ns >= WINDOW_NS) {
-        limit->window_ns = now_ns;
-        limit->line_count = 0;
-    }
-    if (limit->line_count == LINE_COUNT_MAX) {
-        return false;
-    }
-    limit->line_count += 1;
-    return true;
-}
-
-static void tell_given_up(struct real_refusals *refusals, const struct rp_observation *seen)
-{
-    char text[400];
-    size_t path_bytes = seen->path.length_bytes < 300 ? seen->path.length_bytes : 300;
-    if (take_line(&refusals->clock, &refusals->fetches)) {
-        (void)snprintf(text, sizeof text, "gave up fetching %.*s after %" PRIu64 " attempt%s",
-                       (int)path_bytes, (const char *)seen->path.bytes, seen->value2,
-                       seen->value2 == 1 ? "" : "s");
-        refusals->log.write(refusals->log.state, RP_LOG_WARN, rp_view_text(text));
-    }
-}
-
-static void tell_refused(struct real_refusals *refusals, const struct rp_observation *seen)
-{
-    char text[400], reason[100] = "its MAC is wrong or was used before";
+    char reason[100] =
+        "its MAC is wrong or was used before (compare shared_secret and cluster_name)";
     const struct rp_clock_port *clock = &refusals->clock;
-    if (!take_line(clock, &refusals->requests)) {
-        return;
-    }
     if (seen->error == RP_ERR_TIME) {
         explain_stamp((int64_t)seen->lsn, clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S,
                       reason);
     }
-    size_t id_bytes = seen->peer_id.length_bytes < 100 ? seen->peer_id.length_bytes : 100;
-    (void)snprintf(text, sizeof text, "refused a request (%.*s) of %.*s: %s",
-                   (int)seen->code.length_bytes, (const char *)seen->code.bytes, (int)id_bytes,
-                   (const char *)seen->peer_id.bytes, reason);
-    refusals->log.write(refusals->log.state, RP_LOG_WARN, rp_view_text(text));
+    if (seen->error == RP_ERR_TIME || seen->error == RP_ERR_AUTH) {
+        real_log_printf(&refusals->log, RP_LOG_WARN, "refused a request (%.*s) of %.*s: %s",
+                        REAL_LOG_VIEW(seen->code), REAL_LOG_VIEW(seen->peer_id), reason);
+    }
+}
+
+/* ---- Files -------------------------------------------------------------------------------------- */
+
+/* Returns NULL if the file had no recent failure and `is_added` is false. */
+static struct real_refusals_file *find_file(struct real_refusals *refusals, struct rp_view path,
+                                            bool is_added)
+{
+    uint64_t path_hash = rp_table_hash(path) | 1;
+    for (size_t index = 0; index < REAL_REFUSALS_FILE_COUNT && index < refusals->next_index;
+         index += 1) {
+        if (refusals->files[index].path_hash == path_hash) {
+            return &refusals->files[index];
+        }
+    }
+    if (!is_added) {
+        return NULL;
+    }
+    struct real_refusals_file *file =
+        &refusals->files[refusals->next_index++ % REAL_REFUSALS_FILE_COUNT];
+    *file = (struct real_refusals_file){.path_hash = path_hash};
+    return file;
+}
+
+/* Adds a cause unless the pull has met it before. `source` is a peer or the local disk. */
+static void add_cause(struct real_refusals *refusals, struct rp_view path, struct rp_view source,
+                      const char *cause)
+{
+    char entry[200];
+    struct real_refusals_file *file = find_file(refusals, path, true);
+    size_t length = strlen(file->causes);
+    (void)snprintf(entry, sizeof entry, "%.*s: %s", REAL_LOG_VIEW(source), cause);
+    if (strstr(file->causes, entry) == NULL && length + strlen(entry) + 2 < sizeof file->causes) {
+        (void)snprintf(file->causes + length, sizeof file->causes - length, "%s%s",
+                       length == 0 ? "" : "; ", entry);
+    }
+}
+
+static void add_disk_cause(struct real_refusals *refusals, const struct rp_observation *seen)
+{
+    add_cause(refusals, seen->path, rp_view_text("local disk"),
+              seen->error == RP_ERR_INVALID ? "a symbolic link, file or folder is in the way"
+              : seen->error == RP_ERR_IO    ? "input/output error"
+                                            : rp_strerror(seen->error));
+}
+
+static const char *cause_of_ack(struct rp_view code)
+{
+    switch (rp_ack_code_parse(code)) {
+    case RP_ACK_CODE_NOT_FOUND: return "does not have the file";
+    case RP_ACK_CODE_MANIFEST: return "does not have the file in its manifest";
+    case RP_ACK_CODE_AUTH: return "refused the request (compare secrets and clocks)";
+    case RP_ACK_CODE_BACKEND: return "cannot read the file";
+    case RP_ACK_CODE_RAFT: return "has no manifest yet";
+    default: return "refused the request (see its log)";
+    }
+}
+
+static bool is_class(const struct rp_observation *seen, enum rp_fetch_class class)
+{
+    return rp_view_equal(seen->code, rp_view_text(rp_fetch_class_name(class)));
+}
+
+static void see_fetch_end(struct real_refusals *refusals, const struct rp_observation *seen)
+{
+    const char *cause =
+        seen->error != 0 ? rp_strerror(seen->error) : "sent an invalid or incomplete response";
+    if (seen->value == RP_FETCH_OK || seen->value == RP_FETCH_NOT_ON_PEER ||
+        is_class(seen, RP_FETCH_CLASS_REJECTED)) {
+        return; /* the acknowledgement had the cause */
+    }
+    if (is_class(seen, RP_FETCH_CLASS_SINK)) {
+        add_disk_cause(refusals, seen);
+        return;
+    }
+    if (seen->value == RP_FETCH_CHECKSUM_MISMATCH) {
+        cause = "sent a damaged copy (checksum mismatch)";
+    } else if (is_class(seen, RP_FETCH_CLASS_SIZE_MISMATCH)) {
+        cause = "has a damaged copy or another version (size mismatch)";
+    } else if (seen->value == RP_FETCH_CANCELLED) {
+        cause = "timed out"; /* a pull that is cancelled for another reason does not fail */
+    }
+    add_cause(refusals, seen->path, seen->peer_id, cause);
+}
+
+static void see_pull_end(struct real_refusals *refusals, const struct rp_observation *seen)
+{
+    struct real_refusals_file *file = find_file(refusals, seen->path, false);
+    if (seen->value == RP_PULL_FAILED) {
+        real_log_printf(&refusals->log, RP_LOG_WARN,
+                        "gave up fetching %.*s after %" PRIu64 " attempt%s: %s",
+                        REAL_LOG_VIEW(seen->path), seen->value2, seen->value2 == 1 ? "" : "s",
+                        file != NULL && file->causes[0] != '\0' ? file->causes
+                        : seen->value2 == 0                     ? "its name cannot be stored"
+                                            : "no peer is reachable, or the file is in use here");
+    }
+    if (file == NULL) {
+        return;
+    }
+    if (file->is_damaged && seen->value == RP_PULL_PULLED) {
+        real_log_printf(&refusals->log, RP_LOG_INFO,
+                        "repaired the damaged copy of %.*s from a peer", REAL_LOG_VIEW(seen->path));
+    }
+    file->is_damaged =
+        file->is_damaged && seen->value != RP_PULL_PULLED && seen->value != RP_PULL_PRESENT;
+    file->causes[0] = '\0';
+}
+
+static void see_damaged(struct real_refusals *refusals, const struct rp_observation *seen)
+{
+    struct real_refusals_file *file = find_file(refusals, seen->path, true);
+    if (!file->is_damaged) {
+        file->is_damaged = true;
+        real_log_printf(
+            &refusals->log, RP_LOG_WARN,
+            "the local copy of %.*s is damaged or outdated: its %s differs from the manifest",
+            REAL_LOG_VIEW(seen->path), seen->value != 0 ? "checksum" : "size");
+    }
 }
 
 void real_refusals_see(struct real_refusals *refusals, const struct rp_observation *seen)
 {
-    if (seen->kind == RP_SEE_REQUEST_REFUSED &&
-        (seen->error == RP_ERR_TIME || seen->error == RP_ERR_AUTH)) {
-        tell_refused(refusals, seen);
-    } else if (seen->kind == RP_SEE_PULL_END && seen->value == RP_PULL_FAILED) {
-        tell_given_up(refusals, seen);
+    bool is_failure =
+        seen->error != 0 && seen->error != RP_ERR_CANCELLED && seen->error != RP_ERR_STOPPED;
+    if (seen->kind == RP_SEE_REQUEST_REFUSED) {
+        log_refused(refusals, seen);
+    } else if (seen->kind == RP_SEE_ACK && seen->value2 == 0) {
+        add_cause(refusals, seen->path, seen->peer_id, cause_of_ack(seen->code));
+    } else if (seen->kind == RP_SEE_FETCH_END) {
+        see_fetch_end(refusals, seen);
+    } else if (seen->kind == RP_SEE_PUBLISHED && is_failure) {
+        add_disk_cause(refusals, seen);
+    } else if (seen->kind == RP_SEE_PULL_END) {
+        see_pull_end(refusals, seen);
+    } else if (seen->kind == RP_SEE_ABSENT && (seen->value != 0 || seen->code.length_bytes > 0)) {
+        see_damaged(refusals, seen);
+    } else if (seen->kind == RP_SEE_PROPOSE_END && is_failure) {
+        real_log_printf(&refusals->log, RP_LOG_WARN,
+                        "a registration or other change of the manifest failed: %s%s%.*s",
+                        rp_strerror(seen->error), seen->code.length_bytes == 0 ? "" : ", code ",
+                        REAL_LOG_VIEW(seen->code));
+    } else if (seen->kind == RP_SEE_REGISTER_DONE && seen->error != 0) {
+        real_log_printf(&refusals->log, RP_LOG_WARN, "did not register %.*s: %s",
+                        REAL_LOG_VIEW(seen->path),
+                        seen->error == RP_ERR_NOT_FOUND ? "the file is no longer on the disk"
+                                                        : rp_strerror(seen->error));
     }
 }

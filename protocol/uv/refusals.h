@@ -1,25 +1,29 @@
-/* Tells the log which requests were refused and why: the one who asked is told no reason, so that a stranger learns none.
- * At most ten lines in ten seconds, since anybody can ask: enough for several nodes that ask in step.
- *
- * It also tells which files were given up after all attempts to fetch them, with a limit of its own. */
+/* Logs the failures that a node's observations show, each with its cause: requests that it refused (their sender is given
+ * no reason), files that it could not fetch or register, and damaged copies and their repair. The log port limits the
+ * rate. */
 #ifndef REPLISIM_PROTOCOL_UV_REFUSALS_H
 #define REPLISIM_PROTOCOL_UV_REFUSALS_H
 
 #include "protocol/observe.h"
 #include "protocol/ports.h"
 
-struct real_refusals_limit {
-    rp_time_ns window_ns; /* when the current ten seconds began */
-    unsigned line_count;  /* written in them */
+#define REAL_REFUSALS_FILE_COUNT 256u
+
+struct real_refusals_file {
+    uint64_t path_hash; /* 0: unused */
+    bool is_damaged;    /* it was logged as damaged, and not yet as repaired */
+    char causes[400];   /* why the current pull has failed so far */
 };
 
 struct real_refusals {
     struct rp_clock_port clock;
     struct rp_log_port log;
-    struct real_refusals_limit requests, fetches;
+    struct real_refusals_file
+        files[REAL_REFUSALS_FILE_COUNT]; /* a ring of the files that had a failure last */
+    size_t next_index;
 };
 
-/* For all that a node shows; what is neither is passed over. */
+/* Takes every observation of the node, and ignores those that show no failure. */
 void real_refusals_see(struct real_refusals *refusals, const struct rp_observation *seen);
 
 #endif

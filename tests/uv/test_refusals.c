@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
+#include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
 #include "protocol/uv/refusals.h"
 
@@ -31,7 +32,7 @@ static int64_t wall_unix_ns(void *state)
 static void write_line(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct fixture *fixture = state;
-    ck_assert_int_eq(level, RP_LOG_WARN);
+    (void)level;
     ck_assert_uint_lt(text.length_bytes, sizeof fixture->line);
     memcpy(fixture->line, text.bytes, text.length_bytes);
     fixture->line[text.length_bytes] = '\0';
@@ -69,7 +70,8 @@ static const struct {
      "its clock is 301 s behind this one, and 300 s are allowed"},
     {"no time at all", RP_ERR_TIME, INT64_MIN,
      "its clock is 9223372038554775808 s behind this one, and 300 s are allowed"},
-    {"MAC", RP_ERR_AUTH, NOW_S, "its MAC is wrong or was used before"},
+    {"MAC", RP_ERR_AUTH, NOW_S,
+     "its MAC is wrong or was used before (compare shared_secret and cluster_name)"},
 };
 
 START_TEST(a_refusal_is_told_with_its_reason)
@@ -81,22 +83,6 @@ START_TEST(a_refusal_is_told_with_its_reason)
     (void)snprintf(expected, sizeof expected, "refused a request (join) of reader-1: %s",
                    REASONS[_i].reason);
     ck_assert_msg(strcmp(fixture.line, expected) == 0, "%s: %s", REASONS[_i].name, fixture.line);
-}
-END_TEST
-
-/* Two nodes with wrong clocks ask at the same moments: both are named. But anybody can ask, as often as they like. */
-START_TEST(a_flood_is_told_in_ten_lines_of_ten_seconds)
-{
-    struct fixture fixture;
-    start(&fixture);
-    refuse(&fixture, RP_ERR_TIME, NOW_S + 302);
-    refuse(&fixture, RP_ERR_TIME, NOW_S - 302);
-    ck_assert_int_eq(fixture.line_count, 2);
-    for (int i = 0; i < 9500; i += 1) {
-        refuse(&fixture, RP_ERR_AUTH, NOW_S);
-        fixture.now_ns += 2 * RP_NS_PER_MS;
-    }
-    ck_assert_int_eq(fixture.line_count, 20);
 }
 END_TEST
 
@@ -112,25 +98,94 @@ START_TEST(other_events_are_passed_over)
 }
 END_TEST
 
-/* Whoever reads the log learns which file is missing; a full disk fails thousands at once. */
-START_TEST(files_given_up_are_told)
+struct event {
+    enum rp_observation_kind kind;
+    int error;
+    const char *code;
+    uint64_t value;
+};
+
+static void show(struct fixture *fixture, const char *path, const char *peer, struct event event)
+{
+    const struct rp_observation seen = {.kind = event.kind,
+                                        .error = event.error,
+                                        .path = rp_view_text(path),
+                                        .peer_id = rp_view_text(peer),
+                                        .code = rp_view_text(event.code),
+                                        .value = event.value,
+                                        .value2 = event.kind == RP_SEE_PULL_END ? 3 : 0};
+    real_refusals_see(&fixture->refusals, &seen);
+}
+
+static const struct event GIVEN_UP = {RP_SEE_PULL_END, 0, "", RP_PULL_FAILED};
+static const struct event PULLED = {RP_SEE_PULL_END, 0, "", RP_PULL_PULLED};
+
+static const struct {
+    struct event event;
+    const char *cause;
+} CAUSES[] = {
+    {{RP_SEE_FETCH_END, RP_ERR_REFUSED, "dial", RP_FETCH_FAILED}, "w: connection refused"},
+    {{RP_SEE_ACK, 0, "not_found", 0}, "w: does not have the file"},
+    {{RP_SEE_FETCH_END, RP_ERR_NO_SPACE, "sink", RP_FETCH_FAILED}, "local disk: no space left"},
+    {{RP_SEE_FETCH_END, 0, "checksum_mismatch", RP_FETCH_CHECKSUM_MISMATCH},
+     "w: sent a damaged copy (checksum mismatch)"},
+    {{RP_SEE_FETCH_END, 0, "cancelled", RP_FETCH_CANCELLED}, "w: timed out"},
+    {{RP_SEE_PUBLISHED, RP_ERR_IO, "", 0}, "local disk: input/output error"},
+    {{RP_SEE_PUBLISHED, RP_ERR_INVALID, "", 0},
+     "local disk: a symbolic link, file or folder is in the way"},
+    {{RP_SEE_ATTEMPT_BEGIN, 0, "", 3}, "no peer is reachable, or the file is in use here"},
+};
+
+START_TEST(a_failed_pull_names_its_cause)
 {
     struct fixture fixture;
-    struct rp_observation seen = {.kind = RP_SEE_PULL_END,
-                                  .path = rp_view_text("db/cpu/a.parquet"),
-                                  .value = RP_PULL_PULLED,
-                                  .value2 = 3};
+    char expected[512];
     start(&fixture);
-    real_refusals_see(&fixture.refusals, &seen);
-    ck_assert_int_eq(fixture.line_count, 0);
-    seen.value = RP_PULL_FAILED;
-    for (int i = 0; i < 1000; i += 1) {
-        real_refusals_see(&fixture.refusals, &seen);
+    show(&fixture, "a", "w", CAUSES[_i].event);
+    show(&fixture, "a", "", GIVEN_UP);
+    (void)snprintf(expected, sizeof expected, "gave up fetching a after 3 attempts: %s",
+                   CAUSES[_i].cause);
+    ck_assert_str_eq(fixture.line, expected);
+}
+END_TEST
+
+/* Pulls run concurrently, ask several peers several times, and are repeated later. */
+START_TEST(causes_are_kept_by_file_and_peer)
+{
+    struct fixture fixture;
+    start(&fixture);
+    for (int attempt = 0; attempt < 3; attempt += 1) {
+        show(&fixture, "a", "w", CAUSES[0].event);
+        show(&fixture, "b", "w", CAUSES[2].event);
+        show(&fixture, "a", "r", CAUSES[1].event);
     }
-    ck_assert_str_eq(fixture.line, "gave up fetching db/cpu/a.parquet after 3 attempts");
-    ck_assert_int_eq(fixture.line_count, 10);
-    refuse(&fixture, RP_ERR_AUTH, NOW_S);
-    ck_assert_int_eq(fixture.line_count, 11);
+    show(&fixture, "b", "", PULLED);
+    show(&fixture, "a", "", GIVEN_UP);
+    ck_assert_int_eq(fixture.line_count, 1);
+    ck_assert_str_eq(
+        fixture.line,
+        "gave up fetching a after 3 attempts: w: connection refused; r: does not have the file");
+    show(&fixture, "a", "r", CAUSES[1].event);
+    show(&fixture, "a", "", GIVEN_UP);
+    ck_assert_str_eq(fixture.line,
+                     "gave up fetching a after 3 attempts: r: does not have the file");
+}
+END_TEST
+
+START_TEST(damage_and_repair_are_logged_once)
+{
+    const struct event missing = {RP_SEE_ABSENT, 0, "", 0}, damaged = {RP_SEE_ABSENT, 0, "", 1};
+    struct fixture fixture;
+    start(&fixture);
+    show(&fixture, "b", "", missing);
+    show(&fixture, "a", "", damaged);
+    show(&fixture, "a", "", damaged);
+    ck_assert_ptr_nonnull(strstr(fixture.line, "copy of a is damaged"));
+    show(&fixture, "a", "", PULLED);
+    show(&fixture, "a", "", PULLED);
+    show(&fixture, "b", "", PULLED);
+    ck_assert_str_eq(fixture.line, "repaired the damaged copy of a from a peer");
+    ck_assert_int_eq(fixture.line_count, 2);
 }
 END_TEST
 
@@ -140,9 +195,11 @@ int main(void)
     TCase *tc = tcase_create("refusals");
     tcase_add_loop_test(tc, a_refusal_is_told_with_its_reason, 0,
                         (int)(sizeof REASONS / sizeof REASONS[0]));
-    tcase_add_test(tc, a_flood_is_told_in_ten_lines_of_ten_seconds);
     tcase_add_test(tc, other_events_are_passed_over);
-    tcase_add_test(tc, files_given_up_are_told);
+    tcase_add_loop_test(tc, a_failed_pull_names_its_cause, 0,
+                        (int)(sizeof CAUSES / sizeof CAUSES[0]));
+    tcase_add_test(tc, causes_are_kept_by_file_and_peer);
+    tcase_add_test(tc, damage_and_repair_are_logged_once);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
