@@ -261,13 +261,23 @@ struct rp_consensus_request {
     int apply_error;      /* propose: 0, or RP_ERR_* of a command refused by every state machine */
 };
 
+/* How far a member is kept out of consensus until it first receives a message (behaviour.md 17). */
+enum rp_hold {
+    RP_HOLD_NONE,
+    RP_HOLD_LEADERSHIP, /* an only voter does not report that it leads */
+    RP_HOLD_MESSAGES    /* in addition, the member sends nothing */
+};
+
 struct rp_consensus_status {
+    bool is_loading;  /* the stored log has not been read yet */
+    bool has_contact; /* a message of another member has arrived since the start */
+    uint64_t session; /* higher than that of any earlier process on this log; 0: there is none */
     bool is_leader;
     bool has_leader;
     uint64_t leader_raft_id; /* 0: unknown */
     uint64_t term;
     uint64_t applied_index;
-    uint64_t commit_index; /* the leader's, as last received */
+    uint64_t commit_index;   /* the leader's, as last received */
     uint64_t raft_id;        /* our own */
     uint64_t unstored_index; /* the first log entry that is not on the disk yet; 0: none */
 };
@@ -294,6 +304,9 @@ struct rp_consensus_events {
     void (*vote_settled)(void *context);
     /* Returns true if a known node has neither a seat in consensus nor left the cluster, so that it may join again. */
     bool (*expects_member)(void *context);
+    /* Shows a command of the stored log at the start, committed or not. This and `hold` may be NULL. */
+    void (*preview)(void *context, uint64_t index, struct rp_view command);
+    enum rp_hold (*hold)(void *context);
 };
 
 struct rp_consensus_port {
@@ -331,6 +344,9 @@ struct rp_consensus_port {
     void (*leave)(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns);
     /* No more apply, restore or snapshot once this returned; `done` when everything is closed. */
     void (*stop)(void *state, struct rp_consensus_request *request);
+    /* Returns the latest session from which a message of that member came, or 0. It is active if one came within an
+     * election timeout. Only ports with a `session` have this call. */
+    uint64_t (*peer_session)(void *state, uint64_t raft_id, bool *is_active_out);
 };
 
 /* ---- Log ------------------------------------------------------------------------------------- */

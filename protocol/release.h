@@ -158,6 +158,8 @@ enum rp_node_memory { RP_NODES_KEPT, RP_NODES_FORGOTTEN };
 /* behaviour.md 16: two processes with one name take it from each other at every join, or the earlier one goes
  * on under an alias. */
 enum rp_shared_name { RP_SHARED_NAME_CONTESTED, RP_SHARED_NAME_ALIAS };
+/* behaviour.md 17: is a data folder of another cluster, or a copy of one that is in use, refused? */
+enum rp_data_folder { RP_DATA_FOLDER_TRUSTED, RP_DATA_FOLDER_CHECKED };
 /* behaviour.md 13.3: until when a node sees to it that the others list it. A leader, which has nobody to
  * ask, proposes its own record.
  *   LEADER_KNOWN: until consensus knows a leader; who leads proposes a missing record, once.
@@ -291,6 +293,7 @@ struct rp_traits {
     enum rp_undialled_leader undialled_leader;
     enum rp_node_memory node_memory;
     enum rp_shared_name shared_name;
+    enum rp_data_folder data_folder;
     enum rp_discovery discovery;
     enum rp_join_answer join_answer;
     enum rp_join_refusal join_refusal;

@@ -114,7 +114,7 @@ static uint64_t leader_of(struct rp_bridge *bridge)
         return 0;
     }
     if (bridge->raft.state == RAFT_LEADER) {
-        return bridge->raft.id;
+        return rp_bridge_hold(bridge) == RP_HOLD_NONE ? bridge->raft.id : 0;
     }
     raft_id id = 0;
     const char *address = NULL;
@@ -255,6 +255,7 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
 {
     struct rp_bridge *bridge = bridge_of(io);
     RP_ASSERT(!bridge->is_close_called); /* the library may have freed its log */
+    bridge->has_contact = true;
     if (is_of_earlier_history(&bridge->raft, message) || is_contradicted(bridge, message)) {
         rp_guards_drop(message);
         return;
@@ -286,7 +287,12 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
         !rp_bridge_may_send_snapshot(bridge, &message->install_snapshot.data)) {
         return RAFT_CORRUPT;
     }
-    return rp_guards_send(&bridge->guards, request, message, done);
+    struct raft_message copy = *message;
+    if (rp_bridge_hold(bridge) == RP_HOLD_MESSAGES) {
+        copy.server_id = 0; /* the io completes a message without an address, and drops it */
+        copy.server_address = "";
+    }
+    return rp_guards_send(&bridge->guards, request, &copy, done);
 }
 
 static int start_between(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick,
@@ -475,10 +481,13 @@ static struct rp_consensus_status port_status(void *state)
 {
     struct rp_bridge *bridge = state;
     struct rp_consensus_status status = {.raft_id = bridge->params.raft_id};
+    status.is_loading = !bridge->is_started;
+    status.has_contact = bridge->has_contact;
+    status.session = bridge->is_stopping ? 0 : bridge->params.guard->session;
     status.applied_index = applied_of(bridge);
     if (bridge->is_started && !bridge->is_close_called) {
-        status.is_leader = rp_bridge_is_leader(bridge);
         status.leader_raft_id = leader_of(bridge);
+        status.is_leader = rp_bridge_is_leader(bridge) && status.leader_raft_id != 0;
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
         status.commit_index =
@@ -601,6 +610,7 @@ struct rp_consensus_port rp_bridge_port(struct rp_bridge *bridge)
         .transfer = port_transfer,
         .leave = port_leave,
         .stop = port_stop,
+        .peer_session = rp_bridge_peer_session,
     };
 }
 
@@ -726,6 +736,8 @@ static int create_library(struct rp_bridge *bridge)
     bridge->raft.data = bridge;
     bridge->io_start = params->io->start;
     params->io->start = start_between;
+    bridge->io_load = params->io->load;
+    params->io->load = rp_bridge_load;
     bridge->guards.send = params->io->send;
     params->io->send = send_between;
     raft_set_election_timeout(&bridge->raft, params->election_timeout_ms);
@@ -793,6 +805,7 @@ void rp_bridge_free(struct rp_bridge *bridge)
     }
     RP_ASSERT(bridge->is_closed);
     bridge->params.io->start = bridge->io_start;
+    bridge->params.io->load = bridge->io_load;
     bridge->params.io->send = bridge->guards.send;
     discard(bridge);
 }

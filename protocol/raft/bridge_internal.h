@@ -6,6 +6,7 @@
 
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/libraft_guards.h"
+#include "protocol/raft/message_guard.h"
 #include "protocol/raft/read_index.h"
 #include "protocol/raft/voters.h"
 
@@ -51,6 +52,9 @@ struct rp_bridge {
     struct rp_read_index *read_index; /* owned */
 
     int (*io_start)(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv);
+    int (*io_load)(struct raft_io *io, raft_term *term, raft_id *vote,
+                   struct raft_snapshot **snapshot, raft_index *start_index,
+                   struct raft_entry *entries[], size_t *count);
     struct rp_guards guards;
     struct bridge_forcing forcing;
     struct bridge_setback setback;
@@ -62,6 +66,7 @@ struct rp_bridge {
     struct rp_consensus_request *stop_request;
 
     bool has_events;
+    bool has_contact;
     bool is_start_due;
     bool is_starting; /* inside raft_start */
     bool is_started;
@@ -128,6 +133,15 @@ void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
 void rp_bridge_fsm_init(struct rp_bridge *bridge);
 /* When the library takes its next snapshot by itself. */
 void rp_bridge_plan_snapshot(struct rp_bridge *bridge);
+
+/* ---- bridge_hold.c --------------------------------------------------------------------------- */
+
+/* Takes the place of the io's `load`. */
+int rp_bridge_load(struct raft_io *io, raft_term *term, raft_id *vote,
+                   struct raft_snapshot **snapshot, raft_index *start_index,
+                   struct raft_entry *entries[], size_t *count);
+enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge);
+uint64_t rp_bridge_peer_session(void *state, uint64_t raft_id, bool *is_active_out);
 
 /* ---- bridge_propose.c ------------------------------------------------------------------------ */
 

@@ -107,6 +107,13 @@ bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_messag
     return take_number(numbers_of(peer, message->kind), message->number);
 }
 
+uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id)
+{
+    const size_t place = place_of(guard, raft_id);
+    const bool is_known = place < guard->count && guard->rows[place].raft_id == raft_id;
+    return is_known ? guard->rows[place].peer->session : 0;
+}
+
 void rp_raft_guard_clear(struct rp_raft_guard *guard)
 {
     for (size_t row = 0; row < guard->count; row += 1) {

@@ -47,6 +47,8 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
 /* False: it was taken before, belongs to an earlier life of its sender, or is too old to tell; or no memory. For
  * authenticated messages alone: each sender takes a place. */
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message);
+/* Returns the latest session from which a message of that member was taken, or 0. */
+uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id);
 void rp_raft_guard_clear(struct rp_raft_guard *guard);
 
 #endif

@@ -410,6 +410,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .clock = real_clock_port(consensus->clock),
         .io = &consensus->disk.io,
         .world = {consensus, send_aux, route_set, on_bridge_failed},
+        .guard = real_raft_transport_guard(consensus->transport),
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),
         .snapshot_timeout_ms = SNAPSHOT_TIMEOUT_MS,

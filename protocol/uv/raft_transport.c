@@ -120,6 +120,11 @@ int real_raft_transport_new(const struct rp_alloc *alloc,
     return 0;
 }
 
+const struct rp_raft_guard *real_raft_transport_guard(const struct real_raft_transport *transport)
+{
+    return &transport->guard;
+}
+
 void real_raft_transport_free(struct real_raft_transport *transport)
 {
     if (transport == NULL) {

@@ -24,6 +24,7 @@
 #define REAL_RAFT_INSTALL_NS      (10 * RP_NS_PER_S) /* for a member to store a snapshot */
 
 struct real_raft_transport;
+struct rp_raft_guard;
 
 struct real_raft_transport_spec {
     struct rp_clock_port clock;
@@ -53,6 +54,8 @@ void real_raft_transport_send(struct real_raft_transport *transport, struct rp_v
 /* A snapshot is on its way to that member, or has just arrived there. */
 bool real_raft_transport_has_snapshot(const struct real_raft_transport *transport,
                                       uint64_t raft_id);
+/* Borrowed until free. */
+const struct rp_raft_guard *real_raft_transport_guard(const struct real_raft_transport *transport);
 /* Closes its connections. NULL is fine. Not from within `received`. */
 void real_raft_transport_free(struct real_raft_transport *transport);
 

@@ -110,6 +110,7 @@ static bool has_mac(const struct rp_traits *traits, enum rp_auth_kind kind)
     case RP_AUTH_FORWARD: return traits->follower_proposals == RP_FOLLOWER_FORWARDS;
     case RP_AUTH_BOUND_FORWARD: return traits->forward_binding == RP_FORWARD_BINDING_ADDRESSEE;
     case RP_AUTH_BOUND_JOIN:
+    case RP_AUTH_FOLDER:
     case RP_AUTH_LACKING: return traits->join_binding == RP_JOIN_BINDING_STATEMENT;
     case RP_AUTH_REPLICATE_SYNC:
     case RP_AUTH_CACHE_INVALIDATE: return traits->mac_delimiter == RP_MAC_NUL;
@@ -130,6 +131,7 @@ static const char *label_of(const struct rp_traits *traits, enum rp_auth_kind ki
     case RP_AUTH_BOUND_FORWARD: return "forward";
     case RP_AUTH_BOUND_JOIN: return "bound-join";
     case RP_AUTH_LACKING: return "lacking";
+    case RP_AUTH_FOLDER: return "folder";
     case RP_AUTH_REPLICATE_SYNC: return "replicate-sync";
     case RP_AUTH_CACHE_INVALIDATE: return "cache-invalidate";
     default: return "";
@@ -205,7 +207,7 @@ static void list_fields(const struct rp_auth *auth, const struct rp_auth_tuple *
         add_field(list, rp_decimal_signed(tuple->byte_offset, list->number));
     }
     if (tuple->kind == RP_AUTH_FORWARD || tuple->kind == RP_AUTH_BOUND_FORWARD ||
-        tuple->kind == RP_AUTH_LACKING) {
+        tuple->kind == RP_AUTH_LACKING || tuple->kind == RP_AUTH_FOLDER) {
         add_field(list, command_field(auth, tuple, list));
     }
     if (tuple->kind == RP_AUTH_BOUND_FORWARD) {

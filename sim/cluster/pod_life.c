@@ -136,10 +136,18 @@ static void on_crashed(void *context, uint64_t argument)
     }
 }
 
+static void on_consensus_failed(void *context, const char *reason);
+
 static void observe(void *context, const struct rp_observation *observation)
 {
     struct sim_pod *pod = context;
     sim_world_see(pod->world, pod, observation);
+    if (observation->kind == RP_SEE_FOLDER_REFUSED) {
+        char advice[sizeof pod->boot_note];
+        (void)snprintf(advice, sizeof advice, "%.*s", (int)observation->code.length_bytes,
+                       (const char *)observation->code.bytes);
+        on_consensus_failed(pod, advice);
+    }
     if (observation->kind == RP_SEE_CRASHED && pod->crash_event == 0) {
         pod->is_frozen = true; /* no event reaches a process that is gone */
         pod->crash_event =

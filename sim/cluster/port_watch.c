@@ -102,6 +102,12 @@ static bool awaits_vote(void *state)
     return watch->consensus.awaits_vote(watch->consensus.state);
 }
 
+static uint64_t peer_session(void *state, uint64_t raft_id, bool *is_active_out)
+{
+    struct sim_port_watch *watch = state;
+    return watch->consensus.peer_session(watch->consensus.state, raft_id, is_active_out);
+}
+
 static void expel(void *state, struct rp_consensus_request *request, uint64_t raft_id)
 {
     struct sim_port_watch *watch = state;
@@ -242,6 +248,21 @@ static void on_vote_settled(void *context)
     watch->node_log.vote_settled(watch->node_log.context);
 }
 
+static void on_preview(void *context, uint64_t index, struct rp_view command)
+{
+    struct sim_port_watch *watch = context;
+    if (watch->node_log.preview != NULL) {
+        watch->node_log.preview(watch->node_log.context, index, command);
+    }
+}
+
+static enum rp_hold on_hold(void *context)
+{
+    struct sim_port_watch *watch = context;
+    return watch->node_log.hold == NULL ? RP_HOLD_NONE
+                                        : watch->node_log.hold(watch->node_log.context);
+}
+
 static bool on_describe(void *context, uint64_t raft_id, struct rp_member *member_out,
                         uint64_t *born_index_out)
 {
@@ -278,8 +299,8 @@ int sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod
     ports->net = (struct rp_net_port){watch,     net_listen, net_listen_stop, net_dial,  net_send,
                                       net_pause, net_close,  net_abort,       net_unsent};
     ports->consensus = (struct rp_consensus_port){
-        watch, start, status, is_member, awaits_vote, propose, read_index,
-        admit, expel, route,  departed,  transfer,    leave,   stop};
+        watch, start, status,   is_member, awaits_vote, propose, read_index,  admit,
+        expel, route, departed, transfer,  leave,       stop,    peer_session};
     *watch_out = watch;
     return 0;
 }
@@ -296,9 +317,9 @@ sim_port_watch_consensus(struct sim_port_watch *watch,
                          const struct rp_consensus_events *node_events)
 {
     watch->node_log = *node_events;
-    watch->log = (struct rp_consensus_events){watch,           on_apply,          on_restore,
-                                              on_snapshot,     on_leader_changed, on_describe,
-                                              on_vote_settled, on_expects_member};
+    watch->log = (struct rp_consensus_events){
+        watch,       on_apply,        on_restore,        on_snapshot, on_leader_changed,
+        on_describe, on_vote_settled, on_expects_member, on_preview,  on_hold};
     return &watch->log;
 }
 

@@ -110,6 +110,8 @@ static const struct {
     [RP_SEE_LEFT_ALONE] = {"leaves with the only copy", SHRINK_FILES | SHRINK_STOPS},
     [RP_SEE_HANDOVER_END] = {"hands nothing over any more", SHRINK_STOPS},
     [RP_SEE_ALIAS] = {"goes on under an alias", SHRINK_CATCH_UP | SHRINK_CONSENSUS},
+    [RP_SEE_FOLDER_REFUSED] = {"ends because its data folder is refused",
+                               SHRINK_STOPS | SHRINK_CONSENSUS},
     [RP_SEE_FILE_WAITS] = {"learns of a merge", SHRINK_FILES},
 };
 

@@ -319,8 +319,12 @@ void node_start(struct node *node)
         .note_context = node,
     };
     ck_assert_int_eq(sim_consensus_raft_new(&params, &node->member), 0);
-    struct rp_consensus_events events = {
-        node, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL, NULL};
+    struct rp_consensus_events events = {.context = node,
+                                         .apply = on_apply,
+                                         .restore = on_restore,
+                                         .snapshot = on_snapshot,
+                                         .leader_changed = on_leader_changed,
+                                         .describe_member = on_describe};
     sim_consensus_raft_bind(node->member, &events);
     node->port = sim_consensus_raft_port(node->member);
     bool is_bootstrap = node->number == 0 && node->life == 1;

@@ -81,8 +81,11 @@ static void begin(struct fixture *fixture, unsigned number, uint64_t incarnation
         .delay_ns = {RP_NS_PER_MS, 5 * RP_NS_PER_MS},
     };
     ck_assert_int_eq(sim_consensus_ideal_new(&params, &machine->member), 0);
-    struct rp_consensus_events events = {machine,           on_apply, on_restore, on_snapshot,
-                                         on_leader_changed, NULL,     NULL,       NULL};
+    struct rp_consensus_events events = {.context = machine,
+                                         .apply = on_apply,
+                                         .restore = on_restore,
+                                         .snapshot = on_snapshot,
+                                         .leader_changed = on_leader_changed};
     sim_consensus_ideal_bind(machine->member, &events);
     machine->port = sim_consensus_ideal_port(machine->member);
     ck_assert_int_eq(machine->port.start(machine->port.state, number == 0), 0);

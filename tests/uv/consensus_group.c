@@ -215,8 +215,12 @@ static void on_failed(void *context)
 bool peer_start(struct peer *peer)
 {
     struct group *group = peer->group;
-    const struct rp_consensus_events events = {
-        peer, on_apply, on_restore, on_snapshot, on_leader_changed, on_describe, NULL, NULL};
+    const struct rp_consensus_events events = {.context = peer,
+                                               .apply = on_apply,
+                                               .restore = on_restore,
+                                               .snapshot = on_snapshot,
+                                               .leader_changed = on_leader_changed,
+                                               .describe_member = on_describe};
     const struct real_consensus_spec spec = {.config = &peer->config,
                                              .traits = rp_release_traits(RP_RELEASE_CURRENT),
                                              .tls = group->tls,

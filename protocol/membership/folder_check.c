@@ -1,0 +1,163 @@
+#include "protocol/membership/folder_check.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* After a verdict: the rest of that round, and three more. One failed dial must not clear a foreign folder. */
+#define ROUNDS_AFTER_VERDICT 4u
+#define ID_RANDOM_BITS       20u
+#define NUMBER_DIGITS        16u
+
+static const struct {
+    const char *name, *advice;
+} VERDICTS[RP_FOLDER_VERDICT_COUNT] = {
+    [RP_FOLDER_ACCEPTED] = {"", ""},
+    [RP_FOLDER_UNRELATED] = {"unrelated", "this node and a peer have data folders of different "
+                                          "clusters: give the misplaced one an empty data folder"},
+    [RP_FOLDER_FOREIGN] = {"foreign",
+                           "the data folder belongs to another cluster: move it away and "
+                           "start with an empty one, or correct the seeds"},
+    [RP_FOLDER_IN_USE] =
+        {"in_use", "the data folder is a copy of a running node's: stop that node, or remove "
+                   "raft/ from the copy to join as a new member"},
+    [RP_FOLDER_REPLACED] = {"replaced",
+                            "a copy of the data folder has replaced this node: remove raft/ from "
+                            "the data folder to join as a new member"},
+};
+
+const char *rp_folder_verdict_name(enum rp_folder_verdict verdict)
+{
+    return VERDICTS[verdict].name;
+}
+
+const char *rp_folder_verdict_advice(enum rp_folder_verdict verdict)
+{
+    return VERDICTS[verdict].advice;
+}
+
+/* Returns the number at that position of the text, or 0. Each is a space and 16 hex digits. */
+static uint64_t number_at(struct rp_view version, size_t position)
+{
+    static const char DIGITS[NUMBER_DIGITS] = "0123456789abcdef";
+    const size_t first = sizeof RP_FOLDER_VERSION + position * (NUMBER_DIGITS + 1);
+    uint64_t number = 0;
+    if (version.length_bytes < first + NUMBER_DIGITS ||
+        memcmp(version.bytes, RP_FOLDER_VERSION " ", sizeof RP_FOLDER_VERSION) != 0) {
+        return 0;
+    }
+    for (size_t at = first; at < first + NUMBER_DIGITS; at += 1) {
+        const char *digit = memchr(DIGITS, version.bytes[at], sizeof DIGITS);
+        if (digit == NULL) {
+            return 0;
+        }
+        number = number << 4U | (uint64_t)(digit - DIGITS);
+    }
+    return number;
+}
+
+struct rp_folder_claim rp_folder_claim_parse(struct rp_view version)
+{
+    struct rp_folder_claim claim = {number_at(version, 0), number_at(version, 1), {0}};
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
+        claim.raft_ids[row] = number_at(version, 2 + row);
+    }
+    return claim;
+}
+
+static void append_number(char text[RP_FOLDER_VERSION_BYTES], uint64_t number)
+{
+    (void)snprintf(text + strlen(text), NUMBER_DIGITS + 2, " %016" PRIx64, number);
+}
+
+struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
+                                       char text[RP_FOLDER_VERSION_BYTES])
+{
+    const bool is_claim = session != 0 && check->has_records;
+    memcpy(text, RP_FOLDER_VERSION, sizeof RP_FOLDER_VERSION);
+    if (is_claim || rp_folder_check_id(check) != 0) {
+        append_number(text, rp_folder_check_id(check));
+    }
+    for (size_t row = 0; is_claim && row < RP_FOLDER_MEMBER_MAX; row += 1) {
+        append_number(text, row == 0 ? session : check->members[row].raft_id);
+    }
+    return rp_view_text(text);
+}
+
+/* Returns the row of that raft id, or else that of the oldest record. */
+static size_t row_of(const struct rp_folder_check *check, uint64_t raft_id)
+{
+    size_t found = 1;
+    for (size_t row = 2; row < RP_FOLDER_MEMBER_MAX && check->members[found].raft_id != raft_id;
+         row += 1) {
+        if (check->members[row].raft_id == raft_id ||
+            check->members[row].index < check->members[found].index) {
+            found = row;
+        }
+    }
+    return found;
+}
+
+void rp_folder_check_record(struct rp_folder_check *check, const struct rp_folder_record *record)
+{
+    const uint64_t id = number_at(record->version, 0);
+    const size_t row = record->is_own ? 0 : row_of(check, record->raft_id);
+    check->has_records = true;
+    if (id != 0 && !record->is_applied) {
+        check->tentative_id = id;
+    } else if (id != 0 && record->index >= check->applied_index) {
+        check->applied_id = id;
+        check->applied_index = record->index;
+    }
+    if (record->index >= check->members[row].index && record->address.length_bytes > 0 &&
+        record->address.length_bytes < RP_FOLDER_ADDRESS_BYTES_MAX) {
+        check->members[row].index = record->index;
+        check->members[row].raft_id = record->raft_id;
+        memcpy(check->members[row].address, record->address.bytes, record->address.length_bytes);
+        check->members[row].address[record->address.length_bytes] = '\0';
+    }
+}
+
+uint64_t rp_folder_check_id(const struct rp_folder_check *check)
+{
+    return check->applied_id != 0 ? check->applied_id : check->tentative_id;
+}
+
+/* A cluster that has records already was formed by an earlier version, so its id is lower than any with a time. */
+void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns, uint64_t raft_id)
+{
+    const uint64_t formed_ms = (uint64_t)wall_unix_ns / RP_NS_PER_MS;
+    if (rp_folder_check_id(check) == 0) {
+        check->tentative_id = 1U | (check->has_records ? raft_id >> 8U
+                                                       : formed_ms << ID_RANDOM_BITS |
+                                                             raft_id % (1U << ID_RANDOM_BITS));
+    }
+}
+
+bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
+                             bool has_contact, rp_time_ns now_ns, rp_time_ns patience_ns)
+{
+    check->rounds_due = ROUNDS_AFTER_VERDICT;
+    if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && has_contact)) {
+        return false;
+    }
+    if (check->refusal_ns == 0) {
+        check->refusal_ns = now_ns + patience_ns;
+    }
+    return now_ns >= check->refusal_ns;
+}
+
+void rp_folder_check_round_ended(struct rp_folder_check *check)
+{
+    if (check->rounds_due > 1) {
+        check->rounds_due -= 1;
+    } else {
+        rp_folder_check_clear(check);
+    }
+}
+
+void rp_folder_check_clear(struct rp_folder_check *check)
+{
+    check->is_cleared = true;
+    check->rounds_due = 0;
+    check->refusal_ns = 0;
+}
