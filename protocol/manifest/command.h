@@ -69,6 +69,15 @@ static inline void rp_file_entry_release(const struct rp_file_entry *entry)
     }
 }
 
+/* The versions that a rewrite may replace (behaviour.md 1.9). It is empty for other files. */
+struct rp_lineage {
+    /* Hashes without separators, oldest first: the version that was read, after those that its maker had rewritten
+     * into that one without seeing the result registered. */
+    struct rp_view hashes;
+    /* Only if the oldest is a plain flush: the identities of the same versions, as registrations. */
+    struct rp_bytes identities;
+};
+
 /* What a flush or a compaction knows of a file; views borrowed. */
 struct rp_file_record {
     struct rp_view path, sha256;
@@ -77,9 +86,7 @@ struct rp_file_record {
     struct rp_wall_time partition_time;
     struct rp_view origin_node_id, tier;
     struct rp_wall_time created_at;
-    /* Of a rewrite: the index of the log that its maker knew when it read the former version. Its registration
-     * is refused if the file was merged or deleted later. 0: it is no rewrite. */
-    uint64_t read_index;
+    struct rp_lineage lineage;
     uint64_t
         request_id; /* of the signed request that brought the file (behaviour.md 1.10); 0: none */
 };

@@ -50,7 +50,7 @@ static int decode_file(struct draft *draft, const struct rp_command_envelope *en
     if (error == 0) {
         operation->request_id = payload.file.record.request_id;
         operation->replaces = payload.replaces;
-        operation->read_index = payload.read_index;
+        operation->lineage = payload.file.record.lineage;
         error =
             rp_file_entry_new(draft->alloc, &payload.file.record, draft->index, &operation->entry);
     }
@@ -159,7 +159,9 @@ static size_t text_bytes(const struct rp_command *command)
         const struct rp_command_operation *operation = &command->operations[i];
         bytes += operation->path.length_bytes + operation->reason.length_bytes +
                  operation->sha256.length_bytes + operation->replaced_by.length_bytes +
-                 operation->replaced_by_sha256.length_bytes;
+                 operation->replaced_by_sha256.length_bytes +
+                 operation->lineage.hashes.length_bytes +
+                 operation->lineage.identities.view.length_bytes;
     }
     return bytes;
 }
@@ -185,13 +187,15 @@ static int freeze(const struct draft *draft, const struct rp_command **command_o
     command->new_state = rp_view_place(&at, source->new_state);
     command->token = rp_view_place(&at, source->token);
     for (size_t i = 0; i < source->operation_count; i++) {
-        command->operations[i] = source->operations[i];
-        command->operations[i].path = rp_view_place(&at, source->operations[i].path);
-        command->operations[i].reason = rp_view_place(&at, source->operations[i].reason);
-        command->operations[i].sha256 = rp_view_place(&at, source->operations[i].sha256);
-        command->operations[i].replaced_by = rp_view_place(&at, source->operations[i].replaced_by);
-        command->operations[i].replaced_by_sha256 =
-            rp_view_place(&at, source->operations[i].replaced_by_sha256);
+        struct rp_command_operation *operation = &command->operations[i];
+        *operation = source->operations[i];
+        operation->path = rp_view_place(&at, operation->path);
+        operation->reason = rp_view_place(&at, operation->reason);
+        operation->sha256 = rp_view_place(&at, operation->sha256);
+        operation->replaced_by = rp_view_place(&at, operation->replaced_by);
+        operation->replaced_by_sha256 = rp_view_place(&at, operation->replaced_by_sha256);
+        operation->lineage.hashes = rp_view_place(&at, operation->lineage.hashes);
+        operation->lineage.identities.view = rp_view_place(&at, operation->lineage.identities.view);
     }
     *command_out = command;
     return 0;

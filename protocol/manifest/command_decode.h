@@ -15,6 +15,12 @@ bool rp_file_entry_same_but_lsn(const struct rp_file_entry *left,
                                 const struct rp_file_entry *right);
 /* A digest of that identity alone (command.h), the same for every repetition. */
 struct rp_digest rp_file_record_identity(const struct rp_file_record *file);
+/* The same digest as the key under which a manifest remembers the registration. */
+#define RP_STATE_IDENTITY_BYTES 16u
+void rp_file_record_identify(const struct rp_file_record *file,
+                             uint8_t bytes_out[RP_STATE_IDENTITY_BYTES]);
+/* Returns the hashes of a lineage from that of `entry` on; empty if it is not among them, or NULL. */
+struct rp_view rp_lineage_since(struct rp_view hashes, const struct rp_file_entry *entry);
 /* The record a flush would have had; views borrowed from the entry. */
 struct rp_file_record rp_file_entry_record(const struct rp_file_entry *entry);
 
@@ -28,7 +34,8 @@ bool rp_node_record_equal(const struct rp_node_record *left, const struct rp_nod
 struct rp_command_operation {
     enum rp_command_type type;
     const struct rp_file_entry *entry; /* register, update: owned */
-    uint64_t replaces, read_index;
+    uint64_t replaces;
+    struct rp_lineage lineage;
     struct rp_view path, reason, sha256, replaced_by, replaced_by_sha256; /* delete */
     bool takes_back;
     uint64_t request_id; /* 0: none */

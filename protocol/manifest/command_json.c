@@ -30,7 +30,10 @@ const struct rp_json_shape RP_FILE_SHAPE = RP_JSON_SHAPE(struct rp_file_json, FI
 static const struct rp_json_field FILE_PAYLOAD_FIELDS[] = {
     {RP_JSON_FIELD(struct rp_file_payload, file, "file", RP_JSON_OBJECT), .shape = &RP_FILE_SHAPE},
     {RP_JSON_FIELD(struct rp_file_payload, replaces, "replaces", RP_JSON_UINT), .omit_zero = true},
-    {RP_JSON_FIELD(struct rp_file_payload, read_index, "read_index", RP_JSON_UINT),
+    {RP_JSON_FIELD(struct rp_file_payload, file.record.lineage.hashes, "rewrites", RP_JSON_TEXT),
+     .omit_zero = true},
+    {RP_JSON_FIELD(struct rp_file_payload, file.record.lineage.identities, "unregistered",
+                   RP_JSON_BYTES),
      .omit_zero = true},
     {RP_JSON_FIELD(struct rp_file_payload, file.record.request_id, "request_id", RP_JSON_UINT),
      .omit_zero = true},
@@ -150,7 +153,7 @@ static int encode(struct rp_buffer *out, enum rp_command_type type,
 int rp_command_encode_register(struct rp_buffer *out, enum rp_command_type type,
                                const struct rp_file_record *file)
 {
-    struct rp_file_payload payload = {.file = {*file, 0}, .read_index = file->read_index};
+    struct rp_file_payload payload = {.file = {*file, 0}};
     return encode(out, type, &RP_FILE_PAYLOAD_SHAPE, &payload);
 }
 
@@ -217,11 +220,8 @@ static int encode_operation(const struct rp_batch_operation *operation, struct r
         };
         return rp_json_encode_object(&RP_DELETE_SHAPE, 0, &payload, json);
     }
-    struct rp_file_payload payload = {
-        .file = {*operation->file, 0},
-        .replaces = operation->replaces,
-        .read_index = operation->file->read_index,
-    };
+    struct rp_file_payload payload = {.file = {*operation->file, 0},
+                                      .replaces = operation->replaces};
     return rp_json_encode_object(&RP_FILE_PAYLOAD_SHAPE, 0, &payload, json);
 }
 

@@ -15,7 +15,7 @@ struct rp_file_json {
 };
 struct rp_file_payload {
     struct rp_file_json file;
-    uint64_t replaces, read_index;
+    uint64_t replaces;
 };
 struct rp_delete_payload {
     struct rp_view path, reason, sha256, replaced_by, replaced_by_sha256;

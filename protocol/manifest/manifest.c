@@ -200,7 +200,7 @@ uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest, const struct rp_file_record *file)
 {
     return rp_merge_is_known(manifest->traits) &&
-           rp_state_is_overtaken(manifest->state, file->path, file->read_index);
+           rp_state_is_overtaken(manifest->state, file->path, &file->lineage);
 }
 
 bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t request_id)
@@ -375,6 +375,19 @@ bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_vie
     return is_repetition;
 }
 
+bool rp_manifest_is_stale_rewrite(const struct rp_manifest *manifest, struct rp_view bytes)
+{
+    const struct rp_command *command;
+    if (rp_command_decode(manifest->alloc, 0, bytes, &command) != 0) {
+        return false; /* apply decides */
+    }
+    const struct rp_command_operation *only = command->operations;
+    bool is_stale = !command->is_batch && command->operation_count == 1 && only->entry != NULL &&
+                    rp_state_is_overtaken(manifest->state, only->entry->path, &only->lineage);
+    rp_command_release(command);
+    return is_stale;
+}
+
 size_t rp_manifest_deletion_count(const struct rp_manifest *manifest)
 {
     return rp_tree_count(manifest->state->deleted);
@@ -457,9 +470,13 @@ static void announce_file(const struct rp_manifest *manifest, const struct rp_st
 {
     bool is_waiting = rp_manifest_is_waiting(manifest, entry->path);
     bool is_same = known != NULL && rp_file_entry_equal(known, entry);
-    if (is_waiting && !is_same) {
+    /* A forced cluster may make an output wait again that was in force. */
+    if (is_same && is_waiting == rp_merge_is_waiting(before, entry->path)) {
+        return;
+    }
+    if (is_waiting) {
         tell_waits(manifest, entry, known);
-    } else if (!is_waiting && (!is_same || rp_merge_is_waiting(before, entry->path))) {
+    } else {
         tell_registered(manifest, entry, is_same ? entry : known);
     }
 }

@@ -109,7 +109,7 @@ struct rp_view rp_manifest_stands_in_for(const struct rp_manifest *manifest, str
 RP_MUST_USE int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *has,
                                     const void *context, struct rp_table *covered);
 
-/* Trait merges: would the manifest refuse this rewrite, because the version that it was made of is gone? */
+/* Trait merges: would the manifest refuse this rewrite, because the version that it was made of is not current? */
 bool rp_manifest_is_overtaken(const struct rp_manifest *manifest,
                               const struct rp_file_record *file);
 
@@ -122,6 +122,8 @@ bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t reques
 /* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
  * out. Returns false for other commands. */
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view command);
+/* Returns true if the command is a single rewrite that the manifest would refuse now. */
+bool rp_manifest_is_stale_rewrite(const struct rp_manifest *manifest, struct rp_view command);
 
 /* behaviour.md 1.5: entries after `cursor` in path order, at most `max` of them, each retained for
  * the caller. Returns how many; fewer than max only at the end. */

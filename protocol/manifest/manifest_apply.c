@@ -119,7 +119,7 @@ static int apply_register(struct change *change, const struct rp_command_operati
     const struct rp_file_entry *entry = operation->entry;
     const struct rp_file_entry *before = NULL;
     if (rp_merge_is_known(change->traits) &&
-        rp_state_is_overtaken(change->next, entry->path, operation->read_index)) {
+        rp_state_is_overtaken(change->next, entry->path, &operation->lineage)) {
         return RP_ERR_OVERTAKEN;
     }
     if (operation->replaces > 0 && rp_merge_is_known(change->traits) &&

@@ -362,7 +362,8 @@ bool rp_state_has_request(const struct rp_state *state, uint64_t request_id)
     return request_id != 0 && rp_tree_find(&tree, state->requests, key) != NULL;
 }
 
-static void identify(const struct rp_file_record *file, uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])
+void rp_file_record_identify(const struct rp_file_record *file,
+                             uint8_t bytes_out[RP_STATE_IDENTITY_BYTES])
 {
     struct rp_digest digest = rp_file_record_identity(file);
     for (size_t i = 0; i < 8; i++) {
@@ -376,8 +377,15 @@ int rp_state_remember_version(struct rp_state *state, const struct rp_traits *tr
 {
     uint8_t identity[RP_STATE_IDENTITY_BYTES];
     struct rp_file_record file = rp_file_entry_record(entry);
-    identify(&file, identity);
+    rp_file_record_identify(&file, identity);
     return rp_state_remember_former(state, traits, rp_view_make(identity, sizeof identity), index);
+}
+
+static bool is_former(const struct rp_state *state, const uint8_t identity[RP_STATE_IDENTITY_BYTES])
+{
+    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
+    struct rp_tree_key key = {.path = rp_view_make(identity, RP_STATE_IDENTITY_BYTES)};
+    return rp_tree_find(&tree, state->former, key) != NULL;
 }
 
 bool rp_state_had(const struct rp_state *state, const struct rp_file_record *file)
@@ -386,10 +394,8 @@ bool rp_state_had(const struct rp_state *state, const struct rp_file_record *fil
         return false;
     }
     uint8_t identity[RP_STATE_IDENTITY_BYTES];
-    identify(file, identity);
-    struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
-    struct rp_tree_key key = {.path = rp_view_make(identity, sizeof identity)};
-    return rp_tree_find(&tree, state->former, key) != NULL;
+    rp_file_record_identify(file, identity);
+    return is_former(state, identity);
 }
 
 /* ---- Files and nodes ------------------------------------------------------------------------- */
@@ -447,15 +453,36 @@ int rp_state_put_node(struct rp_state *state, const struct rp_node_record *recor
     return rp_state_replace_node(state, record->id, record, before_out);
 }
 
-bool rp_state_is_overtaken(const struct rp_state *state, struct rp_view path, uint64_t read_index)
+struct rp_view rp_lineage_since(struct rp_view hashes, const struct rp_file_entry *entry)
+{
+    for (size_t at = 0; entry != NULL && at + RP_SHA256_HEX <= hashes.length_bytes;
+         at += RP_SHA256_HEX) {
+        if (rp_view_equal(rp_view_make(hashes.bytes + at, RP_SHA256_HEX), entry->sha256)) {
+            return rp_view_make(hashes.bytes + at, hashes.length_bytes - at);
+        }
+    }
+    return rp_view_make(NULL, 0);
+}
+
+/* A plain flush replaces whatever the path holds. Its rewrite inherits that right until one of them is registered. */
+bool rp_state_is_overtaken(const struct rp_state *state, struct rp_view path,
+                           const struct rp_lineage *lineage)
 {
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
     struct rp_tree_key key = {.path = path};
-    if (read_index == 0 || rp_tree_find(&tree, state->files, key) != NULL) {
+    if (lineage->hashes.length_bytes == 0 ||
+        rp_lineage_since(lineage->hashes, rp_tree_find(&tree, state->files, key)).length_bytes !=
+            0) {
         return false;
     }
-    const struct rp_file_entry *deletion = rp_tree_find(&tree, state->deleted, key);
-    return (deletion != NULL ? deletion->lsn : state->forgotten_index) > read_index;
+    struct rp_view identities = lineage->identities.view;
+    for (size_t at = 0; at + RP_STATE_IDENTITY_BYTES <= identities.length_bytes;
+         at += RP_STATE_IDENTITY_BYTES) {
+        if (is_former(state, identities.bytes + at)) {
+            return true;
+        }
+    }
+    return identities.length_bytes == 0;
 }
 
 /* ---- Admission ------------------------------------------------------------------------------- */

@@ -104,7 +104,6 @@ RP_MUST_USE int rp_state_drop_file(struct rp_state *state, struct rp_view path,
 RP_MUST_USE int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
                                   const struct rp_file_record *file, uint64_t index);
 /* Likewise a registration, by its RP_STATE_IDENTITY_BYTES. */
-#define RP_STATE_IDENTITY_BYTES 16u
 RP_MUST_USE int rp_state_remember_former(struct rp_state *state, const struct rp_traits *traits,
                                          struct rp_view identity, uint64_t index);
 RP_MUST_USE int rp_state_remember_version(struct rp_state *state, const struct rp_traits *traits,
@@ -116,9 +115,9 @@ RP_MUST_USE int rp_state_remember_request(struct rp_state *state, const struct r
                                           uint64_t request_id, uint64_t index);
 bool rp_state_has_request(const struct rp_state *state, uint64_t request_id);
 
-/* Was the file deleted or merged since `read_index`, or may it have been? A rewrite of what was read then would bring
- * its rows back. 0: it is no rewrite. */
-bool rp_state_is_overtaken(const struct rp_state *state, struct rp_view path, uint64_t read_index);
+/* behaviour.md 1.9: returns true if `lineage` belongs to a rewrite and the path holds none of its versions. */
+bool rp_state_is_overtaken(const struct rp_state *state, struct rp_view path,
+                           const struct rp_lineage *lineage);
 
 /* behaviour.md 1.3, 1.4. Is this file one that the release's manifest takes? */
 bool rp_state_admits(const struct rp_traits *traits, const struct rp_file_entry *entry);

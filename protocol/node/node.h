@@ -74,7 +74,8 @@ bool rp_node_is_delaying_stop(const struct rp_node *node);
 /* A file that the database above just produced. Owned by the caller until `done`, which comes once:
  * 0 when stored and queued for registration, or left to the next life; RP_ERR_IO, RP_ERR_NO_SPACE,
  * RP_ERR_INVALID (path not admissible), RP_ERR_STOPPED, RP_ERR_NO_LEADER (for longer than
- * flush_leader_timeout: nothing is stored). RP_ERR_FULL (registrar): from within the call,
+ * flush_leader_timeout: nothing is stored). RP_ERR_OVERTAKEN (a rewrite of a version that is no longer current: nothing is
+ * stored). RP_ERR_FULL (registrar, or a rewrite that has to wait for its path): from within the call,
  * nothing is stored, and the same flush may be tried again later; releases that register once tell it later,
  * and have stored what they will not register. */
 struct rp_flush_request {
@@ -84,6 +85,7 @@ struct rp_flush_request {
     struct rp_wall_time partition_time;
     uint64_t size_bytes;
     bool is_update; /* UpdateFile instead of RegisterFile: made of the version that is here now */
+    struct rp_view read_sha256; /* is_update: the hash of that version; empty: the manifest's */
     /* A piece of the body at `offset`, at most `max_bytes`, at least one byte while there are any.
      * Its reference passes to the node. False: the source failed (RP_ERR_IO). */
     bool (*read)(void *context, uint64_t offset, size_t max_bytes, struct rp_chunk *chunk_out);

@@ -1,12 +1,17 @@
 #include "protocol/base/list.h"
+#include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
+#include "protocol/node/node_propose.h"
 #include "protocol/node/node_note.h"
 #include "protocol/node/node_presence.h"
 #include "protocol/wire/path.h"
 
 /* The flush path: hash the whole body, store it, queue its registration (behaviour.md 2). */
+
+/* A rewrite waits while this many earlier ones of its path are not registered. */
+#define LINEAGE_MAX 4096
 
 struct node_flush {
     struct rp_node *node;
@@ -21,9 +26,10 @@ struct node_flush {
     bool is_room_coming;  /* the disk was full: stored again when space has been freed */
     bool has_asked_room;  /* at most once for each flush */
     bool is_cancelled;
-    uint64_t read_index;   /* as in struct rp_file_record */
-    struct rp_chunk chunk; /* being written; holds a reference */
+    struct rp_lineage lineage; /* views into `texts` */
+    struct rp_chunk chunk;     /* being written; holds a reference */
     struct node_flush *previous, *next;
+    uint8_t texts[];
 };
 
 static void finish(struct node_flush *flush, int error)
@@ -61,7 +67,7 @@ static struct rp_file_record record_of(const struct node_flush *flush)
         .partition_time = request->partition_time,
         .origin_node_id = origin_of(flush),
         .tier = rp_view_text("hot"),
-        .read_index = flush->read_index,
+        .lineage = flush->lineage,
         .request_id = request->request_id,
     };
     return record;
@@ -161,7 +167,7 @@ static struct rp_flush_note note_of(const struct node_flush *flush)
         .measurement = request->measurement,
         .partition_time = request->partition_time,
         .known_index = rp_manifest_applied_index(flush->node->manifest),
-        .read_index = flush->read_index,
+        .lineage = flush->lineage,
         .request_id = request->request_id,
     };
     return note;
@@ -259,6 +265,21 @@ static void on_written(void *owner, int error)
     write_more(flush);
 }
 
+/* behaviour.md 1.9: a pull may have brought the current version meanwhile, and this may be its last copy. */
+static void publish(struct node_flush *flush)
+{
+    struct rp_node *node = flush->node;
+    struct rp_file_record record = record_of(flush);
+    if (node_rewrite_is_stale(node, &record)) {
+        node_rewrite_refused(node, &record);
+        give_up(flush, RP_ERR_OVERTAKEN);
+        return;
+    }
+    node_delete_cancel(node, record.path);
+    node->ports.store.stage_publish(node->ports.store.state,
+                                    node_call_begin(&flush->call, on_published), flush->writer);
+}
+
 static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
@@ -266,9 +287,7 @@ static void write_more(struct node_flush *flush)
     const struct rp_store_port *store = &node->ports.store;
     if (flush->chunk.length_bytes == 0) {
         if (flush->offset_bytes == request->size_bytes) {
-            node_delete_cancel(node, request->path);
-            store->stage_publish(store->state, node_call_begin(&flush->call, on_published),
-                                 flush->writer);
+            publish(flush);
             return;
         }
         if (!request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
@@ -326,32 +345,99 @@ int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
     return request->has_sha256 ? 0 : hash_body(node, request);
 }
 
-/* What was made of a version that is still to be registered goes by the same rule as that one. */
-static uint64_t read_index_of(const struct rp_node *node, const struct rp_flush_request *request)
+/* ---- Rewrites (behaviour.md 1.9) -------------------------------------------------------------- */
+
+static bool names_version(const struct rp_node *node, const struct rp_flush_request *request)
 {
-    if (!request->is_update || node->traits->merges != RP_MERGES_AS_A_WHOLE) {
-        return 0;
-    }
-    const struct rp_file_record *pending =
-        rp_registrar_pending(node->flushes->registrar, request->path);
-    uint64_t index = pending != NULL && pending->read_index != 0
-                         ? pending->read_index
-                         : rp_manifest_applied_index(node->manifest);
-    return index > 0 ? index : 1;
+    return request->is_update && rp_manifest_knows_merges(node->manifest);
 }
+
+/* A rewrite has to know which version it overwrites. So it waits for the notes of earlier processes, and never runs
+ * concurrently with another flush of its path. */
+static bool must_wait(const struct rp_node *node, const struct rp_flush_request *request)
+{
+    bool is_rewrite = names_version(node, request);
+    for (const struct node_flush *flush = node->flushes->first; flush != NULL;
+         flush = flush->next) {
+        if ((is_rewrite || names_version(node, flush->request)) &&
+            rp_view_equal(flush->request->path, request->path)) {
+            return true;
+        }
+    }
+    const struct rp_file_record *parent =
+        is_rewrite ? rp_registrar_pending(node->flushes->registrar, request->path) : NULL;
+    return (is_rewrite && node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path)) ||
+           (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >= LINEAGE_MAX);
+}
+
+static struct rp_view join(uint8_t **at, struct rp_view first, struct rp_view second)
+{
+    const uint8_t *start = *at;
+    (void)rp_view_place(at, first);
+    (void)rp_view_place(at, second);
+    return rp_view_make(start, first.length_bytes + second.length_bytes);
+}
+
+/* `parent` was read, and is not registered yet as far as this node knows. The log may bring it or any of its own
+ * lineage, but none that is older than the version in the manifest. */
+static void inherit(struct node_flush *flush, const struct rp_file_record *parent)
+{
+    const struct rp_lineage *former = &parent->lineage;
+    struct rp_view since =
+        rp_lineage_since(former->hashes, rp_manifest_file(flush->node->manifest, parent->path));
+    uint8_t *at = flush->texts;
+    flush->lineage.hashes =
+        join(&at, since.length_bytes != 0 ? since : former->hashes, parent->sha256);
+    if (former->hashes.length_bytes == 0 ||
+        (former->identities.view.length_bytes != 0 && since.length_bytes == 0)) {
+        uint8_t identity[RP_STATE_IDENTITY_BYTES];
+        rp_file_record_identify(parent, identity);
+        flush->lineage.identities = (struct rp_bytes){
+            join(&at, former->identities.view, rp_view_make(identity, sizeof identity)), true};
+    }
+}
+
+/* Returns NULL when memory is short. */
+static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_request *request)
+{
+    const struct rp_file_record *parent = NULL;
+    struct rp_view read = rp_view_make(NULL, 0);
+    if (names_version(node, request)) {
+        const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
+        parent = rp_registrar_pending(node->flushes->registrar, request->path);
+        read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256
+                                                                       : entry->sha256;
+    }
+    size_t text_bytes =
+        parent == NULL ? read.length_bytes
+                       : parent->lineage.hashes.length_bytes + parent->sha256.length_bytes +
+                             parent->lineage.identities.view.length_bytes + RP_STATE_IDENTITY_BYTES;
+    struct node_flush *flush = rp_allocate_zeroed(node->ports.alloc, sizeof *flush + text_bytes);
+    if (flush == NULL) {
+        return NULL;
+    }
+    uint8_t *at = flush->texts;
+    flush->node = node;
+    flush->request = request;
+    if (parent != NULL) {
+        inherit(flush, parent);
+    } else {
+        flush->lineage.hashes = rp_view_place(&at, read);
+    }
+    return flush;
+}
+
+/* ---- Beginning -------------------------------------------------------------------------------- */
 
 static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
                         bool is_unregistered)
 {
-    struct node_flush *flush = rp_allocate_zeroed(node->ports.alloc, sizeof *flush);
+    struct node_flush *flush = new_flush(node, request);
     if (flush == NULL) {
         request->done(request, RP_ERR_NOMEM);
         return;
     }
     flush->is_unregistered = is_unregistered;
-    flush->node = node;
-    flush->request = request;
-    flush->read_index = read_index_of(node, request);
     flush->needs_note = !is_unregistered && node_flush_needs_note(node, request);
     RP_LIST_ADD(node->flushes->first, flush);
     node_call_init(&flush->call, node, on_staged, flush);
@@ -384,7 +470,9 @@ static int judge(struct rp_node *node, struct rp_flush_request *request)
     if (node->is_flush_open && is_left_alone(node)) {
         return RP_ERR_NO_LEADER;
     }
-    return node->is_flush_open && !has_room(node) ? RP_ERR_FULL : node_flush_check(node, request);
+    return node->is_flush_open && (!has_room(node) || must_wait(node, request))
+               ? RP_ERR_FULL
+               : node_flush_check(node, request);
 }
 
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)

@@ -223,7 +223,7 @@ static void recover(struct node_flush_notes *notes)
         .origin_node_id = node_id(notes->node),
         .tier = rp_view_text("hot"),
         .created_at = node_wall_time_of(notes->check.stat.mtime_unix_ns),
-        .read_index = left->read_index,
+        .lineage = left->lineage,
         .request_id = left->request_id,
     };
     if (node_registrar_recover(notes->node, &record, left->known_index) != 0) {

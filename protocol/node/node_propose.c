@@ -1,4 +1,5 @@
 #include "protocol/node/node_propose_internal.h"
+#include "protocol/registration/forward_server.h"
 
 /* ---- The leader's commits (node_propose_internal.h) ---------------------------------------------- */
 
@@ -8,13 +9,16 @@ static void await_log(struct rp_node *node, struct node_consensus_call *call)
                                      node_now(node) + RP_PROPOSE_TIMEOUT_NS);
 }
 
-/* A registration that the manifest already has is committed. Reading the log index instead of proposing it
- * only makes `done` come from an event. */
+/* A registration that the manifest already has is committed. A stale rewrite stays out of the log, because older
+ * releases would apply it. Reading the log index instead of proposing either only makes `done` come from an event. */
 static void propose_once(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
-    if (node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
-        rp_manifest_is_repetition(node->manifest, command)) {
+    bool looks = node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION;
+    bool is_repetition = looks && rp_manifest_is_repetition(node->manifest, command);
+    commit->is_stale =
+        looks && !is_repetition && rp_manifest_is_stale_rewrite(node->manifest, command);
+    if (is_repetition || commit->is_stale) {
         await_log(node, &commit->call);
         return;
     }
@@ -25,7 +29,8 @@ static void propose_once(struct node_commit *commit, struct rp_view command)
 static void on_call_done(void *owner, int error)
 {
     struct node_commit *commit = owner;
-    commit->done(commit->owner, error != 0 ? error : commit->call.request.apply_error);
+    int refusal = commit->is_stale ? RP_ERR_OVERTAKEN : commit->call.request.apply_error;
+    commit->done(commit->owner, error != 0 ? error : refusal);
 }
 
 /* ---- Waiting for the log ------------------------------------------------------------------------ */
@@ -262,6 +267,24 @@ static void on_local_done(void *owner, int error)
     conclude_local(pending, error);
 }
 
+/* behaviour.md 3: the leader gets the same answer as a node that forwards a file of another origin. */
+static void propose_locally(struct node_pending_proposal *pending, struct rp_view command)
+{
+    struct rp_node *node = pending->node;
+    enum rp_forward_verdict verdict =
+        rp_forward_judge_origins(node->traits, node->ports.alloc, node_id(node), true, command);
+    if (verdict == RP_FORWARD_ORIGIN_REFUSED) {
+        conclude(pending, RP_ERR_AUTH, "auth", "file of another origin");
+        return;
+    }
+    node_arm_after(node, &pending->timer, RP_PROPOSE_TIMEOUT_NS);
+    int error =
+        verdict == RP_FORWARD_PROPOSE ? node_commit_begin(&pending->commit, command) : RP_ERR_NOMEM;
+    if (error != 0) {
+        conclude_local(pending, error);
+    }
+}
+
 /* ---- Another node is the leader ----------------------------------------------------------------- */
 
 static struct node_pending_proposal *find_request(struct rp_node *node, uint64_t request)
@@ -453,11 +476,7 @@ void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
         return;
     }
     see_proposed(node, pending, false);
-    node_arm_after(node, &pending->timer, RP_PROPOSE_TIMEOUT_NS);
-    int error = node_commit_begin(&pending->commit, command);
-    if (error != 0) {
-        conclude_local(pending, error);
-    }
+    propose_locally(pending, command);
 }
 
 /* ---- Making and freeing -------------------------------------------------------------------- */

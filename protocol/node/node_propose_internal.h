@@ -42,7 +42,7 @@ struct node_commit {
     struct node_consensus_call call;
     struct rp_buffer command; /* while it waits for the log */
     struct node_commit *next; /* likewise */
-    bool is_waiting, is_given_up;
+    bool is_waiting, is_given_up, is_stale;
     void (*done)(void *owner, int error);
     void *owner;
 };

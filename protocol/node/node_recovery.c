@@ -1,5 +1,6 @@
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
+#include "protocol/node/node_propose.h"
 #include "protocol/node/node_note.h"
 #include "protocol/node/node_presence.h"
 #include "protocol/registration/partition.h"
@@ -37,7 +38,8 @@ struct left_file {
 struct node_recovery {
     struct rp_node *node;
     enum phase phase;
-    bool is_again; /* the manifest has lost files since the list began */
+    bool is_again;  /* the manifest has lost files since the list began */
+    bool knows_log; /* the manifest has reached barrier_index */
     struct node_call call;
     struct node_note note;
     struct rp_timer retry_timer;
@@ -342,6 +344,7 @@ static void list_more(struct node_recovery *recovery);
 static void begin_list(struct node_recovery *recovery)
 {
     recovery->phase = LISTING;
+    recovery->knows_log = true;
     recovery->is_again = false;
     recovery->first = NULL;
     recovery->end = &recovery->first;
@@ -467,6 +470,11 @@ void node_recovery_restored(struct rp_node *node)
     if (!node_consensus_status(node).has_leader) {
         node->flushes->recovery->known_index = rp_manifest_applied_index(node->manifest);
     }
+}
+
+bool node_recovery_knows_log(const struct rp_node *node)
+{
+    return rp_readiness_has_barrier(node->readiness) || node->flushes->recovery->knows_log;
 }
 
 bool node_recovery_is_idle(const struct rp_node *node)

@@ -2,13 +2,14 @@
  * has a history, or does not say what the file is (behaviour.md 2, invariants.md registers-all).
  *
  * JSON {"path","sha256","size_bytes","database","measurement","partition_time","known_index",
- * "read_index","request_id"}, an ordinary object of the own store for each version, under a name that is never registrable (a colon, no "/"). What lies
+ * "rewrites","unregistered","request_id"}, an ordinary object of the own store for each version, under a name that is never registrable (a colon, no "/"). What lies
  * there may be anything: whatever does not make sense is refused. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 #define REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/types.h"
+#include "protocol/manifest/command.h"
 #include "protocol/wire/json.h"
 
 #define RP_FLUSH_NOTE_PREFIX     "flush:"
@@ -19,9 +20,9 @@ struct rp_flush_note {
     int64_t size_bytes;
     struct rp_view database, measurement;
     struct rp_wall_time partition_time;
-    uint64_t known_index; /* of the log, when it was flushed: its registration comes later */
-    uint64_t read_index;  /* as in struct rp_file_record */
-    uint64_t request_id;  /* likewise */
+    uint64_t known_index;      /* of the log, when it was flushed: its registration comes later */
+    struct rp_lineage lineage; /* as in struct rp_file_record */
+    uint64_t request_id;       /* likewise */
 };
 
 /* Told by path and hash; no NUL at the end. */

@@ -88,29 +88,31 @@ static bool may_propose(const struct rp_traits *traits, struct rp_view text)
 
 /* What a node queued before it took an alias has its former name. Releases without a second MAC leave a rewritten file
  * the origin that it had (behaviour.md 1.2). */
-static bool is_senders_own(const struct rp_forward_apply *request,
+static bool is_senders_own(struct rp_view sender, bool is_bound,
                            const struct rp_command_operation *operation)
 {
     struct rp_view origin = operation->entry->origin_node_id;
-    return rp_view_equal(request->node_id, origin) || rp_alias_is_of(request->node_id, origin) ||
-           (operation->type == RP_CMD_UPDATE_FILE && request->bound_hmac.length_bytes == 0);
+    return rp_view_equal(sender, origin) || rp_alias_is_of(sender, origin) ||
+           (operation->type == RP_CMD_UPDATE_FILE && !is_bound);
 }
 
 /* A command that cannot be read has no operations; each member refuses it when it applies it. */
-static enum rp_forward_verdict judge_origins(const struct rp_forward_host *host,
-                                             const struct rp_forward_apply *request)
+enum rp_forward_verdict rp_forward_judge_origins(const struct rp_traits *traits,
+                                                 const struct rp_alloc *alloc,
+                                                 struct rp_view sender, bool is_bound,
+                                                 struct rp_view bytes)
 {
     const struct rp_command *command = NULL;
-    if (host->traits->forward_origin == RP_FORWARD_ORIGIN_ANY) {
+    if (traits->forward_origin == RP_FORWARD_ORIGIN_ANY) {
         return RP_FORWARD_PROPOSE;
     }
-    if (rp_command_decode(host->alloc, 0, request->command_json.view, &command) != 0) {
+    if (rp_command_decode(alloc, 0, bytes, &command) != 0) {
         return RP_FORWARD_BAD_COMMAND;
     }
     enum rp_forward_verdict verdict = RP_FORWARD_PROPOSE;
     for (size_t row = 0; row < command->operation_count; row += 1) {
         const struct rp_command_operation *operation = &command->operations[row];
-        if (operation->entry != NULL && !is_senders_own(request, operation)) {
+        if (operation->entry != NULL && !is_senders_own(sender, is_bound, operation)) {
             verdict = RP_FORWARD_ORIGIN_REFUSED;
         }
     }
@@ -132,7 +134,9 @@ static enum rp_forward_verdict judge_command(const struct rp_forward_host *host,
     if (type != RP_CMD_BARRIER && !may_propose(host->traits, role)) {
         return RP_FORWARD_ROLE_REFUSED;
     }
-    return judge_origins(host, request);
+    return rp_forward_judge_origins(host->traits, host->alloc, request->node_id,
+                                    request->bound_hmac.length_bytes > 0,
+                                    request->command_json.view);
 }
 
 enum rp_forward_verdict rp_forward_judge(const struct rp_forward_host *host,

@@ -61,6 +61,13 @@ enum rp_forward_verdict rp_forward_judge(const struct rp_forward_host *host,
                                          const struct rp_forward_apply *request,
                                          struct rp_arena *arena);
 
+/* The last of these checks, which a leader also applies to its own commands. `is_bound`: the sender signs the second
+ * MAC. Returns RP_FORWARD_PROPOSE, RP_FORWARD_ORIGIN_REFUSED, or RP_FORWARD_BAD_COMMAND when memory is short. */
+enum rp_forward_verdict rp_forward_judge_origins(const struct rp_traits *traits,
+                                                 const struct rp_alloc *alloc,
+                                                 struct rp_view sender, bool is_bound,
+                                                 struct rp_view bytes);
+
 struct rp_forward_server;
 
 enum rp_forward_server_event_kind {

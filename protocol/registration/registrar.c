@@ -293,7 +293,9 @@ static struct item *new_item(struct rp_registrar *registrar, const struct rp_fil
 {
     size_t text_bytes = file->path.length_bytes + file->sha256.length_bytes +
                         file->database.length_bytes + file->measurement.length_bytes +
-                        file->origin_node_id.length_bytes + file->tier.length_bytes;
+                        file->origin_node_id.length_bytes + file->tier.length_bytes +
+                        file->lineage.hashes.length_bytes +
+                        file->lineage.identities.view.length_bytes;
     struct item *item = rp_allocate_zeroed(registrar->alloc, sizeof *item + text_bytes);
     if (item == NULL) {
         return NULL;
@@ -306,6 +308,8 @@ static struct item *new_item(struct rp_registrar *registrar, const struct rp_fil
     item->file.measurement = rp_view_place(&at, file->measurement);
     item->file.origin_node_id = rp_view_place(&at, file->origin_node_id);
     item->file.tier = rp_view_place(&at, file->tier);
+    item->file.lineage.hashes = rp_view_place(&at, file->lineage.hashes);
+    item->file.lineage.identities.view = rp_view_place(&at, file->lineage.identities.view);
     if (rp_multimap_add(&registrar->by_path, &item->by_path, item->file.path, item) != 0) {
         rp_release(registrar->alloc, item);
         return NULL;

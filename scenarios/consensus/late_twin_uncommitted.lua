@@ -1,5 +1,5 @@
 -- Far-apart voters elect slowly, so a leader that hears nobody leads on for seconds. A writer's registration lies in
--- its log, is not committed, and is sent again; between the two another writer has rewritten the file. All three are
+-- its log, is not committed, and is sent again; between the two another writer has replaced the file. All three are
 -- committed together once the line is back, and the last one of them counts.
 return {
   name = "consensus-late-twin-uncommitted",
@@ -20,9 +20,9 @@ return {
     for _, voter in ipairs{ "writer-2", "writer-3" } do c.net:link(leader, voter, { latency = "400ms" }) end
     c.net:partition({ "writer-2", "writer-3" }, leader, { oneway = true, for_ = c.params.deaf })
     c:sleep("10ms")
-    writer:rewrite(path, { bytes = "20KiB" })
+    writer:flush{ path = path, bytes = "20KiB" }
     c:sleep("2s")
-    other:rewrite(path, { bytes = "30KiB" })
+    other:flush{ path = path, bytes = "30KiB" }
     local newest = other:sha256(path)
     c:sleep("1m")
     for _, file in ipairs(c:manifest()) do

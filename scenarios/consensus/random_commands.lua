@@ -16,23 +16,16 @@ end
 local function hash(rng) return rng:pick{ "a", "b" }:rep(64) end
 local function maybe(rng, chance, value) return rng:chance(chance) and value or nil end
 
--- Of the last registration that is still in force.
-local function last_index(c)
-  local index = 1
-  for _, file in ipairs(c:manifest()) do index = math.max(index, file.lsn) end
-  return index
-end
-
 local function registration(c, path, replaces)
   local rng = c.rng
   local file = { path = path, sha256 = hash(rng), size_bytes = rng:pick{ 0, 1, 1 << 33 },
     database = rng:chance(0.7) and path:sub(1, 1) or rng:pick{ "a", "c", "" },
-    measurement = rng:pick{ "cpu", "mem" }, tier = rng:pick{ "hot", "cold" }, origin_node_id = rng:pick(NODES),
+    measurement = rng:pick{ "cpu", "mem" }, tier = rng:pick{ "hot", "cold" }, origin_node_id = "writer-1",
     lsn = rng:int(0, 1), partition_time = "2026-04-11T16:00:00+02:00",
     created_at = ("2026-04-11T16:00:0%d.%dZ"):format(rng:int(0, 3), rng:int(0, 1)) }
-  local read_index = maybe(rng, 0.5, last_index(c) + rng:int(0, 2))
+  local rewrites = maybe(rng, 0.3, hash(rng) .. rng:pick{ "", hash(rng) })
   return { type = rng:pick{ "RegisterFile", "UpdateFile" },
-    payload = json{ file = file, replaces = replaces, read_index = read_index } }
+    payload = json{ file = file, replaces = replaces, rewrites = rewrites } }
 end
 
 -- It often stays with the path of the last one. The first two paths are mostly outputs of merges.
@@ -63,19 +56,11 @@ local function node_command(rng)
   }
 end
 
--- What chance seldom brings: a file moves while both orders of the manifest are still one; rewrites were read just before
--- and just at the deletion of their file; a file names a second output.
+-- What chance seldom brings: a file moves while both orders of the manifest are still one; a file names a second output.
 local function open(c, leader)
   leader:propose{ type = "RegisterFile", path = "m/moved", database = "m" }
   leader:propose{ type = "RegisterFile", path = "m/stays", database = "m" }
   leader:propose{ type = "UpdateFile", path = "m/moved", database = "z" }
-  leader:propose{ type = "RegisterFile", path = "m/rewritten", database = "m" }
-  local index = last_index(c)
-  leader:propose{ type = "DeleteFile", path = "m/rewritten" }
-  for read_index = index, index + 1 do
-    local file = { path = "m/rewritten", sha256 = hash(c.rng), created_at = "2026-04-11T16:00:00Z" }
-    leader:propose{ type = "UpdateFile", payload = json{ file = file, read_index = read_index } }
-  end
   for output = 1, 2 do
     leader:propose(registration(c, PATHS[output], 2))
     leader:propose{ type = "DeleteFile", payload = json{ path = "m/stays", replaced_by = PATHS[output] } }

@@ -25,8 +25,9 @@ local function any_time(rng, date, zone)
 end
 
 local function register(c, path, size, time)
-  local payload = ('{"file":{"path":"%s","sha256":"%s","size_bytes":%d,"partition_time":"%s","created_at":"%s"}}')
-    :format(path, ("a"):rep(64), size, any_time(c.rng, c.rng:pick(DATES), c.rng:pick(ZONES)), time)
+  local payload = ('{"file":{"path":"%s","sha256":"%s","size_bytes":%d,"partition_time":"%s","created_at":"%s",'
+    .. '"origin_node_id":"%s"}}')
+    :format(path, ("a"):rep(64), size, any_time(c.rng, c.rng:pick(DATES), c.rng:pick(ZONES)), time, c:leader().id)
   return c:leader():propose{ type = "RegisterFile", payload = payload }.status == "ok"
 end
 

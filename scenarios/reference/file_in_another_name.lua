@@ -1,5 +1,5 @@
--- A writer forwards a registration that names another node as the origin of the file. The reference takes it, so that
--- all nodes ask one for the file that never had it. It should be refused.
+-- A follower, and then the leader, register a file and name another node as its origin. Arc accepts this, so that all
+-- nodes ask for the file where it never was. Both should be refused.
 return {
   name = "reference-file-in-another-name",
   about = "In `arc` and `arc-26.09` a writer can register a file in the name of any other node.",
@@ -10,9 +10,10 @@ return {
 
   run = function(c)
     local path = "db/cpu/planted.parquet"
-    local answer = c:node("writer-2"):propose{ type = "RegisterFile", path = path, size_bytes = 1,
-      origin_node_id = "reader-1" }
-    c:check(answer.code == "auth", "a file was registered in the name of a reader")
+    for _, id in ipairs{ "writer-2", "writer-1" } do
+      local answer = c:node(id):propose{ type = "RegisterFile", path = path, size_bytes = 1, origin_node_id = "reader-1" }
+      c:check(answer.code == "auth", id .. " registered a file in the name of a reader")
+    end
     c:node("writer-1"):propose{ type = "DeleteFile", path = path }
   end,
 }

@@ -1,10 +1,8 @@
--- Two writers write the same registered file anew, one of them while it is cut off; that one stops before it could
--- register its version. Its next life is ready with what it wrote itself, though the manifest shows the other
--- version still: it registers its own right after, and the last one registered is everybody's.
+-- Two writers rewrite the same file, one of them while it is cut off. That one stops before it can register its version.
+-- Its next process finds the rewrite, learns that the version which it read has been replaced, and fetches the current one.
 return {
   name = "two-rewrite-one-name",
-  about = "A writer that restarts with an unregistered version becomes ready, although another writer has "
-    .. "rewritten the file since.",
+  about = "A writer that restarts with an unregistered rewrite drops it if another writer has rewritten the file since.",
   params = { other = "30KiB" },
   cluster = { writers = 2, readers = 3, voters = 5 },
   closing = "short",
@@ -15,13 +13,15 @@ return {
     c:settle("1m")
     c.net:isolate(writer)
     writer:rewrite(path, { bytes = "20KiB" })
-    local new = writer:sha256(path)
     other:rewrite(path, { bytes = c.params.other })
+    local current = other:sha256(path)
     c:sleep("5s")
     writer:stop()
     c.net:heal()
     writer:start()
-    c:settle("2m")
-    c:check(c:node("reader-1"):sha256(path) == new, "the version registered last is not everybody's")
+    c:sleep("10s")
+    for _, node in ipairs(c:nodes{}) do
+      c:check(node:sha256(path) == current, node.id .. " does not have the version that was registered first")
+    end
   end,
 }

@@ -93,8 +93,22 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
 }
 
+/* The maker may never get a callback for its version: a snapshot skips versions that were replaced. */
+static void mark_overtaken_registered(struct sim_checks *checks, const struct rp_observation *seen)
+{
+    for (struct check_pod *maker = checks->pods; maker != NULL; maker = maker->next) {
+        struct flush *flush = *overtaken_of(maker, seen->path);
+        if (flush != NULL && is_version(flush, seen)) {
+            flush->is_registered = true;
+        }
+    }
+}
+
 static void on_seen_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (sim_truth_is_from(sim_world_truth(pod->checks->world), pod->pod)) {
+        mark_overtaken_registered(pod->checks, seen);
+    }
     struct flush **place = overtaken_of(pod, seen->path);
     if (*place != NULL && is_version(*place, seen)) {
         unlink_at(pod, place);

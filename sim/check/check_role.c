@@ -1,5 +1,5 @@
-/* What a forwarded command may do: roles-hold. What a leader proposes right after it has accepted such a request, before
- * it answers anybody or proposes anything of its own, is what the sender wants.
+/* What a command may do: roles-hold. A command that a leader proposes right after it has accepted a forwarded request,
+ * before it answers anybody, belongs to the sender of that request. One that follows its own proposal belongs to itself.
  *
  * The sender is the node that the request names. Whether another member signed in that name no leader can know
  * (wire.md 8.11), so it does not count here. */
@@ -10,6 +10,7 @@
 /* State for a life of a pod. */
 struct forwarded {
     bool is_open; /* a request was accepted, and nothing has come of it yet */
+    bool is_own;  /* likewise, a proposal of the leader itself */
     size_t sender_bytes;
     char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
 };
@@ -41,7 +42,7 @@ static bool is_alias_of(const struct sim_checks *checks, struct rp_view alias, s
 
 /* behaviour.md 1.2: a rewrite by an older release may keep the origin of the file. */
 static void check_origins(struct check_pod *pod, struct rp_view sender, bool is_older,
-                          const struct rp_command *command)
+                          const struct rp_command *command, const char *what)
 {
     for (size_t row = 0; row < command->operation_count; row += 1) {
         const struct rp_command_operation *operation = &command->operations[row];
@@ -51,7 +52,7 @@ static void check_origins(struct check_pod *pod, struct rp_view sender, bool is_
         }
         if (!rp_view_equal(sender, entry->origin_node_id) &&
             !is_alias_of(pod->checks, sender, entry->origin_node_id)) {
-            check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/origin",
+            check_violate(pod, SIM_PROP_ROLES_HOLD, what,
                           "%.*s has %.*s registered in the name of \"%.*s\"", CHECK_TEXT(sender),
                           CHECK_TEXT(entry->path), CHECK_TEXT(entry->origin_node_id));
         }
@@ -76,21 +77,25 @@ static void check_command(struct check_pod *pod, struct rp_view sender,
                       "%.*s has a command of type %u proposed, which is not about files",
                       CHECK_TEXT(sender), command->type);
     } else {
-        check_origins(pod, sender, record == NULL || !record->is_bound_fetch, command);
+        check_origins(pod, sender, record == NULL || !record->is_bound_fetch, command,
+                      "forwarded/origin");
     }
 }
 
 void check_role_proposes(struct check_pod *pod, struct rp_view bytes)
 {
     struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
-    if (!forwarded->is_open) {
+    bool is_own = forwarded->is_own;
+    if (!forwarded->is_open && !is_own) {
         return;
     }
-    forwarded->is_open = false;
+    check_role_request_ends(pod);
     const struct rp_command *command = NULL;
     int error = rp_command_decode(pod->checks->alloc, 0, bytes, &command);
     RP_ASSERT(error == 0);
-    if (command->type != RP_CMD_BARRIER) { /* it changes nothing, so all may ask for one */
+    if (is_own) {
+        check_origins(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
+    } else if (command->type != RP_CMD_BARRIER) { /* it changes nothing, so all may ask for one */
         check_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes), command);
     }
     rp_command_release(command);
@@ -99,7 +104,7 @@ void check_role_proposes(struct check_pod *pod, struct rp_view bytes)
 void check_role_request_ends(struct check_pod *pod)
 {
     struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
-    forwarded->is_open = false;
+    forwarded->is_open = forwarded->is_own = false;
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
@@ -111,6 +116,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     size_t length_bytes = seen->peer_id.length_bytes;
     check_reached(pod, SIM_PROP_ROLES_HOLD);
     forwarded->is_open = true;
+    forwarded->is_own = false;
     forwarded->sender_bytes =
         length_bytes < sizeof forwarded->sender ? length_bytes : sizeof forwarded->sender;
     if (length_bytes > 0) {
@@ -120,8 +126,9 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
 {
-    (void)seen;
-    check_role_request_ends(pod);
+    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    forwarded->is_open = false;
+    forwarded->is_own = seen->value2 == 0 && sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
 }
 
 const struct checker checker_role = {

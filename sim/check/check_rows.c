@@ -168,16 +168,43 @@ static void violate_merge(struct check_pod *pod, const struct sim_version *merge
                   text, CHECK_TEXT(path));
 }
 
+/* The cluster has gone on from a log that lacks a version of which this one was made. */
+static bool has_undone_source(const struct sim_version *version)
+{
+    while (version->undoing.cause == SIM_LOSS_NONE && version->source_count > 0) {
+        version = version->sources[0];
+    }
+    return version->undoing.cause != SIM_LOSS_NONE;
+}
+
+/* A node of an older release applies any rewrite, whoever made it. */
+static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct sim_version *version = file->version;
+    if (sim_version_is_stale(version, file->former) && !has_undone_source(version)) {
+        struct check_pod *maker = check_pod_numbered(pod->checks, version->origin_pod);
+        bool is_makers = maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
+        check_violate(is_makers ? maker : pod, SIM_PROP_MERGE_IS_CURRENT, "rewrite",
+                      "a rewrite of %.*s is registered, though the version that it read was "
+                      "replaced or deleted",
+                      CHECK_TEXT(version->path));
+    }
+}
+
 /* The output is in force: all that was read for it was still there. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file =
         sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
-    if (file == NULL || file->version == NULL || !sim_version_is_merge(file->version) ||
+    if (file == NULL || file->version == NULL || file->version->source_count == 0 ||
         file->former == file->version) {
         return;
     }
     check_reached(pod, SIM_PROP_MERGE_IS_CURRENT);
+    if (!sim_version_is_merge(file->version)) {
+        check_rewrite(pod, file);
+        return;
+    }
     for (size_t row = 0; row < file->version->source_count; row += 1) {
         const struct sim_version *source = file->version->sources[row];
         if (!is_replaced_now(pod->checks, source)) {

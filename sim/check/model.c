@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
+#include "protocol/manifest/command_decode.h"
 
 /* behaviour.md 1.1, 1.7 */
 #define TOKEN_BYTES_MAX 128u
@@ -13,7 +14,7 @@
 
 struct model_former {
     const struct model_former *next;
-    uint64_t registration;
+    uint64_t registration, identity;
 };
 
 /* A command while it is applied. */
@@ -174,7 +175,8 @@ static void retire(const struct step *step, const struct sim_path *path)
     if (model->rules->has_merges) {
         struct model_former *former = rp_allocate(model->alloc, sizeof *former);
         RP_ASSERT(former != NULL);
-        *former = (struct model_former){file->formers, file->version.registration};
+        *former = (struct model_former){file->formers, file->version.registration,
+                                        file->version.identity};
         file->formers = former;
         model->counts.former_count += 1;
         leave_merge(step, path);
@@ -209,12 +211,37 @@ static bool recalls(const struct step *step, bool is_so)
     return model_remembers(step->model) ? is_so : step->is_refused_by_node;
 }
 
-/* behaviour.md 1.9 */
-static bool is_late_rewrite(const struct step *step, const struct model_file *file,
-                            uint64_t read_index)
+static uint64_t identity_of(const struct rp_file_record *file)
 {
-    return read_index != 0 && !file->is_registered &&
-           recalls(step, file->deleted_index > read_index);
+    uint8_t identity[RP_STATE_IDENTITY_BYTES];
+    rp_file_record_identify(file, identity);
+    return model_hash(rp_view_make(identity, sizeof identity));
+}
+
+static bool is_listed(struct rp_view list, size_t item_bytes, uint64_t hash)
+{
+    size_t at = 0;
+    while (at + item_bytes <= list.length_bytes &&
+           model_hash(rp_view_make(list.bytes + at, item_bytes)) != hash) {
+        at += item_bytes;
+    }
+    return at + item_bytes <= list.length_bytes;
+}
+
+/* behaviour.md 1.9 */
+static bool is_stale_rewrite(const struct step *step, const struct model_file *file,
+                             const struct rp_lineage *lineage)
+{
+    if (lineage->hashes.length_bytes == 0 ||
+        (file->is_registered && is_listed(lineage->hashes, RP_SHA256_HEX, file->version.sha256))) {
+        return false;
+    }
+    const struct model_former *former = file->formers;
+    while (former != NULL &&
+           !is_listed(lineage->identities.view, RP_STATE_IDENTITY_BYTES, former->identity)) {
+        former = former->next;
+    }
+    return lineage->identities.view.length_bytes == 0 || recalls(step, former != NULL);
 }
 
 /* behaviour.md 1.8: an output neither hides a file in force, nor comes back. */
@@ -249,13 +276,14 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
         return false;
     }
     if (!model->rules->has_merges) {
-        payload.replaces = payload.read_index = 0;
+        payload.replaces = 0;
+        payload.file.record.lineage = (struct rp_lineage){0};
     }
     const struct sim_path *path = sim_paths_get(model->paths, payload.file.record.path);
     const struct model_version version = model_version_of(&payload.file.record);
     const struct model_file *held = model_file(model, path);
     bool is_again = held->is_registered && held->version.registration == version.registration;
-    if (is_late_rewrite(step, held, payload.read_index) ||
+    if (is_stale_rewrite(step, held, &payload.file.record.lineage) ||
         (payload.replaces != 0 && !is_again && !may_wait(step, held, version.registration))) {
         return false;
     }
@@ -264,6 +292,7 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
     }
     struct model_file *file = touch(step, path);
     file->version = version;
+    file->version.identity = identity_of(&payload.file.record);
     file->lsn = step->index;
     tell(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
          file->lsn);

@@ -1,6 +1,6 @@
 /* A second manifest, written from behaviour.md 1 and as plain as can be, by which the nodes' own are judged.
  *
- * It has no code in common with protocol/manifest but the shapes of the JSON. Files lie in an array by the number of
+ * It has no code in common with protocol/manifest but the shapes of the JSON and the identity of a registration. Files lie in an array by the number of
  * their path, and texts are kept as hashes. So a command costs what it touches, however many files there are.
  *
  * Not modelled: which deletions a manifest forgets when it has too many. Running out of memory is a panic. */
@@ -33,6 +33,7 @@ const char *model_flaw(const struct model_rules *rules, const struct rp_file_rec
 struct model_version {
     uint64_t sha256;
     uint64_t registration; /* hash, origin and creation time (behaviour.md 2) */
+    uint64_t identity;     /* the same, as the lineage of a rewrite names it */
     uint64_t fields;       /* all but path and LSN */
 };
 

@@ -43,6 +43,16 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
     }
 }
 
+bool sim_version_is_stale(const struct sim_version *version, const struct sim_version *current)
+{
+    bool is_stale = false;
+    while (version != current && version->source_count > 0 && !sim_version_is_merge(version)) {
+        version = version->sources[0];
+        is_stale = is_stale || version->was_registered;
+    }
+    return is_stale && version != current;
+}
+
 bool sim_rows_are_shared(const struct sim_version *version)
 {
     size_t part = 0;

@@ -17,6 +17,7 @@ struct sim_version {
     uint64_t length_bytes;
     uint64_t origin_pod;      /* number */
     bool is_known;            /* false: registered without a flush (a member's own command) */
+    bool was_registered;      /* at any time */
     bool has_others;          /* other bytes were flushed under this path, too */
     struct sim_copies copies; /* how the last one went, without counts */
     /* It was in force when the cluster went on from a log without it, and was not registered again. */
@@ -39,9 +40,8 @@ struct sim_rows {
     size_t holder_count;
     bool is_accepted;  /* a node took the flush that brought them for done */
     bool is_committed; /* some version with them was registered */
-    /* On purpose. If a late rewrite brings them back, nobody is held to keeping them. */
-    bool is_deleted;
-    bool is_undone; /* their registration was, and no other has followed */
+    bool is_deleted;   /* on purpose */
+    bool is_undone;    /* their registration was, and no other has followed */
 };
 
 /* They must be there, unless somebody loses them. */
@@ -49,6 +49,10 @@ static inline bool sim_rows_are_owed(const struct sim_rows *rows)
 {
     return rows->is_committed && !rows->is_deleted && !rows->is_undone;
 }
+
+/* Returns true if the version is a rewrite that must not replace `current` (NULL: the path is empty): it was made of
+ * another version, which has been registered. */
+bool sim_version_is_stale(const struct sim_version *version, const struct sim_version *current);
 
 /* Does another version hold any of its rows? */
 bool sim_rows_are_shared(const struct sim_version *version);

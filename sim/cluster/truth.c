@@ -388,6 +388,7 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     struct sim_version *version = version_of(truth, seen->path, seen->sha256);
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
+        version->was_registered = true;
     }
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;

@@ -157,7 +157,7 @@ static void on_flushed(struct rp_flush_request *request, int error)
         end_flush(flush, error);
         return;
     }
-    if (error != 0) {
+    if (error != 0 && error != RP_ERR_OVERTAKEN) { /* as if its registration had been refused */
         offer_later(flush, error);
         return;
     }
@@ -234,6 +234,14 @@ static bool finds_process(struct sim_flush *flush)
            (flush->pod->life == flush->life || flush->patience_ns > 0);
 }
 
+/* Returns an empty hash if the disk has no intact version. */
+static struct rp_view shown_sha256(const struct sim_pod *pod, struct rp_view path)
+{
+    const struct sim_version *version =
+        sim_truth_shown(pod->world->truth, path, sim_store_content(pod->store, path));
+    return version == NULL ? rp_view_make(NULL, 0) : version->sha256;
+}
+
 /* Truth hears of the version when its hash is known, which is within the node's call and before the
  * store can show anything. */
 static void flush_next(struct sim_flush *flush)
@@ -264,6 +272,8 @@ static void flush_next(struct sim_flush *flush)
     request->partition_time.unix_s =
         sim_clock_wall(pod->clock) / (int64_t)RP_NS_PER_S / 3600 * 3600;
     request->is_update = flush->is_update;
+    request->read_sha256 =
+        flush->is_update ? shown_sha256(pod, request->path) : rp_view_make(NULL, 0);
     request->read = read_body;
     flush->is_busy = flush->is_asking = true;
     flush->is_refused = false;

@@ -15,13 +15,14 @@ START_TEST(note_comes_back_as_it_was)
     struct rp_buffer json;
     struct rp_arena arena;
     struct rp_flush_note read;
-    struct rp_flush_note note = {.path = rp_view_text("db/a \"b\""),
-                                 .sha256 = rp_view_text("00ff"),
-                                 .size_bytes = 7,
-                                 .database = rp_view_text("db"),
-                                 .partition_time = {1775923200, 0, 0},
-                                 .known_index = UINT64_MAX,
-                                 .read_index = 7};
+    struct rp_flush_note note = {
+        .path = rp_view_text("db/a \"b\""),
+        .sha256 = rp_view_text("00ff"),
+        .size_bytes = 7,
+        .database = rp_view_text("db"),
+        .partition_time = {1775923200, 0, 0},
+        .known_index = UINT64_MAX,
+        .lineage = {rp_view_text("ee"), {rp_view_make("\0\xff", 2), true}}};
     test_alloc_init(&memory);
     rp_buffer_init(&json, &memory.alloc, 1 << 20);
     rp_arena_init(&arena, &memory.alloc);
@@ -34,7 +35,8 @@ START_TEST(note_comes_back_as_it_was)
     ck_assert_int_eq(read.size_bytes, 7);
     ck_assert_int_eq(read.partition_time.unix_s, 1775923200);
     ck_assert_uint_eq(read.known_index, UINT64_MAX);
-    ck_assert_uint_eq(read.read_index, 7);
+    ck_assert(rp_view_equal(read.lineage.hashes, note.lineage.hashes));
+    ck_assert(rp_view_equal(read.lineage.identities.view, note.lineage.identities.view));
     rp_arena_clear(&arena);
     ck_assert_uint_eq(memory.live_count, 0);
 }

@@ -589,32 +589,34 @@ END_TEST
 
 /* ---- Rewrites that come late ------------------------------------------------------------------- */
 
-static int rewrite(const char *path, uint64_t rows, uint64_t read_index)
+static int rewrite(const char *path, uint64_t rows, uint64_t read_rows)
 {
+    char read[RP_SHA256_HEX];
+    memcpy(read, file_of(path, read_rows, 0).sha256.bytes, sizeof read);
     struct rp_file_record file = file_of(path, rows, (int64_t)rows);
-    file.read_index = read_index;
+    file.lineage.hashes = rp_view_make(read, sizeof read);
     struct rp_batch_operation operation = {.type = RP_CMD_UPDATE_FILE, .file = &file};
     return apply(&operation, 1);
 }
 
-/* The file that was read is gone: to bring it back in another form would undo that. */
+/* A rewrite of a version that was replaced, deleted or merged would undo that change. */
 START_TEST(late_rewrite_is_refused)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
-    uint64_t read_index = log_index;
-    ck_assert_int_eq(rewrite("d/a", 3, read_index), 0);
-    ck_assert_int_eq(rewrite("d/a", 4, read_index), 0);
+    ck_assert_int_eq(rewrite("d/a", 3, 1), 0);
+    ck_assert_int_eq(rewrite("d/a", 4, 1), RP_ERR_OVERTAKEN);
     ck_assert_int_eq(put("d/o", 6, 1), 0);
     ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
     ck_assert_int_eq(drop("d/a", false), 0);
     told[0] = '\0';
-    ck_assert_int_eq(rewrite("d/a", 7, read_index), RP_ERR_OVERTAKEN);
-    ck_assert_int_eq(rewrite("d/b", 8, read_index), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(rewrite("d/a", 7, 3), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
     ck_assert(!has("d/a") && !has("d/b"));
     assert_told("");
     ck_assert_int_eq(put("d/b", 9, 0), 0); /* a new file under that name */
-    ck_assert_int_eq(rewrite("d/b", 10, log_index), 0);
+    ck_assert_int_eq(rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(rewrite("d/b", 10, 9), 0);
 }
 END_TEST
 
