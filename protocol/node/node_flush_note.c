@@ -194,7 +194,8 @@ static void note_failed(struct node_flush_notes *notes)
     if (notes->failed_count < READ_COUNT_MAX) {
         node_arm_after(notes->node, &notes->retry_timer, READ_PAUSE_NS);
     } else {
-        node_log(notes->node, RP_LOG_WARN, "notes of unregistered files cannot be read");
+        node_log(notes->node, RP_LOG_WARN,
+                 "cannot recover unregistered files: reading their notes failed repeatedly");
         end_notes(notes);
     }
 }
@@ -227,7 +228,9 @@ static void recover(struct node_flush_notes *notes)
         .request_id = left->request_id,
     };
     if (node_registrar_recover(notes->node, &record, left->known_index) != 0) {
-        node_log(notes->node, RP_LOG_WARN, "a file is left to the next start to be registered");
+        node_log(notes->node, RP_LOG_WARN,
+                 "postponed the registration of a file to the next start: the queue is full or the "
+                 "node is stopping");
     }
 }
 
@@ -294,7 +297,8 @@ static void on_flush_note(void *owner, int error)
     if (error == RP_ERR_NOMEM || (!is_read && error != RP_ERR_TOO_LARGE)) {
         note_failed(notes);
     } else if (error != 0) {
-        node_log(notes->node, RP_LOG_WARN, "a note of an unregistered file makes no sense");
+        node_log(notes->node, RP_LOG_WARN,
+                 "removed the note of an unregistered file: it is malformed");
         drop_note(notes);
         read_next_note(notes);
     }

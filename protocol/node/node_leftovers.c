@@ -146,7 +146,8 @@ static void on_job_read(void *owner, int error)
     }
     if (error == 0 &&
         node_compact_found(leftovers->node, rp_buffer_view(&leftovers->job.text)) != 0) {
-        node_log(leftovers->node, RP_LOG_WARN, "a completion file makes no sense and is left");
+        node_log(leftovers->node, RP_LOG_WARN,
+                 "ignored the completion file of a compaction: it is malformed");
     }
     find_next_job(leftovers);
 }

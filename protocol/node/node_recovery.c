@@ -262,7 +262,7 @@ static void leave_all(struct node_recovery *recovery)
         }
     }
     node_log(node, RP_LOG_WARN,
-             "files stay unregistered: whether they were deleted is not remembered");
+             "files stay unregistered: the manifest no longer records whether they were deleted");
     rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
     int error = encode_note(recovery, &json);
     if (error == 0) {

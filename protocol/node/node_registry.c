@@ -204,7 +204,8 @@ static void remove_record(struct rp_node *node, const struct rp_peer *peer)
 {
     rp_buffer_reset(&node->command);
     if (rp_command_encode_remove_node(&node->command, peer->id) == 0) {
-        node_log(node, RP_LOG_INFO, "a node that is gone for long is taken out of the node table");
+        node_log(node, RP_LOG_INFO,
+                 "removing a node from the node table: it has been unreachable for a long time");
         node_membership_propose(node, &node->membership->removal);
     }
 }

@@ -82,8 +82,9 @@ static void tell_lost(struct real_log *log)
     char text[96];
     uint64_t lost_count = log->lost_count;
     log->lost_count = 0;
-    int length = snprintf(text, sizeof text, "%llu lines of this log were lost: nobody read it",
-                          (unsigned long long)lost_count);
+    int length =
+        snprintf(text, sizeof text, "%llu lines of this log were lost: its reader was too slow",
+                 (unsigned long long)lost_count);
     enqueue(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
 }
 
