@@ -30,6 +30,7 @@ replisim_room(replisim_uv
         raft_transport.c
         random.c
         refusals.c
+    request.c
         store.c
         store_names.c
         store_trip.c

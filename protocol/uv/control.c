@@ -12,6 +12,7 @@
 #define NONCES_MAX       100000u
 #define WATCH_NS         (5 * RP_NS_PER_S)
 #define FLUSH_PATH       "/flush/"
+#define DELETE_PATH      "/delete/"
 
 /* ---- Connections ------------------------------------------------------------------------------- */
 
@@ -226,8 +227,11 @@ static const char *why_not_allowed(struct control_conn *conn, const struct real_
     if (error != 0) {
         return "not signed with the secret of this cluster";
     }
-    return rp_nonce_cache_track(control->nonces, RP_AUTH_FORWARD, rp_view_text("control"),
-                                order->nonce, order->time_unix_s, clock->now_ns(clock->state),
+    /* A retry may keep its nonce with another time. The manifest lets only one of them take effect. */
+    char time[24];
+    (void)snprintf(time, sizeof time, "%lld", (long long)order->time_unix_s);
+    return rp_nonce_cache_track(control->nonces, RP_AUTH_FORWARD, rp_view_text(time), order->nonce,
+                                order->time_unix_s, clock->now_ns(clock->state),
                                 now_unix_s) == RP_NONCE_FRESH
                ? NULL
                : "this request was sent before";
@@ -246,10 +250,11 @@ static void ask_for_body(struct control_conn *conn)
     }
 }
 
-static void answer_flush(struct control_conn *conn, const struct real_http_head *head)
+static void answer_signed(struct control_conn *conn, const struct real_http_head *head)
 {
     struct real_control_order order;
-    size_t prefix = sizeof FLUSH_PATH - 1;
+    bool is_delete = begins_with(head->target, DELETE_PATH);
+    size_t prefix = strlen(is_delete ? DELETE_PATH : FLUSH_PATH);
     const char *reason = why_not_allowed(conn, head, &order);
     if (reason != NULL) {
         control_refuse(conn, 403, reason);
@@ -261,7 +266,8 @@ static void answer_flush(struct control_conn *conn, const struct real_http_head 
         control_refuse(conn, 400, "the path cannot be read");
         return;
     }
-    if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order) && head->is_awaited) {
+    if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete) &&
+        head->is_awaited) {
         ask_for_body(conn);
     }
 }
@@ -284,10 +290,10 @@ static void answer(struct control_conn *conn, const struct real_http_head *head)
     } else if (is_full_of_uploads(conn->control)) {
         control_refuse(conn, 503, "too many concurrent uploads");
     } else if (rp_view_equal(head->method, rp_view_text("POST")) &&
-               begins_with(head->target, FLUSH_PATH)) {
-        answer_flush(conn, head);
+               (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
+        answer_signed(conn, head);
     } else {
-        control_refuse(conn, 405, "GET, or POST below /flush/");
+        control_refuse(conn, 405, "GET, or POST below /flush/ or /delete/");
     }
 }
 
@@ -359,11 +365,8 @@ static void on_ended(void *context, rp_conn id, int error)
 
 /* ---- Life -------------------------------------------------------------------------------------- */
 
-void control_free_if_over(struct real_control *control)
+static void free_control(struct real_control *control)
 {
-    if (!control->is_closed || control->uploads != NULL) {
-        return;
-    }
     if (control->secret != NULL) {
         OPENSSL_cleanse(control->secret, control->spec.secret.length_bytes);
     }
@@ -374,7 +377,6 @@ void control_free_if_over(struct real_control *control)
     rp_release(control->alloc, control->second_secret);
     rp_release(control->alloc, control->secret);
     rp_release(control->alloc, control->cluster_name);
-    rp_release(control->alloc, control->folder);
     rp_release(control->alloc, control);
 }
 
@@ -393,11 +395,10 @@ static char *copy(const struct rp_alloc *alloc, struct rp_view *text)
 static int init(struct real_control *control)
 {
     struct real_control_spec *spec = &control->spec;
-    control->folder = copy(control->alloc, &spec->folder);
     control->secret = copy(control->alloc, &spec->secret);
     control->second_secret = copy(control->alloc, &spec->second_secret);
     control->cluster_name = copy(control->alloc, &spec->cluster_name);
-    if (control->folder == NULL || control->secret == NULL || control->second_secret == NULL ||
+    if (control->secret == NULL || control->second_secret == NULL ||
         control->cluster_name == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -445,6 +446,9 @@ unsigned real_control_listen_port(const struct real_control *control)
 
 void real_control_close(struct real_control *control)
 {
+    while (control->uploads != NULL) {
+        control_upload_free(control->uploads);
+    }
     while (control->conns != NULL) {
         cut(control->conns);
     }
@@ -452,10 +456,5 @@ void real_control_close(struct real_control *control)
         real_net_close(control->net);
     }
     control->spec.clock.disarm(control->spec.clock.state, &control->timer);
-    control->is_closed = true;
-    for (struct control_upload *upload = control->uploads, *next; upload != NULL; upload = next) {
-        next = upload->next;
-        control_upload_abandon(upload);
-    }
-    control_free_if_over(control);
+    free_control(control);
 }

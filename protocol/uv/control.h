@@ -7,6 +7,7 @@
  *     GET  /metrics      for Prometheus
  *     GET  /status       the same and the peers, as JSON
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
+ *     POST /delete/PATH  deletes a file from the cluster; signed, without a body
  *
  * HEAD and OPTIONS are answered like GET, and query strings are ignored. Idle connections never keep a request out
  * (net.h). It is plain HTTP, on
@@ -17,9 +18,9 @@
 
 #include <uv.h>
 
-#include "protocol/node/node.h"
 #include "protocol/ports.h"
 #include "protocol/uv/control_auth.h"
+#include "protocol/uv/request.h"
 
 /* Concurrent uploads; fewer if the process may open few files. Further ones get 503. */
 #define REAL_CONTROL_UPLOADS_MAX 64u
@@ -33,16 +34,18 @@ struct real_control_host {
     /* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
     int (*write_metrics)(void *context, struct rp_buffer *out);
     int (*write_status)(void *context, struct rp_buffer *out);
-    /* As rp_node_flush, and RP_ERR_UNSUPPORTED where the role allows no files. `has_sha256` is set. */
-    void (*flush)(void *context, struct rp_flush_request *request);
+    /* As real_request_run. The body of a flush is staged in the store, and `has_sha256` is set. */
+    void (*run)(void *context, struct real_request *request);
+    bool (*make_room)(void *context); /* as rp_node_make_room */
 };
 
 struct real_control_spec {
     struct rp_view address;              /* "host:port", copied; port 0: any */
-    struct rp_view folder;               /* where bodies wait until they are complete; copied */
     struct rp_view secret, cluster_name; /* copied */
     struct rp_view second_secret;        /* copied; accepted too; empty: none */
     struct real_control_host host;       /* copied */
+    bool is_reader;                      /* signed requests are refused */
+    struct rp_store_port store;          /* the node's */
     struct rp_clock_port clock;
     struct rp_hash_port hash;
     struct rp_log_port log;
@@ -55,8 +58,8 @@ RP_MUST_USE int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                  const struct real_control_spec *spec,
                                  struct real_control **control_out);
 unsigned real_control_listen_port(const struct real_control *control);
-/* The host is called no more. Flushes that it has not answered must be forgotten by it: it closes this after its node
- * was freed. The object frees itself from the loop. */
+/* Frees the object and its open requests. The host must close its node, clock, store and consensus before the loop runs
+ * again. The next start removes bodies that are still staged. */
 void real_control_close(struct real_control *control);
 
 #endif

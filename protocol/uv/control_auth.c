@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "protocol/base/digest.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 
@@ -101,4 +102,15 @@ int real_control_check(const struct real_control_key *key, struct rp_view header
     bool is_fresh = order->time_unix_s >= now_unix_s - RP_MAC_TOLERANCE_S &&
                     order->time_unix_s <= now_unix_s + RP_MAC_TOLERANCE_S;
     return is_fresh ? 0 : RP_ERR_TIME;
+}
+
+uint64_t real_control_request_id(const struct real_control_order *order)
+{
+    struct rp_mixer mixer;
+    rp_mixer_begin(&mixer);
+    rp_mixer_view(&mixer, order->target);
+    rp_mixer_view(&mixer, order->sha256);
+    rp_mixer_view(&mixer, order->nonce);
+    rp_mixer_finish(&mixer);
+    return mixer.low | 1;
 }

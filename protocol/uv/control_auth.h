@@ -33,5 +33,8 @@ RP_MUST_USE int real_control_sign(const struct real_control_key *key,
  * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). A replay is the caller's to find. */
 RP_MUST_USE int real_control_check(const struct real_control_key *key, struct rp_view header,
                                    int64_t now_unix_s, struct real_control_order *order);
+/* Returns the id by which the cluster remembers a request (behaviour.md 1.10); never 0. It does not depend on the
+ * time, so a retry with the same nonce is the same request. */
+uint64_t real_control_request_id(const struct real_control_order *order);
 
 #endif

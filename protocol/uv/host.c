@@ -284,15 +284,17 @@ static int write_status(void *context, struct rp_buffer *out)
     return real_status_write(&subject, out);
 }
 
-static void flush(void *context, struct rp_flush_request *request)
+static void run_request(void *context, struct real_request *request)
 {
     struct host *host = context;
-    if (strcmp(host->config.role, "reader") ==
-        0) { /* behaviour.md 3: leaders refuse its commands */
-        request->done(request, RP_ERR_UNSUPPORTED);
-        return;
-    }
-    rp_node_flush(host->node, request);
+    real_request_run(request, host->node, &host->node_ports,
+                     rp_release_traits(host->spec->release));
+}
+
+static bool make_room(void *context)
+{
+    const struct host *host = context;
+    return rp_node_make_room(host->node);
 }
 
 static struct rp_view second_secret(const struct host *host)
@@ -308,11 +310,12 @@ static int open_control(struct host *host)
     }
     const struct real_control_spec spec = {
         .address = rp_view_text(config->control_addr),
-        .folder = rp_view_text(config->storage_local_path),
         .secret = rp_view_text(config->shared_secret),
         .second_secret = second_secret(host),
         .cluster_name = rp_view_text(config->cluster_name),
-        .host = {host, is_ready, is_stopping, write_metrics, write_status, flush},
+        .host = {host, is_ready, is_stopping, write_metrics, write_status, run_request, make_room},
+        .is_reader = strcmp(config->role, "reader") == 0,
+        .store = host->node_ports.store,
         .clock = host->ports.clock,
         .hash = host->ports.hash,
         .log = host->ports.log,

@@ -209,6 +209,7 @@ static const char *status_text(unsigned status)
                 {403, "Forbidden"},
                 {404, "Not Found"},
                 {405, "Method Not Allowed"},
+                {409, "Conflict"},
                 {411, "Length Required"},
                 {431, "Request Header Fields Too Large"},
                 {500, "Internal Server Error"},

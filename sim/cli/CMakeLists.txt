@@ -22,7 +22,6 @@ add_executable(replisim
     cmd_describe.c
     cmd_diff.c
     cmd_explain.c
-    cmd_flush.c
     cmd_fuzz.c
     cmd_list.c
     cmd_matrix.c
@@ -37,6 +36,9 @@ add_executable(replisim
     conform_listen.c
     conform_peer.c
     conform_report.c
+    control/cmd_delete.c
+    control/cmd_flush.c
+    control/signed.c
     control_client.c
     data.c
     decision_file.c

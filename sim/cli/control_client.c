@@ -8,10 +8,12 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/time.h>
+#include <time.h>
 #include <unistd.h>
 
 #define RESPONSE_BYTES_MAX (UINT32_C(64) << 20)
 #define PIECE_BYTES        262144u
+#define DIALS_PER_S        10u
 
 static bool fail(char note[256], const char *node, const char *why)
 {
@@ -34,6 +36,12 @@ static bool split(const char *node, char host_out[256], char port_out[16])
     host_out[length] = '\0';
     memcpy(port_out, colon + 1, strlen(colon + 1) + 1);
     return true;
+}
+
+bool cli_control_is_address(const char *node)
+{
+    char host[256], port[16];
+    return split(node, host, port);
 }
 
 static int connect_to(const struct addrinfo *address, unsigned patience_s)
@@ -69,8 +77,16 @@ static int dial(const struct cli_request *request, char note[256])
         (void)fail(note, request->node, gai_strerror(status));
         return -1;
     }
-    for (const struct addrinfo *at = list; at != NULL && fd < 0; at = at->ai_next) {
-        fd = connect_to(at, request->patience_s);
+    for (unsigned count = 0;; count += 1) {
+        bool is_refused = false;
+        for (const struct addrinfo *at = list; at != NULL && fd < 0; at = at->ai_next) {
+            fd = connect_to(at, request->patience_s);
+            is_refused = is_refused || (fd < 0 && errno == ECONNREFUSED);
+        }
+        if (fd >= 0 || !is_refused || count == request->startup_s * DIALS_PER_S) {
+            break;
+        }
+        (void)nanosleep(&(struct timespec){.tv_nsec = 1000000000 / DIALS_PER_S}, NULL);
     }
     if (fd < 0) {
         (void)fail(note, request->node, strerror(errno));

@@ -18,6 +18,7 @@ struct cli_request {
     int body_fd;               /* -1: none */
     uint64_t body_bytes;
     unsigned patience_s; /* for each step */
+    unsigned startup_s;  /* how long a refused connection is retried */
 };
 
 struct cli_response {
@@ -25,6 +26,9 @@ struct cli_response {
     char *text, *body; /* owned; the body is the end of the text, terminated */
 };
 void cli_response_clear(struct cli_response *response);
+
+/* Returns true if `node` has the form "host:port". */
+bool cli_control_is_address(const char *node);
 
 /* False: `note_out` says why there is no answer. */
 bool cli_control_ask(const struct cli_request *request, struct cli_response *response_out,

@@ -37,6 +37,7 @@ static const struct cli_command commands[] = {
     {"node", "runs a node as a real process, over TCP and TLS", cli_help_node, cli_node, false},
     {"flush", "gives files to a running node, as a database does", cli_help_flush, cli_flush,
      false},
+    {"delete", "deletes files from a running cluster", cli_help_delete, cli_delete, false},
     {"status", "shows what a running node knows: files, peers, lag", cli_help_status, cli_status,
      false},
     {"conform", "checks whether a running node keeps to the protocol", cli_help_conform,

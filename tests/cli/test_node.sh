@@ -91,9 +91,9 @@ run flush --node "$writer" "$1" host-1/part-0.parquet host-2/part-0.parquet
 expect 2 'host-1/part-0.parquet and host-2/part-0.parquet would get the same path' "two files of one name"
 [ ! -s out.txt ] || fail "a file was sent before the names were compared: $(cat out.txt)"
 run flush --node "$writer" notes.txt
-expect 3 'notes.txt: expected database/measurement/.*/name.parquet' "a name without .parquet"
+expect 2 'notes.txt: expected database/measurement/.*/name.parquet' "a name without .parquet"
 run flush --node "$writer" --measurement "$(printf '%03000d' 0)" "$1"
-expect 3 'the path is too long' "a long path"
+expect 2 'the path is too long' "a long path"
 perl -MIO::Socket -e '
     $| = 1;
     my $listener = IO::Socket::INET->new(LocalAddr => "127.0.0.1:0", Listen => 1);

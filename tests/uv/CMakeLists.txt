@@ -37,6 +37,9 @@ set_tests_properties(uv.secret_change PROPERTIES LABELS "sim;slow" TIMEOUT 300)
 add_test(NAME uv.shared_name
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shared_name.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
 set_tests_properties(uv.shared_name PROPERTIES LABELS "sim;slow" TIMEOUT 300)
+add_test(NAME uv.signed_requests
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/signed_requests.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
+set_tests_properties(uv.signed_requests PROPERTIES LABELS "sim;slow" TIMEOUT 300)
 # `sh tests/uv/throughput.sh PROGRAM` shows the figures.
 add_test(NAME bench.throughput
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/throughput.sh $<TARGET_FILE:replisim>)

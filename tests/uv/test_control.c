@@ -8,12 +8,14 @@
 #include "protocol/uv/clock.h"
 #include "protocol/uv/control.h"
 #include "protocol/uv/net.h"
+#include "protocol/uv/store.h"
 #include "protocol/wire/hasher.h"
 #include "tests/lib/scratch.h"
 #include "tests/lib/test_alloc.h"
 
 #define BODY_BYTES (3 * 262144 + 17)
 #define PATH       "/flush/db/cpu/2026/04/11/16/a.parquet"
+#define DELETION   "/delete/db/cpu/2026/04/11/16/a.parquet"
 
 /* ---- Fixture ----------------------------------------------------------------------------------- */
 
@@ -22,6 +24,7 @@ static uv_loop_t loop;
 static struct scratch scratch;
 static struct real_clock *timers;
 static struct rp_hasher *hasher;
+static struct real_store *store;
 static struct real_control *control;
 static struct real_net *client;
 static char address[64];
@@ -35,7 +38,10 @@ static int flush_error;
 static uint64_t flushed_bytes;
 static char flushed_path[128];
 static bool is_holding; /* the host answers later */
-static struct rp_flush_request *held;
+static struct real_request *held;
+static struct rp_store_request publication;
+static uint64_t request_id;
+static int64_t begun_unix_s;
 static rp_time_ns leap_ns; /* by which the clock of the control address is ahead */
 
 static bool is_ready(void *context)
@@ -62,31 +68,45 @@ static int write_status(void *context, struct rp_buffer *out)
     return rp_buffer_append_text(out, "{}\n");
 }
 
-/* Reads twice, as a node that needs a second try does. */
-static void flush(void *context, struct rp_flush_request *request)
+static void on_published(struct rp_store_request *call, int error)
 {
-    (void)context;
-    ck_assert(request->has_sha256);
-    (void)snprintf(flushed_path, sizeof flushed_path, "%.*s %.*s %.*s",
-                   (int)request->path.length_bytes, (const char *)request->path.bytes,
-                   (int)request->database.length_bytes, (const char *)request->database.bytes,
-                   (int)request->measurement.length_bytes,
-                   (const char *)request->measurement.bytes);
-    for (int pass = 0; pass < 2; pass += 1) {
-        flushed_bytes = 0;
-        while (flushed_bytes < request->size_bytes) {
-            struct rp_chunk chunk;
-            ck_assert(request->read(request->context, flushed_bytes, 100000, &chunk));
-            ck_assert_mem_eq(rp_chunk_view(chunk).bytes, body + flushed_bytes, chunk.length_bytes);
-            flushed_bytes += chunk.length_bytes;
-            rp_block_release(chunk.block);
-        }
-    }
+    static uint8_t stored[BODY_BYTES + 1];
+    struct real_request *request = call->context;
+    char name[512];
+    ck_assert_int_eq(error, 0);
+    (void)snprintf(name, sizeof name, "%s/%.*s", scratch.folder,
+                   (int)request->file.path.length_bytes, (const char *)request->file.path.bytes);
+    FILE *file = fopen(name, "rb");
+    ck_assert_ptr_nonnull(file);
+    flushed_bytes = fread(stored, 1, sizeof stored, file);
+    (void)fclose(file);
+    ck_assert_mem_eq(stored, body, flushed_bytes);
     if (is_holding) {
         held = request;
         return;
     }
-    request->done(request, flush_error);
+    request->done(request, 0);
+}
+
+/* Publishes the staged body, as a node does. */
+static void run(void *context, struct real_request *request)
+{
+    struct rp_flush_request *file = &request->file;
+    struct rp_store_port port = real_store_port(store);
+    (void)context;
+    request_id = file->request_id;
+    (void)snprintf(flushed_path, sizeof flushed_path, "%s%.*s %.*s %.*s",
+                   request->is_delete ? "delete " : "", (int)file->path.length_bytes,
+                   (const char *)file->path.bytes, (int)file->database.length_bytes,
+                   (const char *)file->database.bytes, (int)file->measurement.length_bytes,
+                   (const char *)file->measurement.bytes);
+    if (flush_error != 0 || request->is_delete) {
+        request->done(request, flush_error);
+        return;
+    }
+    publication = (struct rp_store_request){.done = on_published, .context = request};
+    port.stage_publish(port.state, &publication, file->staged);
+    file->staged = 0;
 }
 
 /* ---- A clock that can leap ------------------------------------------------------------------------ */
@@ -174,13 +194,18 @@ static void setup(void)
     ck_assert_int_eq(uv_loop_init(&loop), 0);
     ck_assert_int_eq(real_clock_new(&memory.alloc, &loop, &timers), 0);
     ck_assert_int_eq(rp_hasher_new(&memory.alloc, &hasher), 0);
+    char note[160];
+    const struct real_store_spec disk = {.folder = scratch.folder,
+                                         .traits = rp_release_traits(RP_RELEASE_CURRENT)};
+    ck_assert_int_eq(real_store_new(&memory.alloc, &loop, &disk, &store, note), 0);
+    begun_unix_s = (int64_t)time(NULL);
     const struct real_control_spec spec = {
         .address = rp_view_text("127.0.0.1:0"),
-        .folder = rp_view_text(scratch.folder),
+        .store = real_store_port(store),
         .secret = rp_view_text("secret"),
         .second_secret = rp_view_text("second"),
         .cluster_name = rp_view_text("arc"),
-        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, flush},
+        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, run, NULL},
         .clock = leaping_clock(),
         .hash = rp_hasher_port(hasher),
         .log = {NULL, no_log},
@@ -200,6 +225,7 @@ static void teardown(void)
 {
     real_net_close(client);
     real_control_close(control);
+    real_store_close(store);
     real_clock_close(timers);
     ck_assert_int_eq(uv_run(&loop, UV_RUN_DEFAULT), 0);
     ck_assert_int_eq(uv_loop_close(&loop), 0);
@@ -262,6 +288,7 @@ struct order {
     size_t signed_bytes, length_bytes;
     int64_t late_s;
 };
+static const char *signed_target = PATH;
 
 static const char *ask_flush(const struct order *order)
 {
@@ -269,11 +296,11 @@ static const char *ask_flush(const struct order *order)
     struct real_control_key key = {rp_view_text(order->secret), rp_view_text(order->cluster_name)};
     hash_of(order->signed_bytes, hash);
     struct real_control_order signed_order = {.method = rp_view_text("POST"),
-                                              .target = rp_view_text(PATH),
+                                              .target = rp_view_text(signed_target),
                                               .length_bytes = order->length_bytes,
                                               .sha256 = rp_view_text(hash),
                                               .nonce = rp_view_text(order->nonce),
-                                              .time_unix_s = (int64_t)time(NULL) - order->late_s};
+                                              .time_unix_s = begun_unix_s - order->late_s};
     ck_assert_int_eq(real_control_sign(&key, &signed_order, header), 0);
     (void)snprintf(head, sizeof head,
                    "POST %s HTTP/1.1\r\nContent-Length: %zu\r\nAuthorization: %s\r\n\r\n",
@@ -390,6 +417,7 @@ START_TEST(orders_of_others_are_refused)
         {{"secret", "arc", "/flush/db/cpu/2026/04/11/16/b.parquet", NONCE, 10, 10, 0},
          "403 ",
          "not signed with the secret"},
+        {{"secret", "arc", DELETION, NONCE, 0, 0, 0}, "403 ", "not signed with the secret"},
         {{"secret", "arc", PATH, NONCE, 10, 10, 1000}, "403 ", "five minutes"},
         {{"secret", "arc", PATH, NONCE, 11, 10, 0}, "400 ", "not the one that was signed"},
     };
@@ -407,6 +435,60 @@ START_TEST(order_counts_once)
     ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
     ck_assert_ptr_nonnull(
         strstr(ask("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
+}
+END_TEST
+
+/* A client repeats its nonce with a later time after 503. The cluster must see one request in both. */
+START_TEST(retry_is_the_same_request)
+{
+    struct order order = RIGHT;
+    flush_error = RP_ERR_NO_LEADER;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "503 "));
+    const uint64_t first_id = request_id;
+    flush_error = 0;
+    order.late_s = -1;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_uint_eq(request_id, first_id);
+    order.nonce = "0123456789abcdef0123456789abcde0";
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_uint_ne(request_id, first_id);
+}
+END_TEST
+
+START_TEST(deletion_reaches_the_host)
+{
+    struct order order = {"secret", "arc", DELETION, NONCE, 0, 0, 0};
+    signed_target = DELETION;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_str_eq(flushed_path, "delete db/cpu/2026/04/11/16/a.parquet db cpu");
+    order.late_s = 1;
+    order.signed_bytes = order.length_bytes = 3;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "a deletion has no body"));
+}
+END_TEST
+
+static const struct {
+    const char *name, *reason;
+} BAD_NAMES[] = {
+    {"gr%F6%DFe.parquet", "not valid UTF-8"},
+    {"%ED%A0%80.parquet", "not valid UTF-8"}, /* a surrogate */
+    {"%C0%AF.parquet", "not valid UTF-8"},    /* an overlong slash */
+    {"12:30.parquet", "colon"},
+    {"_tmp.parquet", "underscore"},
+    {"a%5C..%5Cb.parquet", "two dots"},
+    {"a.csv", "ends in .parquet"},
+};
+
+START_TEST(bad_name_is_refused_with_its_reason)
+{
+    char target[128];
+    (void)snprintf(target, sizeof target, "/flush/db/cpu/2026/04/11/16/%s", BAD_NAMES[_i].name);
+    const struct order order = {"secret", "arc", target, NONCE, 0, 0, 0};
+    signed_target = target;
+    const char *answer = ask_flush(&order);
+    ck_assert_msg(strstr(answer, "400 ") != NULL && strstr(answer, BAD_NAMES[_i].reason) != NULL,
+                  "%s: %s", BAD_NAMES[_i].name, answer);
+    ck_assert_str_eq(flushed_path, "");
 }
 END_TEST
 
@@ -433,7 +515,11 @@ int main(void)
     tcase_add_test(tests, signed_file_reaches_the_host);
     tcase_add_test(tests, client_may_wait_and_not_dawdle);
     tcase_add_test(tests, host_says_why_it_refuses);
-    tcase_add_loop_test(tests, orders_of_others_are_refused, 0, 5);
+    tcase_add_loop_test(tests, orders_of_others_are_refused, 0, 6);
+    tcase_add_test(tests, retry_is_the_same_request);
+    tcase_add_test(tests, deletion_reaches_the_host);
+    tcase_add_loop_test(tests, bad_name_is_refused_with_its_reason, 0,
+                        (int)(sizeof BAD_NAMES / sizeof BAD_NAMES[0]));
     tcase_add_test(tests, order_counts_once);
     tcase_add_test(tests, second_secret_gives_orders_once);
     suite_add_tcase(suite, tests);
