@@ -14,7 +14,7 @@ metadata:
   name: replisim
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true # nodes need one another to become ready
+  publishNotReadyAddresses: true # nodes need one another to become ready; give clients a Service without this
   selector: {app: replisim}
   ports:
     - {name: peers, port: 9100}
@@ -82,6 +82,8 @@ spec:
               value: replisim-0.replisim:9100,replisim-1.replisim:9100,replisim-2.replisim:9100
             - name: ARC_CLUSTER_CONTROL_ADDR
               value: ":9300" # for the probes; all but /flush answer anybody who can connect
+            - name: ARC_CLUSTER_MAX_STALENESS # a node that is behind, or has no leader, for longer is not ready
+              value: 5m
           ports:
             - {name: peers, containerPort: 9100}
             - {name: consensus, containerPort: 9200}

@@ -38,6 +38,8 @@ struct job {
     rp_time_ns rest_until_ns;
     size_t held_count; /* outputs that another node has, the first ones */
     rp_time_ns asked_first_ns, ask_again_ns;
+    rp_time_ns
+        lacked_ns; /* every answer since then was that no node has the output; 0: the last was not */
     enum rp_compaction_progress progress;
     bool is_removal_wanted, is_removing, has_removal_failed;
     size_t output_removed_count; /* given up: outputs whose removal was asked for */
@@ -628,6 +630,16 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
     } else {
         compaction->last_error = rp_compaction_map_error(error);
     }
+}
+
+bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is_lacked_by_all,
+                               rp_time_ns now_ns)
+{
+    struct job *job = find_proposed(compaction, compaction->asked_ticket);
+    if (job != NULL && (!is_lacked_by_all || job->lacked_ns == 0)) {
+        job->lacked_ns = is_lacked_by_all ? now_ns : 0;
+    }
+    return job != NULL && is_lacked_by_all && now_ns - job->lacked_ns >= RP_ABSENT_NS;
 }
 
 void rp_compaction_told(struct rp_compaction_watcher *compaction, bool is_held, rp_time_ns now_ns)

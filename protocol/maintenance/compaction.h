@@ -68,6 +68,10 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
 /* `is_held`: another node has the output, or there is none that could. If not, it is asked again, ever
  * less often. */
 void rp_compaction_told(struct rp_compaction_watcher *compaction, bool is_held, rp_time_ns now_ns);
+/* Call before rp_compaction_told. Returns true if all nodes have answered for minutes that they lack the output: they may
+ * have room for it only in place of its sources. */
+bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is_lacked_by_all,
+                               rp_time_ns now_ns);
 /* An output could not be removed: it is asked for again, if the job's file is not gone. */
 void rp_compaction_output_stays(struct rp_compaction_watcher *compaction, struct rp_view path);
 /* 0: the job is forgotten; an error: asked for again at the next look. */

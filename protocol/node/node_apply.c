@@ -84,6 +84,11 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
     if (!node->are_callbacks_attached) {
         return;
     }
+    const struct rp_file_entry *output =
+        rp_manifest_file(node->manifest, rp_manifest_successor(node->manifest, removed->path));
+    if (output != NULL && !rp_presence_holds(node->presence, output)) {
+        rp_readiness_inherit(node->readiness, removed->path, output->path);
+    }
     node_pull_deleted(node, removed->path);
     if (is_undone(node, removed)) {
         node_recovery_again(node);

@@ -29,7 +29,8 @@ static const struct rp_peer *next_peer(struct node_ask *ask)
     return NULL;
 }
 
-static int prepare(struct node_ask *ask, const struct rp_peer *peer)
+/* Returns false if the request cannot be sent. */
+static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64_t byte_offset)
 {
     struct rp_fetch_request request = {
         .hash = ask->hash,
@@ -37,8 +38,16 @@ static int prepare(struct node_ask *ask, const struct rp_peer *peer)
         .path = ask->entry->path,
         .sha256 = ask->entry->sha256,
         .size_bytes = ask->entry->size_bytes,
+        .byte_offset = byte_offset,
+        .is_prefix_hashed = byte_offset > 0,
     };
-    return node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0));
+    node_fetch_end(&ask->fetch);
+    if (peer->address.length_bytes == 0 ||
+        node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
+        return false;
+    }
+    node_fetch_begin(&ask->fetch, peer->address);
+    return true;
 }
 
 static bool is_gone(const struct node_ask *ask, const struct rp_peer *peer)
@@ -50,11 +59,8 @@ static bool is_gone(const struct node_ask *ask, const struct rp_peer *peer)
 static void ask_next(struct node_ask *ask)
 {
     const struct rp_peer *peer;
-    node_fetch_end(&ask->fetch);
     while ((peer = next_peer(ask)) != NULL) {
-        if (peer->state == RP_PEER_HEALTHY && peer->address.length_bytes != 0 &&
-            prepare(ask, peer) == 0) {
-            node_fetch_begin(&ask->fetch, peer->address);
+        if (peer->state == RP_PEER_HEALTHY && send_request(ask, peer, 0)) {
             return;
         }
         ask->is_doubtful = ask->is_doubtful || !is_gone(ask, peer);
@@ -62,17 +68,27 @@ static void ask_next(struct node_ask *ask)
     conclude(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE, rp_view_make(NULL, 0));
 }
 
-/* Of the last one that was asked; empty when it is no member any more. */
-static struct rp_view asked_id(const struct node_ask *ask)
+/* Returns the peer that was asked last, or NULL if it is no longer a member. */
+static const struct rp_peer *asked_peer(const struct node_ask *ask)
 {
     size_t cursor = 0;
     const struct rp_peer *peer;
     while ((peer = rp_peers_next(ask->fetch.node->peers, &cursor)) != NULL) {
         if (peer->born_sequence + 1 == ask->born_sequence) {
-            return peer->id;
+            return peer;
         }
     }
-    return rp_view_make(NULL, 0);
+    return NULL;
+}
+
+/* A body that takes longer than one request may is continued, and one with a wrong checksum is reported. */
+static bool follow_up(struct node_ask *ask, const struct rp_peer *peer,
+                      const struct rp_fetch_action *end)
+{
+    int64_t byte_offset = end->class == RP_FETCH_CLASS_CHECKSUM
+                              ? ask->entry->size_bytes
+                              : (int64_t)(ask->fetch.byte_offset + end->sunk_bytes);
+    return end->sunk_bytes > 0 && send_request(ask, peer, byte_offset);
 }
 
 static bool on_answer(void *owner, const struct rp_fetch_action *action)
@@ -80,10 +96,23 @@ static bool on_answer(void *owner, const struct rp_fetch_action *action)
     struct node_ask *ask = owner;
     const struct rp_fetch_ack *ack = rp_fetch_client_ack(ask->fetch.client);
     bool has_ack = action->kind == RP_FETCH_DO_REPORT_ACK;
-    struct rp_view holder_id = asked_id(ask);
-    if (has_ack && ack->is_version_asked && holder_id.length_bytes != 0) {
-        conclude(ask, NODE_ASK_HELD, holder_id);
-    } else {
+    bool is_offered = has_ack && ack->is_version_asked;
+    if (action->kind == RP_FETCH_DO_APPEND) {
+        struct rp_fetch_event event = {.kind = RP_FETCH_EV_SUNK,
+                                       .now_ns = node_now(ask->fetch.node),
+                                       .taken_bytes = action->chunk.length_bytes};
+        rp_fetch_client_step(ask->fetch.client, &event);
+        return true;
+    }
+    if (is_offered && ask->is_verifying) {
+        return true;
+    }
+    const struct rp_peer *peer = asked_peer(ask);
+    if (ask->is_reporting) {
+        node_ask_end(ask);
+    } else if (peer != NULL && (has_ack ? is_offered : action->outcome == RP_FETCH_OK)) {
+        conclude(ask, NODE_ASK_HELD, peer->id);
+    } else if (peer == NULL || has_ack || !follow_up(ask, peer, action)) {
         ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
         ask_next(ask);
     }
@@ -101,11 +130,24 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     RP_ASSERT(ask->entry == NULL);
     ask->entry = rp_file_entry_retain(entry);
     ask->born_sequence = 0;
-    ask->is_doubtful = false;
+    ask->is_doubtful = ask->is_reporting = false;
     if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
         conclude(ask, NODE_ASK_UNTOLD, rp_view_make(NULL, 0));
     } else {
         ask_next(ask);
+    }
+}
+
+void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
+                     struct rp_view peer_id)
+{
+    const struct rp_peer *peer = rp_peers_get(ask->fetch.node->peers, peer_id);
+    node_ask_end(ask);
+    ask->entry = rp_file_entry_retain(entry);
+    ask->is_reporting = true;
+    if (peer == NULL || (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) ||
+        !send_request(ask, peer, entry->size_bytes)) {
+        node_ask_end(ask);
     }
 }
 

@@ -3,7 +3,8 @@
  *
  * What an answer proves:
  * - HELD: the named peer has registered this very version, and a file of its size lies on that peer's disk
- *   and is not known there to be of another version. Nobody hashed it for this answer.
+ *   and is not known there to be of another version. Nobody hashed it for this answer, unless `is_verifying` is
+ *   set: then the whole body was received and hashed here, and not stored.
  * - BY_NONE: every other known node said that it has no such file. So it is also the answer where no other
  *   node is known. A node that has not joined yet, or whose record was removed, is not asked.
  * - UNTOLD: nobody said that it holds it, and somebody did not answer, or not clearly. Unhealthy peers are
@@ -25,7 +26,9 @@ struct node_ask {
     const struct rp_file_entry *entry; /* owned reference; NULL: nothing is asked */
     uint64_t born_sequence;            /* peers before it were asked */
     bool is_doubtful;                  /* one of them may hold it */
-    struct rp_hash *hash;              /* the fetch wants one; nothing is fed to it */
+    bool is_verifying;                 /* set by the owner */
+    bool is_reporting;                 /* only one peer is contacted */
+    struct rp_hash *hash;
     rp_time_ns
         heard_since_ns; /* an unhealthy peer not heard from since then is no doubt; 0: any is */
     void (*answered)(void *owner, enum node_ask_answer answer, struct rp_view holder_id);
@@ -40,6 +43,10 @@ void node_ask_init(struct node_ask *ask, struct rp_node *node,
                                     struct rp_view holder_id),
                    void *owner);
 void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry);
+/* Reports to a peer that its copy had a wrong checksum (behaviour.md 7.4), in place of any open question. `answered`
+ * is not called. */
+void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
+                     struct rp_view peer_id);
 static inline bool node_ask_is_open(const struct node_ask *ask)
 {
     return ask->entry != NULL;

@@ -34,6 +34,10 @@ struct node_catchup {
     bool is_rescanning;
     uint64_t missing_count; /* found by the rescan */
     struct rp_query_gate query_gate;
+    struct rp_timer staleness_timer;
+    rp_time_ns current_ns;  /* the manifest has all that was committed by then */
+    uint64_t awaited_index; /* the leader's commit index at `awaited_ns` */
+    rp_time_ns awaited_ns, hastened_ns;
 };
 
 /* ---- Pages of the walk ------------------------------------------------------------------------- */
@@ -409,6 +413,11 @@ void node_walk_start(struct rp_node *node)
     rp_readiness_start(node->readiness, node_walk_is_wanted(node));
     struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_START};
     step(node, &event);
+    node->catchup->current_ns = node->catchup->awaited_ns = node_now(node);
+    if (node->config.max_staleness_ns != 0 &&
+        node->traits->ready_rule == RP_READY_BARRIER_SETTLED) {
+        node_arm_after(node, &node->catchup->staleness_timer, 0);
+    }
 }
 
 /* ---- Rescans ----------------------------------------------------------------------------------- */
@@ -438,7 +447,8 @@ static bool rescan_page(struct rp_node *node)
         if (!may_be_missing(node, node->catchup->page[taken])) {
             continue;
         }
-        if (!node_walk_has_room(node)) {
+        /* The walk goes first: both poll at one interval, so a rescan could take every free place. */
+        if (!node_walk_has_room(node) || rp_catchup_is_throttled(node->catchup->machine)) {
             break;
         }
         node->catchup->missing_count += 1;
@@ -484,6 +494,8 @@ static void begin_rescan(struct rp_node *node)
 
 /* ---- Readiness --------------------------------------------------------------------------------- */
 
+#define STALENESS_TICK_NS (250 * RP_NS_PER_MS)
+
 /* A node that is ready lets the next one be replaced. Were its vote still to come, that could cost the
  * majority. */
 void node_vote_check(struct rp_node *node)
@@ -498,9 +510,49 @@ void node_ready_check(struct rp_node *node)
 {
     bool is_ready = false;
     while (rp_readiness_poll(node->readiness, &is_ready)) {
-        see_walk(node, RP_SEE_READY, is_ready ? 1 : 0,
-                 rp_readiness_is_degraded(node->readiness) ? 1 : 0, 0);
+        const char *staleness = rp_readiness_staleness(node->readiness);
+        NODE_SEE(node, .kind = RP_SEE_READY, .value = is_ready ? 1 : 0,
+                 .value2 = rp_readiness_is_degraded(node->readiness) ? 1 : 0,
+                 .code = staleness == NULL ? rp_view_make(NULL, 0) : rp_view_text(staleness));
     }
+}
+
+/* Advances `current_ns`. Under steady load the commit index is always ahead, so one value of it is awaited at a time. */
+static void follow_leader(struct rp_node *node, const struct rp_consensus_status *status)
+{
+    struct node_catchup *catchup = node->catchup;
+    if (status->applied_index >= catchup->awaited_index) {
+        catchup->current_ns = catchup->awaited_ns;
+        catchup->awaited_index = status->commit_index;
+        catchup->awaited_ns = status->has_leader ? node_now(node) : catchup->current_ns;
+    }
+    if (status->applied_index >= catchup->awaited_index) {
+        catchup->current_ns = catchup->awaited_ns;
+    }
+}
+
+/* behaviour.md 11: max_staleness. Rescans are minutes apart, so they come sooner when half of the time is over. */
+static void on_staleness_timer(void *context)
+{
+    struct rp_node *node = context;
+    struct node_catchup *catchup = node->catchup;
+    struct rp_consensus_status status = node_consensus_status(node);
+    rp_time_ns now_ns = node_now(node), bound_ns = node->config.max_staleness_ns;
+    rp_time_ns cutoff_ns = now_ns > bound_ns ? now_ns - bound_ns : 0;
+    const char *reason = status.has_leader
+                             ? "its manifest has been behind for longer than max_staleness"
+                             : "it has had no leader for longer than max_staleness";
+    follow_leader(node, &status);
+    rp_readiness_set_manifest(node->readiness, catchup->current_ns,
+                              catchup->current_ns < cutoff_ns ? reason : NULL);
+    rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns);
+    if (oldest_ns < cutoff_ns + bound_ns / 2 &&
+        now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S) {
+        catchup->hastened_ns = now_ns;
+        node_pull_hope(node);
+    }
+    node_arm_after(node, &catchup->staleness_timer, STALENESS_TICK_NS);
+    node_settle(node);
 }
 
 /* behaviour.md 11: a standalone node waits for no files. */
@@ -510,6 +562,11 @@ bool rp_node_is_ready(const struct rp_node *node)
         return true;
     }
     return node->phase == NODE_RUNNING && rp_readiness_is_ready(node->readiness);
+}
+
+const char *rp_node_staleness(const struct rp_node *node)
+{
+    return node->phase == NODE_RUNNING ? rp_readiness_staleness(node->readiness) : NULL;
 }
 
 uint64_t node_query_refused_count(const struct rp_node *node)
@@ -607,6 +664,7 @@ int node_walk_init(struct rp_node *node)
     node->rescan = begin_rescan;
     node_timer_init(&catchup->timer, on_catchup_timer, node);
     node_timer_init(&catchup->rescan_timer, on_rescan_timer, node);
+    node_timer_init(&catchup->staleness_timer, on_staleness_timer, node);
     node_consensus_call_init(&catchup->barrier_call, node, on_barrier, node);
     catchup->barrier.proposal =
         (struct rp_node_proposal){.done = on_barrier_proposed, .context = node};
@@ -631,6 +689,7 @@ void node_walk_stop(struct rp_node *node)
     forget_barrier(node);
     node_disarm(node, &node->catchup->timer);
     node_disarm(node, &node->catchup->rescan_timer);
+    node_disarm(node, &node->catchup->staleness_timer);
     node->catchup->is_rescanning = false;
 }
 
@@ -654,6 +713,7 @@ void node_walk_clear(struct rp_node *node)
     rp_buffer_clear(&catchup->barrier.command);
     node_disarm(node, &catchup->timer);
     node_disarm(node, &catchup->rescan_timer);
+    node_disarm(node, &catchup->staleness_timer);
     rp_catchup_free(catchup->machine);
     drop_list(node);
     rp_buffer_clear(&catchup->rescan_cursor);

@@ -330,6 +330,8 @@ static void on_told(void *owner, enum node_ask_answer answer, struct rp_view hol
     bool is_held = answer == NODE_ASK_HELD || is_alone;
     (void)holder_id;
     if (!node->is_dead) {
+        is_held |= rp_compaction_is_unwanted(compaction->watcher, answer == NODE_ASK_BY_NONE,
+                                             node_now(node));
         rp_compaction_told(compaction->watcher, is_held, node_now(node));
         go_on_looking(compaction, is_held);
     }
@@ -342,6 +344,8 @@ static void ask(struct node_compaction *compaction, const struct rp_compaction_a
     if (entry == NULL) { /* deleted since the watcher looked */
         rp_compaction_told(compaction->watcher, false, node_now(node));
     } else {
+        rp_time_ns now_ns = node_now(compaction->node);
+        compaction->ask.heard_since_ns = now_ns > RP_ABSENT_NS ? now_ns - RP_ABSENT_NS : 0;
         node_ask_begin(&compaction->ask, entry);
     }
 }

@@ -115,14 +115,42 @@ static bool stand_in(struct node_delete *deletion, struct rp_view path)
     return true;
 }
 
-void node_delete_arrived(struct rp_node *node, struct rp_view path)
+static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns delay_ns)
 {
     struct stand_ins *group;
     while ((group = rp_table_get(&node->deletes->stand_ins, path)) != NULL) {
         struct node_delete *deletion = group->first;
         stand_down(deletion);
-        node_arm_after(node, &deletion->timer, RP_DELETE_GRACE_NS);
+        node_arm_after(node, &deletion->timer, delay_ns);
     }
+}
+
+void node_delete_arrived(struct rp_node *node, struct rp_view path)
+{
+    release_group(node, path, RP_DELETE_GRACE_NS);
+}
+
+/* There is no grace: the peer's copy of the merged file is known to be intact only now. */
+void node_delete_evict(struct rp_node *node, struct rp_view path)
+{
+    rp_readiness_evict(node->readiness, path);
+    release_group(node, path, 0);
+}
+
+uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path)
+{
+    const struct stand_ins *group = rp_table_get(&node->deletes->stand_ins, path);
+    uint64_t sum_bytes = 0;
+    for (const struct node_delete *copy = group == NULL ? NULL : group->first; copy != NULL;
+         copy = copy->next_standing) {
+        const struct rp_file_entry *source =
+            rp_manifest_replaced(node->manifest, copy->entry->path);
+        if (source != NULL &&
+            (node_file_is_here(node, source) || !rp_readiness_has_caught_up(node->readiness))) {
+            sum_bytes += (uint64_t)source->size_bytes;
+        }
+    }
+    return sum_bytes;
 }
 
 static void destroy(struct node_delete *deletion)

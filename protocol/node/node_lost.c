@@ -7,7 +7,8 @@
  * A node that starts is not ready while it lacks a file. When the last copy of one is lost, it would never
  * be, and neither would any node that starts after it. So once nothing else is in the way, the node asks the
  * others for each file that it could not pull. If all of them lack them all, it becomes ready, and names what
- * is missing. Rescans go on looking for it. */
+ * is missing. Rescans go on looking for it. A node that has caught up asks in the same way for the files that it
+ * tracks (readiness.h), so that a lost one does not keep it stale. */
 
 struct node_lost {
     struct rp_node *node;
@@ -15,7 +16,7 @@ struct node_lost {
     struct rp_timer timer;              /* the pause after an answer that gave hope */
     const struct rp_file_entry **files; /* owned array of references: what is asked for, or NULL */
     size_t file_count, asked_count;
-    rp_time_ns began_ns; /* the node's life */
+    rp_time_ns began_ns; /* since when the node can hear its peers; RP_TIME_NEVER: it may not */
     struct rp_buffer text;
 };
 
@@ -83,10 +84,12 @@ static bool is_list_complete(const struct node_lost *lost)
 static void name_file(struct node_lost *lost, const struct rp_file_entry *entry)
 {
     struct rp_node *node = lost->node;
+    const char *text = rp_readiness_has_caught_up(node->readiness)
+                           ? "a file is lost, no node has an intact copy: "
+                           : "ready without a file that no node has: ";
     rp_buffer_reset(&lost->text);
     node_see_entry(node, RP_SEE_GIVEN_UP, entry, 0, 0, 0);
-    if (rp_buffer_append(&lost->text, rp_view_text("ready without a file that no node has: ")) ==
-            0 &&
+    if (rp_buffer_append(&lost->text, rp_view_text(text)) == 0 &&
         rp_buffer_append(&lost->text, entry->path) == 0 && node->ports.log.write != NULL) {
         node->ports.log.write(node->ports.log.state, RP_LOG_WARN, rp_buffer_view(&lost->text));
     }
@@ -108,7 +111,12 @@ static void conclude(struct node_lost *lost)
 void node_lost_run(struct rp_node *node)
 {
     struct node_lost *lost = node->lost;
-    if (!rp_readiness_lacks_failed_only(node->readiness)) {
+    rp_time_ns now_ns = node_now(node);
+    /* Silent peers prove nothing to a node that may be cut off itself. */
+    bool is_cut_off =
+        rp_readiness_has_caught_up(node->readiness) && !node_consensus_status(node).has_leader;
+    lost->began_ns = is_cut_off ? RP_TIME_NEVER : lost->began_ns < now_ns ? lost->began_ns : now_ns;
+    if (is_cut_off || !rp_readiness_lacks_failed_only(node->readiness)) {
         drop_files(lost);
         return;
     }
@@ -122,7 +130,6 @@ void node_lost_run(struct rp_node *node)
         conclude(lost);
     } else if (lost->files != NULL) {
         /* Nobody knows how long those were gone that this life has never heard. */
-        rp_time_ns now_ns = node_now(node);
         bool is_old = now_ns - lost->began_ns >= RP_ABSENT_NS;
         lost->ask.heard_since_ns = is_old ? now_ns - RP_ABSENT_NS : 0;
         node_ask_begin(&lost->ask, lost->files[lost->asked_count]);

@@ -488,6 +488,11 @@ bool rp_catchup_is_done(const struct rp_catchup *catchup)
     return catchup->state == WALK_ENDED && catchup->barrier == BARRIER_OVER;
 }
 
+bool rp_catchup_is_throttled(const struct rp_catchup *catchup)
+{
+    return catchup->state == WALK_THROTTLE;
+}
+
 size_t rp_catchup_high_water(const struct rp_catchup *catchup)
 {
     return catchup->high_water;

@@ -105,6 +105,8 @@ bool rp_catchup_wants_changes(const struct rp_catchup *catchup);
 /* Walk ended and the barrier passed, or cancelled: it will ask for nothing any more. A barrier that
  * failed is asked for again, a second after, until it passes (RP_BARRIER_READ_INDEX only). */
 bool rp_catchup_is_done(const struct rp_catchup *catchup);
+/* The walk waits for room in the queue. */
+bool rp_catchup_is_throttled(const struct rp_catchup *catchup);
 /* floor(queue_max x high water), at least 1: also for rescans. behaviour.md 10.2 */
 size_t rp_catchup_high_water(const struct rp_catchup *catchup);
 

@@ -7,6 +7,11 @@
 /* What is kept of a path, as long as any of it holds. */
 struct mark {
     bool is_tagged, has_failed, was_dropped;
+    rp_time_ns since_ns; /* a tracked file is missing since then; otherwise RP_TIME_NEVER */
+    bool is_overdue;     /* for longer than max_staleness */
+    bool is_sought;      /* a pull has failed meanwhile */
+    bool is_away;        /* the node has given up stand-ins with its rows */
+    bool is_evicting;    /* its present stand-ins go */
     size_t path_length_bytes;
     uint8_t path[];
 };
@@ -16,6 +21,9 @@ struct rp_readiness {
     const struct rp_traits *traits;
     struct rp_table marks; /* path -> owned mark */
     uint64_t tagged_count, failed_count, dropped_count;
+    uint64_t overdue_count, sought_count, away_count;
+    rp_time_ns current_ns;
+    const char *outdated, *staleness_told; /* constant texts, or NULL */
     uint64_t unmarked_drops; /* refused by the queue and by memory: kept as a number */
     bool is_started, is_stopped, has_puller;
     bool is_walk_complete, has_barrier, is_vote_settled, is_walking_without;
@@ -69,19 +77,37 @@ static bool is_rule_met(const struct rp_readiness *readiness)
     case RP_READY_WALK_DONE: return readiness->is_walk_complete;
     case RP_READY_SETTLED: return is_settled(readiness);
     case RP_READY_BARRIER_SETTLED:
-        /* Once ready, ready until stop: what comes later is ordinary lag. */
+        /* Catch-up ends once: files that come later are a matter of staleness. */
         return readiness->was_ready ||
                (readiness->has_barrier && readiness->is_vote_settled && is_settled(readiness));
     }
     return false;
 }
 
-bool rp_readiness_is_ready(const struct rp_readiness *readiness)
+bool rp_readiness_has_caught_up(const struct rp_readiness *readiness)
 {
     if (!readiness->is_started || readiness->is_stopped) {
         return false;
     }
     return !readiness->has_puller || is_rule_met(readiness);
+}
+
+const char *rp_readiness_staleness(const struct rp_readiness *readiness)
+{
+    if (!rp_readiness_has_caught_up(readiness)) {
+        return NULL;
+    }
+    if (readiness->away_count > 0) {
+        return "it has removed the sources of a merged file to make room for that file";
+    }
+    return readiness->outdated == NULL && readiness->overdue_count > 0
+               ? "it has lacked files for longer than max_staleness"
+               : readiness->outdated;
+}
+
+bool rp_readiness_is_ready(const struct rp_readiness *readiness)
+{
+    return rp_readiness_has_caught_up(readiness) && rp_readiness_staleness(readiness) == NULL;
 }
 
 /* The rules that follow what happens to a path, not only to its pull. */
@@ -92,15 +118,17 @@ static bool is_careful(const struct rp_readiness *readiness)
 
 static void update(struct rp_readiness *readiness)
 {
-    readiness->was_ready = readiness->was_ready || rp_readiness_is_ready(readiness);
+    readiness->was_ready = readiness->was_ready || rp_readiness_has_caught_up(readiness);
 }
 
 bool rp_readiness_poll(struct rp_readiness *readiness, bool *is_ready_out)
 {
     bool is_ready = rp_readiness_is_ready(readiness);
-    if (is_ready == readiness->is_ready_told) {
+    const char *staleness = rp_readiness_staleness(readiness);
+    if (is_ready == readiness->is_ready_told && staleness == readiness->staleness_told) {
         return false;
     }
+    readiness->staleness_told = staleness;
     readiness->is_ready_told = is_ready;
     *is_ready_out = is_ready;
     return true;
@@ -130,6 +158,7 @@ static struct mark *open_mark(struct rp_readiness *readiness, struct rp_view pat
     if (mark == NULL) {
         return NULL;
     }
+    mark->since_ns = RP_TIME_NEVER;
     mark->path_length_bytes = path.length_bytes;
     if (path.length_bytes > 0) {
         memcpy(mark->path, path.bytes, path.length_bytes);
@@ -144,13 +173,14 @@ static struct mark *open_mark(struct rp_readiness *readiness, struct rp_view pat
 
 static void close_if_bare(struct rp_readiness *readiness, struct mark *mark)
 {
-    if (!mark->is_tagged && !mark->has_failed && !mark->was_dropped) {
+    if (!mark->is_tagged && !mark->has_failed && !mark->was_dropped &&
+        mark->since_ns == RP_TIME_NEVER) {
         rp_table_remove(&readiness->marks, rp_view_make(mark->path, mark->path_length_bytes));
         rp_release(readiness->alloc, mark);
     }
 }
 
-/* Sets one of the three, keeping its count. */
+/* Sets a flag of a mark, keeping its count. */
 static void set(bool *field, uint64_t *count, bool value)
 {
     *count += (uint64_t)(value && !*field);
@@ -163,8 +193,18 @@ static void set_tagged(struct rp_readiness *readiness, struct mark *mark, bool v
     set(&mark->is_tagged, &readiness->tagged_count, value);
 }
 
+static void untrack(struct rp_readiness *readiness, struct mark *mark)
+{
+    mark->since_ns = RP_TIME_NEVER;
+    mark->is_evicting = false;
+    set(&mark->is_overdue, &readiness->overdue_count, false);
+    set(&mark->is_sought, &readiness->sought_count, false);
+    set(&mark->is_away, &readiness->away_count, false);
+}
+
 static void clear_trouble(struct rp_readiness *readiness, struct mark *mark)
 {
+    untrack(readiness, mark);
     set(&mark->has_failed, &readiness->failed_count, false);
     set(&mark->was_dropped, &readiness->dropped_count, false);
 }
@@ -223,6 +263,9 @@ void rp_readiness_pull_ended(struct rp_readiness *readiness, struct rp_view path
     }
     bool was_tagged = mark->is_tagged;
     set_tagged(readiness, mark, false);
+    if (outcome == RP_PULL_FAILED && mark->since_ns != RP_TIME_NEVER) {
+        set(&mark->is_sought, &readiness->sought_count, true);
+    }
     if (outcome == RP_PULL_PULLED || outcome == RP_PULL_PRESENT) {
         clear_trouble(readiness, mark);
     } else if (outcome == RP_PULL_FAILED && mark->was_dropped && is_careful(readiness)) {
@@ -271,14 +314,84 @@ void rp_readiness_all_present(struct rp_readiness *readiness)
     update(readiness);
 }
 
+/* ---- Staleness -------------------------------------------------------------------------------- */
+
+static struct mark *track(struct rp_readiness *readiness, struct rp_view path, rp_time_ns since_ns)
+{
+    struct mark *mark = is_careful(readiness) ? open_mark(readiness, path) : NULL;
+    if (mark != NULL && since_ns < mark->since_ns) {
+        mark->since_ns = since_ns;
+    }
+    return mark;
+}
+
+void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path)
+{
+    (void)track(readiness, path, readiness->current_ns);
+}
+
+void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
+                          struct rp_view output)
+{
+    const struct mark *old = rp_table_get(&readiness->marks, source);
+    bool is_tracked = old != NULL && old->since_ns != RP_TIME_NEVER;
+    struct mark *mark = is_tracked ? track(readiness, output, old->since_ns) : NULL;
+    if (mark != NULL) {
+        set(&mark->is_overdue, &readiness->overdue_count, mark->is_overdue || old->is_overdue);
+        set(&mark->is_away, &readiness->away_count, mark->is_away || old->is_away);
+    }
+}
+
+rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns)
+{
+    rp_time_ns oldest_ns = RP_TIME_NEVER;
+    size_t cursor = 0;
+    for (struct mark *mark; (mark = rp_table_next(&readiness->marks, &cursor)) != NULL;) {
+        set(&mark->is_overdue, &readiness->overdue_count, mark->since_ns < cutoff_ns);
+        oldest_ns = mark->since_ns < oldest_ns ? mark->since_ns : oldest_ns;
+    }
+    return oldest_ns;
+}
+
+void rp_readiness_set_manifest(struct rp_readiness *readiness, rp_time_ns current_ns,
+                               const char *outdated)
+{
+    readiness->current_ns = current_ns;
+    readiness->outdated = outdated;
+}
+
+void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output)
+{
+    struct mark *mark = track(readiness, output, 0);
+    if (mark != NULL) {
+        mark->is_evicting = true;
+        set(&mark->is_away, &readiness->away_count, true);
+    }
+}
+
+bool rp_readiness_is_evicting(const struct rp_readiness *readiness, struct rp_view output)
+{
+    const struct mark *mark = rp_table_get(&readiness->marks, output);
+    return mark != NULL && mark->is_evicting;
+}
+
+bool rp_readiness_is_room_reserved(const struct rp_readiness *readiness, struct rp_view path)
+{
+    const struct mark *mark = rp_table_get(&readiness->marks, path);
+    return readiness->away_count > 0 && (mark == NULL || !mark->is_away);
+}
+
 /* ---- Files that nobody has --------------------------------------------------------------------- */
 
 bool rp_readiness_lacks_failed_only(const struct rp_readiness *readiness)
 {
+    if (readiness->was_ready) {
+        return readiness->sought_count > 0 && !readiness->is_stopped;
+    }
     return is_careful(readiness) && readiness->is_started && !readiness->is_stopped &&
-           !readiness->was_ready && readiness->has_barrier && readiness->is_vote_settled &&
-           readiness->is_walk_complete && readiness->tagged_count == 0 &&
-           rp_readiness_dropped_count(readiness) == 0 && readiness->failed_count > 0;
+           readiness->has_barrier && readiness->is_vote_settled && readiness->is_walk_complete &&
+           readiness->tagged_count == 0 && rp_readiness_dropped_count(readiness) == 0 &&
+           readiness->failed_count > 0;
 }
 
 bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *cursor,
@@ -286,7 +399,7 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
 {
     const struct mark *mark;
     while ((mark = rp_table_next(&readiness->marks, cursor)) != NULL) {
-        if (mark->has_failed) {
+        if (readiness->was_ready ? mark->is_sought : mark->has_failed) {
             *path_out = rp_view_make(mark->path, mark->path_length_bytes);
             return true;
         }
@@ -297,6 +410,13 @@ bool rp_readiness_next_failed(const struct rp_readiness *readiness, size_t *curs
 void rp_readiness_give_up(struct rp_readiness *readiness)
 {
     RP_ASSERT(rp_readiness_lacks_failed_only(readiness));
+    size_t cursor = 0;
+    struct rp_view path;
+    while (rp_readiness_next_failed(readiness, &cursor, &path)) {
+        struct mark *mark = rp_table_get(&readiness->marks, path);
+        untrack(readiness, mark);
+        close_if_bare(readiness, mark);
+    }
     readiness->was_ready = true;
 }
 

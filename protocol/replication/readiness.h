@@ -1,7 +1,7 @@
 /* May queries be answered from here? (behaviour.md 11, trait ready_rule)
  *
  * Keeps which paths catch-up is waiting for (tags), which of them failed, and which were refused by
- * a full queue; and whether barrier and walk are done.
+ * a full queue; and whether barrier and walk are done. A node that has caught up is ready unless it is stale.
  *
  * Who calls what, when:
  * - catchup (the machine itself): walk_began, tag, dropped, barrier_passed, walk_ended.
@@ -53,7 +53,8 @@ void rp_readiness_deleted(struct rp_readiness *readiness, struct rp_view path);
 /* A rescan found the file here, and nobody pulling it: a flush of our own may have brought it after the
  * queue refused its pull (RP_READY_BARRIER_SETTLED only). True: it was owed until now. */
 bool rp_readiness_present(struct rp_readiness *readiness, struct rp_view path);
-/* Nothing is in the way any more but files whose pulls failed (RP_READY_BARRIER_SETTLED only). */
+/* Is it time to ask whether files are lost (RP_READY_BARRIER_SETTLED only)? During catch-up that is so when only failed
+ * pulls are in the way, and later when the pull of a tracked file has failed. */
 bool rp_readiness_lacks_failed_only(const struct rp_readiness *readiness);
 /* Their paths, in the order in which they were first waited for: start with `*cursor` 0; false at the end.
  * Borrowed; no other call meanwhile. */
@@ -73,12 +74,38 @@ bool rp_readiness_asks_for_vote(const struct rp_readiness *readiness);
 /* The node votes, or is not to. */
 void rp_readiness_vote_settled(struct rp_readiness *readiness);
 
+/* ---- Staleness (RP_READY_BARRIER_SETTLED only) ---- */
+
+/* The manifest has all that was committed by `current_ns`. If that is too long ago, `outdated` is the reason, a constant
+ * text; otherwise it is NULL. */
+void rp_readiness_set_manifest(struct rp_readiness *readiness, rp_time_ns current_ns,
+                               const char *outdated);
+/* Tracks a missing file until it arrives, is deleted, or is given up. It counts as missing since `current_ns`, unless
+ * it is tracked already. Without memory it is not tracked. */
+void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);
+/* A merge has replaced `source`. If that is tracked, its rows are now missing in `output`, for just as long. */
+void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
+                          struct rp_view output);
+/* Files that have been missing since before `cutoff_ns` make the node stale. Returns the earliest time of all tracked
+ * files, or RP_TIME_NEVER. Linear in their number. */
+rp_time_ns rp_readiness_expire(struct rp_readiness *readiness, rp_time_ns cutoff_ns);
+/* The stand-ins of this merged file are to make room for it, so the node is stale until the file is here. Without
+ * memory nothing changes. */
+void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output);
+bool rp_readiness_is_evicting(const struct rp_readiness *readiness, struct rp_view output);
+/* Is the room that stand-ins have left reserved for other files than this one? */
+bool rp_readiness_is_room_reserved(const struct rp_readiness *readiness, struct rp_view path);
+/* Returns why a node that has caught up is not ready, a constant text; NULL in any other state. */
+const char *rp_readiness_staleness(const struct rp_readiness *readiness);
+
+/* The node is ready, or stale. */
+bool rp_readiness_has_caught_up(const struct rp_readiness *readiness);
 bool rp_readiness_is_ready(const struct rp_readiness *readiness);
 /* The barrier of this life has passed. */
 bool rp_readiness_has_barrier(const struct rp_readiness *readiness);
 /* The walk goes on, or went on, without its barrier. */
 bool rp_readiness_is_degraded(const struct rp_readiness *readiness);
-/* True once for each change of is_ready; tells the new value. */
+/* Returns true once for each change of is_ready or of the staleness, with the new is_ready. */
 bool rp_readiness_poll(struct rp_readiness *readiness, bool *is_ready_out);
 
 /* Counted by the walk (behaviour.md 7.7, 10.2); owned here so that one status holds them all. */

@@ -264,6 +264,9 @@ int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
     write_string(&writer, ",\"release\":", rp_view_text(rp_release_name(subject->release)));
     print(&writer, ",\"ready\":%s,\"leader\":%s,\"has_leader\":%s",
           flag(rp_node_is_ready(subject->node)), flag(seen.is_leader), flag(seen.has_leader));
+    if (rp_node_staleness(subject->node) != NULL) {
+        write_string(&writer, ",\"stale\":", rp_view_text(rp_node_staleness(subject->node)));
+    }
     print(&writer, ",\"voters\":%zu", count_voters(subject->consensus));
     write_log_end(&writer, rp_bridge_log_end(subject->consensus));
     if (seen.manifest != NULL) {

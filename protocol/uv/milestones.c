@@ -68,6 +68,13 @@ static void look(void *context)
         tell(milestones, RP_LOG_INFO, "ready");
     }
     milestones->is_ready = seen.is_ready;
+    const char *staleness = rp_node_staleness(milestones->node);
+    if (staleness != NULL && staleness != milestones->staleness) {
+        char text[120];
+        (void)snprintf(text, sizeof text, "not ready: %s", staleness);
+        tell(milestones, RP_LOG_WARN, text);
+    }
+    milestones->staleness = staleness;
     if (!milestones->is_member) {
         complain(milestones, now_ns);
     }

@@ -17,6 +17,7 @@ struct real_milestones {
     const char *own_address;          /* borrowed */
     struct rp_timer timer;            /* an observer may not ask the node anything */
     bool is_member, is_ready;         /* as told */
+    const char *staleness;            /* as logged: constant, or NULL */
     uint64_t leader_raft_id;          /* as told; 0: none */
     rp_time_ns complaint_ns;          /* when the next one is due */
     char asked[REAL_HOST_BYTES + 16]; /* who was last asked to let the node in; "": nobody */

@@ -356,6 +356,7 @@ static void vanished(struct check_pod *pod, struct rp_view path, const struct si
     if (is_by_node) {
         check_delete_vanished(pod, path, content);
         check_rows_vanished(pod, path, content);
+        check_stale_vanished(pod, path, content);
         check_copies_vanished(pod, path, content);
         check_forgotten_vanished(pod, path, content);
     } else { /* a hand took it: the node cannot know before it looks */
@@ -377,6 +378,7 @@ static void step(struct check_pod *pod)
     check_budget_step(pod, now_ns);
     check_owed_step(pod);
     check_query_step(pod);
+    check_stale_step(pod, now_ns);
     check_complete_step(pod->checks, now_ns);
 }
 

@@ -8,6 +8,35 @@
 /* To ask the others for what is lost. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
+/* State for one process. */
+struct loss_view {
+    struct check_marks damaged; /* 1: the node has hashed its copy and found it damaged */
+    rp_time_ns leader_ns;       /* when its leader last changed */
+};
+
+static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    if (seen->value == 1) {
+        check_marks_set(pod, &state->damaged, seen->path, 1);
+    }
+}
+
+static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    if (seen->error == 0 && check_marks_get(pod, &state->damaged, seen->path) != 0) {
+        check_marks_set(pod, &state->damaged, seen->path, 0);
+    }
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    (void)seen;
+    state->leader_ns = check_now(pod->checks);
+}
+
 static bool has_holder(struct check_pod *pod, const struct sim_truth_file *file)
 {
     struct sim_world *world = pod->checks->world;
@@ -48,6 +77,13 @@ static bool is_written_over(struct check_pod *pod, const struct sim_truth_file *
     return written != NULL && may_have_written(pod, written->origin_pod);
 }
 
+/* A damaged last copy stays on the disk for salvage. The node has found it damaged, and counts it as missing. */
+static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    return check_marks_get(pod, &state->damaged, file->path) != 0 && !has_holder(pod, file);
+}
+
 static void check_missing_file(struct check_pod *pod, const struct check_rest *rest,
                                const struct sim_truth_file *file)
 {
@@ -58,7 +94,7 @@ static void check_missing_file(struct check_pod *pod, const struct check_rest *r
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
-        !is_written_over(pod, file, content)) {
+        !is_written_over(pod, file, content) && !is_admitted_loss(pod, file)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
                       CHECK_TEXT(file->path));
@@ -106,12 +142,26 @@ static bool is_anywhere(const struct check_pod *pod, const struct sim_truth_file
     return false;
 }
 
+/* A stale node waits for absent peers as a new one does, from their end or from its own return to a leader. */
+static rp_time_ns waiting_since(const struct check_pod *pod)
+{
+    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    if (!pod->life.has_caught_up) {
+        return sim_pod_life_began(pod->pod);
+    }
+    rp_time_ns since_ns = state->leader_ns;
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        since_ns = other->ended_ns > since_ns ? other->ended_ns : since_ns;
+    }
+    return since_ns;
+}
+
 /* invariants.md, becomes-ready: what nobody has is waited for a while only. */
 static bool has_all_there_is(struct check_pod *pod, const struct check_rest *rest)
 {
     const struct sim_truth_file *files[MISSING_MAX];
     struct sim_world *world = pod->checks->world;
-    rp_time_ns age_ns = check_now(pod->checks) - sim_pod_life_began(pod->pod);
+    rp_time_ns age_ns = check_now(pod->checks) - waiting_since(pod);
     if (rest->missing_count == 0 || rest->missing_count > MISSING_MAX) {
         return rest->missing_count == 0;
     }
@@ -146,4 +196,13 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     }
 }
 
-const struct checker checker_converge = {.rest = rest};
+const struct checker checker_converge = {
+    .life_bytes = sizeof(struct loss_view),
+    .on =
+        {
+            [RP_SEE_ABSENT] = on_absent,
+            [RP_SEE_PUBLISHED] = on_published,
+            [RP_SEE_LEADER] = on_leader,
+        },
+    .rest = rest,
+};

@@ -68,6 +68,7 @@
     X(COPIES, copies)       /* on whose disks committed rows are */                                \
     X(FORGOTTEN, forgotten) /* files that no manifest names */                                     \
     X(COMPLETE, complete)   /* for how long a ready node lacks a file */                           \
+    X(STALE, stale)         /* when it may and must be unready again */                            \
     X(QUERY, query)         /* how many files it says it lacks */                                  \
     X(MEMBERS, members)     /* whom the nodes list */                                              \
     X(ROLE, role)           /* who has the manifest changed */                                     \
@@ -193,6 +194,7 @@ struct check_life {
     bool is_stop_asked, is_stopping, is_stopped; /* check_end.c */
     bool is_handing_over;                        /* likewise: it stops, and still serves others */
     bool has_barrier, is_walking, is_walked, is_ready, was_leader; /* check_manifest.c */
+    bool has_caught_up;                                            /* likewise: ready, or stale */
     uint64_t applied_index;                                        /* likewise */
     uint64_t callback_count;      /* check_entry.c: of the command that is being applied */
     struct check_numbered serves; /* check_wait.c: transfers that are served */
@@ -355,6 +357,8 @@ struct check_digest {
 };
 /* NULL: nobody applied that index, or it is long ago. */
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
+/* Does an honest node have the file, one that runs or went down a moment ago? */
+bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
 void check_manifest_query(struct check_pod *pod);
 /* The cluster goes on from that index, in another history. */
 void check_manifest_history(struct sim_checks *checks, uint64_t index);
@@ -386,6 +390,12 @@ void check_forgotten_vanished(struct check_pod *pod, struct rp_view path,
 /* The pod's disk lost or changed what it showed under that name, whoever did that. */
 void check_complete_lost(struct check_pod *pod, struct rp_view path);
 void check_complete_step(struct sim_checks *checks, rp_time_ns now_ns);
+
+void check_stale_step(struct check_pod *pod, rp_time_ns now_ns);
+/* A ready node that does not stop is about to become unready. */
+void check_stale_unready(struct check_pod *pod);
+void check_stale_vanished(struct check_pod *pod, struct rp_view path,
+                          const struct sim_content *content);
 
 /* Not from within a call into the node. */
 void check_query_ask(struct check_pod *pod);

@@ -189,8 +189,7 @@ static bool is_displaced(struct check_pod *pod, const struct check_pod *other)
            (record == NULL || !rp_view_equal(record->address, sim_pod_address(other->pod)));
 }
 
-/* Does an honest node have it that runs, or went down a moment ago? For others nobody waits. */
-static bool is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry)
+bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_awaited =
@@ -208,7 +207,7 @@ static bool is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entr
 /* A ready node found that the file has gone, and pulls it again. */
 static bool is_pulled_again(struct check_pod *pod, struct rp_view path)
 {
-    const struct check_path *record = pod->life.is_ready ? check_path_find(pod, path) : NULL;
+    const struct check_path *record = pod->life.has_caught_up ? check_path_find(pod, path) : NULL;
     return record != NULL && record->owed_count != 0;
 }
 
@@ -217,7 +216,7 @@ static bool is_excused(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     const struct applied *applied = pod->life_state[CHECK_MANIFEST];
     bool is_given_up = rp_table_get(&applied->given_up, entry->path) != NULL;
-    return (pod->life.is_ready || is_given_up) && !is_to_be_had(pod, entry);
+    return (pod->life.has_caught_up || is_given_up) && !check_manifest_is_to_be_had(pod, entry);
 }
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
@@ -302,10 +301,10 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
         check_reached(pod, SIM_PROP_STAYS_READY);
         check_complete(pod);
     } else if (life->is_ready && !life->is_stopping) {
-        check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
-                      "the node was ready and is not any more");
+        check_stale_unready(pod);
     }
     life->is_ready = seen->value == 1;
+    life->has_caught_up = life->has_caught_up || life->is_ready || seen->code.length_bytes > 0;
 }
 
 static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)

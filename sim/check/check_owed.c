@@ -64,7 +64,7 @@ static bool is_judged(struct check_pod *pod)
 static bool is_awaited_from(const struct check_life *life, uint64_t source)
 {
     bool is_lost = source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE;
-    return source == RP_ANNOUNCE_WALK || (is_lost ? !life->is_ready : !life->has_barrier);
+    return source == RP_ANNOUNCE_WALK || (is_lost ? !life->has_caught_up : !life->has_barrier);
 }
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)

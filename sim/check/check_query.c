@@ -8,7 +8,7 @@
 /* State for a life of a pod. */
 struct asking {
     bool is_due;          /* before the node's next step */
-    uint64_t ready_index; /* applied when it became ready */
+    uint64_t ready_index; /* applied when it first became ready */
     uint32_t damage_rank; /* of the pod by then */
 };
 
@@ -176,8 +176,10 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
     struct asking *asking = pod->life_state[CHECK_QUERY];
-    asking->ready_index = pod->life.applied_index;
-    asking->damage_rank = pod->damage_rank;
+    if (asking->ready_index == 0) {
+        asking->ready_index = pod->life.applied_index;
+        asking->damage_rank = pod->damage_rank;
+    }
 }
 
 static void rest(struct check_pod *pod, struct check_rest *rest)

@@ -89,6 +89,9 @@ static void print_status(const json_t *status)
            json_is_true(json_object_get(status, "leader"))       ? ", leads"
            : json_is_true(json_object_get(status, "has_leader")) ? ""
                                                                  : ", knows no leader");
+    if (json_is_string(json_object_get(status, "stale"))) {
+        printf("  stale    %s\n", text_of(status, "stale"));
+    }
     if (json_is_string(json_object_get(status, "alias"))) {
         printf("  alias    %s: another process has joined with its name\n",
                text_of(status, "alias"));

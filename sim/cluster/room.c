@@ -22,14 +22,33 @@ static uint64_t missing_bytes(const struct sim_pod *pod)
     return sum_bytes;
 }
 
-/* False: it has room, and the text is as it was. */
+/* A node can remove these copies to make room for a merged file. */
+static uint64_t merged_bytes(const struct sim_pod *pod)
+{
+    size_t cursor = 0;
+    const struct sim_truth_file *file = NULL;
+    uint64_t sum_bytes = 0;
+    while ((file = sim_truth_deleted(pod->world->truth, &cursor)) != NULL) {
+        const struct sim_content *content = sim_store_content(pod->store, file->path);
+        sum_bytes += file->departure == SIM_MERGED && content != NULL ? content->length_bytes : 0;
+    }
+    return sum_bytes;
+}
+
+bool sim_room_is_short(const struct sim_pod *pod)
+{
+    return sim_store_faults(pod->store).has_free_bytes ||
+           missing_bytes(pod) + sim_store_used_bytes(pod->store) > sim_store_capacity(pod->store);
+}
+
+/* Returns false if the pod has room, and leaves the text as it was. */
 static bool explain(const struct sim_pod *pod, char *text, size_t text_bytes)
 {
     const uint64_t capacity_bytes = sim_store_capacity(pod->store);
     const uint64_t used_bytes = sim_store_used_bytes(pod->store);
     const uint64_t free_bytes = used_bytes < capacity_bytes ? capacity_bytes - used_bytes : 0;
     const uint64_t needed_bytes = missing_bytes(pod);
-    if (needed_bytes <= free_bytes) {
+    if (needed_bytes <= free_bytes || needed_bytes - free_bytes <= merged_bytes(pod)) {
         return false;
     }
     const size_t length = strlen(text);

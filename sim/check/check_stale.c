@@ -1,0 +1,265 @@
+/* When a node that has caught up may and must be unready: stays-ready, stays-complete, and rows-stay for rows that it
+ * gives up meanwhile.
+ *
+ * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
+#include "sim/check/check_internal.h"
+#include "sim/cluster/reads.h"
+#include "sim/cluster/room.h"
+
+#define SAMPLE_NS RP_NS_PER_S
+/* Covers the sampling, and the time in which a follower notices that its leader is gone. */
+#define SLACK_NS (10 * RP_NS_PER_S)
+/* Only this many missing files are looked at. */
+#define MISSING_MAX 256u
+
+/* Rows that the node removed from its disk while it was stale. */
+struct removal {
+    struct removal *next;
+    const struct sim_version *version;
+};
+
+/* State for one process. Times named `clock` are by check_clock, the others are true time. */
+struct staleness {
+    bool has_leader, was_full;
+    rp_time_ns sampled_ns, leader_clock_ns;
+    uint64_t awaited_index; /* was committed at `awaited_clock_ns` */
+    rp_time_ns awaited_clock_ns;
+    const struct sim_rows *lacked; /* have been missing since `lacked_clock_ns`; NULL: none */
+    rp_time_ns lacked_clock_ns;
+    /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
+    rp_time_ns hindered_first_ns, hindered_last_ns;
+    struct check_marks given_up;
+    struct removal *removals;
+};
+
+/* Returns 0 if the node has no bound. */
+static rp_time_ns bound_of(const struct check_pod *pod)
+{
+    return check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED ? pod->config->max_staleness_ns
+                                                                     : 0;
+}
+
+/* Do queries lack these rows, although the node can know of them and has not found them lost? */
+static bool is_lacked(struct check_pod *pod, const struct sim_rows *rows)
+{
+    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
+            check_marks_get(pod, &staleness->given_up, path) != 0) {
+            return false;
+        }
+    }
+    return sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0;
+}
+
+/* Returns NULL if queries lack none of the rows of this version. */
+static const struct sim_rows *lacked_part(struct check_pod *pod, const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (is_lacked(pod, version->parts[part])) {
+            return version->parts[part];
+        }
+    }
+    return NULL;
+}
+
+static size_t list_missing(struct check_pod *pod, const struct sim_truth_file *files[MISSING_MAX])
+{
+    struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    return sim_truth_missing_count(truth, pod->pod) == 0
+               ? 0
+               : sim_truth_missing(truth, pod->pod, files, MISSING_MAX);
+}
+
+/* ---- Ready for too long ------------------------------------------------------------------------ */
+
+/* Rows are followed instead of files, so that a merge does not reset their age. */
+static void follow_rows(struct check_pod *pod, struct staleness *staleness)
+{
+    const struct sim_truth_file *files[MISSING_MAX];
+    if (staleness->lacked != NULL && is_lacked(pod, staleness->lacked)) {
+        return;
+    }
+    size_t count = check_has_catchup(pod) ? list_missing(pod, files) : 0;
+    rp_time_ns oldest_ns = RP_TIME_NEVER;
+    staleness->lacked = NULL;
+    staleness->lacked_clock_ns = check_clock(pod);
+    for (size_t row = 0; row < count; row += 1) {
+        const struct sim_rows *rows =
+            files[row]->commit_ns < oldest_ns ? lacked_part(pod, files[row]->version) : NULL;
+        if (rows != NULL) {
+            staleness->lacked = rows;
+            oldest_ns = files[row]->commit_ns;
+        }
+    }
+}
+
+static void judge_age(struct check_pod *pod, rp_time_ns since_clock_ns, const char *place,
+                      const char *state)
+{
+    rp_time_ns age_ns = check_clock(pod) - since_clock_ns;
+    if (pod->life.is_ready && age_ns > bound_of(pod) + SLACK_NS) {
+        check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
+                      "the node is ready after %llu s %s, and max_staleness is %llu s",
+                      (unsigned long long)(age_ns / RP_NS_PER_S), state,
+                      (unsigned long long)(bound_of(pod) / RP_NS_PER_S));
+    }
+}
+
+static void note_hindered(struct check_pod *pod, rp_time_ns since_ns)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    if (since_ns > staleness->hindered_last_ns + bound_of(pod) + SLACK_NS) {
+        staleness->hindered_first_ns = since_ns;
+    }
+    staleness->hindered_last_ns = check_now(pod->checks);
+}
+
+void check_stale_step(struct check_pod *pod, rp_time_ns now_ns)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    if (pod->config->max_staleness_ns == 0 || now_ns < staleness->sampled_ns + SAMPLE_NS ||
+        bound_of(pod) == 0 || check_manifest_of(pod) == NULL) {
+        return;
+    }
+    uint64_t last_index = sim_truth_last_index(sim_world_truth(pod->checks->world));
+    bool is_behind = pod->life.applied_index < staleness->awaited_index &&
+                     staleness->awaited_index <= last_index;
+    bool was_frozen = now_ns > staleness->sampled_ns + 2 * SAMPLE_NS;
+    if (is_behind || was_frozen || !staleness->has_leader || check_has_disk_trouble(pod)) {
+        note_hindered(pod, staleness->sampled_ns);
+    }
+    staleness->sampled_ns = now_ns;
+    if (!is_behind) {
+        staleness->awaited_index = last_index;
+        staleness->awaited_clock_ns = check_clock(pod);
+    }
+    if (staleness->has_leader) {
+        staleness->leader_clock_ns = check_clock(pod);
+    }
+    follow_rows(pod, staleness);
+    check_reached(pod, SIM_PROP_STAYS_COMPLETE);
+    judge_age(pod, staleness->leader_clock_ns, "stale/leader", "without a leader");
+    judge_age(pod, staleness->awaited_clock_ns, "stale/log", "behind the log");
+    if (staleness->lacked != NULL) {
+        judge_age(pod, staleness->lacked_clock_ns, "stale/rows", "without committed rows");
+    }
+}
+
+/* ---- Unready without a cause ------------------------------------------------------------------- */
+
+/* A merge or a rewrite may hold rows that are older than its commit. */
+static bool lacks_file_that_excuses(struct check_pod *pod)
+{
+    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    const struct sim_truth_file *files[MISSING_MAX];
+    size_t count = list_missing(pod, files);
+    for (size_t row = 0; row < count; row += 1) {
+        const struct sim_truth_file *file = files[row];
+        bool is_merge = file->version != NULL && file->version->source_count > 0;
+        bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > bound_of(pod);
+        if ((is_merge && (staleness->was_full || sim_room_is_short(pod->pod))) ||
+            (bound_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
+            return true;
+        }
+    }
+    return bound_of(pod) != 0 && count == MISSING_MAX;
+}
+
+static bool was_hindered(const struct check_pod *pod)
+{
+    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    rp_time_ns now_ns = check_now(pod->checks), bound_ns = bound_of(pod);
+    return bound_ns != 0 && now_ns - staleness->hindered_first_ns + SLACK_NS > bound_ns &&
+           now_ns - staleness->hindered_last_ns < bound_ns + SLACK_NS;
+}
+
+void check_stale_unready(struct check_pod *pod)
+{
+    if (!was_hindered(pod) && !lacks_file_that_excuses(pod)) {
+        check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
+                      "the node was ready and is not any more");
+    }
+}
+
+/* ---- Rows that make room ----------------------------------------------------------------------- */
+
+void check_stale_vanished(struct check_pod *pod, struct rp_view path,
+                          const struct sim_content *content)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    if (!pod->life.has_caught_up || pod->life.is_ready) {
+        return;
+    }
+    struct removal *removal = check_allocate(&pod->memory.alloc, sizeof *removal);
+    removal->version = sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
+    removal->next = staleness->removals;
+    staleness->removals = removal;
+}
+
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    while (seen->value == 1 && staleness->removals != NULL) {
+        struct removal *removal = staleness->removals;
+        if (lacked_part(pod, removal->version) != NULL) {
+            check_violate(pod, SIM_PROP_ROWS_STAY, "gone",
+                          "the node is ready again without the rows of %.*s, which it has removed",
+                          CHECK_TEXT(removal->version->path));
+        }
+        staleness->removals = removal->next;
+        rp_release(&pod->memory.alloc, removal);
+    }
+}
+
+/* ---- Observations ------------------------------------------------------------------------------ */
+
+static void life_begins(struct check_pod *pod)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    staleness->sampled_ns = staleness->hindered_first_ns = check_now(pod->checks);
+    staleness->leader_clock_ns = check_clock(pod);
+}
+
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    staleness->has_leader = seen->value != 0;
+}
+
+/* A node that checks a copy again counts it as missing meanwhile. */
+static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->value2 == RP_ANNOUNCE_SCRUB) {
+        note_hindered(pod, check_now(pod->checks));
+    }
+}
+
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
+}
+
+static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    if (entry != NULL && !check_manifest_is_to_be_had(pod, entry)) {
+        check_marks_set(pod, &staleness->given_up, seen->path, 1);
+    }
+}
+
+const struct checker checker_stale = {
+    .life_bytes = sizeof(struct staleness),
+    .life_begins = life_begins,
+    .on =
+        {
+            [RP_SEE_READY] = on_ready,
+            [RP_SEE_LEADER] = on_leader,
+            [RP_SEE_ANNOUNCED] = on_announced,
+            [RP_SEE_FETCH_END] = on_fetch_end,
+            [RP_SEE_GIVEN_UP] = on_given_up,
+        },
+};
