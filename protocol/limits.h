@@ -63,8 +63,6 @@
 #define RP_LEAVE_TIMEOUT_NS      (2 * RP_NS_PER_S)
 #define RP_DISCOVERY_FIRST_NS    (500 * RP_NS_PER_MS)
 #define RP_DISCOVERY_INTERVAL_NS (5 * RP_NS_PER_S)
-/* Within this time the successor of a pod that has left asks to join again. */
-#define RP_SUCCESSOR_NS (RP_JOIN_DIAL_TIMEOUT_NS + RP_DISCOVERY_INTERVAL_NS)
 /* behaviour.md 13.3: how soon after its start a leader of `arc-26.09` is one that came back. */
 #define RP_ANNOUNCE_WINDOW_NS (30 * RP_NS_PER_S)
 

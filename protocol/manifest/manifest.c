@@ -232,6 +232,20 @@ const struct rp_file_entry *rp_manifest_replaced(const struct rp_manifest *manif
     return deletion == NULL || deletion->origin_node_id.length_bytes == 0 ? NULL : deletion;
 }
 
+const struct rp_file_entry *rp_manifest_next_replaced(const struct rp_manifest *manifest,
+                                                      struct rp_view cursor)
+{
+    struct rp_tree tree = rp_state_tree(manifest->state, RP_TREE_BY_PATH);
+    struct rp_tree_walk walk;
+    rp_tree_walk_after(&walk, &tree, manifest->state->deleted,
+                       (struct rp_tree_key){.path = cursor});
+    const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
+    while (entry != NULL && entry->origin_node_id.length_bytes == 0) {
+        entry = rp_tree_walk_next(&walk);
+    }
+    return entry;
+}
+
 struct rp_view rp_manifest_successor(const struct rp_manifest *manifest, struct rp_view path)
 {
     const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, path);

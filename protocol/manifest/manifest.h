@@ -92,6 +92,9 @@ struct rp_view rp_manifest_successor(const struct rp_manifest *manifest, struct 
 /* The version in which a file was replaced: path, hash and size. NULL: it was not, or is forgotten. */
 const struct rp_file_entry *rp_manifest_replaced(const struct rp_manifest *manifest,
                                                  struct rp_view path);
+/* The first such version after `cursor`, in path order; NULL if there is none. */
+const struct rp_file_entry *rp_manifest_next_replaced(const struct rp_manifest *manifest,
+                                                      struct rp_view cursor);
 /* Is it remembered that other files were merged into that one? Linear in what is remembered. */
 bool rp_manifest_has_replaced_any(const struct rp_manifest *manifest, struct rp_view path);
 

@@ -325,7 +325,8 @@ bool rp_node_is_idle(const struct rp_node *node)
     }
     return node_pull_is_idle(node) && node_walk_is_idle(node) && node_lost_is_idle(node) &&
            node_flush_is_idle(node) && node_propose_is_idle(node) && node_delete_is_idle(node) &&
-           node_leftovers_is_idle(node) && node_scrub_is_idle(node) && node_compact_is_idle(node) &&
+           node_leftovers_is_idle(node) && node_scrub_is_idle(node) &&
+           node_handover_is_idle(node) && node_compact_is_idle(node) &&
            node_reconcile_is_idle(node) && !rp_timer_is_armed(&node->work_timer) &&
            node_membership_is_idle(node) && node_progress_is_idle(node);
 }

@@ -90,6 +90,23 @@ static bool stands_in(const struct rp_node *node, struct rp_view path)
     return node_file_stands_in_for(node, path).length_bytes > 0;
 }
 
+const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+    return entry == NULL && stands_in(node, path) ? rp_manifest_replaced(node->manifest, path)
+                                                  : entry;
+}
+
+const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
+                                                    const struct rp_file_entry *source)
+{
+    do {
+        source = rp_manifest_next_replaced(node->manifest,
+                                           source == NULL ? rp_view_make(NULL, 0) : source->path);
+    } while (source != NULL && !stands_in(node, source->path));
+    return source;
+}
+
 bool node_is_manifest_current(const struct rp_node *node)
 {
     return rp_readiness_has_barrier(node->readiness) || rp_node_is_ready(node);

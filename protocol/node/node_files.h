@@ -40,6 +40,13 @@ bool node_file_is_here(const void *context, const struct rp_file_entry *version)
  * until the manifest changes. */
 struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_view path);
 
+/* Returns the version of this path that the node serves and fetches: the one in the manifest, or a merged
+ * source that would stand in here (behaviour.md 12.1). Returns NULL if there is neither. */
+const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path);
+/* Iterates over such sources, whether they are on the disk or not. Begins and ends with NULL. */
+const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
+                                                    const struct rp_file_entry *source);
+
 /* Removes a file. Observers are told `why`, a constant text; NULL: they are not told. */
 void node_file_remove(struct node_call *call, void (*done)(void *owner, int error),
                       struct rp_view path, const char *why);

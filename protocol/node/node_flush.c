@@ -41,7 +41,9 @@ static void finish(struct node_flush *flush, int error)
     node_note_clear(&flush->note);
     rp_release(node->ports.alloc, flush);
     request->done(request, error);
-    node_registrar_flush_ended(node);
+    if (!node->is_flush_open && node->phase == NODE_RUNNING) {
+        node_kick(node); /* the stop may have waited for this flush */
+    }
 }
 
 /* behaviour.md 1.2 */

@@ -31,9 +31,11 @@ void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry
 void node_registrar_restored(struct rp_node *node);
 /* What is open is registered within the registrar's limit, or kept for the next life. */
 void node_registrar_stop(struct rp_node *node);
-void node_registrar_stop_after_last(struct rp_node *node); /* the same, once no flush is running */
-void node_registrar_stop_batched(struct rp_node *node);    /* all at once, instead of one by one */
-void node_registrar_stop_now(struct rp_node *node);        /* ends a drain that takes too long */
+void node_registrar_stop_batched(struct rp_node *node); /* all at once, instead of one by one */
+void node_registrar_stop_now(struct rp_node *node);     /* ends a drain that takes too long */
+void node_registrar_retry(struct rp_node *node);        /* ends the pauses between tries */
+/* Whether every file that this process or an earlier one has flushed is in the manifest. */
+bool node_flush_is_registered(const struct rp_node *node);
 bool node_registrar_is_stopped(const struct rp_node *node);
 struct rp_registrar_counters node_registrar_counters(const struct rp_node *node);
 

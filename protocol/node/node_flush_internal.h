@@ -12,7 +12,6 @@ struct node_flushes {
     struct rp_registrar *registrar;
     struct rp_timer registrar_timer;
     rp_time_ns left_ns; /* when the last leader went, if nobody leads */
-    bool is_drain_due;  /* the registrar is to stop when no flush is running */
     bool is_registrar_stopped;
     struct node_flush_notes *notes;
     struct node_recovery *recovery;
@@ -27,7 +26,6 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
 /* The file is stored. node_registrar_run follows. Errors: as rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
                                      bool is_update);
-void node_registrar_flush_ended(struct rp_node *node);
 /* An earlier life's, and on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
                                        uint64_t known_index);

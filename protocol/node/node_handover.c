@@ -1,64 +1,87 @@
+#include <stdlib.h>
+
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush.h"
 #include "protocol/node/node_membership_internal.h"
+#include "protocol/node/node_presence.h"
 #include "protocol/node/node_pull.h"
 
-/* Before it leaves, a node hands over what only it holds (behaviour.md 13.4).
+/* A stopping node serves its files until all of them are safe, or until its deadline (behaviour.md 13.4).
  *
- * Nobody keeps a list of such files: copies go with their disks, and lists would not outlive a crash. The
- * node asks one peer after the other, in a heartbeat, which files of the manifest that peer lacks. What a
- * peer does not lack is safe. So one short answer tells of any number of files, whoever wrote them.
+ * A file is safe once it is registered, and either two peers hold it or one peer has verified its copy
+ * since the stop began. Only peers that keep running count. The node does not guess whether such a peer
+ * may still appear: it keeps asking.
  *
- *   begin -> ask the first peer --it has all that we have--> over
- *              | it lacks files that are on our disk
- *            ask the others, pause, ask again; meanwhile the peers fetch, as they always do --> over
- *              | nobody takes anything over (all others stop, too, or none answers)
- *            over
- *
- * Older releases do not say what they lack, so no stop waits for them. */
+ * The question is a heartbeat, and the answer lists the files that the peer lacks. One short answer
+ * therefore covers any number of files. In each round the node asks two peers, and then all others if
+ * that was not enough. Later rounds name the files that depend on one peer, which then verifies them. */
 
 #define PAUSE_FIRST_NS (10 * RP_NS_PER_MS)
 #define PAUSE_MAX_NS   (500 * RP_NS_PER_MS)
+#define PAGE_MAX       128
+/* Limits the paths of one message. JSON may take six bytes for one, and the message must fit a frame. */
+#define PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
+
+/* A file that may be on this disk. */
+struct local_file {
+    const struct rp_file_entry *entry; /* owned reference */
+    uint64_t holder; /* hash of the id of a peer that holds it in this round, or 0 */
+    bool is_safe;
+};
 
 struct node_handover {
     struct rp_node *node;
     rp_time_ns began_ns, pause_ns;
-    uint64_t registered_index; /* peers that have applied less do not know all our files */
-    /* A round, in which every healthy peer is asked once. */
-    uint64_t born_sequence;           /* peers before it were asked */
-    size_t asked_count, open_count;   /* questions */
-    size_t taker_count, silent_count; /* answers, and their lack */
-    /* What no peer has, as far as we know. */
-    const struct rp_file_entry **files; /* owned, and each reference; in path order */
-    size_t file_count, looked_count;    /* the first list is compared with our disk */
+    struct local_file *files; /* owned */
+    size_t file_count, unsafe_count;
+    size_t stated_count;    /* files that were compared with the disk */
+    uint64_t listed_index;  /* of the manifest when `files` was made */
+    uint64_t barrier_index; /* 0: the leader has not named one */
+    bool is_list_final;     /* nothing was left to register by then */
+    bool is_stating;        /* the result of `disk_call` belongs to this list */
+    bool is_over;
+    const char *logged_reason;
     struct rp_timer timer;
     struct node_consensus_call index_call;
-    struct node_call look_call;
-    bool has_index;
-    bool is_registered; /* `registered_index` covers all that this node has flushed */
-    bool has_files;     /* some peer told what it lacks */
-    bool is_looking;
-    bool was_cut_off;      /* when it began */
-    bool follows_goodbye;  /* a peer had left just before */
-    bool is_without_taker; /* the round before had none */
-    bool is_over;
+    struct node_call disk_call;
+
+    /* The current round. */
+    struct rp_heartbeat question; /* its `verify` is owned, and borrows the paths of `files` */
+    uint64_t born_sequence;       /* peers before this one were asked */
+    size_t asked_count, open_count;
+    size_t taker_count, former_taker_count; /* peers that take files over; in the previous round */
+
+    /* Copies that this node verifies for a stopping peer, from the last one backwards. */
+    const struct rp_file_entry **queue; /* owned, and each reference */
+    size_t queue_count;
+    rp_time_ns queue_expiry_ns;
+    const struct rp_file_entry *verifying; /* owned reference, or NULL */
+    struct node_check check;
 };
 
 /* ---- The MAC of an answer (wire.md 8.8) ----------------------------------------------------------- */
 
-/* The numbers and paths of an answer; no path has a NUL. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
+static int write_paths(struct rp_buffer *text_out, const struct rp_lacking_file *files,
+                       size_t count)
+{
+    int error = 0;
+    for (size_t row = 0; error == 0 && row < count; row += 1) {
+        error = rp_buffer_append_byte(text_out, 0);
+        error = error == 0 ? rp_buffer_append(text_out, files[row].path) : error;
+    }
+    return error;
+}
+
+/* No path is empty or contains a NUL. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
 {
     rp_buffer_reset(text_out);
     int error = rp_json_append_uint(text_out, ack->applied_index);
-    if (error == 0) {
-        error = rp_buffer_append_byte(text_out, ack->is_lacking_more ? '+' : '.');
-    }
-    for (size_t row = 0; error == 0 && row < ack->lacking_count; row += 1) {
+    error = error == 0 ? rp_buffer_append_byte(text_out, ack->is_lacking_more ? '+' : '.') : error;
+    error = error == 0 ? write_paths(text_out, ack->lacking, ack->lacking_count) : error;
+    if (error == 0 && (ack->is_verifying || ack->verified_count > 0)) {
         error = rp_buffer_append_byte(text_out, 0);
-        if (error == 0) {
-            error = rp_buffer_append(text_out, ack->lacking[row].path);
-        }
+        error = error == 0 ? write_paths(text_out, ack->verified, ack->verified_count) : error;
     }
     return error;
 }
@@ -75,7 +98,6 @@ static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp
     return tuple;
 }
 
-/* An old answer does no harm: what a peer had once, as of an index, it has. */
 static bool is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
 {
     if (write_statement(&node->command, ack) != 0) {
@@ -99,80 +121,68 @@ static int sign(struct rp_node *node, struct rp_heartbeat_ack *ack)
     return rp_auth_sign(node->auth, &tuple, mac);
 }
 
-/* ---- The list ----------------------------------------------------------------------------------- */
+/* ---- The local files ------------------------------------------------------------------------------ */
 
-static void drop_file(struct node_handover *handover, size_t row)
+static void mark_safe(struct node_handover *handover, struct local_file *file)
 {
-    rp_file_entry_release(handover->files[row]);
-    handover->file_count -= 1;
-    memmove(&handover->files[row], &handover->files[row + 1],
-            (handover->file_count - row) * sizeof(void *));
+    handover->unsafe_count -= !file->is_safe;
+    file->is_safe = true;
 }
 
-static void drop_all(struct node_handover *handover)
+static void drop_files(struct node_handover *handover)
 {
-    while (handover->file_count > 0) {
-        drop_file(handover, handover->file_count - 1);
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        rp_file_entry_release(handover->files[row].entry);
     }
-    rp_release(handover->node->ports.alloc, (void *)handover->files);
+    rp_release(handover->node->ports.alloc, handover->files);
     handover->files = NULL;
+    handover->file_count = handover->unsafe_count = handover->stated_count = 0;
+    handover->is_list_final = handover->is_stating = false;
 }
 
-/* A file that our manifest does not know is not ours, unless the peer's manifest is newer. */
-static void begin_list(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+/* Lists the manifest and the sources that may stand in for a merge. Out of memory: the next round does. */
+static void list_files(struct node_handover *handover)
 {
-    const struct rp_manifest *manifest = handover->node->manifest;
-    handover->files =
-        rp_allocate(handover->node->ports.alloc, (ack->lacking_count + 1) * sizeof(void *));
+    struct rp_node *node = handover->node;
+    const struct rp_file_entry *page[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    size_t max =
+        rp_manifest_file_count(node->manifest) + rp_manifest_deletion_count(node->manifest);
+    drop_files(handover);
+    handover->files = rp_allocate_zeroed(node->ports.alloc, (max + 1) * sizeof *handover->files);
     if (handover->files == NULL) {
         return;
     }
-    handover->has_files = true;
-    for (size_t row = 0; row < ack->lacking_count; row += 1) {
-        const struct rp_file_entry *entry = rp_manifest_file(manifest, ack->lacking[row].path);
-        if (entry != NULL) {
-            handover->files[handover->file_count++] = rp_file_entry_retain(entry);
-        } else if (ack->applied_index > rp_manifest_applied_index(manifest)) {
-            handover->has_files = false;
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            handover->files[handover->file_count++].entry = page[row];
+            cursor = page[row]->path;
         }
     }
-    if (!handover->has_files) {
-        drop_all(handover);
+    for (const struct rp_file_entry *source = NULL;
+         (source = node_file_next_stand_in(node, source)) != NULL;) {
+        handover->files[handover->file_count++].entry = rp_file_entry_retain(source);
     }
+    handover->unsafe_count = handover->file_count;
+    handover->listed_index = rp_manifest_applied_index(node->manifest);
+    handover->is_list_final = node_is_manifest_current(node) && node_flush_is_registered(node);
 }
 
-/* Both lists are in path order. */
-static void shorten_list(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
-{
-    size_t lacking = 0;
-    for (size_t row = 0; row < handover->file_count;) {
-        struct rp_view path = handover->files[row]->path;
-        while (lacking < ack->lacking_count &&
-               rp_view_compare(ack->lacking[lacking].path, path) < 0) {
-            lacking += 1;
-        }
-        if (lacking < ack->lacking_count && rp_view_equal(ack->lacking[lacking].path, path)) {
-            row += 1;
-        } else {
-            drop_file(handover, row);
-        }
-    }
-}
-
-/* ---- Our disk ------------------------------------------------------------------------------------- */
-
-static void go_on(struct node_handover *handover);
 static void on_stated(void *owner, int error);
 
-/* What we do not have we cannot hand over. */
-static void look(struct node_handover *handover)
+/* Finds the files that are not on this disk: the node cannot hand them over. */
+static void stat_next(struct node_handover *handover)
 {
-    struct rp_node *node = handover->node;
-    handover->is_looking = handover->looked_count < handover->file_count;
-    if (handover->is_looking) {
-        node->ports.store.stat(node->ports.store.state,
-                               node_call_begin(&handover->look_call, on_stated),
-                               handover->files[handover->looked_count]->path);
+    const struct rp_store_port *store = &handover->node->ports.store;
+    while (handover->stated_count < handover->file_count &&
+           handover->files[handover->stated_count].is_safe) {
+        handover->stated_count += 1;
+    }
+    if (handover->stated_count < handover->file_count) {
+        handover->is_stating = true;
+        store->stat(store->state, node_call_begin(&handover->disk_call, on_stated),
+                    handover->files[handover->stated_count].entry->path);
     }
 }
 
@@ -180,65 +190,112 @@ static void on_stated(void *owner, int error)
 {
     struct node_handover *handover = owner;
     struct rp_node *node = handover->node;
-    if (handover->is_over || node_is_ended(node)) {
+    if (!handover->is_stating || node_is_ended(node)) {
         return;
     }
-    enum rp_presence_verdict verdict = rp_presence_judge(
-        node->presence, handover->files[handover->looked_count], &handover->look_call.request.stat);
-    if (error == 0 && (verdict == RP_PRESENCE_ABSENT || verdict == RP_PRESENCE_DAMAGED)) {
-        drop_file(handover, handover->looked_count);
-    } else {
-        handover->looked_count += 1;
+    struct local_file *file = &handover->files[handover->stated_count++];
+    if (error == 0 && rp_presence_judge(node->presence, file->entry,
+                                        &handover->disk_call.request.stat) == RP_PRESENCE_ABSENT) {
+        mark_safe(handover, file);
     }
-    look(handover);
-    go_on(handover);
+    stat_next(handover);
     node_stop_advance(node);
 }
 
-/* ---- Questions ------------------------------------------------------------------------------------ */
-
-static void take_answer(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+/* A node with an empty disk needs neither a leader nor a peer. */
+static void on_listed(void *owner, int error)
 {
-    const struct rp_peer *peer = rp_peers_get(handover->node->peers, ack->node_id);
-    if (peer != NULL && !peer->is_bound_fetch) {
-        return; /* an older release does not tell */
-    }
-    if (!is_authentic(handover->node, ack)) {
-        handover->silent_count += 1;
-        return;
-    }
-    if (ack->applied_index == 0) {
-        return;
-    }
-    handover->taker_count += 1;
-    if (ack->applied_index < handover->registered_index || ack->is_lacking_more ||
-        handover->is_looking) {
-        return; /* asked again */
-    }
-    if (handover->has_files) {
-        shorten_list(handover, ack);
-    } else {
-        begin_list(handover, ack);
-        look(handover);
+    struct node_handover *handover = owner;
+    if (error == 0 && handover->disk_call.request.item_count == 0 &&
+        !node_is_ended(handover->node)) {
+        handover->is_over = true;
+        node_stop_advance(handover->node);
     }
 }
+
+/* ---- Answers -------------------------------------------------------------------------------------- */
+
+static int compare_lacking(const void *path, const void *file)
+{
+    return rp_view_compare(*(const struct rp_view *)path,
+                           ((const struct rp_lacking_file *)file)->path);
+}
+
+/* Whether the peer lacks the file, or a file that it was merged into. */
+static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack,
+                       struct rp_view path)
+{
+    while (ack->lacking_count > 0 && path.length_bytes > 0) {
+        if (bsearch(&path, ack->lacking, ack->lacking_count, sizeof *ack->lacking,
+                    compare_lacking) != NULL) {
+            return true;
+        }
+        path = rp_manifest_successor(manifest, path);
+    }
+    return false;
+}
+
+/* A peer that is ahead in the log may lack the output of a merge whose sources this node cannot tell. */
+static bool is_conclusive(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack)
+{
+    bool is_ahead = ack->applied_index > rp_manifest_applied_index(manifest);
+    for (size_t row = 0; is_ahead && row < ack->lacking_count; row += 1) {
+        struct rp_view path = ack->lacking[row].path;
+        if (rp_manifest_file(manifest, path) == NULL || rp_manifest_is_waiting(manifest, path)) {
+            return false;
+        }
+    }
+    return !ack->is_lacking_more;
+}
+
+/* The peer lists verified files in the order of the question, which is that of `files`. */
+static void take_answer(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+{
+    const struct rp_manifest *manifest = handover->node->manifest;
+    uint64_t holder = rp_table_hash(ack->node_id) | 1;
+    bool is_usable = is_conclusive(manifest, ack);
+    bool cannot_verify =
+        handover->question.verify_count > 0 && !ack->is_verifying; /* an older build */
+    size_t verified = 0;
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        struct local_file *file = &handover->files[row];
+        if (verified < ack->verified_count &&
+            rp_view_equal(ack->verified[verified].path, file->entry->path)) {
+            verified += 1;
+            mark_safe(handover, file);
+        } else if (is_usable && !file->is_safe && !lacks_rows(manifest, ack, file->entry->path)) {
+            if (cannot_verify || (file->holder != 0 && file->holder != holder)) {
+                mark_safe(handover, file);
+            }
+            file->holder = holder;
+        }
+    }
+    if (verified > 0 && verified == handover->question.verify_count) {
+        handover->pause_ns = PAUSE_FIRST_NS;
+    }
+}
+
+static void ask_more(struct node_handover *handover);
 
 static void on_answered(void *owner, int error, const struct rp_frame *reply)
 {
     struct node_handover *handover = owner;
     struct rp_node *node = handover->node;
     struct rp_message message;
+    const struct rp_heartbeat_ack *ack = &message.as.heartbeat_ack;
     handover->open_count -= 1;
     rp_arena_reset(&node->scratch);
     if (error == 0 &&
         rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
             0 &&
-        message.type == RP_MSG_HEARTBEAT_ACK) {
-        take_answer(handover, &message.as.heartbeat_ack);
-    } else {
-        handover->silent_count += 1;
+        message.type == RP_MSG_HEARTBEAT_ACK && is_authentic(node, ack) &&
+        ack->applied_index != 0) {
+        handover->taker_count += 1;
+        if (ack->applied_index >= handover->listed_index) {
+            take_answer(handover, ack);
+        }
     }
-    go_on(handover);
+    ask_more(handover);
 }
 
 static void on_let_go(void *owner)
@@ -247,21 +304,22 @@ static void on_let_go(void *owner)
     handover->open_count -= 1;
 }
 
-/* In the order in which they became known. The health of a peer that has gone is told late, so one that
- * answered no dial is left out as long as others answer. */
+/* ---- Rounds --------------------------------------------------------------------------------------- */
+
+/* Arc's releases do not report what they lack. A peer that has gone looks healthy for a while, so one that
+ * answered no dial is skipped as long as others take files over. */
 static const struct rp_peer *next_peer(struct node_handover *handover, size_t *cursor)
 {
     const struct rp_peer *peer;
     while ((peer = rp_peers_next(handover->node->peers, cursor)) != NULL) {
-        if (peer->is_self || peer->state != RP_PEER_HEALTHY || peer->address.length_bytes == 0 ||
-            peer->born_sequence < handover->born_sequence) {
-            continue;
-        }
-        handover->born_sequence = peer->born_sequence + 1;
-        if (peer->is_reached || handover->is_without_taker) {
+        bool is_worth_a_dial = peer->is_reached || (handover->former_taker_count == 0 &&
+                                                    handover->pause_ns > PAUSE_FIRST_NS);
+        if (!peer->is_self && peer->is_bound_fetch && peer->state == RP_PEER_HEALTHY &&
+            peer->address.length_bytes != 0 && peer->born_sequence >= handover->born_sequence &&
+            is_worth_a_dial) {
+            handover->born_sequence = peer->born_sequence + 1;
             return peer;
         }
-        handover->silent_count += 1;
     }
     return NULL;
 }
@@ -277,125 +335,48 @@ static void ask(struct node_handover *handover, const struct rp_peer *peer)
         .owner = handover,
     };
     handover->asked_count += 1;
-    if (node_heartbeat_encode(handover->node, true, &spec.frame) == 0 &&
+    handover->question.stopping_ns = node_now(handover->node) - handover->began_ns;
+    if (node_heartbeat_encode(handover->node, &handover->question, &spec.frame) == 0 &&
         node_exchange_begin(handover->node, &spec) == 0) {
         handover->open_count += 1;
     }
 }
 
-/* ---- Rounds --------------------------------------------------------------------------------------- */
-
-static void begin_round(void *context)
+static void log_reason(struct node_handover *handover)
 {
-    struct node_handover *handover = context;
-    handover->born_sequence = handover->asked_count = 0;
-    handover->taker_count = handover->silent_count = 0;
-    go_on(handover);
-    node_stop_advance(handover->node);
-}
-
-/* Whoever does not answer by the time of a heartbeat is gone. A node that was cut off has to join first. */
-static bool is_patient(const struct node_handover *handover)
-{
-    const struct rp_node *node = handover->node;
-    rp_time_ns patience_ns =
-        node->config.health_check_interval_ns * (handover->was_cut_off ? 2 : 1);
-    return node_now(node) - handover->began_ns < patience_ns;
-}
-
-/* A rollout without a probe ends pods as soon as their successors have started. These need a leader to join, and may
- * lose a dial to the address of the pod that has left. */
-static bool awaits_successor(const struct node_handover *handover)
-{
-    const struct rp_node *node = handover->node;
-    return handover->follows_goodbye && handover->asked_count == 0 &&
-           node_consensus_status(node).has_leader && rp_manifest_file_count(node->manifest) > 0 &&
-           node_now(node) - handover->began_ns < RP_SUCCESSOR_NS;
-}
-
-static void wait_a_while(struct node_handover *handover)
-{
-    node_arm_after(handover->node, &handover->timer, handover->pause_ns);
-    handover->pause_ns *= 2;
-    handover->pause_ns = handover->pause_ns < PAUSE_MAX_NS ? handover->pause_ns : PAUSE_MAX_NS;
+#define WAITING(reason)                                                                            \
+    "the stop is waiting for " reason ", for shutdown_timeout at most; a second signal ends it"
+    const char *reason =
+        !handover->is_list_final ? WAITING("a leader, since this node may have unregistered files")
+        : handover->taker_count == 0
+            ? WAITING("a peer that keeps running, since this node may hold the last copy of a file")
+            : WAITING("peers to fetch or verify files of which this node may hold the last copy");
+    if (reason != handover->logged_reason &&
+        node_now(handover->node) - handover->began_ns >= RP_NS_PER_S) {
+        handover->logged_reason = reason;
+        node_log(handover->node, RP_LOG_WARN, reason);
+    }
 }
 
 static void end_round(struct node_handover *handover)
 {
-    bool is_behind =
-        rp_manifest_applied_index(handover->node->manifest) < handover->registered_index;
-    bool is_doubtful = handover->silent_count > 0 || is_behind || handover->was_cut_off;
-    handover->is_without_taker = handover->taker_count == 0;
-    if (handover->is_without_taker && !(is_doubtful && is_patient(handover)) &&
-        !awaits_successor(handover)) {
-        handover->is_over = true;
-    } else {
-        wait_a_while(handover);
+    log_reason(handover);
+    if (handover->is_list_final && !handover->disk_call.is_in_flight) {
+        stat_next(handover);
     }
+    node_arm_after(handover->node, &handover->timer, handover->pause_ns);
+    handover->pause_ns =
+        handover->pause_ns < PAUSE_MAX_NS / 2 ? handover->pause_ns * 2 : PAUSE_MAX_NS;
 }
 
-/* A node that has just started may know neither its peers nor what an earlier life registered. */
-static void ask_index(struct node_handover *handover)
+static void ask_more(struct node_handover *handover)
 {
-    struct rp_node *node = handover->node;
-    node->ports.consensus.read_index(node->ports.consensus.state,
-                                     node_consensus_call_begin(&handover->index_call),
-                                     node_now(node) + node->config.health_check_interval_ns);
-}
-
-static void on_index(void *owner, int error)
-{
-    struct node_handover *handover = owner;
-    if (handover->is_over || node_is_ended(handover->node)) {
+    if (node_handover_is_over(handover->node) || handover->open_count > 0) {
         return;
     }
-    handover->has_index = error == 0 || !is_patient(handover);
-    if (error == 0) {
-        handover->registered_index = handover->index_call.request.index;
-    }
-    if (handover->has_index) {
-        go_on(handover);
-    } else {
-        wait_a_while(handover);
-    }
-    node_stop_advance(handover->node);
-}
-
-/* What is registered from here on belongs to the next list. */
-static void cover_registered(struct node_handover *handover)
-{
-    struct rp_node *node = handover->node;
-    drop_all(handover);
-    handover->has_files = false;
-    handover->is_registered = node_registrar_is_stopped(node);
-    handover->registered_index = rp_manifest_applied_index(node->manifest);
-}
-
-/* Mostly the first peer has everything. If not, all others are asked at once. */
-static void go_on(struct node_handover *handover)
-{
-    if (handover->is_over || handover->is_looking) {
-        return;
-    }
-    bool is_safe = handover->has_files && handover->file_count == 0;
-    handover->is_over = is_safe && handover->is_registered;
-    if (handover->is_over || handover->open_count > 0) {
-        return;
-    }
-    if (is_safe) {
-        cover_registered(handover);
-        wait_a_while(handover);
-        return;
-    }
-    if (!handover->has_index) {
-        ask_index(handover);
-        return;
-    }
-    bool is_first = handover->asked_count == 0;
-    size_t cursor = 0;
+    size_t asked_max = handover->asked_count == 0 ? 2 : SIZE_MAX, cursor = 0;
     const struct rp_peer *peer;
-    while (!(is_first && handover->asked_count > 0) &&
-           (peer = next_peer(handover, &cursor)) != NULL) {
+    while (handover->asked_count < asked_max && (peer = next_peer(handover, &cursor)) != NULL) {
         ask(handover, peer);
     }
     if (handover->open_count == 0) {
@@ -403,130 +384,276 @@ static void go_on(struct node_handover *handover)
     }
 }
 
+/* Names the files that a single peer held in the previous round, and merged sources, which peers do not
+ * fetch unasked. Where a second peer may only be late, the first rounds wait for it and save the reading. */
+static void name_files(struct node_handover *handover)
+{
+    struct rp_node *node = handover->node;
+    struct rp_heartbeat *question = &handover->question;
+    size_t paths_bytes = 0;
+    question->verify_count = 0;
+    question->has_verify =
+        handover->former_taker_count == 1 ||
+        (handover->former_taker_count > 1 && node_now(node) - handover->began_ns >= PAUSE_MAX_NS);
+    if (question->has_verify && question->verify == NULL) {
+        question->verify =
+            rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof *question->verify);
+        question->has_verify = question->verify != NULL;
+    }
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        struct local_file *file = &handover->files[row];
+        struct rp_view path = file->entry->path;
+        if (question->has_verify && !file->is_safe && question->verify_count < RP_LACKING_MAX &&
+            paths_bytes + path.length_bytes <= PATHS_BYTES_MAX &&
+            (row < handover->stated_count || rp_presence_holds(node->presence, file->entry)) &&
+            (file->holder != 0 || rp_manifest_file(node->manifest, path) == NULL)) {
+            question->verify[question->verify_count++].path = path;
+            paths_bytes += path.length_bytes;
+        }
+        file->holder = 0;
+    }
+}
+
+static void on_index(void *owner, int error)
+{
+    struct node_handover *handover = owner;
+    handover->barrier_index = error == 0 ? handover->index_call.request.index : 0;
+}
+
+/* A node that has just started may know neither its peers nor what an earlier process registered. Catch-up
+ * has stopped, so the barrier is passed here. The recovery of unregistered files waits for it too. */
+static void pass_barrier(struct node_handover *handover)
+{
+    struct rp_node *node = handover->node;
+    const struct rp_store_port *store = &node->ports.store;
+    if (handover->barrier_index == 0 && !handover->index_call.is_in_flight) {
+        node->ports.consensus.read_index(node->ports.consensus.state,
+                                         node_consensus_call_begin(&handover->index_call),
+                                         node_now(node) + node->config.health_check_interval_ns);
+    } else if (handover->barrier_index != 0 &&
+               rp_manifest_applied_index(node->manifest) >= handover->barrier_index) {
+        rp_readiness_barrier_passed(node->readiness);
+        node_kick(node);
+    }
+    /* Without the manifest no peer would get the leave notice, so even an empty node waits a moment. */
+    if (node_now(node) - handover->began_ns >= node->config.health_check_interval_ns &&
+        !handover->disk_call.is_in_flight && !node_flush_is_storing(node)) {
+        store->list(store->state, node_call_begin(&handover->disk_call, on_listed),
+                    rp_view_make(NULL, 0), rp_view_make(NULL, 0), 1);
+    }
+}
+
+static void begin_round(void *context)
+{
+    struct node_handover *handover = context;
+    struct rp_node *node = handover->node;
+    bool has_lost_taker = handover->taker_count < handover->former_taker_count;
+    if (!node_is_manifest_current(node)) {
+        pass_barrier(handover);
+    }
+    /* The copies of a peer that has gone, or has begun to stop, no longer count. */
+    if (!handover->is_list_final || has_lost_taker) {
+        list_files(handover);
+    }
+    handover->former_taker_count = handover->taker_count;
+    handover->born_sequence = handover->asked_count = handover->taker_count = 0;
+    name_files(handover);
+    ask_more(handover);
+}
+
+static void on_timer(void *context)
+{
+    struct node_handover *handover = context;
+    if (handover->taker_count > 0 && !handover->is_list_final) {
+        node_registrar_retry(handover->node);
+    }
+    if (!node_handover_is_over(handover->node)) {
+        begin_round(handover);
+    }
+    node_stop_advance(handover->node);
+}
+
 /* ---- Begin and end -------------------------------------------------------------------------------- */
-
-/* Kubernetes ends a pod that it has given up as soon as its machine is back, and the disk goes with it. */
-static bool is_cut_off(const struct rp_node *node)
-{
-    size_t cursor = 0, silent_count = 0;
-    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (!peer->is_self && peer->state == RP_PEER_HEALTHY) {
-            return false;
-        }
-        silent_count += peer->state == RP_PEER_UNHEALTHY || peer->state == RP_PEER_DEAD;
-    }
-    return silent_count > 0 && !node_consensus_status(node).has_leader;
-}
-
-/* A goodbye is the last heartbeat of its sender. */
-static bool has_peer_just_left(const struct rp_node *node)
-{
-    size_t cursor = 0;
-    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (peer->state == RP_PEER_LEAVING && peer->has_heartbeat &&
-            node_now(node) - peer->last_heartbeat_ns < RP_SUCCESSOR_NS) {
-            return true;
-        }
-    }
-    return false;
-}
 
 void node_handover_begin(struct rp_node *node)
 {
     struct node_handover *handover = node->handover;
     handover->began_ns = node_now(node);
     handover->pause_ns = PAUSE_FIRST_NS;
-    cover_registered(handover);
-    handover->has_index = node_is_manifest_current(node);
+    handover->question.is_leaving = true;
     handover->is_over = node->config.shutdown_timeout_ns == 0 ||
                         !node->config.is_replication_enabled || node->auth == NULL;
-    handover->was_cut_off = !handover->is_over && is_cut_off(node);
-    handover->follows_goodbye = has_peer_just_left(node);
-    if (handover->was_cut_off) {
-        node_discovery_again(node);
+    if (handover->is_over) {
+        return;
     }
-    go_on(handover);
+    if (!node_consensus_status(node).has_leader) {
+        node_discovery_again(node); /* the node may have been removed while it was cut off */
+    }
+    begin_round(handover);
 }
 
 bool node_handover_is_over(const struct rp_node *node)
 {
-    return node->handover->is_over;
+    const struct node_handover *handover = node->handover;
+    return handover->is_over || (handover->is_list_final && handover->unsafe_count == 0);
 }
 
-static void tell(struct node_handover *handover)
+static void drop_queue(struct node_handover *handover)
 {
-    struct rp_node *node = handover->node;
-    bool is_late = !handover->is_over;
-    for (size_t row = 0; row < handover->file_count; row += 1) {
-        node_see_entry(node, RP_SEE_LEFT_ALONE, handover->files[row], 0, 0, 0);
+    while (handover->queue_count > 0) {
+        rp_file_entry_release(handover->queue[--handover->queue_count]);
     }
-    if (is_late || handover->file_count > 0) {
-        node_log(node, RP_LOG_WARN, "this node stops with files that no other node has");
-    } else if (handover->was_cut_off && !(handover->has_files && handover->is_registered)) {
-        node_log(
-            node, RP_LOG_WARN,
-            "this node stops while it is cut off: its disk may hold files that no other node has");
-    }
-    NODE_SEE(node, .kind = RP_SEE_HANDOVER_END, .value = handover->file_count,
-             .value2 = handover->taker_count, .error = is_late ? RP_ERR_TIMEOUT : 0);
 }
 
 void node_handover_end(struct rp_node *node)
 {
     struct node_handover *handover = node->handover;
-    tell(handover);
+    bool is_late = !node_handover_is_over(node);
+    size_t alone_count = 0;
+    for (size_t row = 0; is_late && row < handover->file_count; row += 1) {
+        const struct local_file *file = &handover->files[row];
+        if (!file->is_safe && file->holder == 0) {
+            node_see_entry(node, RP_SEE_LEFT_ALONE, file->entry, 0, 0, 0);
+            alone_count += 1;
+        }
+    }
+    if (is_late) {
+        node_log(node, RP_LOG_WARN,
+                 "shutdown_timeout is over: this node may hold the last intact copy of files, so "
+                 "keep its volume");
+    }
+    NODE_SEE(node, .kind = RP_SEE_HANDOVER_END, .value = alone_count,
+             .value2 = handover->taker_count, .error = is_late ? RP_ERR_TIMEOUT : 0);
     handover->is_over = true;
     node_disarm(node, &handover->timer);
-    node_call_cancel(&handover->look_call);
-    drop_all(handover);
+    node_call_cancel(&handover->disk_call);
+    drop_files(handover);
+    if (handover->verifying != NULL) {
+        node_check_cancel(&handover->check);
+    }
 }
 
-/* ---- The other side ------------------------------------------------------------------------------- */
+/* ---- The peer's side: verification ---------------------------------------------------------------- */
 
-#define PAGE_MAX 128
-/* Of all paths in an answer. It has to fit into a frame, where JSON may take six bytes for one. */
-#define PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
-
-/* How far an answer has come. */
-struct listing {
-    struct rp_view cursor; /* borrowed from the manifest */
-    size_t paths_bytes;
-};
-
-static void add_file(struct rp_node *node, struct rp_heartbeat_ack *ack, struct listing *listing)
+static void verify_next(struct node_handover *handover)
 {
-    listing->paths_bytes += listing->cursor.length_bytes;
+    struct rp_node *node = handover->node;
+    while (handover->verifying == NULL && handover->queue_count > 0) {
+        const struct rp_file_entry *entry = handover->queue[--handover->queue_count];
+        if (!node->is_stopping && node_now(node) < handover->queue_expiry_ns &&
+            rp_presence_holds(node->presence, entry) &&
+            node_file_ask(node, NODE_USE_SCRUB, entry->path) == NODE_FILE_FREE) {
+            handover->verifying = entry;
+            node_check_again(&handover->check, entry);
+        } else {
+            rp_file_entry_release(entry);
+        }
+    }
+}
+
+/* A copy that is damaged or unreadable is fetched again while the stopping peer still serves it. */
+static void on_verified(void *owner, bool is_present)
+{
+    struct node_handover *handover = owner;
+    struct rp_node *node = handover->node;
+    const struct rp_file_entry *entry = handover->verifying;
+    handover->verifying = NULL;
+    if (!node_is_ended(node) && !node->is_stopping && !is_present) {
+        if (rp_presence_holds(node->presence, entry)) {
+            rp_presence_forget(node->presence, entry->path);
+        }
+        if (rp_manifest_file(node->manifest, entry->path) == entry) {
+            node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+            node_kick(node);
+        }
+    }
+    rp_file_entry_release(entry);
+    if (!node_is_ended(node)) {
+        verify_next(handover);
+    }
+}
+
+/* Returns the file in which this node keeps the rows of `path`, or else the one that it needs for them.
+ * Returns NULL if the rows were deleted. */
+static const struct rp_file_entry *find_copy(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_entry *entry = node_file_wanted(node, path);
+    while (entry == NULL && (path = rp_manifest_successor(node->manifest, path)).length_bytes > 0) {
+        entry = node_file_wanted(node, path);
+    }
+    return entry;
+}
+
+/* Lists the named files that were hashed since the peer began to stop, and queues or fetches the others. */
+static void list_verified(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_heartbeat_ack *ack)
+{
+    struct node_handover *handover = node->handover;
+    rp_time_ns now_ns = node_now(node);
+    rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
+    drop_queue(handover);
+    if (handover->queue == NULL) {
+        handover->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
+    }
+    /* Reading ends soon after the questions do. */
+    handover->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * PAUSE_MAX_NS;
+    ack->is_verifying = ack->has_verified = true;
+    ack->verified = question->verify; /* shortened in place */
+    for (size_t row = 0; row < question->verify_count; row += 1) {
+        const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
+        if (entry == NULL || rp_presence_is_fresh(node->presence, entry, since_ns)) {
+            ack->verified[ack->verified_count++] = question->verify[row];
+        } else if (!rp_presence_holds(node->presence, entry)) {
+            node_pull_stand_in(node, entry);
+        } else if (handover->queue != NULL && entry != handover->verifying) {
+            handover->queue[handover->queue_count++] = rp_file_entry_retain(entry);
+        }
+    }
+    verify_next(handover);
+}
+
+/* ---- The peer's side: the answer ------------------------------------------------------------------ */
+
+static void add_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view path,
+                        size_t *paths_bytes)
+{
+    *paths_bytes += path.length_bytes;
     if (ack->lacking == NULL) {
         ack->lacking = rp_arena_allocate(&node->scratch, RP_LACKING_MAX * sizeof *ack->lacking);
     }
     if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX ||
-        listing->paths_bytes > PATHS_BYTES_MAX) {
+        *paths_bytes > PATHS_BYTES_MAX) {
         ack->is_lacking_more = true;
     } else {
         ack->has_lacking = true;
-        ack->lacking[ack->lacking_count++].path = listing->cursor;
+        ack->lacking[ack->lacking_count++].path = path;
     }
 }
 
-/* Adds what is missing of a page. False: the manifest has come to its end, or there is no room. */
-static bool add_page(struct rp_node *node, struct rp_heartbeat_ack *ack, struct listing *listing)
+static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     const struct rp_file_entry *page[PAGE_MAX];
-    size_t count = rp_manifest_page(node->manifest, listing->cursor, page, PAGE_MAX);
-    for (size_t row = 0; row < count; row += 1) {
-        listing->cursor = page[row]->path;
-        if (!rp_presence_holds(node->presence, page[row])) {
-            add_file(node, ack, listing);
-        }
-        rp_file_entry_release(page[row]);
+    struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
+    size_t paths_bytes = 0;
+    for (size_t row = 0; row < ack->verified_count; row += 1) {
+        paths_bytes += ack->verified[row].path.length_bytes;
     }
-    return count == PAGE_MAX && !ack->is_lacking_more;
+    for (size_t count = PAGE_MAX; count == PAGE_MAX && !ack->is_lacking_more;) {
+        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            cursor = page[row]->path;
+            if (!rp_presence_holds(node->presence, page[row])) {
+                add_lacking(node, ack, cursor, &paths_bytes);
+            }
+            rp_file_entry_release(page[row]);
+        }
+    }
 }
 
-/* Also who takes nothing over says so with a MAC. An answer that cannot get one counts for none. */
-void node_handover_answer(struct rp_node *node, struct rp_heartbeat_ack *ack)
+/* A node that takes nothing over signs its answer too. An answer without a MAC is ignored. */
+void node_handover_answer(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_heartbeat_ack *ack)
 {
-    struct listing listing = {0};
     if (node->auth == NULL) {
         return;
     }
@@ -534,16 +661,23 @@ void node_handover_answer(struct rp_node *node, struct rp_heartbeat_ack *ack)
         /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
-        while (add_page(node, ack, &listing)) {
+        if (question->verify_count > 0) {
+            list_verified(node, question, ack);
         }
+        list_lacking(node, ack);
     }
     rp_ignore(sign(node, ack));
     if (ack->has_lacking) {
-        node_pull_hope(node); /* what was given up may be had for the last time */
+        node_pull_hope(node); /* this may be the last chance to fetch what was given up */
     }
 }
 
 /* ---- Making and freeing --------------------------------------------------------------------------- */
+
+bool node_handover_is_idle(const struct rp_node *node)
+{
+    return node->handover->verifying == NULL;
+}
 
 int node_handover_init(struct rp_node *node)
 {
@@ -552,18 +686,25 @@ int node_handover_init(struct rp_node *node)
         return RP_ERR_NOMEM;
     }
     handover->node = node;
-    node_timer_init(&handover->timer, begin_round, handover);
-    node_call_init(&handover->look_call, node, on_stated, handover);
+    node_timer_init(&handover->timer, on_timer, handover);
+    node_call_init(&handover->disk_call, node, on_stated, handover);
     node_consensus_call_init(&handover->index_call, node, on_index, handover);
+    node_check_init(&handover->check, node, on_verified, handover);
     node->handover = handover;
     return 0;
 }
 
 void node_handover_clear(struct rp_node *node)
 {
-    if (node->handover != NULL) {
-        node_disarm(node, &node->handover->timer);
-        drop_all(node->handover);
-        rp_release(node->ports.alloc, node->handover);
+    struct node_handover *handover = node->handover;
+    if (handover != NULL) {
+        node_disarm(node, &handover->timer);
+        node_check_clear(&handover->check);
+        rp_file_entry_release(handover->verifying);
+        drop_queue(handover);
+        drop_files(handover);
+        rp_release(node->ports.alloc, (void *)handover->queue);
+        rp_release(node->ports.alloc, handover->question.verify);
+        rp_release(node->ports.alloc, handover);
     }
 }

@@ -74,17 +74,17 @@ static void fill_target(struct heartbeat_target *target, struct rp_node *node,
     memcpy(target->bytes + target->id_bytes, peer->address.bytes, target->address_bytes);
 }
 
-int node_heartbeat_encode(struct rp_node *node, bool is_leaving, struct rp_view *frame_out)
+int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_view *frame_out)
 {
     char nonce[RP_NONCE_HEX];
     char mac[RP_SHA256_HEX];
     struct rp_consensus_status status = node_consensus_status(node);
-    struct rp_message message = {.type = RP_MSG_HEARTBEAT};
+    struct rp_message message = {.type = RP_MSG_HEARTBEAT, .as.heartbeat = *question};
     message.as.heartbeat.node_id = node_id(node);
     message.as.heartbeat.state = rp_view_text("healthy");
     message.as.heartbeat.is_leader = status.is_leader;
     message.as.heartbeat.timestamp = node_wall_time(node);
-    message.as.heartbeat.is_leaving = is_leaving;
     if (node->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
         int error = node_sign(node, RP_AUTH_HEARTBEAT, &message, nonce,
                               &message.as.heartbeat.auth_timestamp, mac);
@@ -100,7 +100,7 @@ int node_heartbeat_encode(struct rp_node *node, bool is_leaving, struct rp_view 
 static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, bool is_greeting)
 {
     struct rp_view frame;
-    if (node_heartbeat_encode(node, false, &frame) != 0) {
+    if (node_heartbeat_encode(node, &(struct rp_heartbeat){0}, &frame) != 0) {
         return;
     }
     void *target;
@@ -263,7 +263,7 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
         message.as.heartbeat_ack.timestamp = node_wall_time(node);
         message.as.heartbeat_ack.zone = node->zone;
         if (heartbeat->is_leaving) {
-            node_handover_answer(node, &message.as.heartbeat_ack);
+            node_handover_answer(node, heartbeat, &message.as.heartbeat_ack);
         }
         node_inbound_answer(inbound, &message);
     }

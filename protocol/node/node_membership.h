@@ -34,7 +34,8 @@ bool node_leave_is_sent(const struct rp_node *node);
 /* Before that, what only this node holds goes to others (node_handover.c). Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_handover_init(struct rp_node *node);
 void node_handover_clear(struct rp_node *node);
-/* Once everything that was flushed is registered. The node goes on serving and sending heartbeats. */
+bool node_handover_is_idle(const struct rp_node *node); /* no copy is being verified for a peer */
+/* The node goes on registering, serving and sending heartbeats. */
 void node_handover_begin(struct rp_node *node);
 bool node_handover_is_over(const struct rp_node *node);
 /* Over, or out of time: tells what nobody else has. */

@@ -103,16 +103,17 @@ bool node_alias_is_recorded(const struct rp_node *node, struct rp_view name, uin
 void node_leave_received(struct rp_node *node, const struct rp_message *message);
 
 /* node_health.c */
-/* Into node->frame. `is_leaving`: the answer is to tell what the peer lacks (node_handover.c). Errors: as
- * node_sign and node_encode. */
-RP_MUST_USE int node_heartbeat_encode(struct rp_node *node, bool is_leaving,
+/* Into node->frame. `question` has the fields of a stopping node (node_handover.c), or is zeroed.
+ * Errors: as node_sign and node_encode. */
+RP_MUST_USE int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
                                       struct rp_view *frame_out);
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request);
 /* Peers that were just learned of get a heartbeat at once. */
 void node_health_greet(struct rp_node *node);
 
 /* node_handover.c: tells a peer that stops what this node lacks, in memory of node->scratch. */
-void node_handover_answer(struct rp_node *node, struct rp_heartbeat_ack *ack);
+void node_handover_answer(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_heartbeat_ack *ack);
 
 /* node_registry.c: the node table says that it has left. This may be about its former life, if the present one
  * joined just then. */

@@ -1,4 +1,5 @@
 #include "protocol/node/node_flush.h"
+#include "protocol/node/node_files.h"
 #include "protocol/node/node_pull_internal.h"
 
 struct node_partial {
@@ -91,7 +92,7 @@ void node_partial_tidy(struct rp_node *node)
     node->pulls->partial_index = index;
     for (struct node_partial **link = &node->pulls->partials; *link != NULL;) {
         const struct rp_file_entry *entry = (*link)->entry;
-        if (is_version(rp_manifest_file(node->manifest, entry->path), entry)) {
+        if (is_version(node_file_wanted(node, entry->path), entry)) {
             link = &(*link)->next;
         } else {
             discard(unlink_partial(link));

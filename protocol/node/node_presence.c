@@ -299,6 +299,9 @@ static void end_reading(struct node_check *check)
     rp_hash_finish(check->hash, hex);
     enum rp_presence_verdict verdict = rp_presence_hashed(
         node->presence, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
+    if (verdict == RP_PRESENCE_PRESENT) {
+        rp_presence_stamp(node->presence, check->entry->path, node_now(node));
+    }
     if (was_held && verdict == RP_PRESENCE_DAMAGED) {
         node->progress->is_wrong = true;
         node_progress_run(node);
@@ -478,6 +481,7 @@ void node_presence_published(struct rp_node *node, const struct rp_file_entry *e
 {
     if (stat->is_present) {
         rp_presence_verified(node->presence, entry, stat);
+        rp_presence_stamp(node->presence, entry->path, node_now(node));
         node_delete_arrived(node, entry->path);
         note_checked(node, entry, stat);
     } else {

@@ -1,5 +1,7 @@
 #include "protocol/node/node_pull.h"
 
+#include "protocol/node/node_delete.h"
+#include "protocol/node/node_files.h"
 #include "protocol/node/node_pull_internal.h"
 #include "protocol/wire/path.h"
 
@@ -159,6 +161,7 @@ static void resolve(struct node_worker *worker, const struct rp_pull_action *act
     worker->state = NODE_WORKER_RESOLVING;
     worker->entry = rp_file_entry_retain(action->entry);
     worker->attempt = action->attempt;
+    worker->was_denied = false;
     node_partial_take(worker);
     size_t count = list_candidates(worker, &is_any_responsive);
     bool is_worth_waiting = node_pull_minds_peers(node) && count > 1 && !is_any_responsive &&
@@ -240,6 +243,21 @@ static bool keep_partial(struct node_worker *worker, const struct rp_file_entry 
     return is_kept;
 }
 
+/* behaviour.md 12.1: a peer that lacks a merged file may have its sources. */
+static void pull_sources(struct rp_node *node, struct rp_view merged)
+{
+    if (rp_manifest_file(node->manifest, merged) == NULL ||
+        !rp_manifest_has_replaced_any(node->manifest, merged)) {
+        return;
+    }
+    for (const struct rp_file_entry *source = NULL;
+         (source = node_file_next_stand_in(node, source)) != NULL;) {
+        if (rp_view_equal(node_file_stands_in_for(node, source->path), merged)) {
+            node_pull_stand_in(node, source);
+        }
+    }
+}
+
 /* A pull that failed for lack of time, not of peers, is repeated at once. */
 static void end_pull(struct rp_node *node, struct node_worker *worker,
                      const struct rp_pull_action *action)
@@ -258,6 +276,14 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         rp_readiness_deleted(node->readiness, entry->path); /* the deletion came before this end */
+    }
+    if (action->outcome == RP_PULL_FAILED && worker != NULL && worker->was_denied) {
+        pull_sources(node, entry->path);
+    } else if (action->outcome == RP_PULL_PULLED &&
+               entry == rp_manifest_replaced(node->manifest, entry->path)) {
+        /* The source goes when the merged file arrives, and may itself take the place of older sources. */
+        node_delete_arrived(node, node_file_stands_in_for(node, entry->path));
+        node_delete_take(node, entry);
     }
 }
 
@@ -337,6 +363,17 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
     }
     if (node_pull_offer(node, entry, source) == RP_ANNOUNCE_DROPPED) {
         rp_readiness_dropped(node->readiness, entry->path);
+    }
+}
+
+/* A node that is not ready yet waits for the outcome. */
+void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source)
+{
+    if (rp_manifest_file(node->manifest, source->path) == NULL && !is_pulled(node, source->path) &&
+        !rp_presence_holds(node->presence, source) &&
+        node_pull_offer(node, source, RP_ANNOUNCE_IN_FORCE) == RP_ANNOUNCE_QUEUED) {
+        rp_readiness_lost(node->readiness, source->path);
+        node_kick(node);
     }
 }
 

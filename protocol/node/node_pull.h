@@ -21,6 +21,8 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
 /* The same, but the caller tells the node's readiness. */
 enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
                                         enum rp_announce_source source);
+/* Fetches a merged source that would stand in here (node_file_wanted). Ignores other files. */
+void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source);
 /* The manifest lost the path: nothing is to be pulled, nothing is waited for. From within apply,
  * too. */
 void node_pull_deleted(struct rp_node *node, struct rp_view path);

@@ -50,6 +50,7 @@ struct node_worker {
     struct node_call call;             /* removal of the final object */
     const struct rp_file_entry *entry; /* owned reference while not idle */
     uint32_t attempt;
+    bool was_denied; /* a peer lacked the file in this attempt */
 
     /* The try. */
     struct rp_pull_candidate candidate; /* borrowed until the answer; its address may be this: */

@@ -215,7 +215,7 @@ static void publish(struct node_worker *worker)
         return;
     }
     const struct rp_file_entry *now =
-        turn == NODE_FILE_NEVER ? NULL : rp_manifest_file(node->manifest, worker->entry->path);
+        turn == NODE_FILE_NEVER ? NULL : node_file_wanted(node, worker->entry->path);
     if (worker->is_cancelled || !rp_puller_may_publish(node->pulls->puller, worker->index, now)) {
         fail(worker, RP_TRY_OBSOLETE);
         return;
@@ -265,6 +265,7 @@ void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome
     RP_ASSERT(worker->state == NODE_WORKER_FETCHING);
     node_disarm(worker->node, &worker->watch_timer);
     worker->class = class;
+    worker->was_denied = worker->was_denied || outcome == RP_FETCH_NOT_ON_PEER;
     worker->is_body_begun = is_body_begun;
     if (outcome == RP_FETCH_OK) {
         publish(worker);

@@ -299,25 +299,20 @@ void node_registrar_stop_batched(struct rp_node *node)
     step(node, RP_REGISTRAR_EV_STOP_BATCHED);
 }
 
-/* Files that are still being stored must be registered too, so the registrar stops after the last one. */
-void node_registrar_flush_ended(struct rp_node *node)
+void node_registrar_retry(struct rp_node *node)
 {
-    struct node_flushes *flushes = node->flushes;
-    if (flushes->is_drain_due && flushes->first == NULL && !node->is_dead) {
-        flushes->is_drain_due = false;
-        node_registrar_stop(node);
-    }
+    step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
-void node_registrar_stop_after_last(struct rp_node *node)
+bool node_flush_is_registered(const struct rp_node *node)
 {
-    node->flushes->is_drain_due = true;
-    node_registrar_flush_ended(node);
+    return node->flushes->first == NULL && rp_registrar_is_idle(node->flushes->registrar) &&
+           !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0)) &&
+           node_recovery_is_idle(node);
 }
 
 void node_registrar_stop_now(struct rp_node *node)
 {
-    node->flushes->is_drain_due = false;
     if (!node->flushes->is_registrar_stopped) {
         step(node, RP_REGISTRAR_EV_STOP_NOW);
     }

@@ -2,6 +2,7 @@
 
 #include "protocol/base/list.h"
 #include "protocol/node/node_context.h"
+#include "protocol/node/node_files.h"
 #include "protocol/node/node_inbound.h"
 #include "protocol/replication/fetch_server.h"
 
@@ -171,7 +172,7 @@ static bool may_go_on(const struct node_serve *serve)
         return true;
     }
     const struct rp_file_entry *entry = rp_fetch_server_entry(serve->server);
-    const struct rp_file_entry *now = rp_manifest_file(serve->node->manifest, entry->path);
+    const struct rp_file_entry *now = node_file_wanted(serve->node, entry->path);
     return now != NULL && now->lsn == entry->lsn;
 }
 
@@ -286,8 +287,7 @@ static bool remember_nonce(void *context, struct rp_view sender, struct rp_view 
 
 static const struct rp_file_entry *find_entry(void *context, struct rp_view path)
 {
-    const struct rp_node *node = context;
-    return rp_manifest_file(node->manifest, path);
+    return node_file_wanted(context, path);
 }
 
 static bool is_flushed(void *context, struct rp_view path)

@@ -71,12 +71,13 @@ static void close_intake(struct rp_node *node)
     rp_time_ns drain_ns = node_compact_stop(node);
     drain_ns = drain_ns > RP_REGISTRAR_DRAIN_NS ? drain_ns : RP_REGISTRAR_DRAIN_NS;
     node_arm_after(node, &node->stop->timer, drain_ns + RP_NS_PER_MS);
-    node_registrar_stop_after_last(node);
+    node_registrar_retry(node);
 }
 
 static bool is_drained(const struct rp_node *node)
 {
-    return node_registrar_is_stopped(node) && !node_flush_is_storing(node) &&
+    struct rp_registrar_counters counters = node_registrar_counters(node);
+    return counters.queue_depth + counters.under_way_count == 0 && !node_flush_is_storing(node) &&
            node_compact_is_stopped(node);
 }
 
@@ -84,7 +85,7 @@ static bool is_drained(const struct rp_node *node)
 static void hand_over(struct rp_node *node)
 {
     node_handover_begin(node);
-    node_arm_after(node, &node->stop->timer, node->config.shutdown_timeout_ns);
+    node_arm_at(node, &node->stop->timer, node->stop->began_ns + node->config.shutdown_timeout_ns);
 }
 
 /* A goodbye must not overtake a join, which would undo it. */

@@ -9,6 +9,7 @@ struct record {
     const struct rp_file_entry *entry; /* owned reference */
     uint64_t identity;
     int64_t mtime_unix_ns;
+    rp_time_ns hashed_ns; /* 0: not stamped */
 };
 
 /* With the hash at hand, neither a search nor growth looks at the paths of others. */
@@ -175,7 +176,7 @@ static void remember(struct rp_presence *presence, const struct rp_file_entry *e
         return; /* costs a hash the next time */
     }
     const struct rp_file_entry *former = record->entry;
-    *record = (struct record){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns};
+    *record = (struct record){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns, 0};
     rp_file_entry_release(former);
 }
 
@@ -310,6 +311,21 @@ bool rp_presence_holds(const struct rp_presence *presence, const struct rp_file_
 {
     const struct record *record = lookup(presence, entry->path);
     return record != NULL && is_same_version(record->entry, entry);
+}
+
+void rp_presence_stamp(struct rp_presence *presence, struct rp_view path, rp_time_ns now_ns)
+{
+    const struct record *record = lookup(presence, path);
+    if (record != NULL) {
+        presence->records[record - presence->records].hashed_ns = now_ns;
+    }
+}
+
+bool rp_presence_is_fresh(const struct rp_presence *presence, const struct rp_file_entry *entry,
+                          rp_time_ns since_ns)
+{
+    return rp_presence_holds(presence, entry) &&
+           lookup(presence, entry->path)->hashed_ns > since_ns;
 }
 
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry)

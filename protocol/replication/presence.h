@@ -7,7 +7,7 @@
  * rp_presence_hash_begins, hashes it, and calls rp_presence_hashed. After a publish (the fetch client hashed every byte) and after
  * an own flush it stats and calls rp_presence_verified. From file removal: rp_presence_forget.
  *
- * Compact: a record of 24 bytes a file, and 8 to find it; the texts are the manifest entry's, shared. */
+ * Compact: a record of 32 bytes a file, and 8 to find it; the texts are the manifest entry's, shared. */
 #ifndef REPLISIM_PROTOCOL_REPLICATION_PRESENCE_H
 #define REPLISIM_PROTOCOL_REPLICATION_PRESENCE_H
 
@@ -64,6 +64,12 @@ void rp_presence_forget(struct rp_presence *presence, struct rp_view path);
 /* Has this very version (hash and size) been verified here, and not been forgotten since? For
  * rescans: what is not held is announced again; DO_CHECK then looks closer. No store call. */
 bool rp_presence_holds(const struct rp_presence *presence, const struct rp_file_entry *entry);
+
+/* Records that the bytes under this path were hashed at `now_ns`, after a verdict of PRESENT. */
+void rp_presence_stamp(struct rp_presence *presence, struct rp_view path, rp_time_ns now_ns);
+/* Like rp_presence_holds, for a copy that was stamped after `since_ns`. */
+bool rp_presence_is_fresh(const struct rp_presence *presence, const struct rp_file_entry *entry,
+                          rp_time_ns since_ns);
 
 /* Is another version than this one known to lie under its path? False where nothing is known. */
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry);

@@ -68,6 +68,10 @@ struct rp_leader_info {
     struct rp_answer_proof proof;
 };
 
+struct rp_lacking_file {
+    struct rp_view path;
+};
+
 struct rp_heartbeat {
     struct rp_view node_id, state;
     bool is_leader;
@@ -76,10 +80,12 @@ struct rp_heartbeat {
     int64_t auth_timestamp;
     struct rp_view auth_hmac;
     bool is_leaving; /* ours, key "leaving": the sender stops, and asks what the receiver lacks */
-};
-
-struct rp_lacking_file {
-    struct rp_view path;
+    /* Ours, keys "verify", "stopping_ns": the receiver is to hash its copies of these files, unless it
+     * has done so since the sender began to stop, this long ago. */
+    bool has_verify;
+    struct rp_lacking_file *verify;
+    size_t verify_count;
+    uint64_t stopping_ns;
 };
 
 struct rp_heartbeat_ack {
@@ -93,6 +99,10 @@ struct rp_heartbeat_ack {
     struct rp_lacking_file *lacking;
     size_t lacking_count;
     bool is_lacking_more; /* and further ones */
+    /* Ours, keys "verifies", "verified": the request's "verify" was understood; its intact files. */
+    bool is_verifying, has_verified;
+    struct rp_lacking_file *verified;
+    size_t verified_count;
     int64_t auth_timestamp;
     struct rp_view auth_hmac; /* kind RP_AUTH_LACKING */
 };

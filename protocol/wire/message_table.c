@@ -71,6 +71,13 @@ static const struct rp_json_field LEADER_INFO_FIELDS[] = {
      .needs = RP_HAS_SIGNED_ANSWERS},
 };
 
+static const struct rp_json_field LACKING_FILE_FIELDS[] = {
+    {TEXT(struct rp_lacking_file, path, "path")},
+};
+
+static const struct rp_json_shape LACKING_FILE_SHAPE =
+    RP_JSON_SHAPE(struct rp_lacking_file, LACKING_FILE_FIELDS);
+
 static const struct rp_json_field HEARTBEAT_FIELDS[] = {
     {TEXT(struct rp_heartbeat, node_id, "node_id")},
     {TEXT(struct rp_heartbeat, state, "state")},
@@ -83,14 +90,12 @@ static const struct rp_json_field HEARTBEAT_FIELDS[] = {
     {TEXT(struct rp_heartbeat, auth_hmac, "auth_hmac"), .omit_zero = true,
      .needs = RP_HAS_HEARTBEAT_AUTH},
     {BOOL(struct rp_heartbeat, is_leaving, "leaving"), .omit_zero = true, .needs = RP_HAS_BINDING},
+    {RP_JSON_LIST_FIELD(struct rp_heartbeat, verify, verify_count, has_verify, "verify"),
+     .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,
+     .shape = &LACKING_FILE_SHAPE},
+    {UINT(struct rp_heartbeat, stopping_ns, "stopping_ns"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
 };
-
-static const struct rp_json_field LACKING_FILE_FIELDS[] = {
-    {TEXT(struct rp_lacking_file, path, "path")},
-};
-
-static const struct rp_json_shape LACKING_FILE_SHAPE =
-    RP_JSON_SHAPE(struct rp_lacking_file, LACKING_FILE_FIELDS);
 
 static const struct rp_json_field HEARTBEAT_ACK_FIELDS[] = {
     {TEXT(struct rp_heartbeat_ack, node_id, "node_id")},
@@ -103,6 +108,12 @@ static const struct rp_json_field HEARTBEAT_ACK_FIELDS[] = {
      .shape = &LACKING_FILE_SHAPE},
     {BOOL(struct rp_heartbeat_ack, is_lacking_more, "lacking_more"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
+    {BOOL(struct rp_heartbeat_ack, is_verifying, "verifies"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
+    {RP_JSON_LIST_FIELD(struct rp_heartbeat_ack, verified, verified_count, has_verified,
+                        "verified"),
+     .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,
+     .shape = &LACKING_FILE_SHAPE},
     {INT(struct rp_heartbeat_ack, auth_timestamp, "auth_timestamp"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
     {TEXT(struct rp_heartbeat_ack, auth_hmac, "auth_hmac"), .omit_zero = true,

@@ -46,90 +46,172 @@ void check_copies_vanished(struct check_pod *pod, struct rp_view path,
     }
 }
 
-static bool is_only_here(struct check_pod *pod, struct rp_view path)
-{
-    const struct sim_version *version =
-        sim_truth_shown(sim_world_truth(pod->checks->world), path,
-                        sim_store_content(sim_pod_store(pod->pod), path));
-    size_t part = 0;
-    while (version != NULL && part < version->part_count &&
-           (!sim_rows_are_owed(version->parts[part]) ||
-            exists(pod->checks, version->parts[part], pod))) {
-        part += 1;
-    }
-    return version != NULL && part < version->part_count;
-}
+/* ---- Graceful stops ------------------------------------------------------------------------------- */
 
-/* State of a life. */
+/* State of a process. Times are true virtual time, unless they say otherwise. */
 struct stop {
-    bool has_taker;     /* when it was told to stop, somebody could take its files */
-    bool could_know;    /* of a taker: one joined in time, or a successor was to be expected */
-    bool was_cut_short; /* by the time that it may take for handing over */
-    rp_time_ns until_ns;
+    rp_time_ns began_ns;
+    rp_time_ns deadline_ns; /* of the handover, by check_clock */
+    bool has_used_its_time;
+    bool had_taker;       /* when the stop began, a peer could take the files */
+    bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
 };
 
-static bool follows_another_stop(const struct check_pod *pod)
+static bool hands_over(const struct check_pod *pod)
 {
-    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        if (other != pod && other->life.is_stopped &&
-            check_now(pod->checks) - other->ended_ns < RP_SUCCESSOR_NS) {
-            return true;
+    return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
+}
+
+/* Whether `other` was stopping already when the stop of `pod` began. */
+static bool was_leaving(const struct check_pod *other, const struct check_pod *pod)
+{
+    const struct stop *own = pod->life_state[CHECK_COPIES];
+    const struct stop *its = other->life_state[CHECK_COPIES];
+    return other->life.is_open && other->life.is_stopping && its->began_ns <= own->began_ns;
+}
+
+/* A node that was stopping already may have been given this one's word for its copies. */
+static void note_end_of_peer(const struct check_pod *ended)
+{
+    for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
+        if (pod != ended && pod->life.is_open && pod->life.is_stopping &&
+            !was_leaving(ended, pod)) {
+            struct stop *stop = pod->life_state[CHECK_COPIES];
+            stop->has_lost_a_peer = true;
         }
     }
-    return false;
+}
+
+/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders do not verify at all. */
+static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
+                             rp_time_ns began_ns)
+{
+    unsigned weight = 0;
+    for (size_t row = 0; row < rows->holder_count && weight == 0; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        const struct check_damage *damage = check_store_damage(other, path);
+        if (damage != NULL) {
+            weight = damage->at_ns >= began_ns ? 2 : check_store_is_exempt(other, path);
+        }
+    }
+    return weight;
+}
+
+/* A node that hands over may not rely on a peer whose stop began first. */
+static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
+{
+    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    unsigned damage_weight = 0;
+    if (!hands_over(pod)) {
+        return exists(pod->checks, rows, pod);
+    }
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other == pod || sim_pod_is_gone(other->pod) || was_leaving(other, pod)) {
+            continue;
+        }
+        if (has_copy(other, rows)) {
+            return true;
+        }
+        damage_weight += weigh_damage(other, rows, stop->began_ns);
+    }
+    return damage_weight >= 2 || stop->has_lost_a_peer;
+}
+
+/* A version that a rewrite has replaced is not a copy of the new one, and nobody fetches it. */
+static bool is_fetchable(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file =
+        sim_truth_file(sim_world_truth(pod->checks->world), version->path);
+    return file != NULL && file->version == version &&
+           (file->is_registered || file->departure == SIM_MERGED);
+}
+
+static bool is_only_here(struct check_pod *pod, const struct sim_version *version)
+{
+    if (version == NULL || (hands_over(pod) && !is_fetchable(pod, version))) {
+        return false;
+    }
+    size_t part = 0;
+    while (part < version->part_count && (!sim_rows_are_owed(version->parts[part]) ||
+                                          may_leave_rows(pod, version->parts[part]))) {
+        part += 1;
+    }
+    return part < version->part_count;
+}
+
+static bool is_forgotten(const struct check_pod *pod, const struct sim_version *version)
+{
+    return version != NULL && version->source_count == 0 && version->part_count == 1 &&
+           !version->has_others && !version->parts[0]->is_committed &&
+           strcmp(pod->config->role, "reader") != 0 && !check_store_is_exempt(pod, version->path);
 }
 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
     (void)seen;
-    stop->has_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
-    stop->could_know =
-        follows_another_stop(pod) || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
+    stop->began_ns = check_now(pod->checks);
+    stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
-    stop->until_ns = check_clock(pod) + seen->value;
+    stop->deadline_ns = check_clock(pod) + seen->value;
 }
 
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
     (void)seen;
-    stop->was_cut_short = check_clock(pod) >= stop->until_ns;
-    stop->could_know =
-        stop->could_know || sim_recover_has_joined_taker(pod->checks->world, pod->pod);
+    stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
 }
 
-/* False: the disk may go with the pod, and nothing is lost by that. */
+/* Returns true after a violation: rows are lost if the disk goes with the pod. */
 static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 {
-    if (is_only_here(pod, path)) {
+    const struct sim_version *version =
+        sim_truth_shown(sim_world_truth(pod->checks->world), path,
+                        sim_store_content(sim_pod_store(pod->pod), path));
+    if (is_only_here(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
                       "the node has stopped in good order, and only its disk has %.*s",
                       CHECK_TEXT(path));
         return true;
     }
-    if (check_flush_is_unheard_of(pod, path) &&
-        sim_recover_reaches_leader(pod->checks->world, pod->pod)) {
+    if (check_flush_is_unheard_of(pod, path)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "stopped",
                       "the node has stopped before its time was over, and %.*s is not registered",
+                      CHECK_TEXT(path));
+        return true;
+    }
+    if (hands_over(pod) && is_forgotten(pod, version)) {
+        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "stopped",
+                      "the node has stopped before its deadline, and %.*s of an earlier process is "
+                      "not registered",
                       CHECK_TEXT(path));
         return true;
     }
     return false;
 }
 
-/* A stop that had somebody to hand its files to leaves none that only this disk has. */
+/* Arc's releases have no deadline to wait for, so they are judged only while a peer could take the files. */
+static bool owes_handover(struct check_pod *pod)
+{
+    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    return hands_over(pod) ? stop->deadline_ns != 0 && !stop->has_used_its_time &&
+                                 pod->config->is_replication_enabled
+                           : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
+}
+
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
     struct rp_view names[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
-    const struct stop *stop = pod->life_state[CHECK_COPIES];
-    if (is_crash || !pod->life.is_stopped || !stop->has_taker || !stop->could_know ||
-        stop->was_cut_short || !sim_recover_has_taker(pod->checks->world, pod->pod)) {
+    if (pod->life.is_open) {
+        note_end_of_peer(pod);
+    }
+    if (is_crash || !pod->life.is_stopped || !owes_handover(pod)) {
         return;
     }
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {

@@ -131,18 +131,26 @@ static void hash_command(const struct work *work)
 }
 
 /* wire.md 8.8. In [{"path":"a"},{"path":"b"}] each path follows the third of four quotes. */
-static void hash_lacking(const struct work *work)
+static void hash_paths(const struct work *work, struct rp_view list)
 {
-    struct rp_view list = check_members_get(work->members, "lacking");
     size_t quote_count = 0;
-    rp_sha256_update(work->hash, plain_field(work, "applied_index"));
-    hash_byte(work, is_true(work, "lacking_more") ? '+' : '.');
     for (size_t at = 0; at < list.length_bytes; at += 1) {
         bool is_quote = list.bytes[at] == '"';
         quote_count += is_quote;
         if (quote_count % 4 == 3) {
             hash_byte(work, is_quote ? 0 : list.bytes[at]);
         }
+    }
+}
+
+static void hash_lacking(const struct work *work)
+{
+    rp_sha256_update(work->hash, plain_field(work, "applied_index"));
+    hash_byte(work, is_true(work, "lacking_more") ? '+' : '.');
+    hash_paths(work, check_members_get(work->members, "lacking"));
+    if (is_true(work, "verifies")) {
+        hash_byte(work, 0);
+        hash_paths(work, check_members_get(work->members, "verified"));
     }
 }
 

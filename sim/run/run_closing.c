@@ -316,7 +316,17 @@ static void restart_rolling(struct sim_world *world)
 
 /* ---- The end --------------------------------------------------------------------------------- */
 
-/* Nodes that stop in one moment each ask all others to take their files, and tell all that they go: a thousand of them
+/* The volumes outlive the run and nobody will take the files, so the operator turns the handover off. */
+static void stop_for_good(struct sim_pod *pod)
+{
+    if (pod->state == SIM_POD_UP) {
+        pod->config.shutdown_timeout_ns = 0;
+        rp_node_limit_handover(pod->node, 0);
+    }
+    sim_pod_stop(pod, GRACE_NS, NULL);
+}
+
+/* Nodes that stop in one moment each send a leave notice to all others: a thousand of them
  * would have a million connections open. So of many the youngest go first, one after the other. */
 static void thin_out(struct sim_run *run)
 {
@@ -328,7 +338,7 @@ static void thin_out(struct sim_run *run)
          index -= 1) {
         struct sim_pod *pod = run->pods[index - 1];
         if (pod->state == SIM_POD_UP) {
-            sim_pod_stop(pod, GRACE_NS, NULL);
+            stop_for_good(pod);
             left_count -= 1;
             (void)sim_run_until(run, now_of(run) + STOP_GAP_NS);
         }
@@ -352,7 +362,7 @@ static void stop_all(struct sim_run *run)
 {
     thin_out(run);
     for (size_t index = 0; index < run->pod_count; index += 1) {
-        sim_pod_stop(run->pods[index], GRACE_NS, NULL);
+        stop_for_good(run->pods[index]);
     }
     (void)wait_for_down(run, run->pods, run->pod_count);
     if (!run->is_interrupted) {
