@@ -581,6 +581,28 @@ START_TEST(callers_wait_for_a_free_file)
 }
 END_TEST
 
+/* With all descriptors in use, the first caller gets the reserve, and the next one replaces it while it is idle. */
+START_TEST(reserve_lets_callers_in_without_a_free_file)
+{
+    struct fixture fixture;
+    struct rlimit files, few;
+    start(&fixture, 0);
+    int first = raw_dial(&fixture), second = raw_dial(&fixture);
+    int lowest_free = dup(first);
+    ck_assert_int_eq(close(lowest_free), 0);
+    ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
+    few = files;
+    few.rlim_cur = (rlim_t)lowest_free;
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
+    wait_for(&fixture, &fixture.server.accepted_count, 2);
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
+    ck_assert_ptr_nonnull(strstr(fixture.server.log, "idle connections"));
+    (void)close(first);
+    (void)close(second);
+    finish(&fixture);
+}
+END_TEST
+
 /* ---- TLS -------------------------------------------------------------------------------------- */
 
 static const struct {
@@ -830,6 +852,7 @@ static TCase *quick_tests(void)
     tcase_add_test(tcase, half_closed_peer_is_answered);
     tcase_add_test(tcase, small_pieces_come_together);
     tcase_add_test(tcase, callers_wait_for_a_free_file);
+    tcase_add_test(tcase, reserve_lets_callers_in_without_a_free_file);
     tcase_add_loop_test(tcase, certificates_decide, 0, sizeof TRUSTS / sizeof TRUSTS[0]);
     tcase_add_test(tcase, unusable_files_are_named);
     tcase_add_test(tcase, strangers_do_not_delay_others);
