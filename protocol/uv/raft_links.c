@@ -1,6 +1,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/raft/routes.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/raft_transport_internal.h"
 
 /* Bytes that we wrote; the net port may keep them longer than we do. */
@@ -267,8 +268,9 @@ void raft_link_received(struct real_raft_transport *transport, struct raft_link 
         return;
     }
     if (!real_raft_prove(&transport->self, &link->session)) {
-        raft_transport_warn(transport, "does not prove the shared secret of this cluster",
-                            link->address);
+        real_log_printf(&transport->log, RP_LOG_WARN,
+                        "consensus: %s does not prove the shared secret of this cluster",
+                        link->address);
         raft_link_ended(transport, link);
         return;
     }

@@ -1,30 +1,13 @@
 #include "protocol/uv/raft_transport.h"
 
-#include <stdio.h>
-
 #include "protocol/base/error.h"
 #include "protocol/uv/raft_transport_internal.h"
 
-#define SWEEP_NS      (250 * RP_NS_PER_MS)
-#define WARN_PAUSE_NS (60 * RP_NS_PER_S)
+#define SWEEP_NS (250 * RP_NS_PER_MS)
 
 rp_time_ns raft_transport_now(const struct real_raft_transport *transport)
 {
     return transport->clock.now_ns(transport->clock.state);
-}
-
-void raft_transport_warn(struct real_raft_transport *transport, const char *text,
-                         const char *address)
-{
-    char line[512];
-    const rp_time_ns now_ns = raft_transport_now(transport);
-    if (transport->log.write == NULL ||
-        (transport->warned_ns != 0 && now_ns - transport->warned_ns < WARN_PAUSE_NS)) {
-        return;
-    }
-    transport->warned_ns = now_ns;
-    (void)snprintf(line, sizeof line, "consensus: %.300s %s", address, text);
-    transport->log.write(transport->log.state, RP_LOG_WARN, rp_view_text(line));
 }
 
 static void on_accepted(void *context, rp_conn conn)

@@ -25,13 +25,9 @@ struct real_raft_transport {
     struct raft_stream *streams; /* owned; the newest first */
     size_t stranger_count;
     struct rp_timer sweep;
-    rp_time_ns warned_ns; /* 0: never */
 };
 
 rp_time_ns raft_transport_now(const struct real_raft_transport *transport);
-/* At most once a minute. */
-void raft_transport_warn(struct real_raft_transport *transport, const char *text,
-                         const char *address);
 
 /* ---- raft_links.c: connections that we dialled -------------------------------------------------- */
 
