@@ -281,7 +281,8 @@ static int start_walking_first(struct rp_node *node)
     }
     start_pulling(node);
     if (listen(node) != 0) {
-        node_log(node, RP_LOG_ERROR, "the peer channel cannot listen: nobody is served");
+        node_log(node, RP_LOG_ERROR,
+                 "cannot listen at coordinator_addr: peers cannot fetch files from this node");
     }
     return 0;
 }

@@ -352,7 +352,8 @@ static void take_queued(struct rp_node *node, const struct rp_file_entry *entry)
         is_full ? NULL : rp_allocate_zeroed(node->ports.alloc, sizeof *item);
     if (item == NULL) {
         deletes->dropped_count += 1;
-        node_log(node, RP_LOG_WARN, "the queue of local deletions is full: a copy stays");
+        node_log(node, RP_LOG_WARN,
+                 "cannot remove the local copy of a deleted file: the queue of deletions is full");
         return;
     }
     item->entry = rp_file_entry_retain(entry);
