@@ -13,6 +13,8 @@
 
 /* Of a large one on a slow line. One that is lost is sent again at once, because its target refuses what follows it. */
 #define SNAPSHOT_TIMEOUT_MS 600000
+#define SPACE_CHECK_MS      1000u
+#define SPACE_WARNING_MS    60000u
 
 /* A message handed over whose completion the library still waits for. */
 struct sent {
@@ -49,6 +51,7 @@ struct real_consensus {
     uv_check_t turn; /* after each turn of the loop */
     bool is_closing; /* by the host */
     bool is_io_closed, is_failure_told;
+    uint64_t space_check_ms; /* when the next one is due, by the loop's clock */
 };
 
 static struct real_consensus *consensus_of(struct raft_io *io)
@@ -228,10 +231,32 @@ static void on_message(void *context, struct rp_raft_message *message)
 
 /* ---- Turns ------------------------------------------------------------------------------------ */
 
+/* The library repeats a write that lacks space without reporting it. */
+static void check_space(struct real_consensus *consensus)
+{
+    const struct real_raft_folder *folder = &consensus->disk.folder;
+    const uint64_t now_ms = uv_now(consensus->turn.loop);
+    char text[REAL_RAFT_NOTE_BYTES];
+    if (now_ms < consensus->space_check_ms || consensus->log.write == NULL) {
+        return;
+    }
+    const bool is_full =
+        (consensus->space_check_ms == 0 && folder->was_full) || real_raft_folder_is_full(folder);
+    consensus->space_check_ms = now_ms + (is_full ? SPACE_WARNING_MS : SPACE_CHECK_MS);
+    if (is_full) {
+        (void)snprintf(text, sizeof text,
+                       "%s: the volume is full: when the log has no space left, it waits until 8 "
+                       "MiB are free. Delete files or enlarge the volume",
+                       folder->path);
+        consensus->log.write(consensus->log.state, RP_LOG_WARN, rp_view_text(text));
+    }
+}
+
 static void on_tick(struct raft_io *io)
 {
     struct real_consensus *consensus = consensus_of(io);
     if (!consensus->disk.is_failed && !consensus->disk.is_closing) {
+        check_space(consensus);
         consensus->tick(io);
     }
 }
@@ -248,7 +273,9 @@ static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
     struct real_consensus *consensus = consensus_of(io);
     consensus->tick = tick;
     consensus->receive = receive;
-    return consensus->disk.library.start(io, tick_ms, on_tick, on_library_message);
+    const int status = consensus->disk.library.start(io, tick_ms, on_tick, on_library_message);
+    real_raft_folder_reserve(&consensus->disk.folder, REAL_RAFT_RESERVE_BYTES);
+    return status;
 }
 
 /* The library lets go of what it sent before it lets go of its log. */

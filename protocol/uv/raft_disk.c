@@ -1,5 +1,6 @@
 #include "protocol/uv/raft_disk.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
@@ -56,20 +57,36 @@ static void fail(struct real_raft_disk *disk, const char *what, const char *reas
     }
 }
 
-static void explain_damage(struct real_raft_disk *disk)
+/* The library reports damage and failed system calls alike as RAFT_IOERR, so only its text tells them apart. */
+static bool is_damage(int status, const char *text)
 {
-    (void)snprintf(
-        disk->folder.note, sizeof disk->folder.note,
-        "%s: %.200s. When the file is damaged, remove the folder: the node then joins as "
-        "a new member, and the others send it their log",
-        disk->folder.path, disk->io.errmsg);
+    bool is_found = status == RAFT_CORRUPT || status == RAFT_MALFORMED ||
+                    (status == RAFT_IOERR && text[0] != '\0' && strstr(text, "probe") == NULL);
+    for (int error = 1; is_found && error <= EDQUOT; error += 1) {
+        char cause[64];
+        is_found =
+            error == ENOENT || strstr(text, uv_strerror_r(-error, cause, sizeof cause)) == NULL;
+    }
+    return is_found && strstr(text, " memory") == NULL;
+}
+
+/* Only damage is a reason to give up a log. */
+static void explain(struct real_raft_disk *disk, int status)
+{
+    const char *text = disk->io.errmsg[0] != '\0' ? disk->io.errmsg : raft_strerror(status);
+    (void)snprintf(disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path,
+                   text,
+                   is_damage(status, disk->io.errmsg)
+                       ? "When the file is damaged, remove the folder: the node then joins as a "
+                         "new member, and the others send it their log"
+                       : "Keep the folder, correct the cause, and start the node again");
 }
 
 void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason)
 {
     if (!disk->is_failed) {
         (void)snprintf(disk->io.errmsg, sizeof disk->io.errmsg, "%s", reason);
-        explain_damage(disk);
+        explain(disk, RAFT_CORRUPT);
         fail(disk, "", NULL);
     }
 }
@@ -335,10 +352,13 @@ bool real_raft_disk_is_reading(const struct real_raft_disk *disk)
 
 /* ---- Term, vote, and the beginning -------------------------------------------------------------- */
 
+/* The library writes two files in turns. If a full volume has no room to create the second one, the next try overwrites
+ * the first. */
 static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct real_raft_disk *disk = disk_of(io);
-    if (!disk->is_failed && disk->library.set_term(io, term) != 0) {
+    if (!disk->is_failed && disk->library.set_term(io, term) != 0 &&
+        (!real_raft_folder_is_full(&disk->folder) || disk->library.set_term(io, term) != 0)) {
         fail(disk, "write the term", io->errmsg);
     }
     return disk->is_failed ? RAFT_IOERR : 0;
@@ -347,7 +367,8 @@ static int io_set_term(struct raft_io *io, raft_term term)
 static int io_set_vote(struct raft_io *io, raft_id voter)
 {
     struct real_raft_disk *disk = disk_of(io);
-    if (!disk->is_failed && disk->library.set_vote(io, voter) != 0) {
+    if (!disk->is_failed && disk->library.set_vote(io, voter) != 0 &&
+        (!real_raft_folder_is_full(&disk->folder) || disk->library.set_vote(io, voter) != 0)) {
         fail(disk, "write the vote", io->errmsg);
     }
     return disk->is_failed ? RAFT_IOERR : 0;
@@ -357,8 +378,12 @@ static int io_init(struct raft_io *io, raft_id id, const char *address)
 {
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.init(io, id, address);
+    if (status != 0 && disk->folder.was_full) {
+        real_raft_folder_lend_block(&disk->folder);
+        status = disk->library.init(io, id, address);
+    }
     if (status != 0) {
-        explain_damage(disk);
+        explain(disk, status);
     }
     return status;
 }
@@ -388,7 +413,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.load(io, term, vote, snapshot, start_index, entries, count);
     if (status != 0) {
-        explain_damage(disk);
+        explain(disk, status);
         fail(disk, "", NULL);
         return status;
     }
@@ -396,7 +421,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     disk->snapshot_index = *snapshot == NULL ? 0 : (*snapshot)->index;
     if (!strip_padding(*entries, *count)) {
         (void)snprintf(io->errmsg, sizeof io->errmsg, "a command has no end");
-        explain_damage(disk);
+        explain(disk, RAFT_CORRUPT);
     } else if (is_usable(disk, *count)) {
         return 0;
     }
@@ -507,7 +532,7 @@ int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *allo
     }
     int status = raft_uv_init(&disk->io, loop, path, &disk->transport);
     if (status != 0) {
-        explain_damage(disk);
+        explain(disk, status);
         real_raft_folder_close(&disk->folder);
         return status == RAFT_NOMEM ? RP_ERR_NOMEM : RP_ERR_IO;
     }
@@ -520,5 +545,7 @@ int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *allo
 void real_raft_disk_clear(struct real_raft_disk *disk)
 {
     raft_uv_close(&disk->io);
+    /* The library has given back the space that it had allocated ahead. */
+    real_raft_folder_reserve(&disk->folder, 2 * REAL_RAFT_SEGMENT_BYTES + REAL_RAFT_RESERVE_BYTES);
     real_raft_folder_close(&disk->folder);
 }

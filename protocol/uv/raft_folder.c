@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -69,6 +70,13 @@ static int sync_folder(struct real_raft_folder *folder)
     return is_synced ? 0 : fail_call(folder, "sync", ".");
 }
 
+static bool is_out_of_space(int error)
+{
+    return error == ENOSPC || error == EDQUOT;
+}
+
+/* An existing file is overwritten in place, which needs no space. Where it does (copy-on-write), the clock alone
+ * keeps sessions in order. */
 static int store_member(struct real_raft_folder *folder)
 {
     char text[MEMBER_BYTES];
@@ -78,15 +86,17 @@ static int store_member(struct real_raft_folder *folder)
     if (!path_of(folder, "member", path) || !path_of(folder, "member.new", new_path)) {
         return fail(folder, "%s: the path is too long", folder->path);
     }
-    int fd = open(new_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-    bool is_written = fd >= 0 && write_durably(fd, text);
+    const bool is_new = access(path, F_OK) != 0;
+    int fd = is_new ? open(new_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)
+                    : open(path, O_WRONLY | O_CLOEXEC);
+    bool is_written = fd >= 0 && (write_durably(fd, text) || (!is_new && is_out_of_space(errno)));
     if (fd >= 0) {
         is_written = close(fd) == 0 && is_written;
     }
-    if (!is_written || rename(new_path, path) != 0) {
+    if (!is_written || (is_new && rename(new_path, path) != 0)) {
         return fail_call(folder, "write", "member");
     }
-    return sync_folder(folder);
+    return is_new ? sync_folder(folder) : 0;
 }
 
 static bool has_log(const struct real_raft_folder *folder)
@@ -150,7 +160,10 @@ static int store_synced(struct real_raft_folder *folder, uint64_t index)
 {
     char text[SYNCED_BYTES + 1];
     (void)snprintf(text, sizeof text, SYNCED_FORMAT, index);
-    if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES) {
+    /* A file that stays behind for lack of space only detects less damage. */
+    if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES &&
+        !(is_out_of_space(errno) &&
+          (index >= folder->synced_index || ftruncate(folder->synced_fd, 0) == 0))) {
         return fail_call(folder, "write", "synced");
     }
     folder->synced_index = index;
@@ -162,6 +175,9 @@ static int load_synced(struct real_raft_folder *folder)
     char text[SYNCED_BYTES + 1] = "";
     char *end = text;
     ssize_t length = pread(folder->synced_fd, text, SYNCED_BYTES, 0);
+    if (length < 0) {
+        return fail_call(folder, "read", "synced");
+    }
     if (length == 0) { /* a new folder */
         return store_synced(folder, 0);
     }
@@ -219,7 +235,38 @@ int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index)
                     "joins as a new member, and the others send it their log",
                     folder->path, last_index, folder->synced_index, folder->path);
     }
-    return real_raft_folder_synced(folder, last_index);
+    return store_synced(folder, last_index);
+}
+
+/* ---- Space ------------------------------------------------------------------------------------ */
+
+bool real_raft_folder_is_full(const struct real_raft_folder *folder)
+{
+    struct statvfs volume;
+    return fstatvfs(folder->synced_fd, &volume) == 0 && volume.f_blocks > 0 &&
+           (uint64_t)volume.f_bavail * volume.f_frsize < REAL_RAFT_SEGMENT_BYTES;
+}
+
+void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes)
+{
+    char path[PATH_MAX];
+    int fd =
+        path_of(folder, "reserve", path) ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
+    if (fd < 0) {
+        return;
+    }
+    bool has_room = size_bytes > 0 || ftruncate(fd, 0) != 0;
+    for (uint64_t at = 0; has_room && at < size_bytes; at += REAL_RAFT_RESERVE_BYTES) {
+        has_room = posix_fallocate(fd, (off_t)at, REAL_RAFT_RESERVE_BYTES) == 0;
+    }
+    close(fd);
+}
+
+void real_raft_folder_lend_block(const struct real_raft_folder *folder)
+{
+    if (ftruncate(folder->synced_fd, 0) == 0) {
+        (void)fsync(folder->synced_fd);
+    }
 }
 
 /* ---- Files of the library --------------------------------------------------------------------- */
@@ -277,6 +324,8 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
     if (error != 0) {
         return error;
     }
+    folder->was_full = real_raft_folder_is_full(folder);
+    real_raft_folder_reserve(folder, 0);
     error = load_synced(folder);
     if (error == 0) {
         error = load_member(folder, random);

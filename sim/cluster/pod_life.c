@@ -201,6 +201,7 @@ static int make_raft(struct sim_pod *pod)
         .volume = pod->store,
         .config = &pod->config,
         .is_candidate_at_once = rp_release_traits(pod->release)->candidacy == RP_CANDIDACY_AT_ONCE,
+        .has_reserve = pod->release == RP_RELEASE_CURRENT,
         .raft_address = rp_view_text(pod->raft_address),
         .cluster_name = rp_view_text(world->spec.cluster.name),
         .secrets = pod->life_secrets,

@@ -737,6 +737,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
                                       .volume = params->volume,
                                       .latency_ns = params->disk_latency_ns,
                                       .sync_ns = params->disk_sync_ns,
+                                      .has_reserve = params->has_reserve,
                                       .note = params->note,
                                       .note_context = params->note_context,
                                       .timer = {on_disk, member, 0}};

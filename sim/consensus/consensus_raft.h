@@ -10,8 +10,8 @@
  * - Term and vote are written within libraft's call, which a simulated call cannot wait for. So until they are
  *   durable the member stands still: it neither ticks nor hears, and what it says is held back. The rest of its node
  *   goes on.
- * - A full volume refuses a new file: a snapshot, and the next part of the log, which gets 8 MiB of space ahead and
- *   is begun by each life. Entries that fit, terms and votes need no room.
+ * - A full volume refuses a new file: a snapshot, and the next part of the log, which gets 8 MiB of space ahead.
+ *   Entries that fit, terms and votes need no room (behaviour.md 18).
  * - A killed process leaves what the volume has taken, a loss of power what was completed.
  *
  * Not modelled: the space that the folder takes on the volume; torn log records, bit rot in the log and syncs that
@@ -55,6 +55,9 @@ uint64_t sim_raft_folder_raft_id(const struct sim_raft_folder *folder);
 void sim_raft_folder_set_raft_id(struct sim_raft_folder *folder, uint64_t raft_id);
 /* Identifies the folder and its copies, whatever their raft id is. */
 uint64_t sim_raft_folder_serial(const struct sim_raft_folder *folder);
+/* A tag of the caller's, which copies keep: the cluster that wrote the folder. NULL at first. */
+const void *sim_raft_folder_cluster(const struct sim_raft_folder *folder);
+void sim_raft_folder_set_cluster(struct sim_raft_folder *folder, const void *cluster);
 bool sim_raft_folder_is_empty(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_term(const struct sim_raft_folder *folder);
 uint64_t sim_raft_folder_first_index(const struct sim_raft_folder *folder);
@@ -140,8 +143,11 @@ struct sim_consensus_raft_params {
                                  member's end */
     const struct rp_config *config; /* borrowed for the call: timeouts, snapshots, voter_max */
     bool is_candidate_at_once;      /* bridge.h */
-    struct rp_view raft_address;    /* of this life, host:port; copied */
-    struct rp_view cluster_name;    /* copied */
+    /* As in a real node, a log starts with the space that its last process reserved, and entries do not wait for a
+     * snapshot of the member's own. */
+    bool has_reserve;
+    struct rp_view raft_address; /* of this life, host:port; copied */
+    struct rp_view cluster_name; /* copied */
     struct sim_secrets secrets;
     uint64_t session;                 /* of this life: unique, and higher than all earlier ones */
     uint64_t seed, incarnation;       /* streams are keyed by raft id and incarnation (life) */

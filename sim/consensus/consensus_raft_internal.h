@@ -32,6 +32,7 @@ struct sim_raft_folder {
     const struct rp_alloc *alloc;
     uint64_t raft_id;
     uint64_t serial; /* the raft id that it was made with */
+    const void *cluster;
     uint64_t term, vote;
     uint64_t first_index; /* of entries[0], which may not be there yet */
     struct raft_shared_entry *entries;
@@ -157,6 +158,7 @@ struct raft_disk {
     bool is_metadata_waiting; /* they are not in the folder yet */
     bool is_held_up;          /* the owner waits for them, and ends that */
     bool is_closed;
+    bool has_reserve; /* sim_consensus_raft_params; set by the owner */
 };
 
 void raft_disk_init(struct raft_disk *disk); /* once the owner's members are set */

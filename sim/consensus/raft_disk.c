@@ -165,7 +165,9 @@ static void log_turn(void *context)
         if (!(is_write && has_failed_write) && takes(disk, op)) {
             begin(disk, op);
         } else {
-            has_failed_write = has_failed_write || is_write;
+            const bool is_own_snapshot = op->kind == RAFT_DISK_SNAPSHOT_PUT && op->trailing != 0;
+            has_failed_write =
+                has_failed_write || (is_write && !(is_own_snapshot && disk->has_reserve));
             push(&kept, op);
         }
     }
@@ -228,6 +230,9 @@ static void on_metadata_retry(void *context)
 
 void raft_disk_init(struct raft_disk *disk)
 {
+    if (disk->has_reserve && !sim_raft_folder_is_empty(disk->folder)) {
+        disk->segment_left_bytes = SEGMENT_BYTES;
+    }
     disk->retry_timer = (struct rp_timer){on_log_retry, disk, 0};
     disk->metadata_timer = (struct rp_timer){on_metadata_retry, disk, 0};
 }

@@ -74,6 +74,16 @@ uint64_t sim_raft_folder_serial(const struct sim_raft_folder *folder)
     return folder->serial;
 }
 
+const void *sim_raft_folder_cluster(const struct sim_raft_folder *folder)
+{
+    return folder->cluster;
+}
+
+void sim_raft_folder_set_cluster(struct sim_raft_folder *folder, const void *cluster)
+{
+    folder->cluster = cluster;
+}
+
 bool sim_raft_folder_is_empty(const struct sim_raft_folder *folder)
 {
     return folder->term == 0 && folder->entry_count == 0 && folder->snapshot.block == NULL;
@@ -341,6 +351,7 @@ int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
         return RP_ERR_NOMEM;
     }
     copy->serial = folder->serial;
+    copy->cluster = folder->cluster;
     copy->term = folder->term;
     copy->vote = folder->vote;
     copy->first_index = folder->first_index;
