@@ -484,6 +484,19 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
     }
 }
 
+/* behaviour.md 17. The node does not stop gracefully: a leave notice would be taken for that of a member. */
+static void on_folder_refused(struct host *host, const struct rp_observation *seen)
+{
+    char text[ADDRESS_BYTES + 200];
+    host->error = RP_ERR_INVALID;
+    (void)snprintf(host->note, 160, "%.*s", (int)seen->code.length_bytes,
+                   (const char *)seen->code.bytes);
+    (void)snprintf(text, sizeof text, "refused by %.*s: %s", (int)seen->peer_address.length_bytes,
+                   (const char *)seen->peer_address.bytes, host->note);
+    tell(host, RP_LOG_ERROR, text);
+    end_soon(host);
+}
+
 static void see(void *context, const struct rp_observation *seen)
 {
     struct host *host = context;
@@ -492,6 +505,9 @@ static void see(void *context, const struct rp_observation *seen)
     real_milestones_see(&host->milestones, seen);
     if (seen->kind == RP_SEE_JOIN_END && seen->error == RP_ERR_UNSUPPORTED) {
         on_foreign_peer(host, seen->peer_address);
+    }
+    if (seen->kind == RP_SEE_FOLDER_REFUSED) {
+        on_folder_refused(host, seen);
     }
     if (host->spec->around.see != NULL) {
         host->spec->around.see(host->spec->around.context, seen);

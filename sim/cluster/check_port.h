@@ -25,6 +25,7 @@ struct sim_check_consensus {
     bool is_authentic;      /* a member made its bytes as they are */
     bool has_other_secret;  /* signed with none of the pod's secrets */
     bool is_of_cluster;     /* of the pod's own */
+    bool is_across_folders; /* exactly one of sender and pod has another cluster's volume */
     bool is_addressed_here; /* to the pod's raft id */
     bool is_of_session;     /* sent to the life that got it */
     bool is_resent;         /* by the transport of its sender */

@@ -2,13 +2,14 @@
 
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/generation.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
 /* ---- Orders ---------------------------------------------------------------------------------- */
 
 static bool has_log(const struct sim_pod *pod)
 {
-    return !pod->is_gone && sim_raft_folder_end(pod->folder).index != 0;
+    return !pod->is_gone && !sim_pod_is_foreign(pod) && sim_raft_folder_end(pod->folder).index != 0;
 }
 
 const char *sim_history_force_obstacle(const struct sim_pod *pod)

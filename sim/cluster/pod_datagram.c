@@ -2,6 +2,7 @@
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/raft_wire.h"
 
@@ -75,6 +76,17 @@ void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view
     }
 }
 
+/* A leader speaks first to a member that it admits, so it is enough to look at what foreign pods receive. */
+static bool is_across_folders(const struct sim_pod *pod, uint64_t source)
+{
+    bool is_across = sim_pod_is_foreign(pod);
+    for (size_t index = 0; is_across && index < pod->world->pod_count; index += 1) {
+        const struct sim_pod *other = pod->world->pods[index];
+        is_across = !sim_pod_is_foreign(other) || sim_raft_folder_raft_id(other->folder) != source;
+    }
+    return is_across;
+}
+
 /* Truth about a message that the library was given. */
 static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
                         const struct sim_net_arrival *arrival)
@@ -92,6 +104,7 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
             !sim_secrets_accept(pod->life_secrets, sim_raft_message_secrets(message)),
         .is_of_cluster =
             strcmp(sim_raft_message_cluster(message), pod->world->spec.cluster.name) == 0,
+        .is_across_folders = is_across_folders(pod, sim_raft_message_source(message)),
         .is_addressed_here =
             sim_raft_message_target(message) == sim_raft_folder_raft_id(pod->folder),
         .is_of_session = (meant_session == 0 ? arrival->session : meant_session) ==

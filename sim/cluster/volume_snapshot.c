@@ -44,6 +44,9 @@ int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
         discard(pod, snapshot);
         return RP_ERR_NOMEM;
     }
+    if (sim_raft_folder_cluster(snapshot->folder) == NULL) {
+        sim_raft_folder_set_cluster(snapshot->folder, pod->world);
+    }
     memcpy(snapshot->name, name.bytes, name.length_bytes);
     snapshot->name_bytes = name.length_bytes;
     snapshot->ideal_raft_id = pod->ideal_raft_id;
@@ -62,16 +65,39 @@ size_t sim_pod_snapshot_count(const struct sim_pod *pod)
     return count;
 }
 
-int sim_pod_restore_volume(struct sim_pod *pod, struct rp_view name)
+bool sim_pod_is_foreign(const struct sim_pod *pod)
+{
+    const void *cluster = pod->folder == NULL ? NULL : sim_raft_folder_cluster(pod->folder);
+    return cluster != NULL && cluster != pod->world;
+}
+
+struct sim_pod *sim_pod_double(const struct sim_pod *pod)
+{
+    struct sim_pod *found = NULL;
+    for (size_t index = 0; index < pod->world->pod_count; index += 1) {
+        struct sim_pod *other = pod->world->pods[index];
+        if (other != pod && (found == NULL || sim_pod_is_up(other)) &&
+            sim_raft_folder_serial(other->folder) == sim_raft_folder_serial(pod->folder)) {
+            found = other;
+        }
+    }
+    return found;
+}
+
+int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, struct rp_view name)
 {
     struct sim_world *world = pod->world;
-    const struct sim_volume_snapshot *snapshot = find(pod, name);
+    const struct sim_volume_snapshot *snapshot = find(source, name);
     struct sim_raft_folder *folder = NULL;
     if (snapshot == NULL) {
         return RP_ERR_NOT_FOUND;
     }
     if (sim_pod_is_up(pod)) {
         return RP_ERR_BUSY;
+    }
+    if (source != pod && (world->spec.cluster.consensus != SIM_CONSENSUS_RAFT ||
+                          source->world->spec.cluster.consensus != SIM_CONSENSUS_RAFT)) {
+        return RP_ERR_UNSUPPORTED;
     }
     if (sim_raft_folder_copy(snapshot->folder, false, &folder) != 0) {
         return RP_ERR_NOMEM;
@@ -81,7 +107,7 @@ int sim_pod_restore_volume(struct sim_pod *pod, struct rp_view name)
     sim_pod_mark(pod, "volume-restored", name);
     sim_raft_folder_free(pod->folder);
     pod->folder = folder;
-    pod->ideal_raft_id = snapshot->ideal_raft_id;
+    pod->ideal_raft_id = source == pod ? snapshot->ideal_raft_id : pod->ideal_raft_id;
     pod->is_restored = true;
     pod->harm = SIM_LOSS_RESTORED;
     sim_store_restore(pod->store, snapshot->files);

@@ -1,7 +1,10 @@
 /* Snapshots of a pod's volume, as a Kubernetes VolumeSnapshot: its files and its raft folder at one moment. Of a pod
  * that runs, a snapshot has what a loss of power would leave.
  *
- * Not modelled: the time that taking and restoring take, and a snapshot that is restored for another pod. */
+ * A pod may get the snapshot of another pod, also of another cluster. The log on such a foreign volume is no part of
+ * its cluster's history, so the true state and most checkers ignore what its node makes of it.
+ *
+ * Not modelled: the time that taking and restoring take. */
 #ifndef REPLISIM_SIM_CLUSTER_VOLUME_SNAPSHOT_H
 #define REPLISIM_SIM_CLUSTER_VOLUME_SNAPSHOT_H
 
@@ -10,9 +13,15 @@
 /* Each pod has its own names. Errors: RP_ERR_INVALID (the name is taken), RP_ERR_NOMEM. */
 RP_MUST_USE int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name);
 size_t sim_pod_snapshot_count(const struct sim_pod *pod);
-/* Faults and capacity of the disk stay as they are, and the snapshot can be used again. Errors, after which nothing has
- * changed: RP_ERR_NOT_FOUND, RP_ERR_BUSY (the pod is not down), RP_ERR_NOMEM. */
-RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, struct rp_view name);
+/* Restores a snapshot that `source` took, which may be the pod itself. Faults and capacity of the disk stay as they are,
+ * and the snapshot can be used again. Errors, after which nothing has changed: RP_ERR_NOT_FOUND, RP_ERR_BUSY (the pod is
+ * not down), RP_ERR_UNSUPPORTED (another pod's, with ideal consensus), RP_ERR_NOMEM. */
+RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source,
+                                       struct rp_view name);
+/* Returns true if the pod's volume comes from another cluster. */
+bool sim_pod_is_foreign(const struct sim_pod *pod);
+/* Returns another pod of its cluster whose volume has the same raft id, a running one if possible; or NULL. */
+struct sim_pod *sim_pod_double(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
 
 #endif

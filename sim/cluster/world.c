@@ -5,6 +5,7 @@
 
 #include "sim/cluster/recover.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/alloc.h"
 
@@ -67,6 +68,10 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
         sim_pod_took_alias(pod, seen.peer_id);
     }
     sim_trace_observation(world->trace, now_ns, label, labelled);
+    if (sim_pod_is_foreign(pod)) {
+        world->check->observe(pod->checked, &seen);
+        return;
+    }
     sim_history_see(pod, &seen);
     sim_truth_observe(world->truth, pod, &seen);
     sim_lag_sees(run->copies, pod->number, labelled, now_ns);

@@ -138,14 +138,38 @@ int script_node_snapshot_volume(lua_State *lua)
     return error == 0 ? 1 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
 
+/* Returns the pod of the option `from`, or else the node of the call. */
+static struct sim_pod *take_source(lua_State *lua, const char *call)
+{
+    static const char *const keys[] = {"from", NULL};
+    size_t count = 0;
+    lua_settop(lua, 3);
+    if (!lua_isnil(lua, 3)) {
+        script_check_keys(lua, 3, call, keys);
+    }
+    if (!script_get(lua, 3, "from")) {
+        return script_take_node(lua, 1, call);
+    }
+    struct sim_pod **pods =
+        script_take_any_nodes(lua, lua_gettop(lua), "n:restore_volume: from", &count);
+    if (count != 1) {
+        luaL_error(lua, "%s: from: expected one node", call);
+    }
+    return pods[0];
+}
+
 int script_node_restore_volume(lua_State *lua)
 {
     static const char call[] = "n:restore_volume";
+    struct sim_pod *source = take_source(lua, call);
     struct sim_pod *pod = take_pod(lua, call);
-    int error = sim_pod_restore_volume(pod, take_name(lua, 2, call));
+    int error = sim_pod_restore_volume(pod, source, take_name(lua, 2, call));
+    if (error == RP_ERR_UNSUPPORTED) {
+        return luaL_error(lua, "%s: from: ideal consensus keeps no log on a volume", call);
+    }
     if (error == RP_ERR_NOT_FOUND) {
         return luaL_error(lua, "%s: %s has no snapshot '%s': n:snapshot_volume takes one", call,
-                          label_of(lua, pod), lua_tostring(lua, 2));
+                          label_of(lua, source), lua_tostring(lua, 2));
     }
     if (error == RP_ERR_BUSY) {
         return luaL_error(lua, "%s: %s is up, and its volume in use: n:stop or n:kill it first",

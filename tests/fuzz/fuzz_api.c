@@ -338,7 +338,7 @@ static const struct {
     {"n", "disk", "{" FAULT_DISK_TABLE(DISK_KEY) "}"},
     {"n", "resize", "s"},
     {"n", "snapshot_volume", "t"},
-    {"n", "restore_volume", "t"},
+    {"n", "restore_volume", "t{from:n}"},
     {"n", "hostile", "{kind:h p:% for_:d paths:m after_bytes:s}"},
     {"n", "corrupt", "p{kind:w}"},
     {"n", "corrupt_snapshot", "{kind:w incoming:b}"},

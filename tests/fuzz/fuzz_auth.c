@@ -60,6 +60,7 @@ static const char *label_of(const struct rp_traits *traits, enum rp_auth_kind ki
     case RP_AUTH_BOUND_FORWARD: return "forward";
     case RP_AUTH_BOUND_JOIN: return "bound-join";
     case RP_AUTH_LACKING: return "lacking";
+    case RP_AUTH_FOLDER: return "folder";
     case RP_AUTH_REPLICATE_SYNC: return "replicate-sync";
     case RP_AUTH_CACHE_INVALIDATE: return "cache-invalidate";
     default: return NULL;
@@ -136,7 +137,7 @@ static void join_fields(struct rp_buffer *out, const struct rp_traits *traits,
         join_number(out, tuple->byte_offset, false);
     }
     if (tuple->kind == RP_AUTH_FORWARD || tuple->kind == RP_AUTH_BOUND_FORWARD ||
-        tuple->kind == RP_AUTH_LACKING) {
+        tuple->kind == RP_AUTH_LACKING || tuple->kind == RP_AUTH_FOLDER) {
         join_hash(out, traits, tuple->command);
     }
     if (tuple->kind == RP_AUTH_BOUND_FORWARD) {

@@ -135,6 +135,7 @@ static const struct {
     {"arc bound forward", RP_RELEASE_ARC, RP_AUTH_BOUND_FORWARD},
     {"arc bound join", RP_RELEASE_ARC, RP_AUTH_BOUND_JOIN},
     {"arc lacking", RP_RELEASE_ARC, RP_AUTH_LACKING},
+    {"arc folder", RP_RELEASE_ARC, RP_AUTH_FOLDER},
 };
 
 static const struct {
@@ -205,16 +206,17 @@ START_TEST(each_field_changes_the_mac)
         tuple_of(kind), tuple_of(kind), tuple_of(kind), tuple_of(kind),
     };
     bool is_fetch = kind == RP_AUTH_FETCH || kind == RP_AUTH_BOUND_FETCH;
-    bool is_signed[] = {
-        true,
-        true,
-        true,
-        true,
-        is_fetch,
-        kind == RP_AUTH_BOUND_FETCH || kind == RP_AUTH_BOUND_FORWARD || kind == RP_AUTH_BOUND_JOIN,
-        kind == RP_AUTH_BOUND_FETCH,
-        kind == RP_AUTH_FORWARD || kind == RP_AUTH_BOUND_FORWARD || kind == RP_AUTH_LACKING,
-        kind == RP_AUTH_REPLICATE_SYNC};
+    bool is_signed[] = {true,
+                        true,
+                        true,
+                        true,
+                        is_fetch,
+                        kind == RP_AUTH_BOUND_FETCH || kind == RP_AUTH_BOUND_FORWARD ||
+                            kind == RP_AUTH_BOUND_JOIN,
+                        kind == RP_AUTH_BOUND_FETCH,
+                        kind == RP_AUTH_FORWARD || kind == RP_AUTH_BOUND_FORWARD ||
+                            kind == RP_AUTH_LACKING || kind == RP_AUTH_FOLDER,
+                        kind == RP_AUTH_REPLICATE_SYNC};
     tuples[0].nonce = rp_view_text("1");
     tuples[1].node_id = rp_view_text("reader-2");
     tuples[2].cluster = rp_view_text("test-cluste");
