@@ -489,13 +489,19 @@ void node_handover_begin(struct rp_node *node)
     if (!node_consensus_status(node).has_leader) {
         node_discovery_again(node); /* the node may have been removed while it was cut off */
     }
+    node_registry_check(
+        node); /* a leader records the leave notices that its successor may have missed */
     begin_round(handover);
 }
 
 bool node_handover_is_over(const struct rp_node *node)
 {
     const struct node_handover *handover = node->handover;
-    return handover->is_over || (handover->is_list_final && handover->unsafe_count == 0);
+    /* The leave notice goes to peers that were reached, and a node without files has asked none. */
+    bool is_greeting = handover->file_count == 0 && node_greeting_count(node) > 0 &&
+                       node_now(node) - handover->began_ns < RP_GREETING_TIMEOUT_NS;
+    return handover->is_over ||
+           (handover->is_list_final && handover->unsafe_count == 0 && !is_greeting);
 }
 
 static void drop_queue(struct node_handover *handover)

@@ -76,7 +76,10 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (!is_awaited && !has_any(pod, seen->path)) {
         return;
     }
-    if (check_entry(pod, seen->path) == NULL ||
+    const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), seen->path);
+    bool is_stand_in =
+        source != NULL && source->lsn == seen->lsn && seen->value == RP_ANNOUNCE_QUEUED;
+    if ((check_entry(pod, seen->path) == NULL && !is_stand_in) ||
         rp_manifest_is_waiting(check_manifest_of(pod), seen->path)) {
         settle(pod, seen->path); /* deleted since the walk read its page; or nobody reads it yet */
         pod->life.is_owed_changed = true; /* the node may count it all the same */

@@ -164,7 +164,10 @@ static void check_wanted(struct check_pod *pod, const struct check_pull *pull, s
     if (check_traits(pod)->pull_membership != RP_PULL_MEMBERSHIP_HEARD) {
         return;
     }
-    const struct rp_file_entry *entry = check_entry(pod, path);
+    /* behaviour.md 12.1: a pull of a merged source carries the index of the merge. */
+    const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), path);
+    const struct rp_file_entry *entry =
+        source != NULL && source->lsn == pull->lsn ? source : check_entry(pod, path);
     char sha256[RP_SHA256_HEX];
     copy_hash(sha256, entry == NULL ? rp_view_make(NULL, 0) : entry->sha256);
     if (entry == NULL || memcmp(pull->sha256, sha256, RP_SHA256_HEX) != 0) {

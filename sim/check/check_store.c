@@ -138,17 +138,20 @@ static bool has_nothing(const void *context, const struct rp_file_entry *version
 }
 
 /* The entry of the manifest, or the merged version of a source whose rows are still in force. */
-static const struct rp_file_entry *entry_or_source(struct check_pod *pod, struct rp_view path)
+static const struct rp_file_entry *entry_or_source(struct check_pod *pod,
+                                                   const struct rp_observation *seen)
 {
+    struct rp_view path = seen->path;
     const struct rp_manifest *manifest = check_manifest_of(pod);
     bool is_source = manifest != NULL &&
                      rp_manifest_stands_in_for(manifest, path, has_nothing, NULL).length_bytes > 0;
-    return is_source ? rp_manifest_replaced(manifest, path) : check_entry(pod, path);
+    const struct rp_file_entry *source = is_source ? rp_manifest_replaced(manifest, path) : NULL;
+    return source != NULL && source->lsn == seen->lsn ? source : check_entry(pod, path);
 }
 
 static bool is_current(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct rp_file_entry *entry = entry_or_source(pod, seen->path);
+    const struct rp_file_entry *entry = entry_or_source(pod, seen);
     return entry != NULL && entry->size_bytes == seen->size_bytes &&
            rp_view_equal(entry->sha256, seen->sha256);
 }
@@ -263,7 +266,7 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     if (seen->value == 0) {
         return;
     }
-    const struct rp_file_entry *entry = entry_or_source(pod, seen->path);
+    const struct rp_file_entry *entry = entry_or_source(pod, seen);
     if (entry == NULL) {
         check_violate(pod, SIM_PROP_SERVE_MANIFEST_ONLY, "serve-bytes/not-registered",
                       "bytes of %.*s are sent, which is not in the manifest",
