@@ -257,7 +257,6 @@ static void destroy(struct node_exchange *exchange)
     node_link_close(&exchange->link);
     rp_frame_reader_clear(&exchange->reader);
     rp_block_release(exchange->frame);
-    RP_LIST_REMOVE(node->exchanges, exchange);
     node->exchange_count -= 1;
     rp_release(node->ports.alloc, exchange);
 }
@@ -265,6 +264,8 @@ static void destroy(struct node_exchange *exchange)
 static void finish(struct node_exchange *exchange, int error, const struct rp_frame *reply)
 {
     struct rp_node *node = exchange->node;
+    RP_LIST_REMOVE(node->exchanges,
+                   exchange); /* `done` may advance a stop, which cancels the others */
     if (exchange->done != NULL) {
         exchange->done(exchange->owner, error, reply);
     }
@@ -369,6 +370,7 @@ void node_exchange_cancel_all(struct rp_node *node)
 {
     while (node->exchanges != NULL) {
         struct node_exchange *exchange = node->exchanges;
+        RP_LIST_REMOVE(node->exchanges, exchange);
         if (exchange->let_go != NULL) {
             exchange->let_go(exchange->owner);
         }
