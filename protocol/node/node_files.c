@@ -82,7 +82,9 @@ bool node_file_is_here(const void *context, const struct rp_file_entry *version)
 
 struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_view path)
 {
-    return rp_manifest_stands_in_for(node->manifest, path, node_file_is_here, node);
+    struct rp_view merged =
+        rp_manifest_stands_in_for(node->manifest, path, node_file_is_here, node);
+    return rp_readiness_is_evicting(node->readiness, merged) ? rp_view_make(NULL, 0) : merged;
 }
 
 static bool stands_in(const struct rp_node *node, struct rp_view path)
@@ -109,7 +111,7 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
 
 bool node_is_manifest_current(const struct rp_node *node)
 {
-    return rp_readiness_has_barrier(node->readiness) || rp_node_is_ready(node);
+    return rp_readiness_has_barrier(node->readiness) || rp_readiness_has_caught_up(node->readiness);
 }
 
 static bool is_uncertain(const struct rp_node *node, struct rp_view path)

@@ -54,8 +54,12 @@ static void on_timer(void *context)
 static void list_files(struct node_lost *lost)
 {
     struct rp_node *node = lost->node;
-    size_t count = (size_t)rp_readiness_failed_count(node->readiness), cursor = 0;
+    size_t count = 0, cursor = 0;
     struct rp_view path;
+    while (rp_readiness_next_failed(node->readiness, &cursor, &path)) {
+        count += 1;
+    }
+    cursor = 0;
     lost->files = rp_allocate(node->ports.alloc, count * sizeof(void *));
     while (lost->files != NULL && rp_readiness_next_failed(node->readiness, &cursor, &path)) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);

@@ -291,6 +291,20 @@ static bool is_over(struct node_check *check, int error)
 
 static void read_more(struct node_check *check);
 
+/* The copy counts as another version from now on, so peers are answered `not_found`. An old manifest proves no damage. */
+static void remember_damage(struct node_check *check, struct rp_view sha256)
+{
+    struct rp_node *node = check->node;
+    struct rp_file_record file = {
+        .path = check->entry->path, .sha256 = sha256, .size_bytes = check->entry->size_bytes};
+    const struct rp_file_entry *found = NULL;
+    if (node_is_manifest_current(node) &&
+        rp_file_entry_new(node->ports.alloc, &file, 0, &found) == 0) {
+        rp_presence_verified(node->presence, found, &check->stat);
+        rp_file_entry_release(found);
+    }
+}
+
 static void end_reading(struct node_check *check)
 {
     char hex[RP_SHA256_HEX];
@@ -301,6 +315,9 @@ static void end_reading(struct node_check *check)
         node->presence, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
     if (verdict == RP_PRESENCE_PRESENT) {
         rp_presence_stamp(node->presence, check->entry->path, node_now(node));
+    }
+    if (verdict == RP_PRESENCE_DAMAGED) {
+        remember_damage(check, rp_view_make(hex, sizeof hex));
     }
     if (was_held && verdict == RP_PRESENCE_DAMAGED) {
         node->progress->is_wrong = true;

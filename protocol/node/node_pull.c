@@ -273,7 +273,17 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     }
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
     bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
+    bool had_room = rp_readiness_is_evicting(node->readiness, entry->path);
     rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
+    if (action->outcome == RP_PULL_FAILED) {
+        node_room_consider(node, entry);
+    } else if (had_room) {
+        node_pull_hope(node); /* other files have waited for this one */
+    }
+    if (is_pulled(node, entry->path) && node->config.max_staleness_ns != 0 &&
+        !rp_manifest_is_waiting(node->manifest, entry->path)) {
+        rp_readiness_track(node->readiness, entry->path); /* a newer version */
+    }
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         rp_readiness_deleted(node->readiness, entry->path); /* the deletion came before this end */
     }
@@ -356,6 +366,10 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
     }
     bool is_waiting = rp_manifest_is_waiting(node->manifest, entry->path);
     /* The rows of one that waits are all in other files. */
+    bool is_timed = source == RP_ANNOUNCE_APPLIED && node->config.max_staleness_ns != 0;
+    if (!is_waiting && (is_timed || source == RP_ANNOUNCE_SCRUB)) {
+        rp_readiness_track(node->readiness, entry->path);
+    }
     if (!is_waiting && (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE)) {
         rp_readiness_lost(node->readiness, entry->path);
     } else if (!is_waiting) {
@@ -375,6 +389,20 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
         rp_readiness_lost(node->readiness, source->path);
         node_kick(node);
     }
+}
+
+bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (node->traits->presence != RP_PRESENT_VERIFIED || !node->config.is_replication_enabled ||
+        node->is_stopping || rp_manifest_file(node->manifest, entry->path) != entry ||
+        !node_file_is_here(node, entry) ||
+        node_file_ask(node, NODE_USE_SCRUB, entry->path) != NODE_FILE_FREE) {
+        return false;
+    }
+    rp_presence_forget(node->presence, entry->path);
+    node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    node_kick(node);
+    return true;
 }
 
 void node_pull_deleted(struct rp_node *node, struct rp_view path)
@@ -434,6 +462,7 @@ int node_pull_init(struct rp_node *node)
     node->pulls = pulls;
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
     node->drop_partials = node_partial_drop_all;
+    node_room_init(node);
     pulls->transfer = &NODE_TRANSFER_NETWORK;
     node_timer_init(&pulls->timer, on_puller_timer, node);
     node_timer_init(&pulls->greeting_timer, on_greeting_timer, node);
@@ -453,11 +482,19 @@ void node_pull_stop(struct rp_node *node)
     resolve_waiting(node);
     node_pull_run(node);
     node_partial_drop_all(node);
+    node_room_stop(node);
+    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
+        node_ask_end(&node->pulls->workers[index].report);
+    }
 }
 
 bool node_pull_is_idle(const struct rp_node *node)
 {
-    return rp_puller_is_idle(node->pulls->puller);
+    bool is_idle = rp_puller_is_idle(node->pulls->puller) && node->pulls->room_entry == NULL;
+    for (uint32_t index = 0; is_idle && index < node->pulls->worker_count; index += 1) {
+        is_idle = !node_ask_is_open(&node->pulls->workers[index].report);
+    }
+    return is_idle;
 }
 
 void node_pull_clear(struct rp_node *node)
@@ -472,6 +509,7 @@ void node_pull_clear(struct rp_node *node)
         node_worker_clear(&pulls->workers[index]);
     }
     node_partial_drop_all(node);
+    node_room_stop(node);
     rp_release(node->ports.alloc, pulls->workers);
     rp_release(node->ports.alloc, pulls->peers);
     rp_release(node->ports.alloc, pulls->candidates);

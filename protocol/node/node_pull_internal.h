@@ -5,10 +5,11 @@
  *                      [stored prefix hashed] -> staging opened -> transfer
  *                        -> ok: the manifest is asked, published
  *                        -> else: what was staged goes, or stays for a try that may go on with it
- *   node_partial.c     partial downloads, kept for the next pull */
+ *   node_partial.c     partial downloads, kept for the next pull; room for merged files */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 
+#include "protocol/node/node_ask.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_fetch.h"
 #include "protocol/node/node_presence.h"
@@ -77,6 +78,7 @@ struct node_worker {
     /* The network's. */
     struct node_fetch fetch;
     rp_time_ns began_ns;
+    struct node_ask report; /* of a wrong checksum */
 };
 
 /* Where candidates and bytes come from. */
@@ -110,6 +112,10 @@ struct node_pulls {
     struct node_partial *partials; /* owned list */
     size_t partial_count;          /* those that a pull has taken included */
     uint64_t partial_index;        /* of the manifest when they were last looked at */
+    struct rp_table crowded;       /* path -> owned reference: merged files that may lack room */
+    const struct rp_file_entry *room_entry; /* owned reference: the one that is examined, or NULL */
+    struct node_call room_call;
+    struct node_ask room_ask;
 };
 
 /* ---- node_pull.c ---- */
@@ -167,5 +173,10 @@ void node_partial_tidy(struct rp_node *node);
 void node_partial_drop_all(struct rp_node *node);
 /* Frees memory; makes no port call. */
 void node_partial_free(struct node_partial *partial);
+
+void node_room_init(struct rp_node *node);
+/* A pull of this file has failed. If it fits only in place of its stand-ins, those are evicted (behaviour.md 12.1). */
+void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry);
+void node_room_stop(struct rp_node *node); /* also frees memory */
 
 #endif

@@ -314,6 +314,9 @@ static void on_watch_timer(void *context)
 
 static bool may_fetch(const struct node_worker *worker)
 {
+    if (rp_readiness_is_room_reserved(worker->node->readiness, worker->entry->path)) {
+        return false;
+    }
     return !worker->check.stat.is_present ||
            node_file_ask(worker->node, NODE_USE_FETCH, worker->entry->path) == NODE_FILE_FREE;
 }
@@ -503,6 +506,10 @@ static void on_client_finish(struct node_worker *worker, const struct rp_fetch_a
 {
     see_fetch_end(worker, action);
     judge_peer(worker, action);
+    if (action->class == RP_FETCH_CLASS_CHECKSUM && action->sunk_bytes > 0 &&
+        worker->node->traits->presence == RP_PRESENT_VERIFIED && !worker->node->is_stopping) {
+        node_ask_report(&worker->report, worker->entry, node_try_peer(worker));
+    }
     worker->has_run_out = is_out_of_time(worker, action);
     node_disarm(worker->node, &worker->fetch.timer);
     node_try_finished(worker, action->outcome, action->class, is_body_begun(worker));
@@ -612,6 +619,7 @@ int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t 
     node_call_init(&worker->call, node, on_removed, worker);
     node_timer_init(&worker->watch_timer, on_watch_timer, worker);
     node_sink_init(&worker->sink, node, worker);
+    node_ask_init(&worker->report, node, NULL, NULL);
     rp_buffer_init(&worker->address, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = node_hash_open(node, &worker->hash);
     node_prefix_init(&worker->prefix, node, worker->hash, on_prefix, worker);
@@ -623,6 +631,7 @@ void node_worker_clear(struct node_worker *worker)
     node_disarm(worker->node, &worker->watch_timer);
     worker->node->pulls->transfer->end(worker);
     node_sink_clear(&worker->sink);
+    node_ask_clear(&worker->report);
     node_partial_free(worker->partial);
     rp_buffer_clear(&worker->address);
     node_check_clear(&worker->check);

@@ -242,14 +242,8 @@ void rp_node_missed(struct rp_node *node, struct rp_view path, struct rp_view sh
     }
     struct node_scrub *scrub = node->scrub;
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
-    bool is_news = entry != NULL && rp_view_equal(entry->sha256, sha256) &&
-                   rp_presence_holds(node->presence, entry);
-    if (!is_news || !node_walk_has_room(node)) {
-        return;
-    }
-    rp_presence_forget(node->presence, path);
-    check_anew(node, entry);
-    if (!scrub->names_call.is_in_flight) {
+    if (entry != NULL && rp_view_equal(entry->sha256, sha256) && node_walk_has_room(node) &&
+        node_pull_recheck(node, entry) && !scrub->names_call.is_in_flight) {
         node_arm_after(node, &scrub->names_timer, 0);
     }
 }

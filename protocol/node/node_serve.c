@@ -4,6 +4,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_inbound.h"
+#include "protocol/node/node_pull.h"
 #include "protocol/replication/fetch_server.h"
 
 /* The fetch server's ports: what it asks of store and connection (behaviour.md 5). */
@@ -12,6 +13,7 @@ struct node_serving {
     uint64_t number;             /* of the latest session */
     size_t count;                /* sessions that exist */
     struct node_serve *awaiting; /* list: sessions that wait for a registration */
+    uint64_t credit_bytes;       /* sent, less those read again because of reports */
     /* The WAL stream began in this life, and with it the context of fetch handlers. */
     bool has_stream;
 };
@@ -162,6 +164,19 @@ static void see_refused(struct node_serve *serve, const struct rp_serve_action *
              .lsn = (uint64_t)serve->timestamp);
 }
 
+/* behaviour.md 7.4: a request for the offset at the end of a file reports a wrong checksum. Reports cause no more
+ * reading than the transfers before them did. */
+static void take_report(struct node_serve *serve)
+{
+    struct node_serving *serving = serve->node->serving;
+    const struct rp_file_entry *entry = rp_fetch_server_entry(serve->server);
+    uint64_t size_bytes = (uint64_t)entry->size_bytes;
+    if (rp_fetch_server_offset(serve->server) == size_bytes &&
+        serving->credit_bytes >= size_bytes && node_pull_recheck(serve->node, entry)) {
+        serving->credit_bytes -= size_bytes;
+    }
+}
+
 /* ---- Actions ---------------------------------------------------------------------------------- */
 
 /* invariants.md, serve-manifest-only: a version that the manifest has lost is not served any
@@ -188,6 +203,7 @@ static void send_chunk(struct node_serve *serve, const struct rp_serve_action *a
     event.taken_bytes = node_link_send_some(node_inbound_link(serve->inbound), action->chunk);
     event.now_ns = node_now(serve->node);
     if (action->body_bytes != 0) {
+        serve->node->serving->credit_bytes += event.taken_bytes;
         see(serve, RP_SEE_SERVE_BYTES, action);
     }
     rp_fetch_server_step(serve->server, &event);
@@ -230,7 +246,12 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     const struct rp_store_port *store = &serve->node->ports.store;
     switch (action->kind) {
     case RP_SERVE_DO_REPORT_ACCEPTED: break; /* seen where the MAC is known: node_serve_begin */
-    case RP_SERVE_DO_REPORT_REFUSED: see_refused(serve, action); break;
+    case RP_SERVE_DO_REPORT_REFUSED:
+        see_refused(serve, action);
+        if (action->refusal == RP_SERVE_REFUSED_OFFSET) {
+            take_report(serve);
+        }
+        break;
     case RP_SERVE_DO_REPORT_BEGIN: see(serve, RP_SEE_SERVE_BEGIN, action); break;
     case RP_SERVE_DO_STAT: return ask_existence(serve, action->path);
     case RP_SERVE_DO_OPEN:

@@ -1,0 +1,24 @@
+-- The volumes of the readers have room for a merged file or for its sources, but not for both. Each reader verifies a
+-- peer's copy of the merged file, becomes unready, removes the sources, and pulls the file. Files that were flushed
+-- meanwhile follow.
+return {
+  name = "compaction-no-room-beside-the-sources",
+  about = "A merged file that does not fit beside its sources takes their place, and the node is unready meanwhile.",
+  cluster = {
+    writers = 1, compactors = 1, readers = 2,
+    capacities = { ["reader-1"] = "1MiB", ["reader-2"] = "1MiB" },
+  },
+
+  run = function(c)
+    local readers = c:readers()
+    local function is_done(output)
+      return readers[1]:has(output) and readers[2]:has(output) and readers[1]:ready() and readers[2]:ready()
+    end
+    c:flush{ files = 7, bytes = "100KiB" }
+    c:settle("1m")
+    local output = c:compact{ inputs = 7 }
+    c:flush{ files = 2, bytes = "100KiB" }
+    c:wait(function() return is_done(output) end, "3m", "a reader lacks the merged file")
+    c:settle("3m")
+  end,
+}

@@ -1,0 +1,27 @@
+-- A bit flips in a copy, and the scrub is a day away. A new reader fetches that copy and reports the wrong checksum.
+-- The holder checks its copy at once, and pulls the file again. Of a second file every copy is damaged: the holders
+-- stop offering it, so the new reader learns that it is lost and becomes ready.
+return {
+  name = "storage-rot-is-reported",
+  about = "A holder that receives a report of a checksum mismatch repairs its copy, or admits the loss.",
+  params = { bytes = "64KiB" },
+  cluster = { writers = 1, readers = 1 },
+  expect = { lost = 1 },
+
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local paths = c:flush{ files = 4, bytes = c.params.bytes }
+    c:settle("1m")
+    writer:corrupt(paths[1])
+    local first = c:add{}
+    c.net:partition(first, reader, { for_ = "5s" }) -- so that the origin is asked first
+    c:wait(function() return first:ready() and writer:has(paths[1]) end, "1m", "the origin's copy is not repaired")
+
+    for _, node in ipairs{ writer, reader, first } do
+      node:corrupt(paths[2])
+    end
+    local second = c:add{}
+    c:wait(function() return second:ready() end, "3m", "the new reader waits for a file that is lost")
+    c:check(second:query{}.missing == 1, "the new reader does not lack exactly the lost file")
+  end,
+}
