@@ -352,6 +352,11 @@ static void apply_first(struct check_pod *pod, const struct rp_manifest *manifes
                 (struct outcome){.footing = footing_of(manifest), .is_refused = !is_taken});
     check_outcome(pod, &history->model, &history->outcomes[history->count - 1]);
     check_touched(pod, manifest, &history->model);
+    if (is_taken && history->model.has_replay && history->model.rules->has_merges) {
+        check_violate(pod, SIM_PROP_NO_REPLAY, "request",
+                      "log entry %llu carries out a signed request for the second time",
+                      (unsigned long long)applying->command.index);
+    }
 }
 
 /* A node on another footing has diverged, which is told by its digest. */

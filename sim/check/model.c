@@ -116,6 +116,7 @@ static void tell(struct model *model, enum rp_observation_kind kind, const struc
 
 void model_begin_anew(struct model *model)
 {
+    model->request_count = 0;
     for (size_t number = 0; number < model->files_max; number += 1) {
         model->files[number] = (struct model_file){0};
     }
@@ -266,6 +267,20 @@ static void begin_version(const struct step *step, const struct sim_path *path,
     step->model->counts.waiting_count += awaited_count != 0;
 }
 
+/* behaviour.md 1.10. `is_change`: the operation replaces, adds or removes contents. */
+static void note_request(struct model *model, uint64_t request_id, bool is_change)
+{
+    if (request_id == 0) {
+        return;
+    }
+    for (size_t row = 0; row < model->request_count; row += 1) {
+        model->has_replay = model->has_replay || (is_change && model->requests[row] == request_id);
+    }
+    model->requests = sim_dense_reserve(model->alloc, model->requests, &model->requests_max,
+                                        model->request_count + 1, sizeof *model->requests);
+    model->requests[model->request_count++] = request_id;
+}
+
 static bool apply_registration(const struct step *step, struct rp_view bytes)
 {
     struct model *model = step->model;
@@ -287,6 +302,8 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
         (payload.replaces != 0 && !is_again && !may_wait(step, held, version.registration))) {
         return false;
     }
+    note_request(model, payload.file.record.request_id,
+                 !held->is_registered || held->version.sha256 != version.sha256);
     if (!is_again) {
         begin_version(step, path, payload.replaces);
     }
@@ -351,6 +368,7 @@ static bool apply_deletion(const struct step *step, struct rp_view bytes,
         (payload.takes_back && file->awaited_count == 0)) {
         return false;
     }
+    note_request(model, payload.request_id, file->is_registered);
     if (file->is_registered) {
         delete_file(step, path, NULL);
     }
@@ -462,6 +480,7 @@ bool model_apply(struct model *model, const struct model_command *command)
     }
     const struct model_counts before = model->counts;
     model->touch_count = 0;
+    model->has_replay = false;
     rp_arena_reset(&model->arena);
     if (model_read(model, &RP_ENVELOPE_SHAPE, command->bytes, &envelope) &&
         apply_command(&step, &envelope)) {

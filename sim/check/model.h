@@ -96,6 +96,10 @@ struct model {
     struct model_change *changes; /* of all commands so far, in their order */
     struct model_touch *touches;  /* of the last command */
     size_t touch_count;
+    uint64_t *requests; /* ids of the signed requests that took effect */
+    size_t request_count, requests_max;
+    bool
+        has_replay; /* the last command changed a file for a request that had taken effect before */
     size_t files_max, sources_max, changes_max, touches_max;
     struct rp_arena arena; /* of the command that is being read */
 };

@@ -126,8 +126,8 @@ static void take_folder(lua_State *lua, const char *folder, struct sim_flush_spe
 
 void script_flush_check(lua_State *lua)
 {
-    static const char *const keys[] = {"files", "bytes", "every",  "database", "measurement",
-                                       "from",  "path",  "sparse", NULL};
+    static const char *const keys[] = {"files", "bytes", "every",  "database",   "measurement",
+                                       "from",  "path",  "sparse", "request_id", NULL};
     lua_settop(lua, 2);
     if (!lua_isnil(lua, 2)) {
         script_check_keys(lua, 2, "flush", keys);
@@ -159,6 +159,12 @@ static void take_flush(lua_State *lua, int options, struct sim_flush_spec *spec)
         spec->path = script_take_path(lua, -1, "flush: path");
         if (spec->file_count != 1) {
             luaL_error(lua, "flush: path names one file, and files is above 1");
+        }
+    }
+    if (script_get(lua, options, "request_id")) {
+        spec->request_id = script_take_count(lua, -1, "flush: request_id", INT64_MAX);
+        if (spec->path.length_bytes == 0) {
+            luaL_error(lua, "flush: request_id needs a path");
         }
     }
     if (script_get(lua, options, "sparse")) {

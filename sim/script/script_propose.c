@@ -129,7 +129,7 @@ static const char *const file_keys[] = {COMMON,           "path",        "sha256
 static const char *const node_keys[] = {
     COMMON,  "id",      "name",         "role",         "address",    "cluster_name", "api_address",
     "state", "version", "writer_state", "raft_address", "core_count", "raft_id",      NULL};
-static const char *const delete_keys[] = {COMMON, "path", "reason", NULL};
+static const char *const delete_keys[] = {COMMON, "path", "reason", "request_id", NULL};
 static const char *const id_keys[] = {COMMON, "node_id", NULL};
 static const char *const state_keys[] = {COMMON, "node_id", "new_state", NULL};
 static const char *const promote_keys[] = {COMMON, "node_id", "old_primary_id", NULL};

@@ -215,8 +215,10 @@ static void make_body(struct sim_flush *flush)
         flush->request.size_bytes = flush->literal_sizes[flush->next_file];
         return;
     }
-    flush->key = sim_body_key_make(world->spec.seed, rp_view_text("flush"),
-                                   (flush->number << 32) + flush->next_file, flush->is_sparse);
+    const uint64_t request_id = flush->request.request_id;
+    flush->key = sim_body_key_make(
+        world->spec.seed, rp_view_text(request_id != 0 ? "request" : "flush"),
+        request_id != 0 ? request_id : (flush->number << 32) + flush->next_file, flush->is_sparse);
     flush->request.size_bytes = sim_rng_range(&flush->rng, flush->size_bytes);
 }
 
@@ -379,6 +381,7 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
     flush->measurement = copy_or(world, spec->measurement, "cpu");
     flush->file_count = spec->file_count;
     flush->is_sparse = spec->is_sparse;
+    flush->request.request_id = spec->request_id;
     flush->is_update = spec->is_update;
     flush->number = ++world->run->flush_count;
     flush->life = pod->life;

@@ -13,6 +13,8 @@ struct sim_flush_spec {
     struct sim_range every_ns;   /* low == high == 0: one after another at once */
     const char *database, *measurement;
     struct rp_view path; /* empty: named from database, measurement, time and number */
+    uint64_t
+        request_id; /* of a signed request; flushes with the same id have the same body. 0: none */
     bool is_sparse;
     bool is_update; /* UpdateFile: the file changes under its name */
     /* For how long the flush goes on while nothing can be stored: the node is down, or its disk full.
