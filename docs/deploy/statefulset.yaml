@@ -81,7 +81,7 @@ spec:
             - name: ARC_CLUSTER_SEEDS
               value: replisim-0.replisim:9100,replisim-1.replisim:9100,replisim-2.replisim:9100
             - name: ARC_CLUSTER_CONTROL_ADDR
-              value: ":9300" # for the probes; all but /flush answer anybody who can connect
+              value: ":9300" # for the probes; all but /flush and /delete answer anybody who can connect
             - name: ARC_CLUSTER_MAX_STALENESS # a node that is behind, or has no leader, for longer is not ready
               value: 5m
           ports:
