@@ -7,6 +7,7 @@
 #define REPLISIM_PROTOCOL_NODE_NODE_MEMBERSHIP_H
 
 #include "protocol/manifest/command.h"
+#include "protocol/ports.h"
 
 struct rp_node;
 
