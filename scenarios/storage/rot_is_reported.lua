@@ -1,17 +1,24 @@
 -- A bit flips in a copy, and the scrub is a day away. A new reader fetches that copy and reports the wrong checksum.
 -- The holder checks its copy at once, and pulls the file again. Of a second file every copy is damaged: the holders
--- stop offering it, so the new reader learns that it is lost and becomes ready.
+-- stop offering it, so the new reader learns that it is lost and becomes ready. A member that repeats false reports
+-- makes a holder read no more than that has sent.
 return {
   name = "storage-rot-is-reported",
   about = "A holder that receives a report of a checksum mismatch repairs its copy, or admits the loss.",
-  params = { bytes = "64KiB" },
   cluster = { writers = 1, readers = 1 },
   expect = { lost = 1 },
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
-    local paths = c:flush{ files = 4, bytes = c.params.bytes }
+    local paths = c:flush{ files = 4, bytes = "64KiB" }
     c:settle("1m")
+    local rogue, checked = c:attacker{ member = reader }, writer:stats().skipped_local
+    for _ = 1, 20 do
+      rogue:send(writer, { type = "FetchFile", path = paths[3], byte_offset = 65536 })
+      c:sleep("100ms")
+    end
+    c:check(writer:stats().skipped_local - checked <= #paths, "false reports make the writer read without a bound")
+
     writer:corrupt(paths[1])
     local first = c:add{}
     c.net:partition(first, reader, { for_ = "5s" }) -- so that the origin is asked first

@@ -8,25 +8,52 @@
 /* To ask the others for what is lost. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
+/* What a node knows of damage to a copy. */
+enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
+
 /* State for one process. */
 struct loss_view {
-    struct check_marks damaged; /* 1: the node has hashed its copy and found it damaged */
+    struct check_marks damages; /* enum damage_state */
     rp_time_ns leader_ns;       /* when its leader last changed */
 };
 
-static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
+static enum damage_state damage_of(const struct check_pod *pod, struct rp_view path)
+{
+    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    return (enum damage_state)check_marks_get(pod, &state->damages, path);
+}
+
+static void set_damage(struct check_pod *pod, struct rp_view path, enum damage_state damage)
 {
     struct loss_view *state = pod->life_state[CHECK_CONVERGE];
-    if (seen->value == 1) {
-        check_marks_set(pod, &state->damaged, seen->path, 1);
+    if (damage_of(pod, path) != damage) {
+        check_marks_set(pod, &state->damages, path, (uint8_t)damage);
+    }
+}
+
+/* behaviour.md 7.4: a fetch from the end of a file reports a wrong checksum. */
+static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_file_entry *entry = seen->value2 == 0 ? NULL : check_entry(pod, seen->path);
+    if (entry != NULL && seen->value2 == (uint64_t)entry->size_bytes &&
+        check_traits(pod)->presence == RP_PRESENT_VERIFIED && pod->config->is_replication_enabled &&
+        !check_store_holds(pod, entry->path, entry->sha256) &&
+        damage_of(pod, entry->path) == DAMAGE_UNKNOWN) {
+        set_damage(pod, entry->path, DAMAGE_REPORTED);
+    }
+}
+
+static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->value == 1 || damage_of(pod, seen->path) == DAMAGE_REPORTED) {
+        set_damage(pod, seen->path, seen->value == 1 ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
     }
 }
 
 static void on_published(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
-    if (seen->error == 0 && check_marks_get(pod, &state->damaged, seen->path) != 0) {
-        check_marks_set(pod, &state->damaged, seen->path, 0);
+    if (seen->error == 0) {
+        set_damage(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
 
@@ -80,13 +107,18 @@ static bool is_written_over(struct check_pod *pod, const struct sim_truth_file *
 /* A damaged last copy stays on the disk for salvage. The node has found it damaged, and counts it as missing. */
 static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
-    return check_marks_get(pod, &state->damaged, file->path) != 0 && !has_holder(pod, file);
+    return damage_of(pod, file->path) == DAMAGE_FOUND && !has_holder(pod, file);
 }
 
 static void check_missing_file(struct check_pod *pod, const struct check_rest *rest,
                                const struct sim_truth_file *file)
 {
+    if (damage_of(pod, file->path) == DAMAGE_REPORTED) {
+        check_violate(
+            pod, SIM_PROP_INTACT_BYTES, "rest/reported",
+            "a peer reported a wrong checksum of %.*s, and the node has not checked its copy",
+            CHECK_TEXT(file->path));
+    }
     if (check_store_is_exempt(pod, file->path)) {
         return;
     }
@@ -200,6 +232,7 @@ const struct checker checker_converge = {
     .life_bytes = sizeof(struct loss_view),
     .on =
         {
+            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
             [RP_SEE_ABSENT] = on_absent,
             [RP_SEE_PUBLISHED] = on_published,
             [RP_SEE_LEADER] = on_leader,
