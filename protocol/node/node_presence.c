@@ -258,6 +258,7 @@ static void see(struct node_check *check, bool is_present, bool is_damaged)
         .sha256 = entry->sha256,
         .size_bytes = entry->size_bytes,
         .lsn = entry->lsn,
+        .code = rp_view_text(check->has_wrong_size ? "size" : NULL),
         .value = is_damaged ? 1 : 0,
         .value2 = check->offset_bytes, /* hashed for this verdict */
     };
@@ -414,6 +415,9 @@ static void on_stated(void *owner, int error)
         return;
     }
     check->stat = check->call.request.stat;
+    check->has_wrong_size = !check->is_part && check->stat.is_present &&
+                            check->stat.size_bytes != (uint64_t)check->entry->size_bytes &&
+                            !rp_presence_holds_other(check->node->presence, check->entry);
     enum rp_presence_verdict verdict =
         rp_presence_judge(check->node->presence, check->entry, &check->stat);
     if (verdict == RP_PRESENCE_HASH_NEEDED && !check->is_again &&
@@ -460,7 +464,7 @@ static void begin(struct node_check *check, const struct rp_file_entry *entry, b
 {
     check->entry = entry;
     memset(&check->stat, 0, sizeof check->stat);
-    check->is_cancelled = check->has_failed = false;
+    check->is_cancelled = check->has_failed = check->has_wrong_size = false;
     check->offset_bytes = 0;
     check->is_part = false;
     check->is_again = is_again;

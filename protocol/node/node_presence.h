@@ -29,7 +29,8 @@ struct node_check {
     bool is_again;   /* hashes the file even if it was hashed before */
     bool is_waiting; /* until it is known what an earlier life has checked */
     bool is_cancelled;
-    bool has_failed; /* the store failed, so nothing is known */
+    bool has_wrong_size; /* and the file is not known to be another version */
+    bool has_failed;     /* the store failed, so nothing is known */
     void (*done)(void *owner, bool is_present);
     void *owner;
 };

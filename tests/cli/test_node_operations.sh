@@ -115,7 +115,7 @@ run flush --node "$writer" --database there a.parquet
 expect_log reader 'gave up fetching there/.*a.parquet .*local disk: a symbolic link'
 
 # ---- Damage that a restart finds is logged, and so is its repair ----
-for damage in 'other rows:checksum' 'wrong rows:checksum'; do
+for damage in 'other rows:checksum' 'cut:size'; do
     kill -KILL "$pid"
     stop "$pid"
     echo "${damage%:*}" >"reader/files/$file"
