@@ -258,6 +258,13 @@ static void pull_sources(struct rp_node *node, struct rp_view merged)
     }
 }
 
+/* Does the absence of this file count towards max_staleness? */
+static bool is_timed(const struct rp_node *node, struct rp_view path)
+{
+    return node->config.max_staleness_ns != 0 && rp_manifest_file(node->manifest, path) != NULL &&
+           !rp_manifest_is_waiting(node->manifest, path);
+}
+
 /* A pull that failed for lack of time, not of peers, is repeated at once. */
 static void end_pull(struct rp_node *node, struct node_worker *worker,
                      const struct rp_pull_action *action)
@@ -268,24 +275,22 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         has_moved) {
         node_pull_hope(node);
     }
+    if (action->outcome == RP_PULL_FAILED) {
+        node_room_consider(node, entry);
+    } else if (rp_readiness_is_evicting(node->readiness, entry->path)) {
+        node_pull_hope(node); /* other files have waited for this one */
+    }
     if (action->outcome == RP_PULL_PRESENT) {
         node_partial_forget(node, entry);
     }
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
     bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
-    bool had_room = rp_readiness_is_evicting(node->readiness, entry->path);
     rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
-    if (action->outcome == RP_PULL_FAILED) {
-        node_room_consider(node, entry);
-    } else if (had_room) {
-        node_pull_hope(node); /* other files have waited for this one */
-    }
-    if (is_pulled(node, entry->path) && node->config.max_staleness_ns != 0 &&
-        !rp_manifest_is_waiting(node->manifest, entry->path)) {
-        rp_readiness_track(node->readiness, entry->path); /* a newer version */
-    }
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         rp_readiness_deleted(node->readiness, entry->path); /* the deletion came before this end */
+    }
+    if (is_pulled(node, entry->path) && is_timed(node, entry->path)) {
+        rp_readiness_track(node->readiness, entry->path); /* a newer version is still missing */
     }
     if (action->outcome == RP_PULL_FAILED && worker != NULL && worker->was_denied) {
         pull_sources(node, entry->path);
@@ -365,11 +370,11 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
         return;
     }
     bool is_waiting = rp_manifest_is_waiting(node->manifest, entry->path);
-    /* The rows of one that waits are all in other files. */
-    bool is_timed = source == RP_ANNOUNCE_APPLIED && node->config.max_staleness_ns != 0;
-    if (!is_waiting && (is_timed || source == RP_ANNOUNCE_SCRUB)) {
+    if (source == RP_ANNOUNCE_APPLIED ? is_timed(node, entry->path)
+                                      : source == RP_ANNOUNCE_SCRUB && !is_waiting) {
         rp_readiness_track(node->readiness, entry->path);
     }
+    /* The rows of one that waits are all in other files. */
     if (!is_waiting && (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE)) {
         rp_readiness_lost(node->readiness, entry->path);
     } else if (!is_waiting) {
