@@ -181,14 +181,21 @@ const struct rp_node_record *rp_manifest_active_compactor(const struct rp_manife
     return nodes == NULL ? NULL : nodes->active_compactor;
 }
 
-static const struct rp_file_entry *find_deletion(const struct rp_manifest *manifest,
-                                                 struct rp_view path)
+const struct rp_file_entry *rp_manifest_last_deletion(const struct rp_manifest *manifest,
+                                                      struct rp_view path)
 {
     if (manifest->state->deleted == NULL) {
         return NULL;
     }
     struct rp_path_hints *hints = rp_entry_pool_hints(manifest->pool, path);
     return rp_tree_find_path(manifest->state->deleted, path, &hints->deleted);
+}
+
+static const struct rp_file_entry *find_deletion(const struct rp_manifest *manifest,
+                                                 struct rp_view path)
+{
+    const struct rp_file_entry *deletion = rp_manifest_last_deletion(manifest, path);
+    return deletion != NULL && rp_manifest_file(manifest, path) == NULL ? deletion : NULL;
 }
 
 uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view path)
@@ -260,7 +267,6 @@ bool rp_manifest_was_registered(const struct rp_manifest *manifest,
            rp_state_had(manifest->state, file);
 }
 
-/* Each file was replaced later than the one before it in the chain, so the chain ends. */
 bool rp_manifest_has_replaced_any(const struct rp_manifest *manifest, struct rp_view path)
 {
     struct rp_tree_walk walk;
@@ -272,24 +278,37 @@ bool rp_manifest_has_replaced_any(const struct rp_manifest *manifest, struct rp_
     return entry != NULL;
 }
 
+/* Returns the end of the output that replaced a file; NULL: it is still registered, or forgotten. An earlier deletion of
+ * that path concerns another file. So indexes grow along a chain of merges, and the chain ends. */
+static const struct rp_file_entry *end_of_successor(const struct rp_manifest *manifest,
+                                                    const struct rp_file_entry *deletion)
+{
+    const struct rp_file_entry *next =
+        rp_manifest_last_deletion(manifest, deletion->origin_node_id);
+    return next != NULL && next->lsn > deletion->lsn ? next : NULL;
+}
+
+struct rp_view rp_manifest_missing_successor(const struct rp_manifest *manifest,
+                                             const struct rp_file_entry *deletion,
+                                             rp_manifest_has_fn *has, const void *context)
+{
+    struct rp_view nothing = rp_view_make(NULL, 0);
+    while (deletion != NULL && deletion->origin_node_id.length_bytes > 0) {
+        const struct rp_file_entry *next = end_of_successor(manifest, deletion);
+        if (next == NULL) {
+            const struct rp_file_entry *entry =
+                rp_manifest_file(manifest, deletion->origin_node_id);
+            return entry == NULL || has(context, entry) ? nothing : entry->path;
+        }
+        deletion = has(context, next) ? NULL : next; /* that copy stands in itself */
+    }
+    return nothing;
+}
+
 struct rp_view rp_manifest_stands_in_for(const struct rp_manifest *manifest, struct rp_view path,
                                          rp_manifest_has_fn *has, const void *context)
 {
-    struct rp_view nothing = rp_view_make(NULL, 0);
-    const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, path);
-    bool is_deleted = replaced != NULL && rp_manifest_file(manifest, path) == NULL;
-    while (is_deleted && replaced != NULL) {
-        struct rp_view next = replaced->origin_node_id;
-        const struct rp_file_entry *entry = rp_manifest_file(manifest, next);
-        if (entry != NULL) {
-            return has(context, entry) ? nothing : entry->path;
-        }
-        replaced = rp_manifest_replaced(manifest, next);
-        if (replaced != NULL && has(context, replaced)) {
-            return nothing; /* that copy stands in itself */
-        }
-    }
-    return nothing;
+    return rp_manifest_missing_successor(manifest, find_deletion(manifest, path), has, context);
 }
 
 /* What was replaced and is not here, nor made of files that are: whatever its rows are in now lacks them,
@@ -303,6 +322,14 @@ static void uncover(const struct rp_manifest *manifest, const struct rp_file_ent
     }
 }
 
+/* Returns true if the name of the output belongs to another file by now. */
+static bool is_successor_gone(const struct rp_manifest *manifest,
+                              const struct rp_file_entry *deletion)
+{
+    return end_of_successor(manifest, deletion) != NULL &&
+           rp_manifest_file(manifest, deletion->origin_node_id) != NULL;
+}
+
 int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *has,
                         const void *context, struct rp_table *covered)
 {
@@ -312,7 +339,8 @@ int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *
         rp_tree_walk_first(&walk, manifest->state->deleted);
         const struct rp_file_entry *entry;
         while (error == 0 && (entry = rp_tree_walk_next(&walk)) != NULL) {
-            if (entry->origin_node_id.length_bytes > 0 && pass == 0) {
+            if (entry->origin_node_id.length_bytes > 0 && pass == 0 &&
+                !is_successor_gone(manifest, entry)) {
                 error = rp_table_put(covered, entry->origin_node_id, covered, NULL);
             } else if (pass == 1 && rp_table_get(covered, entry->path) == NULL &&
                        entry->origin_node_id.length_bytes > 0) {

@@ -74,6 +74,9 @@ const struct rp_node_record *rp_manifest_active_compactor(const struct rp_manife
 /* Trait deletion_memory: was the path deleted, not long ago, and not registered since? At which log
  * index; 0: it is not known to be. A node that slept through deletions asks this of what it has. */
 uint64_t rp_manifest_deletion(const struct rp_manifest *manifest, struct rp_view path);
+/* Returns the last deletion of the path, even if it is registered again (rp_state.deleted); NULL: none is remembered. */
+const struct rp_file_entry *rp_manifest_last_deletion(const struct rp_manifest *manifest,
+                                                      struct rp_view path);
 size_t rp_manifest_deletion_count(const struct rp_manifest *manifest);
 /* Deletions and replacements after this log index are all remembered. */
 uint64_t rp_manifest_forgotten_index(const struct rp_manifest *manifest);
@@ -105,6 +108,11 @@ bool rp_manifest_has_replaced_any(const struct rp_manifest *manifest, struct rp_
 typedef bool rp_manifest_has_fn(const void *context, const struct rp_file_entry *version);
 struct rp_view rp_manifest_stands_in_for(const struct rp_manifest *manifest, struct rp_view path,
                                          rp_manifest_has_fn *has, const void *context);
+
+/* The same for a copy from before `deletion` (rp_manifest_last_deletion, or NULL). */
+struct rp_view rp_manifest_missing_successor(const struct rp_manifest *manifest,
+                                             const struct rp_file_entry *deletion,
+                                             rp_manifest_has_fn *has, const void *context);
 
 /* Merged files whose rows are all there, in the files that they were made of: their paths are put into
  * `covered`, an empty table, whose keys are borrowed until the manifest changes. Looks at all deletions.

@@ -404,9 +404,7 @@ int rp_state_put_file(struct rp_state *state, const struct rp_file_entry *entry,
                       const struct rp_file_entry **before_out)
 {
     struct pair pair = files_of(state);
-    struct pair deleted = deleted_of(state);
-    int error = forget(&deleted, entry->path);
-    return error == 0 ? pair_put(&pair, entry, before_out) : error;
+    return pair_put(&pair, entry, before_out);
 }
 
 int rp_state_drop_file(struct rp_state *state, struct rp_view path,

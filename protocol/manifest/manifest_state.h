@@ -18,7 +18,7 @@ struct rp_state {
     /* Owned, the same entries: the very same tree, as long as both orders have agreed. */
     const struct rp_tree_node *by_database;
     /* Trait deletion_memory: an entry for each path that was deleted, its lsn the log index of the
-     * deletion, until it is registered again; the oldest of too many go. If another file took its
+     * last deletion, also if it is registered again; the oldest of too many go. If another file took its
      * place, hash and size are those it had, and its origin is the path of that one; else all is
      * empty. */
     const struct rp_tree_node *deleted;        /* owned, by path */

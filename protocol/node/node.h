@@ -181,6 +181,9 @@ const char *rp_node_staleness(const struct rp_node *node);
 /* Is a query refused now, because catch-up goes on? */
 bool rp_node_is_query_gated(const struct rp_node *node);
 
+/* behaviour.md 12.1: returns true if the path was deleted and registered again, and a copy here may be older than that. */
+bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path);
+
 struct rp_query_answer {
     bool is_gated; /* refused with 503; the rest is then zero */
     bool is_complete;

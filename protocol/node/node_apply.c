@@ -44,6 +44,7 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
 {
     struct rp_node *node = context;
     bool has_waited = replaced == entry;
+    node_delete_registered(node, entry, replaced);
     see_file(node, RP_SEE_FILE_REGISTERED, entry, has_waited);
     if (replaced != NULL && entry->lsn < replaced->lsn && node->are_callbacks_attached) {
         node_pull_undone(node, entry->path);
@@ -62,8 +63,8 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
 static void on_waits(void *context, const struct rp_file_entry *entry,
                      const struct rp_file_entry *replaced)
 {
-    (void)replaced;
     struct rp_node *node = context;
+    node_delete_registered(node, entry, replaced);
     see_file(node, RP_SEE_FILE_WAITS, entry, false);
     take_registered(node, entry);
     node_compact_changed(node, entry);

@@ -34,6 +34,7 @@ struct node_deletes {
     struct node_delete *first;
     struct rp_multimap by_path; /* the same */
     struct rp_table stand_ins;  /* path -> owned struct stand_ins, none of them empty */
+    struct rp_table outdated;   /* path -> owned reference to its deletion: rp_node_has_outdated */
     size_t count, standing_count;
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
@@ -41,6 +42,39 @@ struct node_deletes {
     uint64_t dropped_count;
     bool is_closed; /* by the stop */
 };
+
+/* ---- Names that are used again (behaviour.md 12.1) --------------------------------------------- */
+
+bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_table *outdated = &node->deletes->outdated;
+    return rp_table_count(outdated) != 0 && rp_table_get(outdated, path) != NULL;
+}
+
+/* Ends the doubt about a path if the manifest's version is here, or the manifest has none. */
+static void clear_outdated(struct rp_node *node, struct rp_view path)
+{
+    if (rp_node_has_outdated(node, path)) {
+        const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+        if (entry == NULL || node_file_is_here(node, entry)) {
+            rp_file_entry_release(rp_table_remove(&node->deletes->outdated, path));
+        }
+    }
+}
+
+/* A snapshot may show a deletion and a new file as one replacement. */
+void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
+                            const struct rp_file_entry *replaced)
+{
+    const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
+    if (deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn) &&
+        !rp_node_has_outdated(node, entry->path) &&
+        rp_table_put(&node->deletes->outdated, deletion->path, rp_file_entry_counted(deletion),
+                     NULL) == 0) {
+        (void)rp_file_entry_retain(deletion);
+    }
+    clear_outdated(node, entry->path);
+}
 
 /* ---- A grace for each, and a second look ------------------------------------------------------- */
 
@@ -127,6 +161,7 @@ static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns 
 
 void node_delete_arrived(struct rp_node *node, struct rp_view path)
 {
+    clear_outdated(node, path);
     release_group(node, path, RP_DELETE_GRACE_NS);
 }
 
@@ -197,6 +232,7 @@ static void on_grace(void *context)
         node_arm_after(node, &deletion->timer, RP_DELETE_GRACE_NS);
         return;
     }
+    clear_outdated(node, path);
     node_file_remove(&deletion->call, on_removed, path, "deleted");
 }
 
@@ -404,7 +440,7 @@ void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry)
     case RP_DELETES_QUEUED:
     case RP_DELETES_LISTED: take_queued(node, entry); break;
     case RP_DELETES_RECHECKED:
-        node_delete_arrived(node, entry->path);
+        release_group(node, entry->path, RP_DELETE_GRACE_NS);
         take_with_grace(node, entry);
         break;
     }
@@ -452,6 +488,7 @@ int node_delete_init(struct rp_node *node)
     node->deletes->queue_end = &node->deletes->queue;
     rp_multimap_init(&node->deletes->by_path, node->ports.alloc);
     rp_table_init(&node->deletes->stand_ins, node->ports.alloc);
+    rp_table_init(&node->deletes->outdated, node->ports.alloc);
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         struct delete_worker *worker = &node->deletes->workers[index];
         worker->node = node;
@@ -472,5 +509,10 @@ void node_delete_clear(struct rp_node *node)
     drop_queue(node);
     rp_multimap_clear(&node->deletes->by_path);
     rp_table_clear(&node->deletes->stand_ins);
+    size_t cursor = 0;
+    for (void *entry; (entry = rp_table_next(&node->deletes->outdated, &cursor)) != NULL;) {
+        rp_file_entry_release(entry);
+    }
+    rp_table_clear(&node->deletes->outdated);
     rp_release(node->ports.alloc, node->deletes);
 }

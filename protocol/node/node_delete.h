@@ -10,6 +10,9 @@ RP_MUST_USE int node_delete_init(struct rp_node *node);
 void node_delete_clear(struct rp_node *node);
 /* The manifest lost that file; from within apply. */
 void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry);
+/* The manifest has a new entry instead of `replaced`, which may be NULL; from within apply. */
+void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
+                            const struct rp_file_entry *replaced);
 void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
 /* Copies that stay, since the queue of an older release was full. */

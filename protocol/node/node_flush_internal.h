@@ -29,6 +29,10 @@ RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_
 /* An earlier life's, and on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
                                        uint64_t known_index);
+/* behaviour.md 1.9: returns true if the record is a rewrite that can never be registered. */
+bool node_rewrite_is_stale(const struct rp_node *node, const struct rp_file_record *record);
+/* Logs the refusal and removes the note of the flush. */
+void node_rewrite_refused(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_flush_note.c ---- */
 
@@ -53,6 +57,8 @@ void node_recovery_clear(struct rp_node *node);
 void node_recovery_run(struct rp_node *node); /* begins as soon as all is known that it needs */
 void node_recovery_restored(struct rp_node *node); /* from within restore */
 void node_recovery_stop(struct rp_node *node);
+/* Returns true once the manifest has everything that was committed before this process started. */
+bool node_recovery_knows_log(const struct rp_node *node);
 bool node_recovery_is_idle(const struct rp_node *node);
 
 #endif

@@ -23,11 +23,4 @@ void node_forwarded_leader_changed(struct rp_node *node);
 void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload,
                           struct rp_view rest);
 
-/* behaviour.md 1.9: returns true if the record is a rewrite that can never be registered. */
-bool node_rewrite_is_stale(const struct rp_node *node, const struct rp_file_record *record);
-/* Logs the refusal and removes the note of the flush. */
-void node_rewrite_refused(struct rp_node *node, const struct rp_file_record *record);
-/* Returns true once the manifest has everything that was committed before this process started. */
-bool node_recovery_knows_log(const struct rp_node *node);
-
 #endif

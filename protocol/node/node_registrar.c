@@ -1,7 +1,6 @@
 #include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
-#include "protocol/node/node_propose.h"
 #include "protocol/node/node_pull.h"
 
 /* The ports of the registrar, which gets what was stored into the manifest (behaviour.md 2). */

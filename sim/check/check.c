@@ -456,7 +456,7 @@ static void conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 
 static void call_ends(struct check_pod *pod)
 {
-    check_role_request_ends(pod);
+    check_role_call_ends(pod);
     check_message_ends(pod);
 }
 

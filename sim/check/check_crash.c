@@ -73,16 +73,20 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 /* ---- Losses ----------------------------------------------------------------------------------- */
 
-/* The disk shows the pod's own rewrite of that version, and no registration of the rewrite was ever committed. */
+/* The disk shows the pod's own rewrite of that version, or a rewrite of that one, and no registration of the rewrite was ever committed. */
 static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), file->path);
     const struct sim_version *shown =
         content == NULL ? NULL
                         : sim_truth_shown(sim_world_truth(pod->checks->world), file->path, content);
-    return shown != NULL && shown->origin_pod == sim_pod_number(pod->pod) &&
-           shown->source_count == 1 && shown->sources[0] == file->version &&
-           shown->undoing.cause == SIM_LOSS_NONE;
+    const struct sim_version *source = shown;
+    while (source != NULL && source != file->version && source->source_count > 0 &&
+           !sim_version_is_merge(source) && source->undoing.cause == SIM_LOSS_NONE) {
+        source = source->sources[0];
+    }
+    return shown != source && source == file->version &&
+           shown->origin_pod == sim_pod_number(pod->pod);
 }
 
 /* invariants.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does

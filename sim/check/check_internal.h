@@ -476,6 +476,7 @@ bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
 /* Consensus is given a command; the node has sent something, or a call into it has ended. */
 void check_role_proposes(struct check_pod *pod, struct rp_view bytes);
 void check_role_request_ends(struct check_pod *pod);
+void check_role_call_ends(struct check_pod *pod);
 
 /* A connection is opened: how many bytes it may bring, as its peer is hostile; 0: it is not. */
 uint64_t check_hostile_limit(struct check_pod *pod);

@@ -21,7 +21,7 @@ struct bounds {
 /* Neither the file is on the disk nor all that was merged into it, and no hand took them unseen. */
 static bool is_surely_missing(struct check_pod *pod, const struct sim_version *version)
 {
-    if (version->has_others || sim_store_content(sim_pod_store(pod->pod), version->path) != NULL ||
+    if (sim_store_content(sim_pod_store(pod->pod), version->path) != NULL ||
         check_store_is_exempt(pod, version->path)) {
         return false;
     }

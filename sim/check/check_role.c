@@ -3,6 +3,7 @@
  *
  * The sender is the node that the request names. Whether another member signed in that name no leader can know
  * (wire.md 8.11), so it does not count here. */
+#include "protocol/limits.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/membership/alias.h"
 #include "sim/check/check_internal.h"
@@ -11,6 +12,8 @@
 struct forwarded {
     bool is_open; /* a request was accepted, and nothing has come of it yet */
     bool is_own;  /* likewise, a proposal of the leader itself */
+    rp_time_ns
+        held_until_ns; /* until then the leader may propose a request that it has held back */
     size_t sender_bytes;
     char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
 };
@@ -107,6 +110,15 @@ void check_role_request_ends(struct check_pod *pod)
     forwarded->is_open = forwarded->is_own = false;
 }
 
+void check_role_call_ends(struct check_pod *pod)
+{
+    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    if (forwarded->is_open) {
+        forwarded->held_until_ns = check_now(pod->checks) + 2 * RP_PROPOSE_TIMEOUT_NS;
+    }
+    check_role_request_ends(pod);
+}
+
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (!rp_view_equal(seen->code, rp_view_text("forward")) || check_manifest_of(pod) == NULL) {
@@ -115,8 +127,8 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
     size_t length_bytes = seen->peer_id.length_bytes;
     check_reached(pod, SIM_PROP_ROLES_HOLD);
+    check_role_call_ends(pod);
     forwarded->is_open = true;
-    forwarded->is_own = false;
     forwarded->sender_bytes =
         length_bytes < sizeof forwarded->sender ? length_bytes : sizeof forwarded->sender;
     if (length_bytes > 0) {
@@ -127,8 +139,9 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
-    forwarded->is_open = false;
-    forwarded->is_own = seen->value2 == 0 && sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
+    check_role_call_ends(pod);
+    forwarded->is_own = seen->value2 == 0 && check_now(pod->checks) >= forwarded->held_until_ns &&
+                        sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
 }
 
 const struct checker checker_role = {

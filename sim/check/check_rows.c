@@ -75,11 +75,31 @@ static void check_still_here(struct check_pod *pod, struct rp_view path,
     }
 }
 
+/* The refusal of a stale rewrite must leave the current version somewhere. */
+static void check_not_overwritten(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file =
+        sim_truth_file(sim_world_truth(pod->checks->world), version->path);
+    if (file != NULL && file->is_registered && file->copies.count == 0 &&
+        file->copies.cause == SIM_LOSS_OVERWRITTEN &&
+        file->copies.lost_ns == sim_world_true_now(pod->checks->world) &&
+        sim_version_is_stale(version, file->version)) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "overwritten",
+                      "a stale rewrite overwrites the last copy of the current version of %.*s",
+                      CHECK_TEXT(version->path));
+    }
+}
+
 void check_rows_visible(struct check_pod *pod, struct rp_view path,
                         const struct sim_content *content)
 {
-    if (may_be_read_twice(pod, path)) {
-        check_once(pod, path, version_of(pod, path, content));
+    const struct sim_version *version =
+        sim_truth_shares_rows(sim_world_truth(pod->checks->world), path)
+            ? version_of(pod, path, content)
+            : NULL;
+    if (version != NULL) {
+        check_once(pod, path, version);
+        check_not_overwritten(pod, version);
     }
 }
 
@@ -127,6 +147,28 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
     check_once(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version) {
         check_still_here(pod, seen->path, version);
+    }
+}
+
+/* The path was empty before this registration, so queries did not read the old copy. A snapshot of an older release
+ * does not say that. */
+static void check_not_back(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_truth_file *file =
+        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    if (file == NULL || file->version == NULL || !file->version->has_others ||
+        file->former != NULL || file->lsn != seen->lsn || !is_answering(pod) ||
+        sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
+        rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
+        return;
+    }
+    const struct sim_version *shown =
+        version_of(pod, seen->path, sim_store_content(sim_pod_store(pod->pod), seen->path));
+    if (shown != NULL && shown != file->version && shown->parts[0]->is_deleted &&
+        !shown->parts[0]->is_undone && sim_pod_reads(pod->pod, seen->path)) {
+        check_violate(pod, SIM_PROP_ROWS_STAY, "back",
+                      "queries read deleted rows of %.*s, whose name is used again",
+                      CHECK_TEXT(seen->path));
     }
 }
 
@@ -240,6 +282,9 @@ static void on_file(struct check_pod *pod, const struct rp_observation *seen)
     const struct sim_truth *truth = sim_world_truth(pod->checks->world);
     if (seen->kind == RP_SEE_FILE_DELETED || may_be_read_twice(pod, seen->path)) {
         on_entry_changed(pod, seen);
+    }
+    if (seen->kind == RP_SEE_FILE_REGISTERED) {
+        check_not_back(pod, seen);
     }
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         (seen->kind == RP_SEE_FILE_REGISTERED ? on_registered : on_deleted)(pod, seen);

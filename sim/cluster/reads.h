@@ -1,6 +1,6 @@
 /* What a query on a node reads of its disk. Older releases list their folders, and read all that is there. `current`
  * goes by its manifest: what is in force, and copies that stand in for a merged file that is not here yet
- * (rp_manifest_stands_in_for). */
+ * (rp_manifest_stands_in_for). An old copy under a name that is used again counts only as such a stand-in. */
 #ifndef REPLISIM_SIM_CLUSTER_READS_H
 #define REPLISIM_SIM_CLUSTER_READS_H
 

@@ -72,6 +72,16 @@ static void forwarded_file_of_another(struct sim_world *world)
         "{\"type\":11,\"payload\":\"eyJmaWxlIjp7Im9yaWdpbl9ub2RlX2lkIjoid3JpdGVyLTEifX0=\"}");
 }
 
+/* The payload is {"file":{"origin_node_id":"reader-1"}}. */
+static void own_file_of_another(struct sim_world *world)
+{
+    static const char COMMAND[] =
+        "{\"type\":7,\"payload\":\"eyJmaWxlIjp7Im9yaWdpbl9ub2RlX2lkIjoicmVhZGVyLTEifX0=\"}";
+    SIM_CHECK_PORT.observe(world->pods[WRITER].checked,
+                           &(struct rp_observation){.kind = RP_SEE_PROPOSED, .value = 1});
+    SIM_CHECK_PORT.proposes(world->pods[WRITER].checked, rp_view_text(COMMAND));
+}
+
 /* The name in the request is neither on record nor that of any pod. */
 static void forwarded_by_nobody(struct sim_world *world)
 {
@@ -266,6 +276,7 @@ const struct bad_story bad_of_messages[] = {
     {"command of an unknown role", SIM_PROP_ROLES_HOLD, command_of_an_unknown_role},
     {"forwarded removal of a node", SIM_PROP_ROLES_HOLD, forwarded_removal_of_a_node},
     {"forwarded file of another", SIM_PROP_ROLES_HOLD, forwarded_file_of_another},
+    {"own file of another", SIM_PROP_ROLES_HOLD, own_file_of_another},
     {"forwarded by nobody", SIM_PROP_ROLES_HOLD, forwarded_by_nobody},
     {"forwarded before it was judged", SIM_PROP_AUTH_BEFORE_EFFECT, forwarded_before_it_was_judged},
     {"membership changed by a leave", SIM_PROP_AUTH_BEFORE_EFFECT, membership_changed_by_a_leave},

@@ -1,0 +1,27 @@
+-- The log of writer-1 ends after the output of a merge was registered and before it came into force. A reader has seen it
+-- in force. When the cluster is forced from that log, the reader must learn that the output waits again.
+return {
+  name = "consensus-forced-before-a-merge",
+  about = "A survivor is notified when a forced cluster makes the output of a finished merge wait again.",
+  cluster = { writers = 1, compactors = 1, readers = 3 },
+  closing = "short",
+
+  run = function(c)
+    local writer, survivor = c:node("writer-1"), c:node("reader-2")
+    writer:flush{ files = 3 }
+    c:settle("1m")
+    c:transfer_leader("reader-1")
+    local before = #writer:files()
+    c:go(function()
+      c:wait(function() return #writer:files() > before end, "10s", "writer-1 has the output")
+      writer:kill{ host = false }
+    end)
+    c:compact{ inputs = 3 }
+    c:sleep("2s")
+    for _, id in ipairs{ "compactor-1", "reader-1", "reader-3" } do c:node(id):kill{} end
+    writer:start{ force_new_cluster = true }
+    c:sleep("30s")
+    c:check(#c:manifest() == 3, "the merge is still in force")
+    c:check(survivor:query{}.missing == 0, "the survivor lacks a source")
+  end,
+}
