@@ -28,7 +28,9 @@ return {
       node:corrupt(paths[2])
     end
     local second = c:add{}
-    c:wait(function() return second:ready() end, "3m", "the new reader waits for a file that is lost")
+    local began = c:now()
+    c:wait(function() return second:ready() end, "7m", "the new reader waits for a file that is lost")
+    c:check(c:now() - began < 120, "the new reader took minutes to learn of the loss")
     c:check(second:query{}.missing == 1, "the new reader does not lack exactly the lost file")
   end,
 }
