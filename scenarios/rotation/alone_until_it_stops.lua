@@ -1,15 +1,15 @@
 -- The only node is back for a moment after a crash. A second pod was started meanwhile, and has not asked again whether
--- it may join. The first one cannot know of it, and stops with the only copy of a file.
+-- it may join. The first one cannot know of it, and is stopped with the only copy of a file.
 return {
   name = "rotation-alone-until-it-stops",
-  about = "A node that stops before a second one has joined keeps its files, and passes them on in its next life.",
+  about = "A node that is stopped before a second one has joined waits for it, and hands its files over.",
   cluster = { writers = 1, readers = 0 },
   closing = "short",
   expect = { lost = 0 },
 
   run = function(c)
     local first = c:node("writer-1")
-    c:flush{}
+    local path = c:flush{}[1]
     c:settle("1m")
     first:kill()
     local second = c:add{}
@@ -18,8 +18,8 @@ return {
     c:sleep("100ms")
     c:check(second:up() and first:members()[second.id] == nil, "the second node has joined already")
     first:stop()
+    c:check(second:has(path), "the second node lacks the file")
     first:start()
     c:settle("1m")
-    c:check(second:holds_all(), "the second node lacks the file")
   end,
 }

@@ -1,6 +1,6 @@
 -- Two pods on scratch volumes stop in the same moment, and only they have the latest file. Neither may count on the copy
--- of the other: both wait until a node that stays has room for it. Later nobody is left who would fetch a file, since
--- one peer stops too and the other does not replicate. Waiting is of no use then.
+-- of the other: both wait until a node that stays has room for it. Later the two remaining holders stop as well, and the
+-- only other peer does not replicate. They serve their files until a new pod has joined and fetched them.
 local function stop_together(c, nodes, volume)
   local running = #nodes
   for _, node in ipairs(nodes) do
@@ -16,8 +16,8 @@ end
 
 return {
   name = "rotation-last-holders-stop-together",
-  about = "A node that stops neither trusts the copy of a peer that stops too, nor waits for a peer that fetches "
-    .. "nothing.",
+  about = "A stopping node does not rely on the copy of a peer that is stopping too, and waits for one that keeps "
+    .. "running.",
   cluster = { writers = 2, readers = 3, configs = { ["reader-3"] = { replication_enabled = false } } },
   closing = "short",
   expect = { lost = 0 },
@@ -32,9 +32,10 @@ return {
     stop_together(c, holders, "lost")
     c:check(writer:has(path), "the file went with the two volumes")
 
-    local took = stop_together(c, { writer, reader })
-    c:check(took < 15, "the stop waited " .. took .. " s for peers that fetch nothing")
-    writer:start()
-    reader:start()
+    local successor
+    c:at(c:now() + 12, function() successor = c:add{ role = "writer" } end)
+    local took = stop_together(c, { writer, reader }, "lost")
+    c:check(successor and successor:has(path), "the last holders left before the new pod had the file")
+    c:check(took < 24, "the stop went on after the files were safe")
   end,
 }

@@ -1,4 +1,4 @@
--- A rollout without a probe ends both old pods before a new one has joined. The first has said goodbye, so the second
+-- A rollout without a probe ends both old pods before a new one has joined. The first has left, so the second
 -- is alone with the files, on a volume that goes with it. The log is kept elsewhere ("ideal").
 return {
   name = "rotation-successor-joins-late",
@@ -13,7 +13,7 @@ return {
     c:node("writer-2"):stop{ volume = "lost" }
     c:sleep("0s..2s")
     c:go(function() c:node("writer-1"):stop{ volume = "lost" } end)
-    c:sleep("1s..7s")
+    c:sleep("11s..17s")
     local successor = c:add{ role = "writer" }
     c:wait(function() return successor:ready() and successor:holds_all() end, "1m", "the successor has all files")
   end,

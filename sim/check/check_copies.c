@@ -3,7 +3,8 @@
 #include "sim/check/check_internal.h"
 #include "sim/cluster/recover.h"
 
-#define PAGE_MAX 256u
+#define PAGE_MAX    256u
+#define IDLE_MAX_NS (20 * RP_NS_PER_S)
 
 static bool is_shown(struct check_pod *pod, const struct sim_version *version)
 {
@@ -52,6 +53,8 @@ void check_copies_vanished(struct check_pod *pod, struct rp_view path,
 struct stop {
     rp_time_ns began_ns;
     rp_time_ns deadline_ns; /* of the handover, by check_clock */
+    rp_time_ns busy_ns,
+        free_ns; /* when a handover was last seen held up or at work, and when not */
     bool has_used_its_time;
     bool had_taker;       /* when the stop began, a peer could take the files */
     bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
@@ -70,7 +73,7 @@ static bool was_leaving(const struct check_pod *other, const struct check_pod *p
     return other->life.is_open && other->life.is_stopping && its->began_ns <= own->began_ns;
 }
 
-/* A node that was stopping already may have been given this one's word for its copies. */
+/* A node that was stopping already may have relied on the copies of this one. */
 static void note_end_of_peer(const struct check_pod *ended)
 {
     for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
@@ -150,7 +153,7 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
     (void)seen;
-    stop->began_ns = check_now(pod->checks);
+    stop->began_ns = stop->busy_ns = check_now(pod->checks);
     stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
@@ -158,6 +161,46 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
     stop->deadline_ns = check_clock(pod) + seen->value;
+}
+
+/* Whether all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
+static bool is_cluster_free(struct check_pod *pod)
+{
+    struct sim_world *world = pod->checks->world;
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        if (other->life.is_open &&
+            (other->life.active_count > 0 || !hands_over(other) || !check_has_catchup(other) ||
+             !sim_recover_reaches_leader(world, other->pod))) {
+            return false;
+        }
+    }
+    return !pod->checks->has_hostile && sim_world_leader(world) != NULL &&
+           sim_recover_has_joined_taker(world, pod->pod);
+}
+
+/* Heartbeats serve as the clock: a fault between two of them only delays a fetch. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_COPIES];
+    (void)seen;
+    if (pod->life.is_handing_over && !is_cluster_free(pod)) {
+        stop->busy_ns = check_now(pod->checks);
+    } else if (pod->life.is_handing_over) {
+        stop->free_ns = check_now(pod->checks);
+    }
+}
+
+static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_COPIES];
+    stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
+}
+
+/* The deadline is no excuse if nothing was in the way and nothing was transferred for a long time before it. */
+static bool has_waited_idly(const struct check_pod *pod)
+{
+    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    return stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS;
 }
 
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
@@ -173,6 +216,15 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
     const struct sim_version *version =
         sim_truth_shown(sim_world_truth(pod->checks->world), path,
                         sim_store_content(sim_pod_store(pod->pod), path));
+    if (has_waited_idly(pod)) {
+        if (is_only_here(pod, version)) {
+            check_violate(pod, SIM_PROP_LAST_COPY, "stopped/idle",
+                          "the stop has waited beside idle peers, and still only its disk has %.*s",
+                          CHECK_TEXT(path));
+            return true;
+        }
+        return false;
+    }
     if (is_only_here(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
                       "the node has stopped in good order, and only its disk has %.*s",
@@ -196,12 +248,12 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 }
 
 /* Arc's releases have no deadline to wait for, so they are judged only while a peer could take the files. */
-static bool owes_handover(struct check_pod *pod)
+static bool has_left_early(struct check_pod *pod)
 {
     const struct stop *stop = pod->life_state[CHECK_COPIES];
-    return hands_over(pod) ? stop->deadline_ns != 0 && !stop->has_used_its_time &&
-                                 pod->config->is_replication_enabled
-                           : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
+    return stop->deadline_ns != 0
+               ? !stop->has_used_its_time && pod->config->is_replication_enabled
+               : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
 static void life_ends(struct check_pod *pod, bool is_crash)
@@ -211,7 +263,7 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     if (pod->life.is_open) {
         note_end_of_peer(pod);
     }
-    if (is_crash || !pod->life.is_stopped || !owes_handover(pod)) {
+    if (is_crash || !pod->life.is_stopped || !(has_left_early(pod) || has_waited_idly(pod))) {
         return;
     }
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
@@ -231,6 +283,8 @@ const struct checker checker_copies = {
         {
             [RP_SEE_STOP_BEGIN] = on_stop_begin,
             [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+            [RP_SEE_HEARTBEAT] = on_heartbeat,
+            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
             [RP_SEE_HANDOVER_END] = on_handover_end,
         },
     .life_ends = life_ends,

@@ -75,6 +75,44 @@ static void stopped_with_the_last_copy(struct sim_world *world)
     story_stop(world, WRITER, RP_NS_PER_S);
 }
 
+static void begin_handover(struct sim_world *world, int number)
+{
+    fake_see_value(world, number, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, number, RP_SEE_HANDOVER_BEGIN, 25 * RP_NS_PER_S, 0);
+}
+
+static void end_handover(struct sim_world *world, int number)
+{
+    fake_see_value(world, number, RP_SEE_HANDOVER_END, 0, 0);
+    story_end_stop(world, number, RP_NS_PER_MS);
+}
+
+static void left_early_without_a_peer(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    story_crash(world, READER);
+    story_crash(world, OTHER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
+static void relied_on_a_stopping_peer(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    begin_handover(world, READER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
+static void stopped_before_the_recovery(struct sim_world *world)
+{
+    (void)story_flush(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    begin_handover(world, WRITER);
+    end_handover(world, WRITER);
+}
+
 static void unregistered_file_removed(struct sim_world *world)
 {
     const struct fake_file *file = story_flush(world, "db/cpu/a");
@@ -137,6 +175,9 @@ const struct bad_story bad_of_rows[] = {
     {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, replaced_what_it_had_not_read},
     {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},
     {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
+    {"left early without a peer", SIM_PROP_LAST_COPY, left_early_without_a_peer},
+    {"relied on a stopping peer", SIM_PROP_LAST_COPY, relied_on_a_stopping_peer},
+    {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
     {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
     {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_at_rest},
     {"ready without a file for long", SIM_PROP_STAYS_COMPLETE, ready_without_a_file_for_long},
