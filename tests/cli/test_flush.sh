@@ -12,7 +12,7 @@ fi
 . "$2/tests/uv/nodes.sh"
 
 nodes=writer
-start writer --role writer
+start writer --role writer --config shutdown_timeout=0
 note_node
 until_true 20 "$program" status --node "$control" || fail "the writer is not ready: $(cat writer.log)"
 echo rows >good.parquet

@@ -213,11 +213,11 @@ has_traced()
     "$program" report traces | grep -q "^traces   1 run, $1 copies, none missing"
 }
 mkdir traces
-start writer --role writer --trace traces/writer.jsonl
+start writer --role writer --trace traces/writer.jsonl --config shutdown_timeout=0
 writer=$control seed=$peers all=$pid
-start reader-1 --role reader --seeds "$seed" --trace traces/reader-1.jsonl
+start reader-1 --role reader --seeds "$seed" --trace traces/reader-1.jsonl --config shutdown_timeout=0
 all="$all $pid"
-start reader-2 --role reader --seeds "$seed" --trace traces/reader-2.jsonl
+start reader-2 --role reader --seeds "$seed" --trace traces/reader-2.jsonl --config shutdown_timeout=0
 expect_voters 3 "$writer"
 set -- "$sources"/tests/data/parquet/*.parquet
 run flush --node "$writer" --database db --measurement cpu "$@"
@@ -229,7 +229,7 @@ kill -KILL "$pid"
 stop "$pid"
 run flush --node "$writer" --database db --measurement more "$@"
 until_true 20 has_all reader-1 $((2 * $#)) || fail "files do not arrive while a reader is down"
-start reader-2 --role reader --seeds "$seed" --trace traces/reader-2.jsonl
+start reader-2 --role reader --seeds "$seed" --trace traces/reader-2.jsonl --config shutdown_timeout=0
 until_true 20 has_all reader-2 $((2 * $#)) || fail "a reader lacks files after a kill"
 until_true 20 "$program" status --node "$control" || fail "not ready after a kill: $(cat reader-2.log)"
 all="$all $pid"

@@ -34,6 +34,9 @@ add_test(NAME uv.node_faults
 add_test(NAME uv.secret_change
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/secret_change.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
 set_tests_properties(uv.secret_change PROPERTIES LABELS "sim;slow" TIMEOUT 300)
+add_test(NAME uv.handover
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/handover.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
+set_tests_properties(uv.handover PROPERTIES LABELS "sim;slow" TIMEOUT 300)
 add_test(NAME uv.shared_name
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shared_name.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
 set_tests_properties(uv.shared_name PROPERTIES LABELS "sim;slow" TIMEOUT 300)

@@ -53,7 +53,7 @@ restart()
     stop "$former"
     [ "$code" -eq 0 ] || fail "$1 stops with $code: $(tail -n 3 "$1.log")"
     sleep 2
-    start_again "$1" --trace "$traces/$1.jsonl"
+    start_again "$1" --trace "$traces/$1.jsonl" --config shutdown_timeout=2
     until_true 60 "$program" status --node "$(cut -d ' ' -f 3 "$1.where")" || fail "$1 is not ready again"
 }
 
@@ -64,11 +64,11 @@ has_all()
 
 play()
 {
-    start writer-1 --role writer --trace "$traces/writer-1.jsonl"
+    start writer-1 --role writer --trace "$traces/writer-1.jsonl" --config shutdown_timeout=2
     note_node
     writer=$control first_seed=$peers
     for name in reader-1 reader-2; do
-        start "$name" --role reader --seeds "$first_seed" --trace "$traces/$name.jsonl"
+        start "$name" --role reader --seeds "$first_seed" --trace "$traces/$name.jsonl" --config shutdown_timeout=2
         note_node
     done
     expect_voters 3 "$writer"

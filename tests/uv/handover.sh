@@ -1,0 +1,39 @@
+#!/bin/sh
+# A real node keeps serving after SIGTERM until its files are safe (docs/behaviour.md 13.4).
+# usage: handover.sh PROGRAM SOURCES
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/uv/nodes.sh
+. "$2/tests/uv/nodes.sh"
+
+has_file()
+{
+    [ "$(hashes "$1" | cut -d ' ' -f 1)" = "$sha256" ]
+}
+
+echo "the only rows" >rows.parquet
+start first --role writer --config shutdown_timeout=120
+first_pid=$pid seed=$peers
+until_true 20 "$program" status --node "$control" || fail "the first node is not ready: $(cat first.log)"
+give "$control" rows.parquet
+
+# The only node waits for a successor, and logs why.
+kill -TERM "$first_pid"
+until_true 20 grep -q 'waiting for a peer that keeps running.*second signal' first.log ||
+    fail "the node does not log why it waits: $(cat first.log)"
+start second --role writer --seeds "$seed" --config shutdown_timeout=120
+second_pid=$pid seed=$peers
+until_true 40 has_file second || fail "the successor lacks the file: $(cat first.log second.log)"
+start third --role writer --seeds "$seed"
+until_true 40 "$program" status --node "$control" || fail "the third node is not ready: $(cat third.log)"
+stop "$first_pid"
+[ "$code" -eq 0 ] || fail "the first node exits with $code: $(cat first.log)"
+
+# The last peer verifies its copy, which is damaged under the same size and modification time.
+cp -p "third/files/$file" intact
+printf X | dd of="third/files/$file" conv=notrunc 2>/dev/null
+touch -r intact "third/files/$file"
+kill -TERM "$second_pid"
+until_true 40 has_file third || fail "the damaged copy is not repaired: $(cat second.log third.log)"
+finish
