@@ -1,6 +1,7 @@
 -- A registration that its sender gave up, and that the network brings when something newer happened: the
 -- story of late_forward.lua ("direct"), late_forward_to_former_leader.lua ("leadership") and
 -- late_forward_of_former_life.lua ("life").
+-- The versions are plain flushes, because a late rewrite would be refused for its version alone.
 local function lsn(c, path)
   for _, entry in ipairs(c:manifest()) do
     if entry.path == path then
@@ -22,7 +23,7 @@ function ways.direct(c, _, writer)
   c:sleep("7s")
   c.net:heal()
   local registered = wait_beyond(c, path, 0)
-  writer:rewrite(path)
+  writer:flush{ path = path, bytes = "10KiB" }
   return path, wait_beyond(c, path, registered)
 end
 
@@ -31,12 +32,12 @@ end
 function ways.leadership(c, leader, writer)
   local path = c:manifest()[1].path
   local first = lsn(c, path)
-  writer:rewrite(path)
-  writer:rewrite(path)
+  writer:flush{ path = path, bytes = "10KiB" }
+  writer:flush{ path = path, bytes = "10KiB" }
   c:sleep("7s")
   c:transfer_leader("reader-1")
   local registered = wait_beyond(c, path, first)
-  writer:rewrite(path)
+  writer:flush{ path = path, bytes = "10KiB" }
   local rewritten = wait_beyond(c, path, registered)
   c:transfer_leader(leader)
   c.net:heal()
@@ -47,8 +48,8 @@ end
 function ways.life(c, _, writer)
   local path = c:manifest()[1].path
   local registered = lsn(c, path)
-  writer:rewrite(path)
-  writer:rewrite(path)
+  writer:flush{ path = path, bytes = "10KiB" }
+  writer:flush{ path = path, bytes = "10KiB" }
   c:sleep("7s")
   writer:kill{ host = false }
   c:sleep("2s")
@@ -56,7 +57,7 @@ function ways.life(c, _, writer)
   c:sleep("1s")
   c.net:heal()
   local recovered = wait_beyond(c, path, registered)
-  writer:rewrite(path)
+  writer:flush{ path = path, bytes = "10KiB" }
   return path, wait_beyond(c, path, recovered)
 end
 

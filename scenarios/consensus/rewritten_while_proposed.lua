@@ -1,4 +1,4 @@
--- The registration of a rewrite is lost on its way, and the writer rewrites the file again: while it waits for the
+-- The registration of a flush is lost on its way, and the writer flushes the same path again: while it waits for the
 -- answer, or in the pause before its next try. Were the first tried again, it would come last, and the manifest would
 -- name bytes that nobody has.
 local AGAIN_AFTER = { "1s", "5.2s" } -- a try takes 5 s, and the pause after it 500 ms
@@ -20,9 +20,9 @@ return {
         proposals = proposals + 1
         return proposals == 1
       end }
-      writer:rewrite(path)
+      writer:flush{ path = path, bytes = "1KiB" }
       c:sleep(delay)
-      writer:rewrite(path)
+      writer:flush{ path = path, bytes = "1KiB" }
       local latest = writer:sha256(path)
       c:sleep("15s")
       line:stop()

@@ -1,9 +1,9 @@
 -- A note is written before its file. A writer that has just started goes through the notes on its disk, and drops those
--- whose version is not there. It comes to that late, and meets the note of a rewrite that it is storing just now. If
+-- whose version is not there. It comes to that late, and meets the note of a new version that it is storing just now. If
 -- that went too, a crash would leave the new version without a note, and the next life would fetch the old one over it.
 return {
   name = "storage-note-of-a-flush-under-way",
-  about = "A rewrite that is stored while the notes of an earlier process are read survives the next crash.",
+  about = "A new version that is stored while the notes of an earlier process are read survives the next crash.",
   cluster = { writers = 2, readers = 1 },
   storage = { write = "1MiB/s" },
   closing = "short",
@@ -18,7 +18,7 @@ return {
     c:sleep("10s")
     c.net:isolate(writer)
     c:at(c:now() + 1, function() writer:disk{} end)
-    writer:rewrite(path, { bytes = "5MiB" })
+    writer:flush{ path = path, bytes = "5MiB" }
     local newest = writer:sha256(path)
     writer:kill{ host = true }
     c.net:heal()

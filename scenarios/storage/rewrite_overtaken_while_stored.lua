@@ -1,4 +1,4 @@
--- writer-2 stores a large rewrite. Meanwhile writer-3 rewrites the same file, hands it over to writer-2 alone, and leaves
+-- writer-2 stores a large rewrite. Meanwhile writer-3 rewrites the same file, which only writer-2 fetches, and leaves
 -- with its volume. The large rewrite is stale now, and must not overwrite the last copy of the current version.
 return {
   name = "rewrite-overtaken-while-stored",
@@ -20,7 +20,7 @@ return {
     fast:rewrite(path)
     local current = fast:sha256(path)
     c:wait(function() return slow:sha256(path) == current end, "15s", "writer-2 has the current version")
-    fast:stop{ volume = "lost" }
+    fast:stop{ volume = "lost", grace = "2s" }
     c:wait(function() return is_done end, "1m", "the large rewrite ends")
     c:check(slow:sha256(path) == current, "the stale rewrite has replaced the current version")
   end,
