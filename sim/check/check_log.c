@@ -69,8 +69,8 @@ void check_log_called(struct check_pod *pod, uint64_t raft_id)
     }
 }
 
-/* invariants.md, no-vain-election. Who had a reason to stand may go on in later terms without a new one: libraft does so
- * when all connections break just then. */
+/* invariants.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a
+ * new one, as libraft does until it hears of a leader. It makes no difference whether some of these terms were heard. */
 static void check_candidate(struct check_pod *pod, struct vote *candidate, uint64_t term)
 {
     const struct log *log = pod->checks->state[CHECK_LOG];
@@ -79,7 +79,8 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
     }
     check_reached(pod, SIM_PROP_NO_VAIN_ELECTION);
     bool is_vain = candidate->stood_term != 0 && !was_heard(log, candidate);
-    candidate->was_called = candidate->is_called || (is_vain && candidate->was_called);
+    bool is_same_candidacy = is_vain || term == candidate->stood_term + 1;
+    candidate->was_called = candidate->is_called || (is_same_candidacy && candidate->was_called);
     candidate->is_called = false;
     candidate->unheard_count = is_vain && !candidate->was_called ? candidate->unheard_count + 1 : 0;
     candidate->stood_term = term;
