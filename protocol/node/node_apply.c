@@ -102,9 +102,14 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
 static void on_node_changed(void *context, const struct rp_node_record *record,
                             const struct rp_node_record *replaced)
 {
-    (void)replaced;
     struct rp_node *node = context;
     node_registry_take(node, record);
+    /* A route tells consensus that the member is back, which a new state or role of the same process does not mean. */
+    if (replaced != NULL && record->joined_unix_s != 0 &&
+        record->joined_unix_s == replaced->joined_unix_s && record->raft_id == replaced->raft_id &&
+        rp_view_equal(record->raft_address, replaced->raft_address)) {
+        return;
+    }
     /* A restore also reports nodes whose raft id now belongs to another node. */
     bool has_folder = rp_manifest_node_by_raft_id(node->manifest, record->raft_id) == record;
     if (has_folder && record->raft_address.length_bytes != 0) {
