@@ -30,6 +30,7 @@ struct node_stop {
     struct rp_timer delay_timer; /* from SIGTERM to the first step */
     struct node_consensus_call call;
     bool is_call_done;
+    bool is_service_ended;
     bool is_closing;   /* consensus was asked to stop */
     bool is_cut_short; /* no step is awaited any more */
     bool
@@ -114,15 +115,35 @@ static void end_service(struct rp_node *node)
     node_scrub_stop(node); /* it may have gone on while files were handed over */
 }
 
-static void leave_consensus(struct rp_node *node)
+/* behaviour.md 15.3: the node stays in service while its vote is needed, because the node that is to take the vote may
+ * have to join here. */
+static void ask_to_leave(struct rp_node *node)
 {
     struct node_stop *stop = node->stop;
-    end_service(node);
-    rp_time_ns deadline_ns = node_now(node) + RP_STOP_LEAVE_NS;
+    rp_time_ns deadline_ns = stop->began_ns + node->config.shutdown_timeout_ns;
+    rp_time_ns least_ns = node_now(node) + RP_STOP_LEAVE_NS;
     node->ports.consensus.leave(node->ports.consensus.state, node_consensus_call_begin(&stop->call),
-                                deadline_ns);
-    /* The port keeps the deadline; this one is only for a port that does not. */
-    node_arm_at(node, &stop->timer, deadline_ns + RP_NS_PER_MS);
+                                deadline_ns > least_ns ? deadline_ns : least_ns);
+    node_arm_at(node, &stop->timer, deadline_ns);
+}
+
+static bool may_end_service(const struct rp_node *node)
+{
+    return is_call_done(node) && !node_join_is_with_leader(node);
+}
+
+static void leave_consensus(struct rp_node *node)
+{
+    end_service(node);
+    node->stop->is_service_ended = true;
+    /* The port keeps its deadline; this one is only for a port that does not. */
+    node_arm_after(node, &node->stop->timer, RP_STOP_LEAVE_NS + RP_NS_PER_MS);
+}
+
+/* The calls that end_service cancels advance the stop before the leave notices are sent. */
+static bool has_left(const struct rp_node *node)
+{
+    return node->stop->is_service_ended && is_call_done(node);
 }
 
 static void end_calls(struct rp_node *node)
@@ -153,7 +174,9 @@ static const struct step DRAINS_FIRST[] = {
     /* What only this node holds gets to others, within `shutdown_timeout`. */
     {hand_over, may_say_goodbye},
     /* Leadership is handed on, and the others can do without our vote. */
-    {leave_consensus, is_call_done},
+    {ask_to_leave, may_end_service},
+    /* The leave notices go out by the end of `shutdown_timeout`, even if the vote is still needed. */
+    {leave_consensus, has_left},
     /* Cancelled store calls come back, and leave notices are out. */
     {end_calls, are_calls_over},
     {close_consensus, is_call_done},

@@ -48,6 +48,16 @@ const struct raft_server *members_server(const struct rp_members *members, uint6
     return NULL;
 }
 
+unsigned members_voter_count(const struct rp_members *members)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    unsigned count = 0;
+    for (unsigned i = 0; i < configuration->n; i++) {
+        count += configuration->servers[i].role == RAFT_VOTER;
+    }
+    return count;
+}
+
 /* ---- Contacts -------------------------------------------------------------------------------- */
 
 static bool is_configured(void *context, uint64_t raft_id)
@@ -225,18 +235,6 @@ static uint64_t predecessor_of(const struct rp_members *members, const struct wi
     return 0;
 }
 
-static bool has_other_voter(const struct rp_members *members, uint64_t raft_id)
-{
-    const struct raft_configuration *configuration = &members->raft->configuration;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        if (configuration->servers[i].role == RAFT_VOTER &&
-            configuration->servers[i].id != raft_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_server *server = members_server(members, raft_id);
@@ -245,7 +243,7 @@ bool members_remove_if_allowed(struct rp_members *members, uint64_t raft_id)
     }
     /* Arc does not ask whether the remaining voters are reachable. */
     bool is_allowed = server->role != RAFT_VOTER ||
-                      (members->is_vote_by_join ? has_other_voter(members, raft_id)
+                      (members->is_vote_by_join ? members_voter_count(members) > 1
                                                 : members_may_lose(members, raft_id));
     return is_allowed && members_remove(members, raft_id);
 }

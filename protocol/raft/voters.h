@@ -3,6 +3,7 @@
  * admitted -> spare -> standby -> voter, when the leader lacks reachable voters
  * voter    -> standby, when silent for two election timeouts, if the cluster is better off
  * voter    -> standby, when voters stop and those that stay need it (voters_leave.c)
+ * standby  -> voter, even if absent, when only two voters are left
  * standby  -> voter, and then a voter of a worse role -> standby, when all is calm
  * voter    -> removed, when the node table no longer knows its raft id
  * standby  -> removed, when unknown (and not just admitted) or silent for a minute

@@ -52,9 +52,10 @@ struct rp_members {
     rp_time_ns transfer_deadline_ns;
 
     struct rp_consensus_request *leave_request;
-    rp_time_ns leave_deadline_ns, leave_retry_at_ns;
-    bool is_leave_awaited;  /* we lead, and somebody cannot go yet */
-    bool is_leave_pressing; /* since its vote is needed, not since we have just begun to lead */
+    rp_time_ns leave_began_ns, leave_deadline_ns, leave_retry_at_ns;
+    rp_time_ns stop_seen_ns; /* when a member last began to ask for leave; 0: never */
+    bool is_leave_awaited;   /* we lead, and somebody cannot go yet */
+    bool is_leave_pressing;  /* since its vote is needed, not since we have just begun to lead */
     rp_time_ns leaderless_since_ns; /* when we heard last that nobody leads */
 
     bool was_leader;
@@ -70,6 +71,7 @@ rp_time_ns members_now(const struct rp_members *members);
 bool members_lead(const struct rp_members *members);
 /* Returns NULL if the raft id is not in the configuration. */
 const struct raft_server *members_server(const struct rp_members *members, uint64_t raft_id);
+unsigned members_voter_count(const struct rp_members *members);
 void members_run_soon(struct rp_members *members);
 void members_finish(struct rp_members *members, struct rp_consensus_request *request, int error);
 /* Heard of lately, and not gone; ourselves always. */
@@ -94,10 +96,13 @@ bool members_describe(const struct rp_members *members, uint64_t raft_id,
                       struct rp_member *member_out, uint64_t *born_index_out);
 /* Its node answers on the peer channel, as far as ours knows. */
 bool members_answers_dials(const struct rp_members *members, uint64_t raft_id);
+/* Returns true if its node reports that it cannot write to its volume. */
+bool members_is_unwritable(const struct rp_members *members, uint64_t raft_id);
 /* Reachable, and known to the node table: a member whose folder was lost may have been heard a moment ago,
  * and will never vote again. */
 bool members_is_reliable(const struct rp_members *members, uint64_t raft_id);
-/* A voter becomes a standby, if a majority is there with it and without. True: a change is under way. */
+/* Makes a voter a standby, if a majority is reachable with and without it and the set of voters may shrink. Returns
+ * true if a change is under way. */
 bool members_demote(struct rp_members *members, uint64_t raft_id);
 /* May this voter stop voting: a majority is reachable now and without it? */
 bool members_may_lose(const struct rp_members *members, uint64_t raft_id);

@@ -1,8 +1,8 @@
-/* Leave before an orderly stop, since voters that stop in the same moment would leave the others without a majority to
- * change anything. Whoever stops tells every member, goes on voting, and
- * waits for the leader's word. The leader gives it when a majority stays without that voter; else it first
- * takes votes away, one change at a time, from those that are gone and then from the one that asks. All keep
- * in mind who asked: any of them may lead next, and nobody waits when all go. */
+/* Permission to leave before a graceful stop (behaviour.md 15.3). No node knows whether a stopping voter will return
+ * with its log, so a voter whose vote the majority may need stays until its deadline, unless waiting cannot help.
+ *
+ * A stopping member asks all others and keeps voting. The leader lets it go once a majority stays without it, and moves
+ * votes to make that true. Every member remembers who asked, because any of them may lead next. */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/raft/aux_message.h"
@@ -70,38 +70,45 @@ static void ask_when_due(struct rp_members *members)
     }
 }
 
-/* Besides ourselves, as far as we heard. */
-static bool somebody_stays(const struct rp_members *members)
+/* Returns true if every node that may still run has a vote. Then a majority of the nodes is a majority of the voters,
+ * and no change could make the set of voters safer. */
+static bool do_all_vote(const struct rp_members *members)
 {
-    const struct raft_configuration *configuration = &members->raft->configuration;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        uint64_t raft_id = configuration->servers[i].id;
-        if (raft_id != members->raft->id && !members_is_leaving(members, raft_id)) {
-            return true;
-        }
-    }
-    return false;
+    const struct rp_consensus_events *events = members->host.events(members->host.context);
+    return members_voter_count(members) == members->raft->configuration.n &&
+           (events->expects_member == NULL || !events->expects_member(events->context));
 }
 
-/* Nobody has been leading for so long that there may be no quorum. */
-static bool is_in_vain(const struct rp_members *members)
-{
-    return members->host.leader_raft_id(members->host.context) == 0 &&
-           members_now(members) - members->leaderless_since_ns >= members->election_timeout_ns;
-}
-
-/* Among the standbys: the policy gives it a vote, since ours goes. */
-static bool has_future_heir(const struct rp_members *members)
+/* Returns true if every other member is stopping or has stopped, and non-voters were last heard at or after
+ * `since_ns`. */
+static bool do_all_stop(const struct rp_members *members, rp_time_ns since_ns)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct raft_server *server = &configuration->servers[i];
-        if (server->role == RAFT_STANDBY && members_is_reliable(members, server->id) &&
-            !members_is_leaving(members, server->id)) {
-            return true;
+        if (!members_is_leaving(members, server->id) ||
+            (server->role != RAFT_VOTER && server->id != members->raft->id &&
+             rp_members_last_heard(members, server->id) < since_ns)) {
+            return false;
         }
     }
-    return false;
+    return true;
+}
+
+/* Returns true if waiting for the leader's permission cannot protect the majority. */
+static bool is_waiting_useless(const struct rp_members *members)
+{
+    const struct raft_server *self = members_server(members, members->raft->id);
+    rp_time_ns timeout_ns = members->election_timeout_ns;
+    bool is_leaderless = members->host.leader_raft_id(members->host.context) == 0 &&
+                         members_now(members) - members->leaderless_since_ns >= timeout_ns;
+    if (self == NULL || self->role != RAFT_VOTER || do_all_vote(members)) {
+        return is_leaderless || do_all_stop(members, 0);
+    }
+    /* The whole cluster stops at once, with all the voters that it is configured to have. */
+    rp_time_ns began_ns = members->leave_began_ns;
+    return members_voter_count(members) >= members->voter_max &&
+           do_all_stop(members, began_ns > 2 * timeout_ns ? began_ns - 2 * timeout_ns : 0);
 }
 
 void members_leave_end(struct rp_members *members, int error)
@@ -117,20 +124,13 @@ void members_pursue_leave(struct rp_members *members)
     if (members->leave_request == NULL) {
         return;
     }
-    if (!somebody_stays(members)) {
-        members_leave_end(members, 0);
-        return;
-    }
     ask_when_due(members);
-    if (members_now(members) >= members->leave_deadline_ns) {
+    if (is_waiting_useless(members)) {
+        members_leave_end(members, 0);
+    } else if (members_now(members) >= members->leave_deadline_ns) {
         members_leave_end(members, RP_ERR_TIMEOUT);
-    } else if (!members_lead(members)) {
-        if (is_in_vain(members)) {
-            members_leave_end(members, RP_ERR_NO_LEADER);
-        }
-    } else if (!members->is_transfer_flying && !members_hand_on(members) &&
-               !has_future_heir(members)) {
-        members_leave_end(members, RP_ERR_UNREACHABLE);
+    } else if (members_lead(members) && !members->is_transfer_flying) {
+        (void)members_hand_on(members); /* without a successor the policy promotes one */
     }
 }
 
@@ -142,6 +142,7 @@ void rp_members_leave(struct rp_members *members, struct rp_consensus_request *r
         return;
     }
     members->leave_request = request;
+    members->leave_began_ns = members->stop_seen_ns = members_now(members);
     members->leave_deadline_ns = deadline_ns;
     members->leave_retry_at_ns = 0;
     members_run_soon(members);
@@ -190,7 +191,7 @@ static bool may_go(const struct rp_members *members, uint64_t raft_id)
             staying += server->id != raft_id && is_counted_on(members, server->id);
         }
     }
-    return !is_voter || staying > voters / 2 || are_too_few_left(members);
+    return !is_voter || staying > voters / 2 || (are_too_few_left(members) && do_all_vote(members));
 }
 
 /* A new leader hears from the voters within a heartbeat; until then it cannot tell who is gone. */
@@ -212,11 +213,7 @@ static bool knows_who_is_there(const struct rp_members *members)
 static bool make_room(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
-    unsigned voters = 0;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        voters += configuration->servers[i].role == RAFT_VOTER;
-    }
-    if (voters <= fewest_voters(members)) {
+    if (members_voter_count(members) <= fewest_voters(members)) {
         return false;
     }
     for (unsigned i = 0; i < configuration->n; i++) {
@@ -280,6 +277,9 @@ void rp_members_received(struct rp_members *members, uint64_t source_raft_id, st
     if (bytes.bytes[0] == RP_AUX_LEAVE_ASK) {
         struct rp_contact *contact = members_contact(members, source_raft_id);
         if (contact != NULL) { /* else it asks again */
+            if (!members_asks_leave(members, contact)) {
+                members->stop_seen_ns = members_now(members);
+            }
             contact->asked_ns = members_now(members);
             contact->is_due_back = true;
             members_run_soon(members);

@@ -6,6 +6,10 @@
 #define ADMITTED_GRACE_NS  (2 * RP_JOIN_MEMBER_TIMEOUT_NS)
 #define SETTLED_NS         (10 * RP_NS_PER_S)
 #define ANSWER_HEARTBEATS  3u
+/* The fewest voters that survive the loss of one log. */
+#define SAFE_VOTER_COUNT 3u
+/* Nodes that cannot write come after all roles. */
+#define UNWRITABLE_ORDER 4u
 
 /* ---- Who is who ------------------------------------------------------------------------------ */
 
@@ -55,8 +59,13 @@ static struct description description_of(const struct rp_members *members, uint6
     struct rp_member member;
     struct description description = {0};
     description.is_known = members_describe(members, raft_id, &member, &description.born_index);
-    description.role_order = role_order_of(member.role);
+    description.role_order = member.is_unwritable ? UNWRITABLE_ORDER : role_order_of(member.role);
     return description;
+}
+
+bool members_is_unwritable(const struct rp_members *members, uint64_t raft_id)
+{
+    return description_of(members, raft_id).role_order == UNWRITABLE_ORDER;
 }
 
 static bool comes_before(const struct description *left, uint64_t left_id,
@@ -129,11 +138,6 @@ bool members_may_lose(const struct rp_members *members, uint64_t raft_id)
     struct tally tally = count(members);
     return has_majority(tally.reachable_voters, tally.voters) &&
            has_majority(reliable_without(members, raft_id), tally.voters - 1);
-}
-
-bool members_demote(struct rp_members *members, uint64_t raft_id)
-{
-    return members_may_lose(members, raft_id) && members_assign(members, raft_id, RAFT_STANDBY);
 }
 
 /* ---- Policy ---------------------------------------------------------------------------------- */
@@ -214,6 +218,41 @@ static uint64_t first_standby(const struct rp_members *members, bool is_to_be_se
         }
     }
     return first_id;
+}
+
+/* A smaller set of voters depends on fewer volumes. So the set does not shrink while more nodes may be about to stop,
+ * nor below the safe size unless a standby can take the vote. */
+static bool may_shrink(const struct rp_members *members)
+{
+    struct description first = {0};
+    unsigned voters = members_voter_count(members);
+    return voters > members->voter_max ||
+           (members_now(members) - members->stop_seen_ns >= members->election_timeout_ns &&
+            (voters > SAFE_VOTER_COUNT || first_standby(members, false, &first) != 0));
+}
+
+bool members_demote(struct rp_members *members, uint64_t raft_id)
+{
+    return may_shrink(members) && members_may_lose(members, raft_id) &&
+           members_assign(members, raft_id, RAFT_STANDBY);
+}
+
+/* A third vote costs two voters nothing, even if its holder is absent, and lets them lose a log. */
+static bool add_third_voter(struct rp_members *members, const struct tally *tally)
+{
+    const struct raft_configuration *configuration = &members->raft->configuration;
+    if (tally->voters != SAFE_VOTER_COUNT - 1 || tally->wanted_voters < SAFE_VOTER_COUNT) {
+        return false;
+    }
+    for (unsigned i = 0; i < configuration->n; i++) {
+        const struct raft_server *server = &configuration->servers[i];
+        if (server->role == RAFT_STANDBY && description_of(members, server->id).is_known &&
+            (members_is_leaving(members, server->id) ||
+             !members_is_reachable(members, server->id))) {
+            return members_grant_vote(members, server->id);
+        }
+    }
+    return false;
 }
 
 /* The last in order but ourselves; 0: none. */
@@ -342,7 +381,7 @@ void members_run_policy(struct rp_members *members)
     if (tally.staying_voters > tally.wanted_voters && demote_surplus(members)) {
         return;
     }
-    if (promote_by_role(members, &tally)) {
+    if (add_third_voter(members, &tally) || promote_by_role(members, &tally)) {
         return;
     }
     (void)tidy_others(members);

@@ -17,20 +17,21 @@ static void on_transferred(struct raft_transfer *transfer)
 
 struct heir {
     uint64_t raft_id; /* 0: nobody */
-    bool answers_dials;
+    bool is_usable;   /* the node can write, and its peer channel answers */
     uint64_t match_index;
 };
 
 static bool is_fitter(const struct heir *left, const struct heir *right)
 {
-    if (left->answers_dials != right->answers_dials) {
-        return left->answers_dials;
+    if (left->is_usable != right->is_usable) {
+        return left->is_usable;
     }
     return right->raft_id == 0 || left->match_index > right->match_index;
 }
 
 /* A reachable voter that stays: one whose peer channel answers, since joins go there; then the one with the
- * longest log, which needs the least before it may lead. */
+ * longest log, which needs the least before it may lead. A voter that cannot write succeeds only a leader that stops,
+ * or leadership would circle among such voters. */
 static uint64_t heir_of(const struct rp_members *members)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
@@ -41,9 +42,14 @@ static uint64_t heir_of(const struct rp_members *members)
             !members_is_reachable(members, server->id) || members_is_leaving(members, server->id)) {
             continue;
         }
+        bool can_write = !members_is_unwritable(members, server->id);
+        if (!can_write && members->leave_request == NULL) {
+            continue;
+        }
         raft_index match_index = 0;
         (void)raft_match_index(members->raft, server->id, &match_index);
-        struct heir other = {server->id, members_answers_dials(members, server->id), match_index};
+        struct heir other = {server->id, can_write && members_answers_dials(members, server->id),
+                             match_index};
         heir = is_fitter(&other, &heir) ? other : heir;
     }
     return heir.raft_id;

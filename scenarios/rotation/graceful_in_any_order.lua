@@ -1,0 +1,49 @@
+-- Nodes are restarted or replaced gracefully, at random and often within the same second, while some are cut off. Fewer
+-- than half of them lose their volumes in one round, and all are back within the grace period. So the cluster must
+-- have a leader after each round. A voter that stops although the majority needs its vote breaks that.
+local GAPS = { "0s", "0ms..5ms", "5ms..600ms", "600ms..4s" }
+
+local function operate(c, node, is_volume_lost)
+  local down = c.rng:int(1, 12) .. "s"
+  if is_volume_lost then
+    node:replace{ identity = c.rng:pick{ "stable", "new" }, volume = "lost", start_delay = down, grace = "90s" }
+  else
+    node:restart{ down = down, grace = "90s" }
+  end
+end
+
+local function round(c)
+  local nodes = c:nodes{ up = true }
+  for _ = 1, c.rng:int(0, #nodes // 2) do
+    c.net:isolate(c.rng:pick(nodes), { for_ = c.rng:int(2, 45) })
+  end
+  c:sleep(c.rng:pick{ "0ms..3s", "3s..20s" })
+  local losses_left = (#nodes - 1) // 2
+  -- One node stays, since nobody can take over votes when the whole cluster stops.
+  for _ = 1, c.rng:int(2, #nodes - 1) do
+    local node = table.remove(nodes, c.rng:int(1, #nodes))
+    local is_volume_lost = losses_left > 0 and c.rng:chance(0.7)
+    losses_left = losses_left - (is_volume_lost and 1 or 0)
+    c:go(function() operate(c, node, is_volume_lost) end)
+    c:sleep(c.rng:pick(GAPS))
+  end
+end
+
+return {
+  name = "rotation-graceful-in-any-order",
+  about = "Overlapping graceful restarts and replacements, with nodes cut off, never cost the majority.",
+  params = { writers = 2, readers = 3, voters = 5, rounds = 6 },
+  cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.voters } end,
+  closing = "short",
+
+  run = function(c)
+    local count = #c:nodes()
+    for _ = 1, c.params.rounds do
+      round(c)
+      c:sleep("100s")
+      if not c:leader() then return end -- keeps-majority says why
+      c:wait(function() return #c:nodes{ up = true } == count end, "2m", "all nodes run")
+      c:settle("5m")
+    end
+  end,
+}
