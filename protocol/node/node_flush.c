@@ -36,6 +36,9 @@ static void finish(struct node_flush *flush, int error)
     struct rp_flush_request *request = flush->request;
     struct rp_node *node = flush->node;
     RP_LIST_REMOVE(node->flushes->first, flush);
+    if (error == 0 || error == RP_ERR_NO_SPACE) {
+        node->refused_bytes = error == 0 ? 0 : request->size_bytes;
+    }
     rp_block_release(flush->chunk.block);
     node_note_clear(&flush->note);
     rp_release(node->ports.alloc, flush);

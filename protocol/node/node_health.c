@@ -1,7 +1,17 @@
 #include "protocol/node/node_membership_internal.h"
 #include "protocol/node/node_pull.h"
 
-/* Heartbeats to every peer, and health checks (behaviour.md 9.3, 9.4). */
+/* Heartbeats to every peer, and health checks (behaviour.md 9.3 to 9.6). */
+
+#define PROBE_NAME "probe:write"
+/* Failed probes, or checks without progress of the log, after which a node counts as unable to write. */
+#define UNWRITABLE_CHECKS 2u
+
+static bool is_unwritable(const struct rp_node *node)
+{
+    return node->membership->failed_probe_count >= UNWRITABLE_CHECKS ||
+           node->membership->stalled_check_count >= UNWRITABLE_CHECKS;
+}
 
 struct heartbeat_target {
     struct rp_node *node;
@@ -84,6 +94,7 @@ int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *quest
     message.as.heartbeat.node_id = node_id(node);
     message.as.heartbeat.state = rp_view_text("healthy");
     message.as.heartbeat.is_leader = status.is_leader;
+    message.as.heartbeat.is_unwritable = is_unwritable(node);
     message.as.heartbeat.timestamp = node_wall_time(node);
     if (node->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
         int error = node_sign(node, RP_AUTH_HEARTBEAT, &message, nonce,
@@ -147,7 +158,68 @@ void node_health_greet(struct rp_node *node)
     }
 }
 
-/* ---- A leader that is shut out ------------------------------------------------------------------ */
+/* ---- A volume that refuses writes --------------------------------------------------------------- */
+
+static void end_probe(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    node->has_store_error = error != 0;
+    node->membership->failed_probe_count =
+        error != 0 ? node->membership->failed_probe_count + 1 : 0;
+    node->refused_bytes = error != 0 ? node->refused_bytes : 0;
+}
+
+static void on_probe_written(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    if (error != 0 || node_is_ended(node)) {
+        end_probe(node, error);
+        return;
+    }
+    node->ports.store.remove(node->ports.store.state,
+                             node_call_begin(&node->membership->probe_call, end_probe),
+                             rp_view_text(PROBE_NAME));
+}
+
+static void on_space(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    struct node_note *probe = &node->membership->probe;
+    if (error == 0 && node->membership->probe_call.request.free_bytes < node->refused_bytes) {
+        error = RP_ERR_NO_SPACE;
+    }
+    if (error != 0 || node_is_ended(node) ||
+        node_note_write(probe, rp_view_text(PROBE_NAME), rp_view_text("probe"), rp_view_text("\n"),
+                        on_probe_written) != 0) {
+        end_probe(node, error);
+    }
+}
+
+/* behaviour.md 9.6: one failed call proves little, and a node without duties may write nothing that shows its
+ * recovery. So after an error the volume is probed at each check, until it accepts a file again. */
+static void check_volume(struct rp_node *node)
+{
+    struct node_membership *membership = node->membership;
+    uint64_t index = node_consensus_status(node).unstored_index;
+    bool is_stalled = index != 0 && index == membership->unstored_index;
+    membership->stalled_check_count = is_stalled ? membership->stalled_check_count + 1 : 0;
+    membership->unstored_index = index;
+    if (node->has_store_error && !node->is_stopping && !membership->probe_call.is_in_flight &&
+        !membership->probe.call.is_in_flight) {
+        node->ports.store.space(node->ports.store.state,
+                                node_call_begin(&membership->probe_call, on_space));
+    }
+    rp_peers_set_unwritable(node->peers, node_id(node), is_unwritable(node));
+    if (is_unwritable(node) != membership->was_unwritable) {
+        membership->was_unwritable = is_unwritable(node);
+        node_log(node, is_unwritable(node) ? RP_LOG_ERROR : RP_LOG_INFO,
+                 is_unwritable(node) ? "this node cannot write to its volume, and gives up "
+                                       "leadership and its role if another node can take them"
+                                     : "this node can write to its volume again");
+    }
+}
+
+/* ---- A leader that cannot serve ----------------------------------------------------------------- */
 
 static void on_handed_over(void *owner, int error)
 {
@@ -176,18 +248,24 @@ static bool is_shut_out_for_long(struct rp_node *node)
     return membership->shut_out_count >= RP_HEARTBEAT_INTERVALS;
 }
 
-/* behaviour.md 9.5: joins and forwarded commands reach the leader over the peer channel. While that is
- * closed and consensus works, no election begins, and no node could join. */
+/* behaviour.md 9.5, 9.6: no election begins while the leader sends the heartbeats of consensus, even if its peer
+ * channel is closed, so that no node can join, or if it cannot write. */
 static void check_leadership(struct rp_node *node)
 {
-    if (node->traits->undialled_leader == RP_UNDIALLED_LEADS_ON || !is_shut_out_for_long(node) ||
-        node->membership->hand_over_call.is_in_flight) {
+    if (node->traits->undialled_leader == RP_UNDIALLED_LEADS_ON) {
         return;
     }
-    node->membership->shut_out_count = 0;
-    node_log(node, RP_LOG_WARN,
-             "no peer reaches this leader, or all refuse it (is its clock right?): leadership is "
-             "handed over");
+    check_volume(node);
+    bool is_unreachable = is_shut_out_for_long(node);
+    if (!(is_unreachable || is_unwritable(node)) || node->membership->hand_over_call.is_in_flight) {
+        return;
+    }
+    if (is_unreachable) {
+        node->membership->shut_out_count = 0;
+        node_log(node, RP_LOG_WARN,
+                 "no peer reaches this leader, or all refuse it (is its clock right?): leadership "
+                 "is handed over");
+    }
     node->ports.consensus.transfer(node->ports.consensus.state,
                                    node_consensus_call_begin(&node->membership->hand_over_call),
                                    node_now(node) + RP_TRANSFER_TIMEOUT_NS);
@@ -258,6 +336,7 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
     if (heartbeat_is_authentic(node, request)) {
         (void)rp_peers_heartbeat(node->peers, heartbeat->node_id, reported_state(node, heartbeat),
                                  node_now(node));
+        rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable);
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);

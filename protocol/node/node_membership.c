@@ -54,7 +54,7 @@ void node_membership_propose(struct rp_node *node, struct membership_proposal *p
 /* ---- Roles ------------------------------------------------------------------------------------- */
 
 /* The primary writer and the active compactor, as far as files are concerned. The leader gives a role
- * that is vacant, or whose holder is down, to the next healthy node of that kind, through the log.
+ * that is vacant, or whose holder is down or cannot write, to the next healthy node of that kind, through the log.
  * Every node warns when compactors are known and not exactly one is elected. A cluster without
  * compactors, and one with a single writer, stay quiet. */
 
@@ -68,12 +68,18 @@ static bool has_role(const struct rp_peer *peer, const char *role)
     return rp_view_equal(peer->role, rp_view_text(role));
 }
 
-/* The healthy node that became known first. */
-static const struct rp_peer *find_heir(const struct rp_node *node, const char *role)
+static bool is_able(const struct rp_peer *peer)
+{
+    return is_up(peer) && !peer->is_unwritable;
+}
+
+/* Returns the first node of that role, in the order in which they became known, that `is_fit` accepts. */
+static const struct rp_peer *find_heir(const struct rp_node *node, const char *role,
+                                       bool (*is_fit)(const struct rp_peer *peer))
 {
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (has_role(peer, role) && is_up(peer)) {
+        if (has_role(peer, role) && is_fit(peer)) {
             return peer;
         }
     }
@@ -133,11 +139,15 @@ static void look(struct rp_node *node, enum rp_command_type type, const char *ro
         is_writer ? &node->membership->writer : &node->membership->compactor;
     const struct rp_node_record *holder = is_writer ? rp_manifest_primary_writer(node->manifest)
                                                     : rp_manifest_active_compactor(node->manifest);
+    bool is_holder_able = holder != NULL && is_able(rp_peers_get(node->peers, holder->id));
     if (rp_peers_role_count(node->peers, rp_view_text(role)) < count_min ||
-        !rp_role_vacancy_look(vacancy, holder != NULL, is_holder_up(node, holder))) {
+        !rp_role_vacancy_look(vacancy, holder != NULL, is_holder_able)) {
         return;
     }
-    const struct rp_peer *heir = find_heir(node, role);
+    const struct rp_peer *heir = find_heir(node, role, is_able);
+    if (heir == NULL && !is_holder_up(node, holder)) {
+        heir = find_heir(node, role, is_up);
+    }
     bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
     if (is_other && !node->membership->role.is_pending) {
         vacancy->absent_count = 0; /* the heir has missed no check */
@@ -187,6 +197,8 @@ int node_membership_init(struct rp_node *node)
     }
     node->membership = membership;
     node->on_request = on_request;
+    node_note_init(&membership->probe, node, 0, node);
+    node_call_init(&membership->probe_call, node, NULL, node);
     rp_buffer_init(&membership->asked_address, alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&membership->asked_id, alloc, RP_FRAME_LENGTH_MAX);
     rp_role_watch_init(&membership->role_watch, RP_ROLE_WARN_INTERVAL_NS);
@@ -197,6 +209,7 @@ void node_membership_clear(struct rp_node *node)
 {
     if (node->membership != NULL) {
         rp_peers_free(node->peers);
+        node_note_clear(&node->membership->probe);
         rp_buffer_clear(&node->membership->asked_address);
         rp_buffer_clear(&node->membership->asked_id);
         rp_release(node->ports.alloc, node->membership);

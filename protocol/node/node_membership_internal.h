@@ -8,6 +8,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
 #include "protocol/node/node_membership.h"
+#include "protocol/node/node_note.h"
 
 /* A command of which the manifest will show whether it came true. One at a time. */
 struct membership_proposal {
@@ -43,6 +44,12 @@ struct node_membership {
     /* Checks in a row that found a leader whom nobody reaches, or whom all turn away. */
     uint32_t shut_out_count;
     struct node_consensus_call hand_over_call;
+    struct node_note probe;
+    struct node_call probe_call;  /* before and after the note is written */
+    uint32_t failed_probe_count;  /* in a row */
+    uint32_t stalled_check_count; /* checks in a row that found `unstored_index` unchanged */
+    uint64_t unstored_index;
+    bool was_unwritable; /* at the last check */
     /* node_registry.c */
     bool has_unregistered;     /* records of the node table that the registry has no room for */
     bool has_new_unregistered; /* since the last work */
