@@ -1,7 +1,12 @@
 /* consensus-authenticated: what the library is given was made by a member of this very cluster for this
- * very life, and is given once. */
+ * very life, and is given once.
+ *
+ * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
+#include <stdio.h>
+
 #include "sim/check/check_internal.h"
 #include "sim/check/hashes.h"
+#include "sim/cluster/recover.h"
 
 /* A message that an attacker has. */
 struct recording {
@@ -11,6 +16,7 @@ struct recording {
 
 /* State for the cluster. */
 struct tapped {
+    struct rp_table departures; /* by raft id -> struct departure */
     struct rp_table recordings;
     struct check_hashes shown; /* of the bytes that members signed and attackers saw */
 };
@@ -84,4 +90,242 @@ void check_consensus_given(struct check_pod *pod, const struct sim_check_consens
     }
 }
 
-const struct checker checker_consensus = {.cluster_bytes = sizeof(struct tapped)};
+/* ---- keeps-majority --------------------------------------------------------------------------- */
+
+/* Clusters with this many voters are not judged. */
+#define VOTERS_MAX 64u
+/* behaviour.md 15.2: a member that is away for longer has left the cluster. */
+#define MEMBER_AWAY_MAX_NS (60 * RP_NS_PER_S)
+/* Stops that end within this time of each other are one stop of the cluster. */
+#define FULL_STOP_NS (3 * RP_NS_PER_S)
+
+struct voters {
+    uint64_t ids[VOTERS_MAX];
+    size_t count;
+};
+
+/* A member whose last process stopped gracefully, before its time ran out. */
+struct departure {
+    struct rp_view raft_id;
+    struct check_pod *pod;
+    enum rp_release release;
+    size_t node_count; /* at that time, if the majority needed its vote; otherwise 0 */
+};
+
+/* State for a process of a pod. Times are by check_clock; 0: none. */
+struct duties {
+    rp_time_ns stop_deadline_ns;
+    bool has_store_failed; /* since its disk began to refuse all writes */
+    rp_time_ns overdue_ns; /* since then it has kept a duty that another node could take */
+    rp_time_ns judged_ns;
+};
+
+static void forget_departure(struct check_pod *pod)
+{
+    struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
+    struct sim_pod_log log;
+    if (sim_pod_log(pod->pod, &log)) {
+        check_forget(&tapped->departures, rp_view_make(&log.raft_id, sizeof log.raft_id));
+    }
+}
+
+static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    duties->stop_deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
+}
+
+static struct voters find_voters(const struct sim_checks *checks)
+{
+    struct voters voters;
+    voters.count = sim_recover_voters(checks->world, voters.ids, VOTERS_MAX) % VOTERS_MAX;
+    return voters;
+}
+
+static bool has_vote(const struct voters *voters, uint64_t raft_id)
+{
+    size_t row = 0;
+    while (row < voters->count && voters->ids[row] != raft_id) {
+        row += 1;
+    }
+    return row < voters->count;
+}
+
+/* If the pod votes and the other running voters are no majority, returns the number of nodes that could have shared the
+ * votes. Returns 0 otherwise, and if the whole cluster stops with all its configured voters: then nobody could take one. */
+static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_id)
+{
+    struct voters voters = find_voters(pod->checks);
+    size_t running_count = 0, standby_count = 0;
+    bool is_full_stop = voters.count >= pod->config->voter_max;
+    if (!has_vote(&voters, raft_id)) {
+        return 0;
+    }
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        struct sim_pod_log log;
+        if (other == pod || !sim_pod_log(other->pod, &log) || log.last_index == 0) {
+            continue;
+        }
+        bool is_running = sim_pod_is_up(other->pod);
+        rp_time_ns away_ns = is_running ? 0 : check_now(pod->checks) - other->ended_ns;
+        is_full_stop = is_full_stop && (!is_running || other->life.is_stop_asked);
+        if (has_vote(&voters, log.raft_id)) {
+            running_count += is_running;
+        } else if (away_ns < MEMBER_AWAY_MAX_NS) {
+            standby_count += 1;
+            is_full_stop = is_full_stop && away_ns <= FULL_STOP_NS;
+        }
+    }
+    return 2 * running_count > voters.count || is_full_stop ? 0 : voters.count + standby_count;
+}
+
+static void life_ends(struct check_pod *pod, bool is_crash)
+{
+    struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
+    const struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    struct sim_pod_log log;
+    bool is_out_of_time =
+        duties->stop_deadline_ns != 0 && sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns;
+    forget_departure(pod);
+    if (is_crash || is_out_of_time || !sim_pod_log(pod->pod, &log)) {
+        return;
+    }
+    struct departure *departure =
+        check_record(&tapped->departures, pod->checks->alloc,
+                     rp_view_make(&log.raft_id, sizeof log.raft_id), sizeof *departure);
+    departure->pod = pod;
+    departure->release = sim_pod_release(pod->pod);
+    departure->node_count = count_nodes_if_needed(pod, log.raft_id);
+    check_reached(pod, SIM_PROP_KEEPS_MAJORITY);
+}
+
+static bool is_running(const struct sim_checks *checks, uint64_t raft_id)
+{
+    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        struct sim_pod_log log;
+        if (sim_pod_is_up(pod->pod) && sim_pod_log(pod->pod, &log) && log.raft_id == raft_id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* invariants.md, Recoverability: one absent voter that was killed, or ran out of time, makes it a loss by force. */
+static void rest_all(struct sim_checks *checks, bool is_live)
+{
+    if (is_live) {
+        return;
+    }
+    struct tapped *tapped = checks->state[CHECK_CONSENSUS];
+    struct voters voters = find_voters(checks);
+    const struct departure *blamed = NULL;
+    size_t absent_count = 0;
+    for (size_t row = 0; row < voters.count; row += 1) {
+        if (is_running(checks, voters.ids[row])) {
+            continue;
+        }
+        const struct departure *departure =
+            rp_table_get(&tapped->departures, rp_view_make(&voters.ids[row], sizeof(uint64_t)));
+        if (departure == NULL) {
+            return;
+        }
+        absent_count += 1;
+        blamed = blamed == NULL || departure->node_count > blamed->node_count ? departure : blamed;
+    }
+    if (blamed != NULL && 2 * absent_count >= voters.count &&
+        2 * absent_count < blamed->node_count) {
+        char detail[256];
+        (void)snprintf(detail, sizeof detail,
+                       "the node stopped gracefully while the majority needed its vote, and no "
+                       "leader can be elected although the cluster has lost only %zu of %zu nodes",
+                       absent_count, blamed->node_count);
+        check_violate_as(blamed->pod, blamed->release, SIM_PROP_KEEPS_MAJORITY, "stop/vote-needed",
+                         detail);
+    }
+}
+
+/* ---- fails-over ------------------------------------------------------------------------------- */
+
+/* Health intervals: to confirm the fault, to move leadership and then the role, and as many again. */
+#define FAILOVER_INTERVALS 18u
+
+static bool refuses_all_writes(const struct check_pod *pod)
+{
+    struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    return faults.is_full || faults.write_error >= FAULT_CHANCE_ALWAYS ||
+           faults.sync_error >= FAULT_CHANCE_ALWAYS;
+}
+
+static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    duties->has_store_failed = refuses_all_writes(pod);
+}
+
+static bool is_held_by(const struct rp_node_record *holder, const struct check_pod *pod)
+{
+    return holder != NULL && rp_view_equal(holder->id, sim_pod_goes_by(pod->pod));
+}
+
+/* Returns a duty of the pod that another node could take over, or NULL. */
+static const char *movable_duty(struct check_pod *pod)
+{
+    struct sim_world *world = pod->checks->world;
+    struct sim_pod *leader = sim_world_leader(world);
+    if (leader == pod->pod) {
+        return sim_recover_has_substitute(world, pod->pod, rp_view_text("")) ? "leader" : NULL;
+    }
+    const struct rp_manifest *manifest =
+        leader == NULL ? NULL : rp_node_manifest(sim_pod_node(leader));
+    if (manifest == NULL) {
+        return NULL;
+    }
+    bool is_primary = is_held_by(rp_manifest_primary_writer(manifest), pod);
+    if ((!is_primary && !is_held_by(rp_manifest_active_compactor(manifest), pod)) ||
+        !rp_node_can_compact(sim_pod_node(leader)) ||
+        !sim_recover_has_substitute(world, pod->pod, sim_pod_role(pod->pod))) {
+        return NULL;
+    }
+    return is_primary ? "primary writer" : "active compactor";
+}
+
+/* Heartbeats serve as a clock. Arc's releases are not judged: the models leave out how Arc reacts to such a disk. */
+static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    if (!duties->has_store_failed || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
+        check_clock(pod) - duties->judged_ns < RP_NS_PER_S) {
+        return;
+    }
+    rp_time_ns now_ns = check_clock(pod);
+    duties->judged_ns = now_ns;
+    duties->has_store_failed = refuses_all_writes(pod);
+    check_reached(pod, SIM_PROP_FAILS_OVER);
+    const char *duty =
+        duties->has_store_failed && !pod->life.is_stopping ? movable_duty(pod) : NULL;
+    if (duty == NULL || duties->overdue_ns == 0) {
+        duties->overdue_ns = duty == NULL ? 0 : now_ns;
+    } else if (now_ns - duties->overdue_ns >
+               FAILOVER_INTERVALS * pod->config->health_check_interval_ns + 30 * RP_NS_PER_S) {
+        check_violate(pod, SIM_PROP_FAILS_OVER, "disk/duty-kept",
+                      "the node has been unable to write for %llu s, and is still the %s",
+                      (unsigned long long)((now_ns - duties->overdue_ns) / RP_NS_PER_S), duty);
+        duties->overdue_ns = now_ns;
+    }
+}
+
+const struct checker checker_consensus = {
+    .life_bytes = sizeof(struct duties),
+    .cluster_bytes = sizeof(struct tapped),
+    .life_begins = forget_departure,
+    .life_ends = life_ends,
+    .rest_all = rest_all,
+    .on =
+        {
+            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+            [RP_SEE_STORE_FAILED] = on_store_failed,
+            [RP_SEE_HEARTBEAT] = on_heartbeat,
+        },
+};

@@ -209,6 +209,15 @@ bool sim_recover_is_voter(struct sim_world *world, const struct sim_pod *pod)
     return has_vote(&voters, pod);
 }
 
+size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max)
+{
+    struct voters voters;
+    find_voters(world, &voters);
+    size_t count = voters.count < max ? voters.count : max;
+    memcpy(ids_out, voters.ids, count * sizeof *ids_out);
+    return count;
+}
+
 /* With ideal consensus every member is as good as a voter. */
 const struct sim_pod *sim_recover_core(const struct sim_world *world)
 {
@@ -340,6 +349,26 @@ bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *p
 {
     const struct sim_pod *leader = sim_world_leader(world);
     return leader == NULL || leader == pod || is_partner(world, pod, leader);
+}
+
+bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *pod,
+                                struct rp_view role)
+{
+    struct absence absence = {&pod, 1, SIM_RECOVER_LOSS_PROCESS};
+    bool is_found = false;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *other = world->pods[index];
+        if (other == pod || !sim_pod_is_up(other)) {
+            continue;
+        }
+        if (other->life_release != RP_RELEASE_CURRENT || !is_partner(world, pod, other)) {
+            return false;
+        }
+        is_found =
+            is_found || (sim_pod_is_ready(other) &&
+                         (role.length_bytes == 0 || rp_view_equal(sim_pod_role(other), role)));
+    }
+    return is_found && judge_leader(judge_log(world, &absence)) == SIM_RECOVER_LEADER_POSSIBLE;
 }
 
 /* ---- What if --------------------------------------------------------------------------------- */

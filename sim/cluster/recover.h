@@ -35,6 +35,13 @@ const struct sim_pod *sim_recover_core(const struct sim_world *world);
 /* Does the pod's volume hold the log of a voter? Of ideal consensus: is it the only member up? */
 bool sim_recover_is_voter(struct sim_world *world, const struct sim_pod *pod);
 
+/* Writes up to `max` raft ids of the voters in the freshest log, and returns how many it wrote. */
+size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max);
+/* Returns true if another running pod has that role (empty: any), and could take over from this one: the others are
+ * sound, run `current`, reach each other and have a majority. */
+bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *pod,
+                                struct rp_view role);
+
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 enum sim_recover_file {

@@ -9,11 +9,22 @@
 #include "protocol/base/error.h"
 #include "sim/result/result.h"
 
+static bool has_limit(const struct sim_expect *expect)
+{
+    int measure = 0;
+    while (measure < SIM_MEASURE_COUNT && expect->at_most[measure].text[0] == '\0') {
+        measure += 1;
+    }
+    return measure < SIM_MEASURE_COUNT;
+}
+
 /* Do nodes of that release break the property, by what the scenario accepts of them? */
 static bool is_exception(const struct sim_expect *expect, enum rp_release release,
                          enum sim_property property)
 {
-    return (expect->has_violates || expect->accepts[release]) &&
+    /* invariants.md, Releases: a scenario that sets limits is judged by them when Arc loses its majority. */
+    bool is_only_reported = property == SIM_PROP_KEEPS_MAJORITY && has_limit(expect);
+    return (expect->has_violates || expect->accepts[release] || is_only_reported) &&
            sim_property_exception(release, property) != NULL;
 }
 

@@ -234,6 +234,11 @@ struct sim_world;
     X(SIM_PROP_NO_VAIN_ELECTION, "no-vain-election",                                               \
       "a node that nobody hears does not go on to stand for election",                             \
       SIM_BROKEN("15.4: a node does not ask the others before it stands for election"))            \
+    X(SIM_PROP_KEEPS_MAJORITY, "keeps-majority",                                                   \
+      "graceful stops do not leave the cluster without a leader while most nodes kept their logs", \
+      SIM_BROKEN("15.2: a stop does not wait until the others can do without its vote"))           \
+    X(SIM_PROP_FAILS_OVER, "fails-over",                                                           \
+      "a node that cannot write gives up leadership and its role to a node that can", NULL)        \
     X(SIM_PROP_LIVENESS, "liveness",                                                               \
       "the scenario ended within its limit, and none of its waits timed out", NULL)                \
     X(SIM_PROP_SAME_SEED_SAME_TRACE, "same-seed-same-trace",                                       \

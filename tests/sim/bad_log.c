@@ -37,6 +37,27 @@ static void give_logs(struct sim_world *world, uint64_t reader_index)
     }
 }
 
+/* The only voter stops at once, though the other nodes could take its vote. */
+static void needed_voter_leaves(struct sim_world *world)
+{
+    give_logs(world, 9);
+    for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
+        world->pods[pod].is_standby = pod != WRITER;
+    }
+    story_stop(world, WRITER, RP_NS_PER_S);
+    sim_checks_rest(world->checks, SIM_REST_EXCUSED);
+}
+
+static void leader_on_a_full_volume(struct sim_world *world)
+{
+    sim_store_set_faults(world->pods[WRITER].store, &(struct fault_disk_spec){.is_full = true});
+    fake_see_value(world, WRITER, RP_SEE_STORE_FAILED, 0, 0);
+    for (int beat = 0; beat < 30; beat += 1) {
+        fake_pass(world, 5 * RP_NS_PER_S);
+        fake_see_value(world, WRITER, RP_SEE_HEARTBEAT, 0, 0);
+    }
+}
+
 static void leader_without_a_committed_entry(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
@@ -187,6 +208,8 @@ const struct bad_story bad_of_logs[] = {
      replaced_registration_committed_again},
     {"two votes in a term", SIM_PROP_CONSENSUS_SAFE, two_votes_in_a_term},
     {"vote in a former term", SIM_PROP_CONSENSUS_SAFE, vote_in_a_former_term},
+    {"needed voter leaves", SIM_PROP_KEEPS_MAJORITY, needed_voter_leaves},
+    {"leader on a full volume", SIM_PROP_FAILS_OVER, leader_on_a_full_volume},
     {"candidate whom nobody hears", SIM_PROP_NO_VAIN_ELECTION, candidate_whom_nobody_hears},
     {"leader without a committed entry", SIM_PROP_CONSENSUS_SAFE, leader_without_a_committed_entry},
     {"applied before it was durable", SIM_PROP_CONSENSUS_SAFE, applied_before_it_was_durable},

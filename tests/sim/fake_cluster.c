@@ -1,5 +1,7 @@
 #include "tests/sim/fake_cluster.h"
 
+#include "sim/cluster/recover.h"
+
 #include <stdio.h>
 
 static struct sim_pod *pod_of(struct sim_world *world, int pod)
@@ -56,6 +58,30 @@ struct sim_pod *sim_world_pod_at(struct sim_world *world, size_t index)
 struct sim_pod *sim_world_leader(struct sim_world *world)
 {
     return &world->pods[WRITER];
+}
+
+size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max)
+{
+    size_t count = 0;
+    for (int pod = 0; pod < FAKE_POD_COUNT && count < max; pod += 1) {
+        if (world->pods[pod].has_log && !world->pods[pod].is_standby) {
+            ids_out[count++] = world->pods[pod].log.raft_id;
+        }
+    }
+    return count;
+}
+
+bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *pod,
+                                struct rp_view role)
+{
+    (void)role;
+    return world->pods[pod->number == WRITER ? READER : WRITER].state == SIM_POD_UP;
+}
+
+bool rp_node_can_compact(const struct rp_node *node)
+{
+    (void)node;
+    return true;
 }
 
 bool sim_world_can_talk(const struct sim_pod *left, const struct sim_pod *right)

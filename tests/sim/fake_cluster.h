@@ -50,6 +50,7 @@ struct sim_pod {
     bool is_hostile;
     bool has_twin;             /* that is none of these pods */
     bool has_log;              /* sim_pod_log gives `log`, and all pods vote */
+    bool is_standby;           /* sim_recover_voters leaves it out */
     size_t former_voter_count; /* further voters that this log still has */
     struct sim_pod_log log;
     char secret[8], cluster_name[8];
