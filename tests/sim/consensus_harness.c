@@ -113,10 +113,11 @@ static bool on_describe(void *context, uint64_t raft_id, struct rp_member *membe
     for (unsigned i = 0; i < node->cluster->node_count; i++) {
         if (node->table[i].raft_id == raft_id) {
             const struct node *other = &node->cluster->nodes[i];
-            *member_out =
-                (struct rp_member){rp_view_text(other->id),   rp_view_text(other->address),
-                                   rp_view_text(other->role), raft_id,
-                                   !other->is_undialled,      false};
+            *member_out = (struct rp_member){.node_id = rp_view_text(other->id),
+                                             .raft_address = rp_view_text(other->address),
+                                             .role = rp_view_text(other->role),
+                                             .raft_id = raft_id,
+                                             .is_reached = !other->is_undialled};
             *born_index_out = node->table[i].born_index;
             return true;
         }
@@ -280,8 +281,11 @@ static void join_step(void *context, uint64_t life)
         node->port.status(node->port.state).has_leader) {
         return;
     }
-    struct rp_member member = {
-        rp_view_text(node->id), address, rp_view_text(node->role), raft_id, true, false};
+    struct rp_member member = {.node_id = rp_view_text(node->id),
+                               .raft_address = address,
+                               .role = rp_view_text(node->role),
+                               .raft_id = raft_id,
+                               .is_reached = true};
     node->admit = (struct rp_consensus_request){.done = on_admitted, .context = node};
     leader->port.admit(leader->port.state, &node->admit, &member,
                        sim_clock_now(leader->clock) + 10 * RP_NS_PER_S);

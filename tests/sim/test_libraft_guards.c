@@ -179,12 +179,11 @@ START_TEST(change_before_one_given_up_stays)
     struct outcome admit = {.error = 0};
     open_settled(&cluster, _i, 5);
     struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
-    const struct rp_member member = {rp_view_text("nowhere"),
-                                     rp_view_text("10.0.77.1:9200"),
-                                     rp_view_text("reader"),
-                                     4711,
-                                     true,
-                                     false};
+    const struct rp_member member = {.node_id = rp_view_text("nowhere"),
+                                     .raft_address = rp_view_text("10.0.77.1:9200"),
+                                     .role = rp_view_text("reader"),
+                                     .raft_id = 4711,
+                                     .is_reached = true};
     const uint64_t before = rp_bridge_commit_index(bridge_of(leader));
     admit.request = (struct rp_consensus_request){.done = outcome_done, .context = &admit};
     leader->port.admit(leader->port.state, &admit.request, &member,

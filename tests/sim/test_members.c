@@ -28,12 +28,11 @@ START_TEST(known_member_is_admitted_without_a_change)
     struct node *leader = cluster_leader(&cluster);
     struct node *other = &cluster.nodes[leader->number == 1 ? 2 : 1];
     uint64_t last = rp_bridge_last_index(sim_consensus_raft_bridge(leader->member));
-    struct rp_member member = {rp_view_text(other->id),
-                               rp_view_text("10.9.9.9:9200"),
-                               rp_view_text(other->role),
-                               sim_raft_folder_raft_id(other->folder),
-                               true,
-                               false};
+    struct rp_member member = {.node_id = rp_view_text(other->id),
+                               .raft_address = rp_view_text("10.9.9.9:9200"),
+                               .role = rp_view_text(other->role),
+                               .raft_id = sim_raft_folder_raft_id(other->folder),
+                               .is_reached = true};
     struct outcome outcome = {.request = {.done = outcome_done, .context = &outcome}};
     leader->port.admit(leader->port.state, &outcome.request, &member, RP_TIME_NEVER);
     ck_assert(cluster_await(&cluster, &outcome, RP_NS_PER_S));
@@ -50,8 +49,11 @@ START_TEST(follower_admits_nobody)
     cluster_boot(&cluster, 3);
     struct node *leader = cluster_leader(&cluster);
     struct node *other = &cluster.nodes[leader->number == 1 ? 2 : 1];
-    struct rp_member member = {
-        rp_view_text("x"), rp_view_text("10.9.9.9:9200"), rp_view_text("reader"), 99, true, false};
+    struct rp_member member = {.node_id = rp_view_text("x"),
+                               .raft_address = rp_view_text("10.9.9.9:9200"),
+                               .role = rp_view_text("reader"),
+                               .raft_id = 99,
+                               .is_reached = true};
     struct outcome outcome = {.request = {.done = outcome_done, .context = &outcome}};
     other->port.admit(other->port.state, &outcome.request, &member, RP_TIME_NEVER);
     ck_assert(cluster_await(&cluster, &outcome, RP_NS_PER_S));

@@ -98,12 +98,11 @@ static void change_in_vain(struct story *story, const struct trouble *trouble)
         cluster_commit(cluster, "without the follower");
         cluster_run(cluster, 150 * RP_NS_PER_MS);
     }
-    struct rp_member member = {rp_view_text("nowhere"),
-                               rp_view_text("10.0.77.1:9200"),
-                               rp_view_text("reader"),
-                               4711,
-                               true,
-                               false};
+    struct rp_member member = {.node_id = rp_view_text("nowhere"),
+                               .raft_address = rp_view_text("10.0.77.1:9200"),
+                               .role = rp_view_text("reader"),
+                               .raft_id = 4711,
+                               .is_reached = true};
     story->admit.request =
         (struct rp_consensus_request){.done = outcome_done, .context = &story->admit};
     isolate_others(story, true);

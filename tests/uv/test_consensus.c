@@ -156,12 +156,12 @@ START_TEST(wrong_secret_gets_nowhere)
     group_run(&group, 1000);
     ck_assert_ptr_nonnull(group_leader(&group));
     struct peer *leader = group_leader(&group);
-    const struct rp_member member = {rp_view_text("node-2"),
-                                     rp_view_text(real_consensus_address(group.peers[2].consensus)),
-                                     rp_view_text("writer"),
-                                     peer_raft_id(&group.peers[2]),
-                                     true,
-                                     false};
+    const struct rp_member member = {
+        .node_id = rp_view_text("node-2"),
+        .raft_address = rp_view_text(real_consensus_address(group.peers[2].consensus)),
+        .role = rp_view_text("writer"),
+        .raft_id = peer_raft_id(&group.peers[2]),
+        .is_reached = true};
     group.peers[2].admit = (struct rp_consensus_request){.done = group_ignore};
     leader->port.admit(leader->port.state, &group.peers[2].admit, &member,
                        uv_hrtime() + RP_NS_PER_S);
