@@ -112,13 +112,20 @@ static void conclude(struct node_lost *lost)
     drop_files(lost);
 }
 
+/* Consensus may work while the peer channel does not, as with a wrong clock. */
+static bool hears_cluster(const struct rp_node *node)
+{
+    struct rp_consensus_status status = node_consensus_status(node);
+    return status.is_leader ||
+           (status.has_leader && rp_peers_state_count(node->peers, RP_PEER_HEALTHY) > 1);
+}
+
 void node_lost_run(struct rp_node *node)
 {
     struct node_lost *lost = node->lost;
     rp_time_ns now_ns = node_now(node);
     /* Silent peers prove nothing to a node that may be cut off itself. */
-    bool is_cut_off =
-        rp_readiness_has_caught_up(node->readiness) && !node_consensus_status(node).has_leader;
+    bool is_cut_off = rp_readiness_has_caught_up(node->readiness) && !hears_cluster(node);
     lost->began_ns = is_cut_off ? RP_TIME_NEVER : lost->began_ns < now_ns ? lost->began_ns : now_ns;
     if (is_cut_off || !rp_readiness_lacks_failed_only(node->readiness)) {
         drop_files(lost);

@@ -461,6 +461,9 @@ static void see_ack(struct node_worker *worker)
         .value2 = ack->is_ok ? 1 : 0,
     };
     node_see(worker->node, &seen);
+    if (ack->is_version_asked) {
+        rp_readiness_offered(worker->node->readiness, worker->entry->path);
+    }
 }
 
 static void see_fetch_end(struct node_worker *worker, const struct rp_fetch_action *action)

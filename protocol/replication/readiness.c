@@ -10,6 +10,7 @@ struct mark {
     rp_time_ns since_ns; /* a tracked file is missing since then; otherwise RP_TIME_NEVER */
     bool is_overdue;     /* for longer than max_staleness */
     bool is_sought;      /* a pull has failed meanwhile */
+    bool is_given_up;    /* it is not tracked, since no node had it */
     bool is_away;        /* the node has given up stand-ins with its rows */
     bool is_evicting;    /* its present stand-ins go */
     size_t path_length_bytes;
@@ -173,7 +174,7 @@ static struct mark *open_mark(struct rp_readiness *readiness, struct rp_view pat
 
 static void close_if_bare(struct rp_readiness *readiness, struct mark *mark)
 {
-    if (!mark->is_tagged && !mark->has_failed && !mark->was_dropped &&
+    if (!mark->is_tagged && !mark->has_failed && !mark->was_dropped && !mark->is_given_up &&
         mark->since_ns == RP_TIME_NEVER) {
         rp_table_remove(&readiness->marks, rp_view_make(mark->path, mark->path_length_bytes));
         rp_release(readiness->alloc, mark);
@@ -196,7 +197,7 @@ static void set_tagged(struct rp_readiness *readiness, struct mark *mark, bool v
 static void untrack(struct rp_readiness *readiness, struct mark *mark)
 {
     mark->since_ns = RP_TIME_NEVER;
-    mark->is_evicting = false;
+    mark->is_evicting = mark->is_given_up = false;
     set(&mark->is_overdue, &readiness->overdue_count, false);
     set(&mark->is_sought, &readiness->sought_count, false);
     set(&mark->is_away, &readiness->away_count, false);
@@ -330,6 +331,14 @@ void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path)
     (void)track(readiness, path, readiness->current_ns);
 }
 
+void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path)
+{
+    const struct mark *mark = rp_table_get(&readiness->marks, path);
+    if (mark != NULL && mark->is_given_up) {
+        rp_readiness_track(readiness, path);
+    }
+}
+
 void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
                           struct rp_view output)
 {
@@ -415,7 +424,7 @@ void rp_readiness_give_up(struct rp_readiness *readiness)
     while (rp_readiness_next_failed(readiness, &cursor, &path)) {
         struct mark *mark = rp_table_get(&readiness->marks, path);
         untrack(readiness, mark);
-        close_if_bare(readiness, mark);
+        mark->is_given_up = true;
     }
     readiness->was_ready = true;
 }

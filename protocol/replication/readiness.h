@@ -83,6 +83,8 @@ void rp_readiness_set_manifest(struct rp_readiness *readiness, rp_time_ns curren
 /* Tracks a missing file until it arrives, is deleted, or is given up. It counts as missing since `current_ns`, unless
  * it is tracked already. Without memory it is not tracked. */
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);
+/* A peer offers this file. If it was given up, it is tracked again. */
+void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path);
 /* A merge has replaced `source`. If that is tracked, its rows are now missing in `output`, for just as long. */
 void rp_readiness_inherit(struct rp_readiness *readiness, struct rp_view source,
                           struct rp_view output);

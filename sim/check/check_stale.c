@@ -4,6 +4,7 @@
  * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
 #include "sim/check/check_internal.h"
 #include "sim/cluster/reads.h"
+#include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
 
 #define SAMPLE_NS RP_NS_PER_S
@@ -236,18 +237,25 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
-{
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
-    staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
-}
-
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness *staleness = pod->life_state[CHECK_STALE];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
-    if (entry != NULL && !check_manifest_is_to_be_had(pod, entry)) {
+    struct sim_world *world = pod->checks->world;
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(world), seen->path);
+    if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
+        sim_recover_file_for(world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
         check_marks_set(pod, &staleness->given_up, seen->path, 1);
+    }
+}
+
+/* A file that was given up counts again once a peer sends bytes of it. */
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
+    if (seen->value2 > 0 && check_marks_get(pod, &staleness->given_up, seen->path) != 0) {
+        check_marks_set(pod, &staleness->given_up, seen->path, 0);
     }
 }
 
