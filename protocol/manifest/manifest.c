@@ -247,7 +247,7 @@ const struct rp_file_entry *rp_manifest_next_replaced(const struct rp_manifest *
     rp_tree_walk_after(&walk, &tree, manifest->state->deleted,
                        (struct rp_tree_key){.path = cursor});
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-    while (entry != NULL && entry->origin_node_id.length_bytes == 0) {
+    while (entry != NULL && rp_manifest_replaced(manifest, entry->path) == NULL) {
         entry = rp_tree_walk_next(&walk);
     }
     return entry;

@@ -264,8 +264,8 @@ static void destroy(struct node_exchange *exchange)
 static void finish(struct node_exchange *exchange, int error, const struct rp_frame *reply)
 {
     struct rp_node *node = exchange->node;
-    RP_LIST_REMOVE(node->exchanges,
-                   exchange); /* `done` may advance a stop, which cancels the others */
+    /* `done` may advance a stop, which cancels the listed exchanges. */
+    RP_LIST_REMOVE(node->exchanges, exchange);
     if (exchange->done != NULL) {
         exchange->done(exchange->owner, error, reply);
     }

@@ -334,8 +334,11 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
      * leader in place, as it would stay without the check. */
     node->membership->is_dialled = true;
     if (heartbeat_is_authentic(node, request)) {
-        (void)rp_peers_heartbeat(node->peers, heartbeat->node_id, reported_state(node, heartbeat),
-                                 node_now(node));
+        /* The last question of a stopping node may arrive after its leave notice. */
+        if (!heartbeat->is_leaving || rp_node_lists(node, heartbeat->node_id) != RP_PEER_LEAVING) {
+            (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,
+                                     reported_state(node, heartbeat), node_now(node));
+        }
         rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable);
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);

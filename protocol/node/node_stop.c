@@ -75,10 +75,12 @@ static void close_intake(struct rp_node *node)
     node_registrar_retry(node);
 }
 
+/* The calls in close_intake may advance the stop before it has armed the timer. */
 static bool is_drained(const struct rp_node *node)
 {
     struct rp_registrar_counters counters = node_registrar_counters(node);
-    return counters.queue_depth + counters.under_way_count == 0 && !node_flush_is_storing(node) &&
+    return rp_timer_is_armed(&node->stop->timer) &&
+           counters.queue_depth + counters.under_way_count == 0 && !node_flush_is_storing(node) &&
            node_compact_is_stopped(node);
 }
 

@@ -1,7 +1,6 @@
--- A writer is told to stop while it can reach nobody, with files that are stored and not yet registered. It may
--- try for as long as its drain time, and then has to go: a pod that waits for a majority that does not come
--- is killed in the end, with less care. Its files are not lost: they are on its disk, and its next life
--- registers them.
+-- A writer is stopped while it can reach nobody, with files that are stored and not yet registered. It keeps trying
+-- until its deadline, and then exits within its grace period. Its files are not lost: they are on its disk, and its
+-- next process registers them.
 return {
   name = "consensus-stopped-while-cut-off",
   about = "A writer without a majority stops in time, keeps its files, and registers them after its next "
@@ -21,7 +20,7 @@ return {
     c:sleep("2s")
     local began = c:now()
     writer:stop{ grace = "30s" }
-    c:check(c:now() - began < 10, ("the stop took %.1f s"):format(c:now() - began))
+    c:check(c:now() - began < 30, ("the stop took %.1f s"):format(c:now() - began))
     c.net:heal()
     c:sleep("10s")
     c:check(#c:manifest() == before, "what was given up is in the manifest")

@@ -4,8 +4,8 @@
 --
 -- Here: two writers, with maxSurge and maxUnavailable at their default of 25%, which is one pod more and none less.
 -- Their 20 files of 64 KiB take 10 s on the line, and nobody else has them; the log is kept elsewhere ("ideal"), as the
--- masters keep it there. `--set probe=true` adds the probe. Without it even `current` loses files with some seeds above 100:
--- the new pods dial the address of a pod that is gone, and find the last old one too late.
+-- masters keep it there. `--set probe=true` adds the probe. Without it a new pod may first dial
+-- the address of a pod that is gone, and join only after the last old one has begun to stop.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes: the last old pod serves within its grace until a new one has everything; with
