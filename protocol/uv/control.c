@@ -266,9 +266,11 @@ static void answer_signed(struct control_conn *conn, const struct real_http_head
         control_refuse(conn, 400, "the path cannot be read");
         return;
     }
-    if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete) &&
-        head->is_awaited) {
-        ask_for_body(conn);
+    if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete)) {
+        conn->upload->request.skips_barrier = head->skips_barrier;
+        if (head->is_awaited) {
+            ask_for_body(conn);
+        }
     }
 }
 

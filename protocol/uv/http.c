@@ -71,6 +71,8 @@ static enum real_http_verdict take_field(struct rp_view line, struct real_http_h
         return REAL_HTTP_NO_LENGTH;
     } else if (is_named(name, "expect")) {
         head->is_awaited = is_named(value, "100-continue");
+    } else if (is_named(name, "replisim-barrier")) {
+        head->skips_barrier = is_named(value, "skip");
     } else if (is_named(name, "authorization")) {
         head->authorization = value;
     }

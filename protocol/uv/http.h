@@ -15,6 +15,7 @@ struct real_http_head {
     struct rp_view path;   /* the target without its query string and trailing slash */
     uint64_t length_bytes; /* of the body */
     bool is_awaited;       /* the client waits for "100 Continue" before it sends the body */
+    bool skips_barrier;    /* "Replisim-Barrier: skip" (request.h) */
     size_t head_bytes;     /* behind which the body begins */
 };
 

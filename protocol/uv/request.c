@@ -100,7 +100,8 @@ static void advance(void *context)
         !request->is_delete && is_idle && !is_registered && !request->stat.stat.is_present;
     const bool is_awaited = request->is_delete && !is_registered && waited_ns < NEW_FILE_NS;
     const bool has_leader = consensus->status(consensus->state).has_leader;
-    const rp_time_ns limit_ns = is_new_file ? NEW_FILE_NS : LIMIT_NS;
+    const rp_time_ns new_file_ns = request->skips_barrier ? 0 : NEW_FILE_NS;
+    const rp_time_ns limit_ns = is_new_file ? new_file_ns : LIMIT_NS;
 
     if (id != 0 ? rp_manifest_has_request(manifest, id) : request->is_proposed && !is_registered) {
         int outcome = request->has_found_file ? 0 : RP_ERR_NOT_FOUND;

@@ -17,6 +17,8 @@ struct real_request {
     void (*done)(struct real_request *request, int error);
     void *context;
     bool is_delete;
+    /* A new file does not wait for a barrier. That saves time, but the answer may rest on a stale manifest. */
+    bool skips_barrier;
     struct rp_flush_request file; /* a deletion uses only `path` and `request_id` */
     bool has_found_file;          /* result: the path held a file */
 

@@ -134,11 +134,12 @@ static bool send_head(int fd, const struct cli_request *request, char note[256])
     static char head[16384];
     int length =
         snprintf(head, sizeof head,
-                 "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %" PRIu64 "\r\n%s%s%s%s\r\n",
+                 "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %" PRIu64 "\r\n%s%s%s%s%s\r\n",
                  request->method, request->target, request->node, request->body_bytes,
                  request->authorization == NULL ? "" : "Authorization: ",
                  request->authorization == NULL ? "" : request->authorization,
                  request->authorization == NULL ? "" : "\r\n",
+                 request->skips_barrier ? "Replisim-Barrier: skip\r\n" : "",
                  request->body_bytes == 0 ? "" : "Expect: 100-continue\r\n");
     if (length >= (int)sizeof head) {
         return fail(note, request->node, "the request is too long");

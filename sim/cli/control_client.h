@@ -15,6 +15,7 @@ struct cli_request {
     const char *node; /* "host:port" */
     const char *method, *target;
     const char *authorization; /* NULL: not signed */
+    bool skips_barrier;        /* protocol/uv/request.h */
     int body_fd;               /* -1: none */
     uint64_t body_bytes;
     unsigned patience_s; /* for each step */

@@ -269,6 +269,35 @@ START_TEST(nothing_is_known_from_before_an_older_snapshot)
 }
 END_TEST
 
+/* Signed requests have a memory of their own. They neither displace deletions nor shorten how far back those reach. */
+START_TEST(oldest_request_goes_first)
+{
+    struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
+    struct rp_manifest *copy = manifest_new(RP_RELEASE_CURRENT);
+    const struct rp_file_record former = record_of("db/a");
+    ck_assert_int_eq(put(manifest, 1, "db/a"), 0);
+    ck_assert_int_eq(drop(manifest, 2, "db/a"), 0);
+    for (uint64_t id = 1; id <= RP_DELETION_MEMORY_MAX + 1; id++) {
+        const struct rp_batch_operation absent = {.type = RP_CMD_DELETE_FILE,
+                                                  .delete_path = rp_view_text("db/b"),
+                                                  .delete_request_id = UINT64_MAX - id};
+        struct rp_buffer command;
+        rp_buffer_init(&command, &memory.alloc, 1 << 20);
+        if (rp_command_encode_batch(&command, &absent, 1) != 0 ||
+            apply_buffer(manifest, 2 + id, &command) != 0) {
+            ck_abort_msg("request %u is refused", (unsigned)id);
+        }
+    }
+    copy_by_snapshot(manifest, copy);
+    ck_assert(!rp_manifest_has_request(copy, UINT64_MAX - 1));
+    ck_assert(rp_manifest_has_request(copy, UINT64_MAX - 2));
+    ck_assert(rp_manifest_was_registered(copy, &former));
+    ck_assert_uint_eq(rp_manifest_forgotten_index(copy), 0);
+    rp_manifest_free(copy);
+    rp_manifest_free(manifest);
+}
+END_TEST
+
 /* ---- Former registrations --------------------------------------------------------------------- */
 
 /* A version of "db/a"; 0: none of them, the path is deleted. */
@@ -700,6 +729,7 @@ int main(void)
     tcase_add_test(tc, snapshot_carries_deletions);
     tcase_add_test(tc, nothing_is_known_from_before_an_older_snapshot);
     tcase_add_test(tc, oldest_deletion_goes_first);
+    tcase_add_test(tc, oldest_request_goes_first);
     tcase_add_test(tc, former_registrations_are_known);
     tcase_add_test(tc, repetition_is_told_by_what_it_registers);
     tcase_add_test(tc, batch_that_deletes_what_is_older_says_more);

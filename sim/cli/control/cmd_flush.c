@@ -42,6 +42,7 @@ const char cli_help_flush[] =
 
 struct file {
     const char *name;
+    bool is_first; /* of the command */
     int fd;
     uint64_t size_bytes;
     char path[PATH_BYTES]; /* in the cluster */
@@ -115,6 +116,7 @@ static bool place(const struct cli_signed_options *options, struct file *file)
     return defect == NULL || fail(file, defect);
 }
 
+/* After the barrier of the first file, the node knows all files of earlier commands. */
 static int send_file(const struct cli_signed_options *options, const struct file *file)
 {
     const struct cli_signed_request request = {.subject = file->name,
@@ -122,6 +124,7 @@ static int send_file(const struct cli_signed_options *options, const struct file
                                                .body_fd = file->fd,
                                                .body_bytes = file->size_bytes,
                                                .sha256 = file->sha256,
+                                               .skips_barrier = !file->is_first,
                                                .retry_s = RETRY_S};
     enum cli_signed_result result = cli_signed_send(options, &request);
     if (result == CLI_SIGNED_REPLACED) {
@@ -134,9 +137,9 @@ static int send_file(const struct cli_signed_options *options, const struct file
     return CLI_EXIT_PASS;
 }
 
-static int flush_file(const struct cli_signed_options *options, const char *name)
+static int flush_file(const struct cli_signed_options *options, size_t index)
 {
-    struct file file = {.name = name, .fd = -1};
+    struct file file = {.name = options->words[index], .is_first = index == 0, .fd = -1};
     bool is_ready = open_file(&file) && hash(&file) && place(options, &file);
     int code = is_ready ? send_file(options, &file) : CLI_EXIT_WRONG;
     close_file(&file);
@@ -196,7 +199,7 @@ static int flush_all(const struct cli_signed_options *options)
                     is_folder_name("--measurement", options->measurement) && check_files(options);
     int code = is_valid ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
     for (size_t i = 0; i < options->word_count && code == CLI_EXIT_PASS; i++) {
-        code = flush_file(options, options->words[i]);
+        code = flush_file(options, i);
     }
     return code;
 }

@@ -38,6 +38,7 @@ struct cli_signed_request {
     int body_fd; /* -1: none */
     uint64_t body_bytes;
     const char *sha256; /* of the body */
+    bool skips_barrier; /* protocol/uv/request.h */
     unsigned retry_s;   /* how long to repeat the request while the node answers 503 */
 };
 
