@@ -203,7 +203,8 @@ static bool read_answer(int fd, const struct cli_request *request, struct cli_re
         return fail(note, request->node,
                     reason == EAGAIN || reason == EWOULDBLOCK ? "no answer in time"
                     : reason != 0                             ? strerror(reason)
-                                  : "the answer is none of a replisim node");
+                    : used == 0 ? "the connection was closed without a response"
+                                : "the response is not that of a replisim node");
     }
     response->status = (unsigned)strtoul(response->text + 9, NULL, 10);
     response->body = body + 4;
