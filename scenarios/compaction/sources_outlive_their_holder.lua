@@ -19,7 +19,7 @@ return {
     c:sleep("30s")
     reader:start()
     c:sleep(c.params.delay)
-    reader:stop{ volume = "lost" }
+    reader:stop{ grace = "1m", volume = "lost" }
     reader:start()
     c:wait(function()
       for _, node in ipairs(c:nodes{}) do

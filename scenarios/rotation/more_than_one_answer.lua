@@ -1,4 +1,4 @@
--- The only node of a cluster is stopped as soon as its successor has joined, and its disk goes with it. The successor
+-- The only node of a cluster is stopped as soon as two successors have joined, and its disk goes with it. Each
 -- lacks more files than an answer can name, so the first answers tell only of the beginning of the manifest. The stop
 -- has to go on until the last file is over there, and no longer.
 return {
@@ -12,7 +12,9 @@ return {
 
   run = function(c)
     local old, new = c:node("writer-1"), c:add{ role = "writer" }
-    c:wait(function() return old:members()[new.id] == "healthy" end, "10s", "the successor joins")
+    local other = c:add{ role = "writer" }
+    c:wait(function() return old:members()[new.id] == "healthy" and old:members()[other.id] == "healthy" end, "10s",
+      "the successors join")
     c:go(function() old:stop{ grace = "2m", volume = "lost" } end)
     c:wait(function() return new:stats().pulled == c.params.files end, "1m", "the successor gets every file")
     c:wait(function() return not old:up() end, "2s", "the stop ends when all is handed over")

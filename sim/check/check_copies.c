@@ -170,7 +170,8 @@ static bool is_cluster_free(struct check_pod *pod)
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other->life.is_open &&
             (other->life.active_count > 0 || !hands_over(other) || !check_has_catchup(other) ||
-             !sim_recover_reaches_leader(world, other->pod))) {
+             !(sim_world_leader(world) == pod->pod ||
+               sim_recover_reaches_leader(world, other->pod)))) {
             return false;
         }
     }
