@@ -74,8 +74,7 @@ bool rp_node_is_delaying_stop(const struct rp_node *node);
 /* A file that the database above just produced. Owned by the caller until `done`, which comes once:
  * 0 when stored and queued for registration, or left to the next life; RP_ERR_IO, RP_ERR_NO_SPACE,
  * RP_ERR_INVALID (path not admissible), RP_ERR_STOPPED, RP_ERR_NO_LEADER (for longer than
- * flush_leader_timeout: nothing is stored). RP_ERR_OVERTAKEN (a rewrite of a version that is no longer current: nothing is
- * stored). RP_ERR_FULL (registrar, or a rewrite that has to wait for its path): from within the call,
+ * flush_leader_timeout: nothing is stored). RP_ERR_FULL (registrar, or the path is busy: behaviour.md 1.9): from within the call,
  * nothing is stored, and the same flush may be tried again later; releases that register once tell it later,
  * and have stored what they will not register. */
 struct rp_flush_request {
@@ -100,7 +99,8 @@ struct rp_flush_request {
         request_id; /* of a signed request, which takes effect once (behaviour.md 1.10); 0: none */
 };
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request);
-/* Returns true while the node has, or may have, a version of `path` that it has not seen registered. */
+/* Returns true while the node has, or may have, a version of `path` that it has not seen registered, and while a pull
+ * publishes the path. */
 bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path);
 /* Removes partial downloads from a full disk. Returns true if there were any. */
 bool rp_node_make_room(struct rp_node *node);

@@ -40,10 +40,12 @@ enum node_file_fact {
     NODE_FILE_IS_UNHEARD_OF, /* it neither has the path nor remembers its deletion, as it would */
     NODE_FILE_STANDS_IN,     /* its rows are in another file by now, which is not here yet */
     NODE_FILE_IS_UNCERTAIN,  /* the manifest may be older than what an earlier life flushed */
+    NODE_FILE_IS_STORED,     /* flushes: bytes are being stored */
     NODE_FILE_IS_FLUSHED,    /* flushes: bytes are being stored, or wait for their registration */
     NODE_FILE_IS_NEWER, /* flushes: other bytes than the manifest's wait for their registration */
     NODE_FILE_IS_UNLISTED, /* flushes: the notes of what an earlier life flushed are not read yet */
     NODE_FILE_IS_PULLED,   /* pulls: a pull of the path is queued or under way */
+    NODE_FILE_IS_ARRIVING, /* pulls: a fetched version is being published */
     NODE_FILE_IS_OUTPUT,   /* compaction: the output of a job that is not over; it may be */
     NODE_FILE_FACT_COUNT
 };
@@ -97,6 +99,8 @@ struct rp_node {
     /* What a first frame asks for, and the bytes after it; the payload is the message's. */
     void (*on_request)(struct node_inbound *inbound, const struct rp_message *message,
                        struct rp_view payload, struct rp_view rest);
+    /* Pulls: fetches the manifest's version in place of a refused one. */
+    void (*pull_again)(struct rp_node *node, const struct rp_file_entry *entry);
     /* Pulls: for lack of space all partial downloads go. */
     void (*drop_partials)(struct rp_node *node);
     size_t freeing_count; /* partial downloads that are being removed */

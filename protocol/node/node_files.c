@@ -18,6 +18,11 @@ static const struct {
      * version is registered. What lies there is the newer one then. */
     {NODE_USE_FETCH, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
 
+    /* The store may finish two publications in any order. A rewrite that turns out to be stale must not overwrite the
+     * current version either, since this copy may be its last. */
+    {NODE_USE_FETCH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
+    {NODE_USE_PUBLISH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
+
     /* Other bytes of our own are newer than the manifest's. The same bytes are welcome, since a
      * crash may have damaged our copy. */
     {NODE_USE_PUBLISH, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},

@@ -1,7 +1,7 @@
 /* The files on this node's disk: who may use a path right now.
  *
  * Flushes, pulls, deletions, the scrub, compaction and reconciliation work on the same files. A
- * flush never waits, because no other node has its bytes yet. All others ask node_file_ask before
+ * flush has precedence, because no other node has its bytes yet. All others ask node_file_ask before
  * they touch a file, and node_files.c lists what each of them has to wait for, and why.
  *
  * The removal of a deleted copy that is under way is called back when a new version of the file

@@ -269,21 +269,6 @@ static void on_written(void *owner, int error)
     write_more(flush);
 }
 
-/* behaviour.md 1.9: a pull may have brought the current version meanwhile, and this may be its last copy. */
-static void publish(struct node_flush *flush)
-{
-    struct rp_node *node = flush->node;
-    struct rp_file_record record = record_of(flush);
-    if (node_rewrite_is_stale(node, &record)) {
-        node_rewrite_refused(node, &record);
-        give_up(flush, RP_ERR_OVERTAKEN);
-        return;
-    }
-    node_delete_cancel(node, record.path);
-    node->ports.store.stage_publish(node->ports.store.state,
-                                    node_call_begin(&flush->call, on_published), flush->writer);
-}
-
 static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
@@ -291,7 +276,9 @@ static void write_more(struct node_flush *flush)
     const struct rp_store_port *store = &node->ports.store;
     if (flush->chunk.length_bytes == 0) {
         if (flush->offset_bytes == request->size_bytes) {
-            publish(flush);
+            node_delete_cancel(node, request->path);
+            store->stage_publish(store->state, node_call_begin(&flush->call, on_published),
+                                 flush->writer);
             return;
         }
         if (!request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
@@ -357,10 +344,14 @@ static bool names_version(const struct rp_node *node, const struct rp_flush_requ
 }
 
 /* A rewrite has to know which version it overwrites. So it waits for the notes of earlier processes, and never runs
- * concurrently with another flush of its path. */
+ * concurrently with another flush of its path. No flush begins while a pull publishes the path (node_files.c). */
 static bool must_wait(const struct rp_node *node, const struct rp_flush_request *request)
 {
     bool is_rewrite = names_version(node, request);
+    if (rp_manifest_knows_merges(node->manifest) &&
+        node->file_facts[NODE_FILE_IS_ARRIVING](node, request->path)) {
+        return true;
+    }
     for (const struct node_flush *flush = node->flushes->first; flush != NULL;
          flush = flush->next) {
         if ((is_rewrite || names_version(node, flush->request)) &&
@@ -516,20 +507,30 @@ bool node_flush_is_idle(const struct rp_node *node)
            node_flush_notes_are_idle(node) && node_recovery_is_idle(node);
 }
 
+static bool has_flush(const struct rp_node *node, struct rp_view path)
+{
+    const struct node_flush *flush = node->flushes->first;
+    while (flush != NULL && !rp_view_equal(flush->request->path, path)) {
+        flush = flush->next;
+    }
+    return flush != NULL;
+}
+
+/* Pulls of older releases pay no attention to flushes. */
+static bool is_stored(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_knows_merges(node->manifest) && has_flush(node, path);
+}
+
 static bool is_pending(const struct rp_node *node, struct rp_view path)
 {
-    for (const struct node_flush *flush = node->flushes->first; flush != NULL;
-         flush = flush->next) {
-        if (rp_view_equal(flush->request->path, path)) {
-            return true;
-        }
-    }
-    return rp_registrar_is_pending(node->flushes->registrar, path);
+    return has_flush(node, path) || rp_registrar_is_pending(node->flushes->registrar, path);
 }
 
 bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path)
 {
-    return is_pending(node, path) || node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
+    return is_pending(node, path) || node->file_facts[NODE_FILE_IS_ARRIVING](node, path) ||
+           node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
 }
 
 bool rp_node_make_room(struct rp_node *node)
@@ -554,6 +555,7 @@ int node_flush_init(struct rp_node *node)
         return RP_ERR_NOMEM;
     }
     node->flushes->left_ns = node_now(node);
+    node->file_facts[NODE_FILE_IS_STORED] = is_stored;
     node->file_facts[NODE_FILE_IS_FLUSHED] = is_pending;
     node->file_facts[NODE_FILE_IS_NEWER] = is_newer;
     int error = node_hash_open(node, &node->flushes->hash);

@@ -29,10 +29,6 @@ RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_
 /* An earlier life's, and on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
                                        uint64_t known_index);
-/* behaviour.md 1.9: returns true if the record is a rewrite that can never be registered. */
-bool node_rewrite_is_stale(const struct rp_node *node, const struct rp_file_record *record);
-/* Logs the refusal and removes the note of the flush. */
-void node_rewrite_refused(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_flush_note.c ---- */
 

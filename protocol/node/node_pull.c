@@ -227,6 +227,17 @@ static void cancel(struct node_worker *worker)
     }
 }
 
+static bool is_arriving(const struct rp_node *node, struct rp_view path)
+{
+    for (uint32_t row = 0; row < node->pulls->worker_count; row += 1) {
+        const struct node_worker *worker = &node->pulls->workers[row];
+        if (worker->state == NODE_WORKER_PUBLISHING && rp_view_equal(worker->entry->path, path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_pulled(const struct rp_node *node, struct rp_view path)
 {
     return rp_puller_is_in_flight(node->pulls->puller, path);
@@ -410,6 +421,12 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
     return true;
 }
 
+static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    node_kick(node);
+}
+
 void node_pull_deleted(struct rp_node *node, struct rp_view path)
 {
     rp_puller_deleted(node->pulls->puller, path, node_now(node));
@@ -466,6 +483,8 @@ int node_pull_init(struct rp_node *node)
     }
     node->pulls = pulls;
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
+    node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
+    node->pull_again = pull_again;
     node->drop_partials = node_partial_drop_all;
     node_room_init(node);
     pulls->transfer = &NODE_TRANSFER_NETWORK;

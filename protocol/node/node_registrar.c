@@ -1,7 +1,6 @@
 #include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
-#include "protocol/node/node_pull.h"
 
 /* The ports of the registrar, which gets what was stored into the manifest (behaviour.md 2). */
 
@@ -132,18 +131,14 @@ static void look(struct registration *registration)
                 registration->entry->path);
 }
 
-/* After a start the disk may hold a newer version than the manifest has replayed so far. */
-bool node_rewrite_is_stale(const struct rp_node *node, const struct rp_file_record *record)
-{
-    return rp_manifest_is_overtaken(node->manifest, record) && node_recovery_knows_log(node);
-}
-
 /* Only the node's own manifest makes a refusal final, because answers are not authenticated. A signed request that has
  * taken effect through another registration is dropped like a stale rewrite. */
 static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action *action)
 {
-    if (!node_rewrite_is_stale(node, action->record) &&
-        !rp_manifest_has_request(node->manifest, action->record->request_id)) {
+    /* After a start the disk may hold a newer version than the manifest has replayed so far. */
+    bool is_stale =
+        rp_manifest_is_overtaken(node->manifest, action->record) && node_recovery_knows_log(node);
+    if (!is_stale && !rp_manifest_has_request(node->manifest, action->record->request_id)) {
         return false;
     }
     struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
@@ -176,22 +171,15 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
     }
 }
 
-void node_rewrite_refused(struct rp_node *node, const struct rp_file_record *record)
-{
-    node_log(node, RP_LOG_WARN,
-             "a rewrite or repeated request is dropped: its file was replaced, merged or deleted");
-    node_flush_note_over(node, record);
-}
-
 /* The current version replaces the refused one on the disk. Without one, the file is removed, unless a forced cluster
  * has never known the path: then it holds the only copy of its rows. If memory is short, the next start removes it. */
 static void drop_refused(struct rp_node *node, const struct rp_file_record *record)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
-    node_rewrite_refused(node, record);
+    node_log(node, RP_LOG_WARN,
+             "a rewrite or repeated request is dropped: its file was replaced, merged or deleted");
     if (entry != NULL) {
-        node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
-        node_kick(node);
+        node->pull_again(node, entry);
     } else if (node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, record->path)) {
         node_recovery_again(node);
     } else if (rp_file_entry_new(node->ports.alloc, record, 0, &entry) == 0) {
@@ -208,7 +196,8 @@ static void see_register_done(struct rp_node *node, const struct rp_registrar_ac
              .size_bytes = action->record->size_bytes, .value = (uint64_t)action->outcome);
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
         drop_refused(node, action->record);
-    } else if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next life takes it up */
+    }
+    if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next life takes it up */
         node_flush_note_over(node, action->record);
     }
 }

@@ -157,7 +157,7 @@ static void on_flushed(struct rp_flush_request *request, int error)
         end_flush(flush, error);
         return;
     }
-    if (error != 0 && error != RP_ERR_OVERTAKEN) { /* as if its registration had been refused */
+    if (error != 0) {
         offer_later(flush, error);
         return;
     }
