@@ -133,6 +133,21 @@ bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
     return pod->number != WRITER && sim_truth_holds(&world->truth, &world->pods[WRITER], file);
 }
 
+enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *pod,
+                                           const struct sim_truth_file *file)
+{
+    (void)world;
+    (void)pod;
+    (void)file;
+    return SIM_RECOVER_FILE_HELD;
+}
+
+bool sim_room_is_short(const struct sim_pod *pod)
+{
+    (void)pod;
+    return false;
+}
+
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)
 {
     (void)world;
