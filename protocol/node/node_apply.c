@@ -103,6 +103,7 @@ static void on_node_changed(void *context, const struct rp_node_record *record,
                             const struct rp_node_record *replaced)
 {
     struct rp_node *node = context;
+    node_folder_take(node, record, true);
     node_registry_take(node, record);
     /* A route tells consensus that the member is back, which a new state or role of the same process does not mean. */
     if (replaced != NULL && record->joined_unix_s != 0 &&
@@ -236,6 +237,8 @@ int node_apply_init(struct rp_node *node)
         .leader_changed = on_leader_changed,
         .vote_settled = on_vote_settled,
         .describe_member = on_describe,
+        .preview = node_folder_preview,
+        .hold = node_folder_hold,
         .expects_member = on_expects_member,
     };
     struct rp_manifest_events events = {

@@ -1,11 +1,177 @@
+#include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_membership_internal.h"
 #include "protocol/role.h"
 #include "protocol/wire/probe.h"
 
 /* Joining: the asker's discovery, and the leader's side (wire.md 5.1, behaviour.md 5.4, 15.1). */
 
-#define REDIRECT_MAX 5
-#define JOIN_VERSION "replisim"
+#define REDIRECT_MAX     5
+#define LOADING_PAUSE_NS (10 * RP_NS_PER_MS)
+/* A verdict must last this many election timeouts, in which the folder's own cluster would make contact. */
+#define VERDICT_PATIENCE_COUNT 3u
+
+/* ---- The data folder (behaviour.md 17) -------------------------------------------------------- */
+
+static bool checks_folder(const struct rp_node *node)
+{
+    return node->traits->data_folder == RP_DATA_FOLDER_CHECKED && node->auth != NULL;
+}
+
+void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied)
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    if (checks_folder(node) && status.session != 0) {
+        const struct rp_folder_record seen = {record->index,
+                                              record->raft_id,
+                                              record->address,
+                                              record->version,
+                                              record->raft_id == status.raft_id,
+                                              is_applied};
+        rp_folder_check_record(&node->membership->folder, &seen);
+    }
+}
+
+/* Only a leader writes node records, so they have exactly the form that the encoder gives them. */
+void node_folder_preview(void *context, uint64_t index, struct rp_view command)
+{
+    static const char ADD_NODE[] = "{\"type\":1,";
+    struct rp_node *node = context;
+    const struct rp_command *decoded = NULL;
+    if (checks_folder(node) && command.length_bytes >= sizeof ADD_NODE &&
+        memcmp(command.bytes, ADD_NODE, sizeof ADD_NODE - 1) == 0 &&
+        rp_command_decode(node->ports.alloc, index, command, &decoded) == 0) {
+        if (decoded->node != NULL) {
+            node_folder_take(node, decoded->node, false);
+        }
+        rp_command_release(decoded);
+    }
+}
+
+/* A folder at a new address may be a copy, whose first message would make peers ignore the original. */
+enum rp_hold node_folder_hold(void *context)
+{
+    const struct rp_node *node = context;
+    const char *recorded = node->membership->folder.members[0].address;
+    if (node->membership->folder.is_cleared || !node->membership->folder.has_records) {
+        return RP_HOLD_NONE;
+    }
+    return strcmp(recorded, node->config.advertise_addr) == 0 || recorded[0] == '\0'
+               ? RP_HOLD_LEADERSHIP
+               : RP_HOLD_MESSAGES;
+}
+
+uint64_t node_folder_cluster_id(const struct rp_node *node)
+{
+    return node->membership->folder.applied_id;
+}
+
+static bool knows_member(const struct rp_node *node, uint64_t raft_id)
+{
+    bool is_known = rp_manifest_node_by_raft_id(node->manifest, raft_id) != NULL ||
+                    node->ports.consensus.is_member(node->ports.consensus.state, raft_id);
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX; row += 1) {
+        is_known =
+            is_known || (raft_id != 0 && node->membership->folder.members[row].raft_id == raft_id);
+    }
+    return is_known;
+}
+
+/* A common member counts too, since the folder may be older than the cluster id. */
+static bool shares_history(const struct rp_node *node, uint64_t raft_id,
+                           const struct rp_folder_claim *claim)
+{
+    bool is_shared = knows_member(node, raft_id) ||
+                     (claim->cluster_id != 0 &&
+                      claim->cluster_id == rp_folder_check_id(&node->membership->folder));
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
+        is_shared = is_shared || knows_member(node, claim->raft_ids[row]);
+    }
+    return is_shared;
+}
+
+/* Judges the claim in a join whose second MAC holds. */
+static enum rp_folder_verdict judge_folder(struct rp_node *node,
+                                           const struct rp_join_request *request,
+                                           const struct rp_consensus_status *status)
+{
+    const struct rp_folder_claim claim = rp_folder_claim_parse(request->version);
+    if (claim.session == 0 || status->session == 0 ||
+        !(node->membership->folder.has_records || status->is_leader)) {
+        return RP_FOLDER_ACCEPTED;
+    }
+    if (request->raft_id == status->raft_id) {
+        return claim.session > status->session                         ? RP_FOLDER_IN_USE
+               : claim.session < status->session && status->has_leader ? RP_FOLDER_REPLACED
+                                                                       : RP_FOLDER_ACCEPTED;
+    }
+    if (!shares_history(node, request->raft_id, &claim)) {
+        const bool is_later = rp_folder_check_id(&node->membership->folder) > claim.cluster_id;
+        return status->has_leader && (status->has_contact || is_later) ? RP_FOLDER_FOREIGN
+                                                                       : RP_FOLDER_UNRELATED;
+    }
+    bool is_active = false;
+    const uint64_t heard = node->ports.consensus.peer_session(node->ports.consensus.state,
+                                                              request->raft_id, &is_active);
+    const struct rp_node_record *record =
+        rp_manifest_node_by_raft_id(node->manifest, request->raft_id);
+    if (heard > claim.session) {
+        return RP_FOLDER_REPLACED;
+    }
+    if (node->membership->folder.rounds_due == 0) {
+        rp_folder_check_clear(
+            &node->membership->folder); /* the asker is of this node's own cluster */
+    }
+    return heard < claim.session && is_active && record != NULL &&
+                   !rp_view_equal(record->address, request->coord_addr)
+               ? RP_FOLDER_IN_USE
+               : RP_FOLDER_ACCEPTED;
+}
+
+/* wire.md 8.12: the nonce of the join makes a verdict fresh, so it has no time. */
+static struct rp_auth_tuple verdict_tuple(const struct rp_node *node, struct rp_view nonce,
+                                          struct rp_view verdict)
+{
+    return (struct rp_auth_tuple){
+        .kind = RP_AUTH_FOLDER, .nonce = nonce, .cluster = node_cluster(node), .command = verdict};
+}
+
+/* Returns false if the answer has no authentic verdict. */
+static bool take_verdict(struct rp_node *node, struct rp_view nonce,
+                         const struct rp_leader_info *info)
+{
+    const struct rp_auth_tuple tuple = verdict_tuple(node, nonce, info->folder_verdict);
+    enum rp_folder_verdict verdict = RP_FOLDER_VERDICT_COUNT - 1;
+    while (verdict != RP_FOLDER_ACCEPTED &&
+           !rp_view_equal(info->folder_verdict, rp_view_text(rp_folder_verdict_name(verdict)))) {
+        verdict -= 1;
+    }
+    if (verdict == RP_FOLDER_ACCEPTED || !checks_folder(node) ||
+        rp_auth_check(node->auth, &tuple, info->folder_hmac, 0, 0) != RP_AUTH_OK) {
+        return false;
+    }
+    const bool is_related = verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED;
+    if (node->membership->folder.rounds_due == 0 && !is_related) {
+        node_log(node, RP_LOG_WARN, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
+    }
+    if (rp_folder_check_verdict(&node->membership->folder, verdict,
+                                node_consensus_status(node).has_contact, node_now(node),
+                                VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
+        NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED,
+                 .peer_address = rp_buffer_view(&node->membership->asked_address),
+                 .code = rp_view_text(rp_folder_verdict_advice(verdict)));
+    }
+    return true;
+}
+
+/* A leader writes the cluster id into every record of this implementation. */
+static struct rp_view recorded_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES])
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    if (checks_folder(node) && status.session != 0) {
+        rp_folder_check_draw_id(&node->membership->folder, node_wall_ns(node), status.raft_id);
+    }
+    return rp_folder_check_version(&node->membership->folder, 0, text);
+}
 
 /* ---- Our own record --------------------------------------------------------------------------- */
 
@@ -19,7 +185,6 @@ static struct rp_node_record own_record(const struct rp_node *node)
         .cluster_name = node_cluster(node),
         .address = rp_view_text(node->config.advertise_addr),
         .state = rp_view_text("healthy"),
-        .version = rp_view_text(JOIN_VERSION),
         .raft_id = status.raft_id,
         .raft_address = rp_view_text(node->config.raft_advertise_addr),
         .joined_unix_s = node_wall_s(node),
@@ -183,7 +348,9 @@ static bool is_listed(const struct rp_node *node, const struct rp_consensus_stat
         return status->is_leader ? membership->has_proposed || is_old : membership->has_joined;
     case RP_DISCOVERY_UNTIL_RECORDED: break;
     }
-    return status->is_leader ? node_own_record_holds(node)
+    const bool lacks_id =
+        node->membership->folder.has_records && node->membership->folder.applied_id == 0;
+    return status->is_leader ? node_own_record_holds(node) && !lacks_id
                              : node->is_joined && status->has_leader && !is_misrecorded(node);
 }
 
@@ -198,7 +365,10 @@ void node_self_record_check(struct rp_node *node)
     if (is_listed(node, &status)) {
         return;
     }
+    char version[RP_FOLDER_VERSION_BYTES];
     struct rp_node_record record = own_record(node);
+    record.version = recorded_version(node, version);
+    rp_folder_check_clear(&node->membership->folder); /* a new cluster has records from now on */
     rp_buffer_reset(&node->command);
     if (rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &record) == 0) {
         membership->has_proposed = true;
@@ -250,10 +420,32 @@ static struct rp_view seed_at(const struct rp_node *node, size_t index)
     return rp_view_make(place, length);
 }
 
+/* The members that the folder knows follow the seeds, if there are no seeds or one of them has refused the folder. */
+static struct rp_view address_at(const struct rp_node *node, size_t index)
+{
+    size_t count = 0;
+    while (count <= index && seed_at(node, count).length_bytes != 0) {
+        count += 1;
+    }
+    if (index < count || (count > 0 && node->membership->folder.rounds_due == 0)) {
+        return seed_at(node, index);
+    }
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX; row += 1) {
+        const char *address = node->membership->folder.members[row].address;
+        if (address[0] != '\0' && strcmp(address, node->config.advertise_addr) != 0 &&
+            count++ == index) {
+            return rp_view_text(address);
+        }
+    }
+    return rp_view_make(NULL, 0);
+}
+
 static void ask_next_seed(struct rp_node *node)
 {
-    struct rp_view seed = seed_at(node, node->membership->next_seed);
+    struct rp_view seed = address_at(node, node->membership->next_seed);
     if (seed.length_bytes == 0) {
+        node->membership->next_seed = 0;
+        rp_folder_check_round_ended(&node->membership->folder);
         return; /* all were asked: again at the next tick */
     }
     node->membership->next_seed += 1;
@@ -341,11 +533,14 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
         ask_next_seed(node);
         return;
     }
-    if (message.type == RP_MSG_LEADER_INFO) {
+    if (message.type == RP_MSG_LEADER_INFO && take_verdict(node, nonce, &message.as.leader_info)) {
+        ask_next_seed(node);
+    } else if (message.type == RP_MSG_LEADER_INFO) {
         on_redirect(node, &message.as.leader_info);
     } else if (message.type == RP_MSG_JOIN_RESPONSE) {
         if (message.as.join_response.is_success) {
             node->is_joined = node->membership->has_joined = true;
+            rp_folder_check_clear(&node->membership->folder);
             take_routes(node, &message.as.join_response);
             register_answered(node, &message.as.join_response);
             node_kick(node); /* the leader may have an address now */
@@ -378,6 +573,7 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     char *nonce = node->membership->asked_nonce;
     char mac[RP_SHA256_HEX];
     char bound_mac[RP_SHA256_HEX];
+    char version[RP_FOLDER_VERSION_BYTES];
     struct rp_node_record own = own_record(node);
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     struct rp_join_request *request = &message.as.join_request;
@@ -388,7 +584,8 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
         .cluster_name = own.cluster_name,
         .raft_addr = own.raft_address,
         .coord_addr = own.address,
-        .version = own.version,
+        .version = rp_folder_check_version(&node->membership->folder,
+                                           node_consensus_status(node).session, version),
         .raft_id = own.raft_id,
         .is_bound_fetch = own.is_bound_fetch,
     };
@@ -498,6 +695,10 @@ static void on_discovery_timer(void *context)
     if (node->phase != NODE_RUNNING) {
         return;
     }
+    if (status.is_loading && checks_folder(node)) { /* a join must name what the log knows */
+        node_arm_after(node, &node->membership->discovery_timer, LOADING_PAUSE_NS);
+        return;
+    }
     node_alias_check(node);
     bool is_settled = status.is_leader || is_listed(node, &status);
     node->is_joined = node->is_joined || is_settled;
@@ -511,6 +712,9 @@ static void on_discovery_timer(void *context)
     if (status.is_leader) {
         node_self_record_check(node);
     } else if (!is_settled && !node->membership->is_asking) {
+        if (node->membership->next_seed != 0) { /* an answer ended the last round early */
+            rp_folder_check_round_ended(&node->membership->folder);
+        }
         node->membership->next_seed = 0;
         ask_next_seed(node);
     }
@@ -687,6 +891,8 @@ static int copy_record(struct node_join *join, const struct rp_join_request *req
                        struct rp_view id)
 {
     struct rp_node_record *record = &join->record;
+    char version[RP_FOLDER_VERSION_BYTES];
+    const bool takes_id = checks_folder(join->node) && request->is_bound_fetch;
     const struct {
         struct rp_view from;
         struct rp_view *to;
@@ -697,7 +903,7 @@ static int copy_record(struct node_join *join, const struct rp_join_request *req
         {request->cluster_name, &record->cluster_name},
         {request->coord_addr, &record->address},
         {request->api_addr, &record->api_address},
-        {request->version, &record->version},
+        {takes_id ? recorded_version(join->node, version) : request->version, &record->version},
         {request->raft_addr, &record->raft_address},
         {request->auth_nonce, &join->nonce},
     };
@@ -781,6 +987,28 @@ static void redirect(struct node_inbound *inbound, struct rp_view nonce,
         message.as.leader_info.leader_coord_addr = leader->address;
     }
     answer(inbound, nonce, &message);
+}
+
+/* Returns true after answering with a verdict against the asker's data folder. */
+static bool refuse_folder(struct node_inbound *inbound, const struct rp_join_request *request,
+                          const struct rp_consensus_status *status)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    const enum rp_folder_verdict verdict = judge_folder(node, request, status);
+    if (verdict == RP_FOLDER_ACCEPTED) {
+        return false;
+    }
+    char mac[RP_SHA256_HEX];
+    struct rp_message message = {.type = RP_MSG_LEADER_INFO};
+    struct rp_leader_info *info = &message.as.leader_info;
+    info->folder_verdict = rp_view_text(rp_folder_verdict_name(verdict));
+    const struct rp_auth_tuple tuple =
+        verdict_tuple(node, request->auth_nonce, info->folder_verdict);
+    if (rp_auth_sign(node->auth, &tuple, mac) == 0) {
+        info->folder_hmac = rp_view_make(mac, sizeof mac);
+    }
+    answer(inbound, request->auth_nonce, &message);
+    return true;
 }
 
 static bool has_our_name(const struct rp_node *node, const struct rp_join_request *request)
@@ -896,7 +1124,9 @@ void node_join_begin(struct node_inbound *inbound, const struct rp_message *mess
         refuse(inbound, request->auth_nonce, rp_view_text(refusal_of(node, request)));
         return;
     }
-    if (refuse_role(inbound, request)) {
+    const bool has_claim =
+        checks_folder(node) && request->is_bound_fetch && proof != NODE_JOIN_UNPROVEN;
+    if (refuse_role(inbound, request) || (has_claim && refuse_folder(inbound, request, &status))) {
         return;
     }
     learn_route(node, request, proof, &status);

@@ -43,6 +43,7 @@ bool node_handover_is_over(const struct rp_node *node);
 void node_handover_end(struct rp_node *node);
 
 /* node_join.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
+uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0: none yet */
 void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied);
 void node_folder_preview(void *context, uint64_t index, struct rp_view command);
 enum rp_hold node_folder_hold(void *context);

@@ -4,6 +4,7 @@
 #define REPLISIM_PROTOCOL_NODE_NODE_MEMBERSHIP_INTERNAL_H
 
 #include "protocol/membership/alias.h"
+#include "protocol/membership/folder_check.h"
 #include "protocol/membership/role_watch.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
@@ -32,6 +33,7 @@ struct node_membership {
     uint32_t redirect_count;
     bool guards_joins; /* rp_node_guard_joins */
     unsigned probe_step;
+    struct rp_folder_check folder;
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;

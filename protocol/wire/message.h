@@ -65,6 +65,8 @@ struct rp_join_response {
 
 struct rp_leader_info {
     struct rp_view leader_id, leader_coord_addr, leader_raft_addr;
+    /* Ours, keys "folder" and "folder_hmac": why the asker's data folder is refused. Empty: it is not. */
+    struct rp_view folder_verdict, folder_hmac;
     struct rp_answer_proof proof;
 };
 

@@ -331,6 +331,9 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 
 static void observe(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (sim_pod_is_foreign(pod->pod) && check_folder_takes_foreign(pod, seen)) {
+        return;
+    }
     for (check_hear_fn *const *hear = pod->checks->hearers[seen->kind]; *hear != NULL; hear += 1) {
         (*hear)(pod, seen);
     }
@@ -411,6 +414,9 @@ static void disk_restored(struct check_pod *pod)
 
 static void command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view bytes)
 {
+    if (sim_pod_is_foreign(pod->pod)) {
+        return;
+    }
     check_log_command(pod, index, term, bytes);
     check_model_command(pod, index, bytes);
 }

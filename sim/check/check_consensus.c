@@ -80,6 +80,10 @@ void check_consensus_given(struct check_pod *pod, const struct sim_check_consens
         check_log_called(pod, seen->identity[1]);
     }
     check_reached(pod, SIM_PROP_CONSENSUS_AUTHENTICATED);
+    if (seen->is_across_folders) {
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/consensus",
+                      "consensus accepts %s, though the volume is of another cluster", seen->kind);
+    }
     if (fault == NULL && is_repeated(tapped, seen)) {
         fault = "an attacker recorded and repeated it";
     }

@@ -19,6 +19,7 @@
 #include "sim/check/macs.h"
 #include "sim/check/numbered.h"
 #include "sim/cluster/truth.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/engine/alloc.h"
 #include "sim/engine/dense.h"
 #include "sim/engine/paths.h"
@@ -64,6 +65,7 @@
     X(BUDGET, budget)       /* memory and steps */                                                 \
     X(OWED, owed)           /* what catch-up owes */                                               \
     X(CONSENSUS, consensus) /* what the consensus library is given */                              \
+    X(FOLDER, folder)       /* whose data folder a node runs on */                                 \
     X(ROWS, rows)           /* what queries show of committed rows, and what merges replace */     \
     X(COPIES, copies)       /* on whose disks committed rows are */                                \
     X(FORGOTTEN, forgotten) /* files that no manifest names */                                     \
@@ -497,6 +499,8 @@ void check_wire_heartbeat(struct check_pod *pod, uint64_t said);
 /* Did a member say so? In clusters too large for it to be kept: yes. */
 bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said);
 
+/* Judges an observation of a pod with another cluster's volume. Returns true if no other checker may get it. */
+bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
 void check_consensus_given(struct check_pod *pod, const struct sim_check_consensus *seen);
 void check_consensus_recorded(struct check_pod *pod, const uint64_t identity[3]);
 void check_consensus_shown(struct check_pod *pod, uint64_t bytes_hash);

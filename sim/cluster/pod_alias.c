@@ -1,5 +1,6 @@
 /* Which pod a node means by a name. That is its id, unless the pod has a twin (pod_twin.c) or goes by an alias
  * (behaviour.md 16). */
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_alias {
@@ -45,10 +46,12 @@ static bool went_by(const struct sim_pod *pod, struct rp_view name)
     return sim_pod_went_by(pod, name).length_bytes != 0;
 }
 
+/* Copies of one volume differ only by their addresses. */
 static bool is_recorded(const struct sim_pod *pod, const struct rp_node_record *record)
 {
-    return record != NULL && (record->raft_id == sim_raft_folder_raft_id(pod->folder) ||
-                              rp_view_equal(record->address, sim_pod_address(pod)));
+    return record != NULL &&
+           (rp_view_equal(record->address, sim_pod_address(pod)) ||
+            (record->raft_id == sim_raft_folder_raft_id(pod->folder) && !sim_pod_has_double(pod)));
 }
 
 struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name)

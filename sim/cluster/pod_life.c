@@ -185,6 +185,7 @@ static void on_consensus_failed(void *context, const char *reason)
     (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", reason);
     sim_world_log(pod->world, sim_pod_label(pod), reason);
     if (pod->crash_event == 0) {
+        sim_pod_hold(pod);
         pod->is_frozen = true; /* no event reaches a process that is gone */
         pod->crash_event =
             sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD, end_failed, pod, pod->number);

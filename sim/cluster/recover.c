@@ -1,6 +1,7 @@
 #include "sim/cluster/recover.h"
 
 #include "protocol/limits.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
 /* More voters than any configuration of a run has. */
@@ -10,7 +11,7 @@
 
 static bool is_outside(const struct sim_pod *pod)
 {
-    return pod->judgement == RP_CONFIG_STANDALONE;
+    return pod->judgement == RP_CONFIG_STANDALONE || sim_pod_is_foreign(pod);
 }
 
 /* A process runs, or is about to without anybody's doing. */
@@ -47,7 +48,7 @@ static void find_voters(const struct sim_world *world, struct voters *voters)
     voters->count = 0;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (pod->is_gone || pod->folder == NULL) {
+        if (pod->is_gone || pod->folder == NULL || sim_pod_is_foreign(pod)) {
             continue;
         }
         struct sim_raft_end end = sim_raft_folder_end(pod->folder);
@@ -63,16 +64,21 @@ static void find_voters(const struct sim_world *world, struct voters *voters)
     }
 }
 
+/* Of copies of one volume, a running one counts. */
 static const struct sim_pod *pod_of_log(const struct sim_world *world, uint64_t raft_id)
 {
+    const struct sim_pod *found = NULL;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (!pod->is_gone && pod->folder != NULL &&
             sim_raft_folder_raft_id(pod->folder) == raft_id) {
-            return pod;
+            found = pod;
+            if (is_up(pod)) {
+                break;
+            }
         }
     }
-    return NULL;
+    return found;
 }
 
 static bool has_vote(const struct voters *voters, const struct sim_pod *pod)

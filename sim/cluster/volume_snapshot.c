@@ -1,5 +1,6 @@
 #include "sim/cluster/volume_snapshot.h"
 
+#include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_volume_snapshot {
@@ -71,7 +72,8 @@ bool sim_pod_is_foreign(const struct sim_pod *pod)
     return cluster != NULL && cluster != pod->world;
 }
 
-struct sim_pod *sim_pod_double(const struct sim_pod *pod)
+/* Prefers a running pod. */
+static struct sim_pod *find_double(const struct sim_pod *pod)
 {
     struct sim_pod *found = NULL;
     for (size_t index = 0; index < pod->world->pod_count; index += 1) {
@@ -82,6 +84,21 @@ struct sim_pod *sim_pod_double(const struct sim_pod *pod)
         }
     }
     return found;
+}
+
+bool sim_pod_has_double(const struct sim_pod *pod)
+{
+    return find_double(pod) != NULL;
+}
+
+const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
+{
+    const struct sim_pod *other = find_double(pod);
+    const bool is_heard = other != NULL && sim_pod_is_ready(other) && !other->is_frozen &&
+                          sim_world_leader(pod->world) != NULL &&
+                          sim_recover_reaches_leader(pod->world, other) &&
+                          sim_recover_reaches_leader(pod->world, pod);
+    return is_heard ? other : NULL;
 }
 
 int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, struct rp_view name)

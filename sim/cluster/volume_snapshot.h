@@ -20,8 +20,10 @@ RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod
                                        struct rp_view name);
 /* Returns true if the pod's volume comes from another cluster. */
 bool sim_pod_is_foreign(const struct sim_pod *pod);
-/* Returns another pod of its cluster whose volume has the same raft id, a running one if possible; or NULL. */
-struct sim_pod *sim_pod_double(const struct sim_pod *pod);
+/* Returns true if its volume and that of another pod of its cluster are copies of each other. */
+bool sim_pod_has_double(const struct sim_pod *pod);
+/* Returns such a pod if it is ready and both reach the leader, which can then tell the two apart. Otherwise NULL. */
+const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
 
 #endif

@@ -239,6 +239,9 @@ struct sim_world;
       SIM_BROKEN("15.2: a stop does not wait until the others can do without its vote"))           \
     X(SIM_PROP_FAILS_OVER, "fails-over",                                                           \
       "a node that cannot write gives up leadership and its role to a node that can", NULL)        \
+    X(SIM_PROP_OWN_FOLDER, "own-folder",                                                           \
+      "a data folder is refused exactly when it is another cluster's or a copy of one in use",     \
+      NULL)                                                                                        \
     X(SIM_PROP_LIVENESS, "liveness",                                                               \
       "the scenario ended within its limit, and none of its waits timed out", NULL)                \
     X(SIM_PROP_SAME_SEED_SAME_TRACE, "same-seed-same-trace",                                       \

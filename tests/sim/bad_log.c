@@ -28,6 +28,30 @@ static void candidate_whom_nobody_hears(struct sim_world *world)
     }
 }
 
+static void see(struct sim_world *world, enum rp_observation_kind kind)
+{
+    const struct rp_observation seen = {.kind = kind, .value = 1, .code = rp_view_text("")};
+    SIM_CHECK_PORT.observe(world->pods[READER].checked, &seen);
+}
+
+static void ready_on_a_foreign_volume(struct sim_world *world)
+{
+    world->pods[READER].is_foreign = true;
+    see(world, RP_SEE_READY);
+}
+
+static void ready_on_a_copy(struct sim_world *world)
+{
+    world->pods[READER].original = &world->pods[0];
+    see(world, RP_SEE_STARTED);
+    story_all_ready(world);
+}
+
+static void own_volume_refused(struct sim_world *world)
+{
+    see(world, RP_SEE_FOLDER_REFUSED);
+}
+
 static void give_logs(struct sim_world *world, uint64_t reader_index)
 {
     for (int pod = 0; pod < FAKE_POD_COUNT; pod += 1) {
@@ -211,6 +235,9 @@ const struct bad_story bad_of_logs[] = {
     {"needed voter leaves", SIM_PROP_KEEPS_MAJORITY, needed_voter_leaves},
     {"leader on a full volume", SIM_PROP_FAILS_OVER, leader_on_a_full_volume},
     {"candidate whom nobody hears", SIM_PROP_NO_VAIN_ELECTION, candidate_whom_nobody_hears},
+    {"ready on a foreign volume", SIM_PROP_OWN_FOLDER, ready_on_a_foreign_volume},
+    {"ready on a copy", SIM_PROP_OWN_FOLDER, ready_on_a_copy},
+    {"own volume refused", SIM_PROP_OWN_FOLDER, own_volume_refused},
     {"leader without a committed entry", SIM_PROP_CONSENSUS_SAFE, leader_without_a_committed_entry},
     {"applied before it was durable", SIM_PROP_CONSENSUS_SAFE, applied_before_it_was_durable},
     {"state that the log does not give", SIM_PROP_APPLY_DETERMINISTIC,

@@ -1,5 +1,7 @@
 #include "tests/sim/fake_cluster.h"
 
+#include "sim/cluster/volume_snapshot.h"
+
 #include "sim/cluster/recover.h"
 
 #include <stdio.h>
@@ -196,6 +198,21 @@ enum sim_pod_state sim_pod_state(const struct sim_pod *pod)
 bool sim_pod_is_up(const struct sim_pod *pod)
 {
     return pod->state != SIM_POD_DOWN;
+}
+
+bool sim_pod_is_foreign(const struct sim_pod *pod)
+{
+    return pod->is_foreign;
+}
+
+bool sim_pod_has_double(const struct sim_pod *pod)
+{
+    return pod->original != NULL;
+}
+
+const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
+{
+    return pod->original;
 }
 
 bool sim_pod_is_hostile(const struct sim_pod *pod)

@@ -48,10 +48,12 @@ struct sim_pod {
     enum sim_pod_state state;
     rp_time_ns life_began_ns, frozen_ns;
     bool is_hostile;
-    bool has_twin;             /* that is none of these pods */
-    bool has_log;              /* sim_pod_log gives `log`, and all pods vote */
-    bool is_standby;           /* sim_recover_voters leaves it out */
-    size_t former_voter_count; /* further voters that this log still has */
+    bool is_foreign;                /* its volume is of another cluster */
+    const struct sim_pod *original; /* of whose volume its own is a copy; or NULL */
+    bool has_twin;                  /* that is none of these pods */
+    bool has_log;                   /* sim_pod_log gives `log`, and all pods vote */
+    bool is_standby;                /* sim_recover_voters leaves it out */
+    size_t former_voter_count;      /* further voters that this log still has */
     struct sim_pod_log log;
     char secret[8], cluster_name[8];
     int64_t wall_s;

@@ -43,6 +43,11 @@ set_tests_properties(uv.shared_name PROPERTIES LABELS "sim;slow" TIMEOUT 300)
 add_test(NAME uv.signed_requests
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/signed_requests.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
 set_tests_properties(uv.signed_requests PROPERTIES LABELS "sim;slow" TIMEOUT 300)
+foreach(name data_folder full_volume upgrade)
+    add_test(NAME uv.${name}
+        COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
+    set_tests_properties(uv.${name} PROPERTIES LABELS "sim;slow" TIMEOUT 300 SKIP_RETURN_CODE 77)
+endforeach()
 # `sh tests/uv/throughput.sh PROGRAM` shows the figures.
 add_test(NAME bench.throughput
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/throughput.sh $<TARGET_FILE:replisim>)

@@ -1,0 +1,38 @@
+-- A new pod starts on a snapshot of the volume of a node that still runs, under the same or another node id. Both have
+-- one raft id, and peers would ignore the original as soon as the copy has spoken.
+return {
+  name = "consensus-copy-of-a-volume",
+  about = "A copy of a running node's volume is refused. It is accepted once that node has ended, and the node is "
+    .. "refused when it returns.",
+  phase = 3,
+  params = { voters = 3 },
+  cluster = function(params) return { writers = 2, readers = 2, voters = params.voters } end,
+  expect = { lost = 0 },
+
+  run = function(c)
+    c:flush{ files = 4, bytes = "1KiB" }
+    c:settle("1m")
+    local original = c.rng:pick(c:nodes())
+    local copy = c:add{ role = original.role, id = c.rng:chance(0.5) and original.id or nil }
+    copy:kill()
+    copy:restore_volume(original:snapshot_volume(), { from = original })
+    for _ = 1, 2 do
+      copy:start()
+      c:sleep("20s")
+      c:check(not copy:up() and original:ready(), "the copy was not refused")
+    end
+    c:flush{ files = 2, bytes = "1KiB" }
+    c:settle("1m")
+
+    if c.rng:chance(0.3) then return end
+
+    -- A frozen process cannot be told from one that has ended.
+    original:pause("2m")
+    c:sleep("5s")
+    copy:start()
+    c:wait(function() return copy:ready() end, "100s", "the copy takes the place of the original")
+    c:wait(function() return not original:up() end, "3m", "the original ends")
+    c:flush{ files = 2, bytes = "1KiB" }
+    c:settle("1m")
+  end,
+}

@@ -1,0 +1,76 @@
+/* own-folder: a node on another cluster's volume takes no part, nor does a copy while the original runs; and no other
+ * data folder is refused. check_consensus.c judges the consensus messages of such a node. */
+#include "sim/check/check_internal.h"
+
+/* State for a life. */
+struct copied {
+    const struct sim_pod *original; /* it ran undisturbed when this life began; or NULL */
+    uint64_t original_life;
+};
+
+bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen)
+{
+    switch (seen->kind) {
+    case RP_SEE_READY:
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/ready",
+                      "the node reports ready on a volume of another cluster");
+        return true;
+    case RP_SEE_SIGNED:
+    case RP_SEE_REQUEST_ACCEPTED:
+    case RP_SEE_REQUEST_REFUSED:
+    case RP_SEE_JOIN_SAID:
+    case RP_SEE_JOIN_BEGIN:
+    case RP_SEE_JOIN_END:
+    case RP_SEE_JOIN_BELIEVED:
+    case RP_SEE_HEARTBEAT:
+    case RP_SEE_STARTED:
+    case RP_SEE_STOP_BEGIN:
+    case RP_SEE_HANDOVER_BEGIN:
+    case RP_SEE_HANDOVER_END:
+    case RP_SEE_STOPPED:
+    case RP_SEE_FOLDER_REFUSED: return false;
+    default: return true;
+    }
+}
+
+static void on_started(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct copied *copied = pod->life_state[CHECK_FOLDER];
+    const struct sim_pod *other = sim_pod_running_original(pod->pod);
+    (void)seen;
+    if (other != NULL) {
+        *copied = (struct copied){other, sim_pod_life(other)};
+    }
+}
+
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct copied *copied = pod->life_state[CHECK_FOLDER];
+    const struct sim_pod *original = copied->original;
+    check_reached(pod, SIM_PROP_OWN_FOLDER);
+    if (seen->value != 0 && original != NULL && sim_pod_life(original) == copied->original_life &&
+        sim_pod_running_original(pod->pod) == original) {
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "copy/ready",
+                      "the node reports ready on a copy of the volume of %.*s, which still runs",
+                      check_length(sim_pod_name(original)),
+                      (const char *)sim_pod_name(original).bytes);
+    }
+}
+
+static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (!sim_pod_is_foreign(pod->pod) && !sim_pod_has_double(pod->pod)) {
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "refused", "the node ends on its own volume: %.*s",
+                      check_length(seen->code), (const char *)seen->code.bytes);
+    }
+}
+
+const struct checker checker_folder = {
+    .life_bytes = sizeof(struct copied),
+    .on =
+        {
+            [RP_SEE_STARTED] = on_started,
+            [RP_SEE_READY] = on_ready,
+            [RP_SEE_FOLDER_REFUSED] = on_refused,
+        },
+};
