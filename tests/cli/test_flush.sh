@@ -52,7 +52,7 @@ run delete --node "$control" "$(sed 's/  [0-9a-f]*  [0-9]*$//' out.txt)"
 expect 0 '' "the deletion of an unusual name"
 
 # ---- The client starts before the node ----
-kill -TERM "$pid"
+kill -KILL "$pid"
 stop "$pid"
 if [ -n "${REPLISIM_TEST_MOUNTS:-}" ] && mount -t tmpfs -o size=4m none writer/files; then
     trap 'kill -KILL $pids 2>/dev/null; umount -l writer/files; rm -rf "$scratch"' EXIT
