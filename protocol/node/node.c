@@ -351,6 +351,7 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->is_leader = status.is_leader;
     inspection_out->has_leader = status.has_leader;
     inspection_out->is_joined = node->is_joined;
+    inspection_out->cluster_id = node_folder_cluster_id(node);
     inspection_out->is_idle = rp_node_is_idle(node);
     inspection_out->query_refused_count = node_query_refused_count(node);
     inspection_out->is_missing_any = rp_puller_is_missing_any(node_puller(node));

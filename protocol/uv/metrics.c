@@ -260,6 +260,9 @@ int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
         write_string(&writer, ",\"alias\":", rp_node_name(subject->node));
     }
     write_string(&writer, ",\"cluster_name\":", rp_view_text(config->cluster_name));
+    if (seen.cluster_id != 0) {
+        print(&writer, ",\"cluster_id\":\"%016" PRIx64 "\"", seen.cluster_id);
+    }
     write_string(&writer, ",\"role\":", rp_view_text(config->role));
     write_string(&writer, ",\"release\":", rp_view_text(rp_release_name(subject->release)));
     print(&writer, ",\"ready\":%s,\"leader\":%s,\"has_leader\":%s",
