@@ -165,10 +165,6 @@ static void list_files(struct node_handover *handover)
         handover->files[handover->file_count++].entry = rp_file_entry_retain(source);
     }
     handover->unsafe_count = handover->file_count;
-    for (size_t row = 0; !node->config.is_replication_enabled && row < handover->file_count;
-         row += 1) {
-        mark_safe(handover, &handover->files[row]); /* only their registration is awaited */
-    }
     handover->listed_index = rp_manifest_applied_index(node->manifest);
     handover->is_list_final = node_is_manifest_current(node) && node_flush_is_registered(node);
 }
@@ -485,7 +481,8 @@ void node_handover_begin(struct rp_node *node)
     handover->began_ns = node_now(node);
     handover->pause_ns = PAUSE_FIRST_NS;
     handover->question.is_leaving = true;
-    handover->is_over = node->config.shutdown_timeout_ns == 0 || node->auth == NULL;
+    handover->is_over = node->config.shutdown_timeout_ns == 0 ||
+                        !node->config.is_replication_enabled || node->auth == NULL;
     if (handover->is_over) {
         return;
     }
