@@ -277,7 +277,7 @@ struct rp_consensus_status {
     uint64_t leader_raft_id; /* 0: unknown */
     uint64_t term;
     uint64_t applied_index;
-    uint64_t commit_index;   /* the leader's, as last received */
+    uint64_t commit_index;   /* the leader's; 0 if it has not sent one lately */
     uint64_t raft_id;        /* our own */
     uint64_t unstored_index; /* the first log entry that is not on the disk yet; 0: none */
 };

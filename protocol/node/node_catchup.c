@@ -524,7 +524,8 @@ static void follow_leader(struct rp_node *node, const struct rp_consensus_status
     if (status->applied_index >= catchup->awaited_index) {
         catchup->current_ns = catchup->awaited_ns;
         catchup->awaited_index = status->commit_index;
-        catchup->awaited_ns = status->has_leader ? node_now(node) : catchup->current_ns;
+        bool is_known = status->has_leader && status->commit_index != 0;
+        catchup->awaited_ns = is_known ? node_now(node) : catchup->current_ns;
     }
     if (status->applied_index >= catchup->awaited_index) {
         catchup->current_ns = catchup->awaited_ns;

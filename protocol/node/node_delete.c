@@ -165,13 +165,6 @@ void node_delete_arrived(struct rp_node *node, struct rp_view path)
     release_group(node, path, RP_DELETE_GRACE_NS);
 }
 
-/* There is no grace: the peer's copy of the merged file is known to be intact only now. */
-void node_delete_evict(struct rp_node *node, struct rp_view path)
-{
-    rp_readiness_evict(node->readiness, path);
-    release_group(node, path, 0);
-}
-
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path)
 {
     const struct stand_ins *group = rp_table_get(&node->deletes->stand_ins, path);
@@ -181,7 +174,8 @@ uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view p
         const struct rp_file_entry *source =
             rp_manifest_replaced(node->manifest, copy->entry->path);
         if (source != NULL &&
-            (node_file_is_here(node, source) || !rp_readiness_has_caught_up(node->readiness))) {
+            (node_file_is_here(node, source) || rp_presence_holds_other(node->presence, source) ||
+             !rp_readiness_has_caught_up(node->readiness))) {
             sum_bytes += (uint64_t)source->size_bytes;
         }
     }
@@ -443,6 +437,27 @@ void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry)
         release_group(node, entry->path, RP_DELETE_GRACE_NS);
         take_with_grace(node, entry);
         break;
+    }
+}
+
+/* There is no grace: the peer's copy is known to be intact only now. */
+void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy)
+{
+    const struct node_delete *latest = node->deletes->first;
+    if (has_copy && (node_file_ask(node, NODE_USE_REMOVE_ORPHAN, entry->path) != NODE_FILE_FREE ||
+                     !node_is_manifest_current(node))) {
+        return;
+    }
+    rp_readiness_evict(node->readiness, entry->path);
+    release_group(node, entry->path, 0);
+    if (has_copy) {
+        take_with_grace(node, entry);
+    }
+    struct node_delete *deletion = node->deletes->first;
+    if (deletion !=
+        latest) { /* like any removal, it is called back if a new version is published */
+        node_disarm(node, &deletion->timer);
+        node_file_remove(&deletion->call, on_removed, entry->path, "no room");
     }
 }
 

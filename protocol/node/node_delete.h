@@ -21,8 +21,9 @@ uint64_t node_delete_dropped_count(const struct rp_node *node);
 void node_delete_arrived(struct rp_node *node, struct rp_view path);
 /* Returns the size of the copies that stand in for this merged file. Unverified ones count during catch-up only. */
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path);
-/* Removes those copies to make room for the file. The node is not ready until that is here. */
-void node_delete_evict(struct rp_node *node, struct rp_view path);
+/* Removes them to make room for the file, and with `has_copy` the damaged or outdated copy under its name. The node is not
+ * ready until the file is here. */
+void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy);
 /* A new version of the path is about to be published: a removal that is under way may not hit
  * it. */
 void node_delete_cancel(struct rp_node *node, struct rp_view path);

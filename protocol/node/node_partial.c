@@ -186,9 +186,7 @@ void node_partial_leave(struct node_worker *worker)
     discard(partial);
 }
 
-/* ---- Room for merged files: free space is read, a peer's copy is verified, the stand-ins go ------- */
-
-static void examine_next(struct rp_node *node);
+/* ---- Room for a file: free space is read, a peer's copy is verified, what the file replaces goes --- */
 
 static void on_verified(void *owner, enum node_ask_answer answer, struct rp_view holder_id)
 {
@@ -197,10 +195,10 @@ static void on_verified(void *owner, enum node_ask_answer answer, struct rp_view
     (void)holder_id;
     if (answer == NODE_ASK_HELD && rp_manifest_file(node->manifest, entry->path) == entry &&
         !node_file_is_here(node, entry)) {
-        node_delete_evict(node, entry->path);
+        node_delete_evict(node, entry, node->pulls->room_copy_bytes > 0);
         node_pull_hope(node);
     }
-    examine_next(node);
+    node_room_end(node);
 }
 
 static void on_space(void *owner, int error)
@@ -209,60 +207,41 @@ static void on_space(void *owner, int error)
     struct node_pulls *pulls = node->pulls;
     const struct rp_file_entry *entry = pulls->room_entry;
     uint64_t free_bytes = pulls->room_call.request.free_bytes;
-    if (entry == NULL || node->is_dead) {
-        return;
-    }
-    if (error == 0 && free_bytes < (uint64_t)entry->size_bytes &&
-        free_bytes + node_delete_stand_in_bytes(node, entry->path) >= (uint64_t)entry->size_bytes) {
+    if (error == 0 && entry != NULL && free_bytes < (uint64_t)entry->size_bytes &&
+        free_bytes + pulls->room_copy_bytes + node_delete_stand_in_bytes(node, entry->path) >=
+            (uint64_t)entry->size_bytes) {
         node_ask_begin(&pulls->room_ask, entry);
     } else {
-        examine_next(node);
+        node_room_end(node);
     }
 }
 
-static void examine_next(struct rp_node *node)
+/* One file is examined at a time. The others fail again in the rescan that follows its arrival. */
+void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
+                        uint64_t copy_bytes)
 {
     struct node_pulls *pulls = node->pulls;
-    size_t cursor = 0;
-    rp_file_entry_release(pulls->room_entry);
-    pulls->room_entry = rp_table_next(&pulls->crowded, &cursor);
-    if (pulls->room_entry != NULL) {
-        (void)rp_table_remove(&pulls->crowded, pulls->room_entry->path);
+    if (pulls->room_entry == NULL && !node->is_stopping &&
+        node->traits->presence == RP_PRESENT_VERIFIED &&
+        copy_bytes + node_delete_stand_in_bytes(node, entry->path) > 0) {
+        pulls->room_entry = rp_file_entry_retain(entry);
+        pulls->room_copy_bytes = copy_bytes;
         node->ports.store.space(node->ports.store.state,
                                 node_call_begin(&pulls->room_call, on_space));
     }
 }
 
-void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry)
-{
-    struct node_pulls *pulls = node->pulls;
-    if (node->is_stopping || node_delete_stand_in_bytes(node, entry->path) == 0 ||
-        rp_table_get(&pulls->crowded, entry->path) != NULL ||
-        rp_table_put(&pulls->crowded, entry->path, (void *)(uintptr_t)entry, NULL) != 0) {
-        return;
-    }
-    (void)rp_file_entry_retain(entry);
-    if (pulls->room_entry == NULL) {
-        examine_next(node);
-    }
-}
-
 void node_room_init(struct rp_node *node)
 {
-    rp_table_init(&node->pulls->crowded, node->ports.alloc);
     node_call_init(&node->pulls->room_call, node, on_space, node);
     node_ask_init(&node->pulls->room_ask, node, on_verified, node);
     node->pulls->room_ask.is_verifying = true;
 }
 
-void node_room_stop(struct rp_node *node)
+void node_room_end(struct rp_node *node)
 {
-    struct node_pulls *pulls = node->pulls;
-    size_t cursor = 0;
-    node_call_cancel(&pulls->room_call);
-    node_ask_clear(&pulls->room_ask);
-    do {
-        rp_file_entry_release(pulls->room_entry);
-    } while ((pulls->room_entry = rp_table_next(&pulls->crowded, &cursor)) != NULL);
-    rp_table_clear(&pulls->crowded);
+    node_call_cancel(&node->pulls->room_call);
+    node_ask_clear(&node->pulls->room_ask);
+    rp_file_entry_release(node->pulls->room_entry);
+    node->pulls->room_entry = NULL;
 }

@@ -287,7 +287,10 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         node_pull_hope(node);
     }
     if (action->outcome == RP_PULL_FAILED) {
-        node_room_consider(node, entry);
+        /* A copy that could not be read may be intact. */
+        bool has_copy =
+            worker != NULL && worker->check.stat.is_present && !worker->check.has_failed;
+        node_room_consider(node, entry, has_copy ? worker->check.stat.size_bytes : 0);
     } else if (rp_readiness_is_evicting(node->readiness, entry->path)) {
         node_pull_hope(node); /* other files have waited for this one */
     }
@@ -410,13 +413,17 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
 {
     if (node->traits->presence != RP_PRESENT_VERIFIED || !node->config.is_replication_enabled ||
-        node->is_stopping || rp_manifest_file(node->manifest, entry->path) != entry ||
+        node->is_stopping || node_file_wanted(node, entry->path) != entry ||
         !node_file_is_here(node, entry) ||
         node_file_ask(node, NODE_USE_SCRUB, entry->path) != NODE_FILE_FREE) {
         return false;
     }
     rp_presence_forget(node->presence, entry->path);
-    node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    if (rp_manifest_file(node->manifest, entry->path) == NULL) {
+        node_pull_stand_in(node, entry);
+    } else {
+        node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    }
     node_kick(node);
     return true;
 }
@@ -506,7 +513,7 @@ void node_pull_stop(struct rp_node *node)
     resolve_waiting(node);
     node_pull_run(node);
     node_partial_drop_all(node);
-    node_room_stop(node);
+    node_room_end(node);
     for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
         node_ask_end(&node->pulls->workers[index].report);
     }
@@ -533,7 +540,7 @@ void node_pull_clear(struct rp_node *node)
         node_worker_clear(&pulls->workers[index]);
     }
     node_partial_drop_all(node);
-    node_room_stop(node);
+    node_room_end(node);
     rp_release(node->ports.alloc, pulls->workers);
     rp_release(node->ports.alloc, pulls->peers);
     rp_release(node->ports.alloc, pulls->candidates);

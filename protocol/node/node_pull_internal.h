@@ -5,7 +5,7 @@
  *                      [stored prefix hashed] -> staging opened -> transfer
  *                        -> ok: the manifest is asked, published
  *                        -> else: what was staged goes, or stays for a try that may go on with it
- *   node_partial.c     partial downloads, kept for the next pull; room for merged files */
+ *   node_partial.c     partial downloads, kept for the next pull; room for files */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 
@@ -112,8 +112,9 @@ struct node_pulls {
     struct node_partial *partials; /* owned list */
     size_t partial_count;          /* those that a pull has taken included */
     uint64_t partial_index;        /* of the manifest when they were last looked at */
-    struct rp_table crowded;       /* path -> owned reference: merged files that may lack room */
-    const struct rp_file_entry *room_entry; /* owned reference: the one that is examined, or NULL */
+    const struct rp_file_entry
+        *room_entry;          /* owned reference: the file that may lack room, or NULL */
+    uint64_t room_copy_bytes; /* of a damaged or outdated copy under its name */
     struct node_call room_call;
     struct node_ask room_ask;
 };
@@ -175,8 +176,10 @@ void node_partial_drop_all(struct rp_node *node);
 void node_partial_free(struct node_partial *partial);
 
 void node_room_init(struct rp_node *node);
-/* A pull of this file has failed. If it fits only in place of its stand-ins, those are evicted (behaviour.md 12.1). */
-void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry);
-void node_room_stop(struct rp_node *node); /* also frees memory */
+/* A pull of this file has failed. If it fits only in place of its stand-ins, or of a useless copy of `copy_bytes`
+ * under its name, those are evicted (behaviour.md 12.1). */
+void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
+                        uint64_t copy_bytes);
+void node_room_end(struct rp_node *node); /* cancels the examination, and frees its memory */
 
 #endif

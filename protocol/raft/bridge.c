@@ -274,6 +274,9 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
     if (message->type == RAFT_APPEND_ENTRIES &&
         message->append_entries.term >= bridge->raft.current_term) {
         bridge->leader_commit_index = message->append_entries.leader_commit;
+        bridge->leader_commit_until_ns =
+            rp_bridge_now(bridge) +
+            3 * (rp_time_ns)bridge->params.election_timeout_ms * RP_NS_PER_MS;
     }
     rp_guards_receive(&bridge->guards, message);
     rp_bridge_stepped(bridge);
@@ -490,8 +493,9 @@ static struct rp_consensus_status port_status(void *state)
         status.is_leader = rp_bridge_is_leader(bridge) && status.leader_raft_id != 0;
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
-        status.commit_index =
-            status.is_leader ? bridge->raft.commit_index : bridge->leader_commit_index;
+        bool is_recent = rp_bridge_now(bridge) <= bridge->leader_commit_until_ns;
+        status.commit_index = is_recent ? bridge->leader_commit_index : 0;
+        status.commit_index = status.is_leader ? bridge->raft.commit_index : status.commit_index;
         if (bridge->raft.last_stored < raft_last_index(&bridge->raft)) {
             status.unstored_index = bridge->raft.last_stored + 1;
         }

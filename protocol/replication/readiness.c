@@ -99,7 +99,7 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness)
         return NULL;
     }
     if (readiness->away_count > 0) {
-        return "it has removed the sources of a merged file to make room for that file";
+        return "it has removed files to make room for the one that replaces them";
     }
     return readiness->outdated == NULL && readiness->overdue_count > 0
                ? "it has lacked files for longer than max_staleness"

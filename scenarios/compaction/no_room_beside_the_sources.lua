@@ -1,6 +1,6 @@
 -- The volumes of the readers have room for a merged file or for its sources, but not for both. Each reader verifies a
 -- peer's copy of the merged file, becomes unready, removes the sources, and pulls the file. Files that were flushed
--- meanwhile follow.
+-- meanwhile follow. A damaged copy makes room for its repair in the same way.
 return {
   name = "compaction-no-room-beside-the-sources",
   about = "A merged file that does not fit beside its sources takes their place, and the node is unready meanwhile.",
@@ -20,5 +20,9 @@ return {
     c:flush{ files = 2, bytes = "100KiB" }
     c:wait(function() return is_done(output) end, "3m", "a reader lacks the merged file")
     c:settle("3m")
+
+    readers[1]:corrupt(output)
+    readers[1]:scrub()
+    c:wait(function() return is_done(output) end, "3m", "a damaged copy keeps the intact one out")
   end,
 }

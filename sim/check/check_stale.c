@@ -160,7 +160,9 @@ static bool lacks_file_that_excuses(struct check_pod *pod)
         const struct sim_truth_file *file = files[row];
         bool is_merge = file->version != NULL && file->version->source_count > 0;
         bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > bound_of(pod);
-        if ((is_merge && (staleness->was_full || sim_room_is_short(pod->pod))) ||
+        bool replaces_any =
+            is_merge || sim_store_content(sim_pod_store(pod->pod), file->path) != NULL;
+        if ((replaces_any && (staleness->was_full || sim_room_is_short(pod->pod))) ||
             (bound_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
             return true;
         }

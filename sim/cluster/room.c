@@ -22,8 +22,8 @@ static uint64_t missing_bytes(const struct sim_pod *pod)
     return sum_bytes;
 }
 
-/* A node can remove these copies to make room for a merged file. */
-static uint64_t merged_bytes(const struct sim_pod *pod)
+/* A node can remove merged sources, and damaged or outdated copies, to make room. */
+static uint64_t replaced_bytes(const struct sim_pod *pod)
 {
     size_t cursor = 0;
     const struct sim_truth_file *file = NULL;
@@ -31,6 +31,12 @@ static uint64_t merged_bytes(const struct sim_pod *pod)
     while ((file = sim_truth_deleted(pod->world->truth, &cursor)) != NULL) {
         const struct sim_content *content = sim_store_content(pod->store, file->path);
         sum_bytes += file->departure == SIM_MERGED && content != NULL ? content->length_bytes : 0;
+    }
+    cursor = sim_truth_place(pod->world->truth, rp_view_text(""));
+    while ((file = sim_truth_registered(pod->world->truth, &cursor)) != NULL) {
+        const struct sim_content *content = sim_store_content(pod->store, file->path);
+        bool is_useless = content != NULL && !sim_truth_holds(pod->world->truth, pod, file);
+        sum_bytes += is_useless ? content->length_bytes : 0;
     }
     return sum_bytes;
 }
@@ -48,7 +54,7 @@ static bool explain(const struct sim_pod *pod, char *text, size_t text_bytes)
     const uint64_t used_bytes = sim_store_used_bytes(pod->store);
     const uint64_t free_bytes = used_bytes < capacity_bytes ? capacity_bytes - used_bytes : 0;
     const uint64_t needed_bytes = missing_bytes(pod);
-    if (needed_bytes <= free_bytes || needed_bytes - free_bytes <= merged_bytes(pod)) {
+    if (needed_bytes <= free_bytes || needed_bytes - free_bytes <= replaced_bytes(pod)) {
         return false;
     }
     const size_t length = strlen(text);

@@ -259,6 +259,7 @@ rolls_out "$data/qdrant.yaml" 'preStop = "3s"' 'rollingUpdate = { partition = 0 
     'startupProbe = { path = "/healthz", initialDelaySeconds = 10, periodSeconds = 5,' 'failureThreshold = 30 }' \
     'readinessProbe = { path = "/readyz", initialDelaySeconds = 5,' 'containers: [backup]' '[qdrant-snapshots]'
 rolls_out "$sources/docs/deploy/statefulset.yaml" 'replisim-0 writes' 'terminationGracePeriodSeconds = 45' \
+    'max_staleness = "5m"' \
     'livenessProbe = { path = "/healthz", periodSeconds = 10, timeoutSeconds = 5, failureThreshold = 6 }'
 rolls_out "$data/roles.yaml" 'writers = 3, readers = 2, compactors = 1' 'type = "OnDelete"' 'tolerationSeconds = 20' \
     'storage = "1536Mi", pinned = true' 'maxSurge = "50%", maxUnavailable = 0' 'emptyDir = { sizeLimit = "2G" }' \
