@@ -94,9 +94,9 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                                            const struct rp_join_request *request,
                                            const struct rp_consensus_status *status)
 {
+    struct rp_folder_check *folder = &node->membership->folder;
     const struct rp_folder_claim claim = rp_folder_claim_parse(request->version);
-    if (claim.session == 0 || status->session == 0 ||
-        !(node->membership->folder.has_records || status->is_leader)) {
+    if (claim.session == 0 || status->session == 0 || !(folder->has_records || status->is_leader)) {
         return RP_FOLDER_ACCEPTED;
     }
     if (request->raft_id == status->raft_id) {
@@ -105,7 +105,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                                                                        : RP_FOLDER_ACCEPTED;
     }
     if (!shares_history(node, request->raft_id, &claim)) {
-        const bool is_later = rp_folder_check_id(&node->membership->folder) > claim.cluster_id;
+        const bool is_later = rp_folder_check_id(folder) > claim.cluster_id;
         return status->has_leader && (status->has_contact || is_later) ? RP_FOLDER_FOREIGN
                                                                        : RP_FOLDER_UNRELATED;
     }
@@ -117,9 +117,8 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
     if (heard > claim.session) {
         return RP_FOLDER_REPLACED;
     }
-    if (node->membership->folder.rounds_due == 0) {
-        rp_folder_check_clear(
-            &node->membership->folder); /* the asker is of this node's own cluster */
+    if (folder->rounds_due == 0) {
+        rp_folder_check_clear(folder); /* the asker is of this node's own cluster */
     }
     return heard < claim.session && is_active && record != NULL &&
                    !rp_view_equal(record->address, request->coord_addr)
@@ -529,7 +528,8 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
     struct rp_view nonce = rp_view_make(node->membership->asked_nonce, RP_NONCE_HEX);
     if (rp_message_proof(&message) != NULL &&
         !rp_auth_is_answer_right(node->auth, nonce, node_wall_s(node), &message)) {
-        node_log(node, RP_LOG_WARN, "the answer to a join has no right MAC");
+        node_log(node, RP_LOG_WARN,
+                 "ignored the response to a join: its MAC is wrong (compare shared_secret)");
         ask_next_seed(node);
         return;
     }

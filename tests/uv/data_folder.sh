@@ -73,11 +73,17 @@ expect_refused writer-1 'belongs to another cluster: move it away'
 expect_refused copied-leader 'is a copy of a running node'
 expect_refused copied-follower 'is a copy of a running node'
 
+# A member moves, and its only seed is the former cluster, which runs on its own.
+start former --role writer
+await_ready
 end "$third_pid"
+former_pid=$pid
 mv third moved
-start moved --role reader --seeds "$seed" --config "$quick"
+start moved --role reader --seeds "$peers" --config "$quick"
 third=$control
 await_ready
+grep -q 'data folders of different clusters' moved.log || fail "no warning about the seed: $(cat moved.log)"
+end "$former_pid"
 
 run flush --node "$writer" --measurement later new.parquet
 expect 0 '' "a flush after the refusals"
