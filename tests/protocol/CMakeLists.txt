@@ -16,6 +16,7 @@ replisim_add_test(protocol.fetch_server SOURCES test_fetch_server.c LINK replisi
 replisim_add_test(protocol.flush_note SOURCES test_flush_note.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.forward_client SOURCES test_forward_client.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.forward_server SOURCES test_forward_server.c LINK replisim_protocol LABELS unit)
+replisim_add_test(protocol.folder_check SOURCES test_folder_check.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.frame SOURCES test_frame.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.handles SOURCES test_handles.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.hasher SOURCES test_hasher.c LINK replisim_protocol LABELS unit)
