@@ -417,17 +417,32 @@ bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_vie
     return is_repetition;
 }
 
-bool rp_manifest_is_stale_rewrite(const struct rp_manifest *manifest, struct rp_view bytes)
+enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
+                                                  struct rp_view bytes)
 {
     const struct rp_command *command;
     if (rp_command_decode(manifest->alloc, 0, bytes, &command) != 0) {
-        return false; /* apply decides */
+        return RP_REWRITE_NONE; /* apply decides */
     }
     const struct rp_command_operation *only = command->operations;
-    bool is_stale = !command->is_batch && command->operation_count == 1 && only->entry != NULL &&
-                    rp_state_is_overtaken(manifest->state, only->entry->path, &only->lineage);
+    enum rp_rewrite_verdict verdict = RP_REWRITE_NONE;
+    if (!command->is_batch && command->operation_count == 1 &&
+        only->lineage.hashes.length_bytes != 0) {
+        bool is_stale = rp_state_is_overtaken(manifest->state, only->entry->path, &only->lineage);
+        verdict = is_stale ? RP_REWRITE_STALE : RP_REWRITE_CURRENT;
+    }
     rp_command_release(command);
-    return is_stale;
+    return verdict;
+}
+
+bool rp_manifest_has_older_node(const struct rp_manifest *manifest)
+{
+    size_t row = 0;
+    while (row < rp_manifest_node_count(manifest) &&
+           manifest->state->nodes->records[row]->is_bound_fetch) {
+        row += 1;
+    }
+    return row < rp_manifest_node_count(manifest);
 }
 
 size_t rp_manifest_deletion_count(const struct rp_manifest *manifest)

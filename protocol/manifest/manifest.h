@@ -133,8 +133,12 @@ bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t reques
 /* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
  * out. Returns false for other commands. */
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view command);
-/* Returns true if the command is a single rewrite that the manifest would refuse now. */
-bool rp_manifest_is_stale_rewrite(const struct rp_manifest *manifest, struct rp_view command);
+/* Returns whether the command is a single rewrite, and if so whether the manifest would refuse it now. */
+enum rp_rewrite_verdict { RP_REWRITE_NONE, RP_REWRITE_CURRENT, RP_REWRITE_STALE };
+enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
+                                                  struct rp_view command);
+/* Returns true if the node table has a node of an older release. */
+bool rp_manifest_has_older_node(const struct rp_manifest *manifest);
 
 /* behaviour.md 1.5: entries after `cursor` in path order, at most `max` of them, each retained for
  * the caller. Returns how many; fewer than max only at the end. */

@@ -14,10 +14,10 @@ static void await_log(struct rp_node *node, struct node_consensus_call *call)
 static void propose_once(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
-    bool looks = node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION;
-    bool is_repetition = looks && rp_manifest_is_repetition(node->manifest, command);
-    commit->is_stale =
-        looks && !is_repetition && rp_manifest_is_stale_rewrite(node->manifest, command);
+    bool is_repetition = node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
+                         rp_manifest_is_repetition(node->manifest, command);
+    commit->is_stale = commit->is_guarded && !is_repetition &&
+                       rp_manifest_judge_rewrite(node->manifest, command) == RP_REWRITE_STALE;
     if (is_repetition || commit->is_stale) {
         await_log(node, &commit->call);
         return;
@@ -48,6 +48,8 @@ static void go_on(struct node_commit *commit, int error)
     rp_buffer_clear(&command);
 }
 
+static void settle(struct rp_node *node, uint64_t term);
+
 /* Commands that arrive during the loop are appended to the list, and proposed by it too. */
 static void on_log_applied(void *context, int error)
 {
@@ -59,8 +61,12 @@ static void on_log_applied(void *context, int error)
         proposals->settled_term = leads_on ? status.term : 0;
         error = leads_on ? 0 : RP_ERR_NOT_LEADER;
     }
-    while (proposals->first_commit != NULL) {
+    for (bool is_first = true; proposals->first_commit != NULL; is_first = false) {
         struct node_commit *commit = proposals->first_commit;
+        if (error == 0 && commit->is_guarded && !is_first) {
+            settle(node, proposals->settling_term);
+            return;
+        }
         proposals->first_commit = commit->next;
         go_on(commit, error);
     }
@@ -139,7 +145,10 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
 {
     struct rp_node *node = commit->call.node;
     struct rp_consensus_status status = node_consensus_status(node);
-    if (!knows_log(node, &status) && is_about_files(node, command)) {
+    commit->is_guarded = rp_manifest_knows_merges(node->manifest) &&
+                         rp_manifest_judge_rewrite(node->manifest, command) != RP_REWRITE_NONE &&
+                         rp_manifest_has_older_node(node->manifest);
+    if (commit->is_guarded || (!knows_log(node, &status) && is_about_files(node, command))) {
         return wait_for_log(commit, command, status.term);
     }
     propose_once(commit, command);

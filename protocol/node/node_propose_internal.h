@@ -42,7 +42,10 @@ struct node_commit {
     struct node_consensus_call call;
     struct rp_buffer command; /* while it waits for the log */
     struct node_commit *next; /* likewise */
-    bool is_waiting, is_given_up, is_stale;
+    bool is_waiting, is_given_up;
+    bool
+        is_guarded; /* a rewrite in a mixed cluster: it is judged after all earlier commands are applied */
+    bool is_stale; /* it was found stale then, and stays out of the log */
     void (*done)(void *owner, int error);
     void *owner;
 };
