@@ -123,7 +123,8 @@ static void ask_to_leave(struct rp_node *node)
 {
     struct node_stop *stop = node->stop;
     rp_time_ns deadline_ns = stop->began_ns + node->config.shutdown_timeout_ns;
-    rp_time_ns least_ns = node_now(node) + RP_STOP_LEAVE_NS;
+    rp_time_ns least_ns =
+        node_now(node) + (node_consensus_status(node).has_leader ? RP_STOP_LEAVE_NS : 0);
     node->ports.consensus.leave(node->ports.consensus.state, node_consensus_call_begin(&stop->call),
                                 deadline_ns > least_ns ? deadline_ns : least_ns);
     node_arm_at(node, &stop->timer, deadline_ns);

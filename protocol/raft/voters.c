@@ -385,6 +385,7 @@ void rp_members_leader_changed(struct rp_members *members)
     if (members->host.leader_raft_id(members->host.context) == 0) {
         members->leaderless_since_ns = members_now(members);
     }
+    members_repeat_leave(members);
     members_run_soon(members);
 }
 

@@ -54,8 +54,10 @@ struct rp_members {
     struct rp_consensus_request *leave_request;
     rp_time_ns leave_began_ns, leave_deadline_ns, leave_retry_at_ns;
     rp_time_ns stop_seen_ns; /* when a member last began to ask for leave; 0: never */
-    bool is_leave_awaited;   /* we lead, and somebody cannot go yet */
-    bool is_leave_pressing;  /* since its vote is needed, not since we have just begun to lead */
+    bool was_dispensable; /* a majority stayed without this member when it handed leadership over */
+    bool has_left;        /* this member no longer waits, and answers only until its process ends */
+    bool is_leave_awaited;  /* we lead, and somebody cannot go yet */
+    bool is_leave_pressing; /* since its vote is needed, not since we have just begun to lead */
     rp_time_ns leaderless_since_ns; /* when we heard last that nobody leads */
 
     bool was_leader;
@@ -125,6 +127,8 @@ bool members_is_due_back(const struct rp_members *members, uint64_t raft_id);
 /* What our own stop needs next, and its end. */
 void members_pursue_leave(struct rp_members *members);
 void members_leave_end(struct rp_members *members, int error);
+/* Tells a new leader, which may have missed it, that this member has left. */
+void members_repeat_leave(struct rp_members *members);
 /* The leader's answers. True: a change is under way. */
 bool members_give_leave(struct rp_members *members);
 

@@ -8,6 +8,8 @@
 #include "protocol/raft/aux_message.h"
 #include "protocol/raft/voters_internal.h"
 
+static bool may_go(const struct rp_members *members, uint64_t raft_id);
+
 static void send_kind(struct rp_members *members, uint64_t raft_id, enum rp_aux_kind kind)
 {
     uint8_t byte = (uint8_t)kind;
@@ -95,15 +97,19 @@ static bool do_all_stop(const struct rp_members *members, rp_time_ns since_ns)
     return true;
 }
 
-/* Returns true if waiting for the leader's permission cannot protect the majority. */
+/* Returns true if waiting for the leader's permission cannot protect the majority. A voter without a leader waits: it
+ * may be cut off from one that still counts on its vote. */
 static bool is_waiting_useless(const struct rp_members *members)
 {
     const struct raft_server *self = members_server(members, members->raft->id);
     rp_time_ns timeout_ns = members->election_timeout_ns;
     bool is_leaderless = members->host.leader_raft_id(members->host.context) == 0 &&
                          members_now(members) - members->leaderless_since_ns >= timeout_ns;
-    if (self == NULL || self->role != RAFT_VOTER || do_all_vote(members)) {
+    if (self == NULL || self->role != RAFT_VOTER) {
         return is_leaderless || do_all_stop(members, 0);
+    }
+    if (do_all_vote(members)) {
+        return (is_leaderless && members->was_dispensable) || do_all_stop(members, 0);
     }
     /* The whole cluster stops at once, with all the voters that it is configured to have. */
     rp_time_ns began_ns = members->leave_began_ns;
@@ -115,6 +121,7 @@ void members_leave_end(struct rp_members *members, int error)
 {
     struct rp_consensus_request *request = members->leave_request;
     members->leave_request = NULL;
+    members->has_left = true;
     members_finish(members, request, error);
 }
 
@@ -125,12 +132,20 @@ void members_pursue_leave(struct rp_members *members)
         return;
     }
     ask_when_due(members);
-    if (is_waiting_useless(members)) {
-        members_leave_end(members, 0);
-    } else if (members_now(members) >= members->leave_deadline_ns) {
-        members_leave_end(members, RP_ERR_TIMEOUT);
+    bool is_late = members_now(members) >= members->leave_deadline_ns;
+    if (is_late || is_waiting_useless(members)) {
+        tell_all(members, RP_AUX_LEAVE_TAKEN); /* a leader counts on the votes of those that wait */
+        members_leave_end(members, is_late ? RP_ERR_TIMEOUT : 0);
     } else if (members_lead(members) && !members->is_transfer_flying) {
+        members->was_dispensable = may_go(members, members->raft->id);
         (void)members_hand_on(members); /* without a successor the policy promotes one */
+    }
+}
+
+void members_repeat_leave(struct rp_members *members)
+{
+    if (members->has_left && members->host.leader_raft_id(members->host.context) != 0) {
+        send_kind(members, members->host.leader_raft_id(members->host.context), RP_AUX_LEAVE_TAKEN);
     }
 }
 
@@ -169,12 +184,14 @@ static bool are_too_few_left(const struct rp_members *members)
     return staying < fewest_voters(members);
 }
 
-/* Stays, or waits for our word; and it spoke since we lead, so it is not one that the leader before us let go. */
+/* Returns true if the member stays or still waits for permission. It must have answered just now and in this
+ * leadership, or an earlier leader may have let it go. */
 static bool is_counted_on(const struct rp_members *members, uint64_t raft_id)
 {
     const struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
     return raft_id == members->raft->id ||
-           (members_is_reliable(members, raft_id) && members_has_spoken(members, contact));
+           (members_is_reliable(members, raft_id) && members_has_spoken(members, contact) &&
+            members_silence_of(members, raft_id) < members->election_timeout_ns / 3);
 }
 
 static bool may_go(const struct rp_members *members, uint64_t raft_id)
@@ -263,8 +280,9 @@ static void take_leave(struct rp_members *members, uint64_t source_raft_id)
 static void note_gone(struct rp_members *members, uint64_t raft_id)
 {
     struct rp_contact *contact = rp_contacts_find(&members->contacts, raft_id);
-    if (contact != NULL && contact->asked_ns != RP_TIME_NEVER) {
+    if (contact != NULL) {
         contact->asked_ns = RP_TIME_NEVER;
+        contact->is_due_back = true;
         rp_members_departed(members, raft_id);
     }
 }

@@ -72,7 +72,7 @@ static void on_level(struct raft_barrier *barrier, int status)
 {
     struct rp_members *members = barrier->data;
     members->is_levelling = false;
-    if (status != 0) {
+    if (status != 0 && members->heir_due != 0) {
         members->heir_due = 0;
         members->is_transfer_flying = false;
     }
@@ -103,7 +103,10 @@ static bool begin_transfer(struct rp_members *members, uint64_t heir)
 void members_go_on_handing(struct rp_members *members)
 {
     uint64_t heir = members->heir_due;
-    if (heir == 0 || members->is_levelling) {
+    raft_index match_index = 0;
+    (void)raft_match_index(members->raft, heir, &match_index);
+    /* The barrier never completes if the leader's own disk is stuck, but it is enough that the successor has it. */
+    if (heir == 0 || (members->is_levelling && match_index < raft_last_index(members->raft))) {
         return;
     }
     members->heir_due = 0;

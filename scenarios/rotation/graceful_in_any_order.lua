@@ -41,7 +41,7 @@ return {
     for _ = 1, c.params.rounds do
       round(c)
       c:sleep("100s")
-      if not c:leader() then return end -- keeps-majority says why
+      c:check(c:leader() ~= nil, "the cluster has no leader")
       c:wait(function() return #c:nodes{ up = true } == count end, "2m", "all nodes run")
       c:settle("5m")
     end

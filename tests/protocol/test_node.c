@@ -181,7 +181,7 @@ START_TEST(stop_waits_for_its_leave_within_its_time)
         node_bench_fire(&bench);
     }
     ck_assert_ptr_null(bench.closing);
-    ck_assert_uint_lt(bench.transfer_deadline_ns + RP_NS_PER_S - began_ns, RP_STOP_TOTAL_NS);
+    ck_assert_uint_eq(bench.transfer_deadline_ns - began_ns, RP_SHUTDOWN_TIMEOUT_NS);
     node_bench_end(&bench);
 }
 END_TEST
@@ -351,7 +351,7 @@ START_TEST(old_stop_closes_its_listener_last)
     } stops[] = {
         {RP_RELEASE_PHASE2, "consensus listen consensus-closes listener-closes"},
         {RP_RELEASE_ARC, "consensus listen consensus-closes listener-closes"},
-        {RP_RELEASE_CURRENT, "listen consensus listener-closes transfer consensus-closes"},
+        {RP_RELEASE_CURRENT, "listen consensus transfer listener-closes consensus-closes"},
     };
     struct node_bench bench;
     char note_text[160];

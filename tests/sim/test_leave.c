@@ -259,8 +259,8 @@ START_TEST(nobody_waits_when_all_go)
 }
 END_TEST
 
-/* Two of three were killed: nobody can answer. */
-START_TEST(nobody_waits_for_a_quorum_that_is_lost)
+/* Two of three were killed. The last voter cannot tell that from being cut off, so it waits until its deadline. */
+START_TEST(voter_without_a_leader_waits)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -268,11 +268,33 @@ START_TEST(nobody_waits_for_a_quorum_that_is_lost)
     cluster_boot(&cluster, 3);
     node_kill(&cluster.nodes[0], false);
     node_kill(&cluster.nodes[1], false);
-    rp_time_ns since_ns = _i == 0 ? 0 : 10 * RP_NS_PER_S;
-    cluster_run(&cluster, since_ns);
+    cluster_run(&cluster, _i == 0 ? 0 : 10 * RP_NS_PER_S);
     ask(&cluster, &leaver, &cluster.nodes[2]);
-    ck_assert_uint_lt(await_all(&cluster, &leaver, 1),
-                      since_ns == 0 ? 4 * RP_NS_PER_S : RP_NS_PER_MS);
+    ck_assert_uint_ge(await_all(&cluster, &leaver, 1), RP_STOP_LEAVE_NS);
+    ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* Three of five stop for good. One of them keeps its vote, so that the cluster survives the loss of one more log. */
+START_TEST(three_voters_remain)
+{
+    struct cluster cluster;
+    struct leaver leaver;
+    cluster_open(&cluster, 400 + (uint64_t)_i, 5);
+    cluster_boot(&cluster, 5);
+    cluster_run(&cluster, RP_NS_PER_S);
+    for (unsigned number = 0; number < 3; number++) {
+        ask(&cluster, &leaver, &cluster.nodes[number]);
+        (void)await_all(&cluster, &leaver, 1);
+        ck_assert_int_eq(leaver.outcome.error, 0);
+        cluster_run(&cluster, (rp_time_ns)_i * 400 * RP_NS_PER_MS);
+    }
+    cluster_run(&cluster, 10 * RP_NS_PER_S);
+    ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
+    ask(&cluster, &leaver, &cluster.nodes[3]);
+    (void)await_all(&cluster, &leaver, 1);
+    ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
 END_TEST
@@ -291,7 +313,8 @@ int main(void)
                         8 * sizeof departures / sizeof departures[0]);
     tcase_add_loop_test(tc, the_last_one_does_not_get_all_votes, 0, 4);
     tcase_add_loop_test(tc, nobody_waits_when_all_go, 0, 8);
-    tcase_add_loop_test(tc, nobody_waits_for_a_quorum_that_is_lost, 0, 2);
+    tcase_add_loop_test(tc, voter_without_a_leader_waits, 0, 2);
+    tcase_add_loop_test(tc, three_voters_remain, 0, 4);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
