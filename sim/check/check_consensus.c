@@ -100,6 +100,8 @@ void check_consensus_given(struct check_pod *pod, const struct sim_check_consens
 #define VOTERS_MAX 64u
 /* behaviour.md 15.2: a member that is away for longer has left the cluster. */
 #define MEMBER_AWAY_MAX_NS (60 * RP_NS_PER_S)
+/* A voter that has been gone for longer is a seat that the leader failed to remove, and no node. */
+#define VOTER_AWAY_MAX_NS (30 * RP_NS_PER_S)
 /* Stops that end within this time of each other are one stop of the cluster. */
 #define FULL_STOP_NS (3 * RP_NS_PER_S)
 
@@ -113,7 +115,9 @@ struct departure {
     struct rp_view raft_id;
     struct check_pod *pod;
     enum rp_release release;
-    size_t node_count; /* at that time, if the majority needed its vote; otherwise 0 */
+    rp_time_ns ended_ns;
+    size_t stale_count; /* voters that had been gone for long by then */
+    size_t node_count;  /* at that time, if the majority needed its vote; otherwise 0 */
 };
 
 /* State for a process of a pod. Times are by check_clock; 0: none. */
@@ -183,6 +187,24 @@ static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_i
     return 2 * running_count > voters.count || is_full_stop ? 0 : voters.count + standby_count;
 }
 
+/* Returns NULL if the member runs, or its last process ended in another way. */
+static const struct departure *departure_of(const struct sim_checks *checks, uint64_t raft_id)
+{
+    const struct tapped *tapped = checks->state[CHECK_CONSENSUS];
+    return rp_table_get(&tapped->departures, rp_view_make(&raft_id, sizeof raft_id));
+}
+
+static size_t count_stale_voters(const struct sim_checks *checks)
+{
+    struct voters voters = find_voters(checks);
+    size_t count = 0;
+    for (size_t row = 0; row < voters.count; row += 1) {
+        const struct departure *departure = departure_of(checks, voters.ids[row]);
+        count += departure != NULL && check_now(checks) - departure->ended_ns > VOTER_AWAY_MAX_NS;
+    }
+    return count;
+}
+
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
@@ -198,8 +220,10 @@ static void life_ends(struct check_pod *pod, bool is_crash)
         check_record(&tapped->departures, pod->checks->alloc,
                      rp_view_make(&log.raft_id, sizeof log.raft_id), sizeof *departure);
     departure->pod = pod;
+    departure->ended_ns = check_now(pod->checks);
     departure->release = sim_pod_release(pod->pod);
     departure->node_count = count_nodes_if_needed(pod, log.raft_id);
+    departure->stale_count = departure->node_count == 0 ? 0 : count_stale_voters(pod->checks);
     check_reached(pod, SIM_PROP_KEEPS_MAJORITY);
 }
 
@@ -220,7 +244,6 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     if (is_live) {
         return;
     }
-    struct tapped *tapped = checks->state[CHECK_CONSENSUS];
     struct voters voters = find_voters(checks);
     const struct departure *blamed = NULL;
     size_t absent_count = 0;
@@ -228,21 +251,26 @@ static void rest_all(struct sim_checks *checks, bool is_live)
         if (is_running(checks, voters.ids[row])) {
             continue;
         }
-        const struct departure *departure =
-            rp_table_get(&tapped->departures, rp_view_make(&voters.ids[row], sizeof(uint64_t)));
+        const struct departure *departure = departure_of(checks, voters.ids[row]);
         if (departure == NULL) {
             return;
         }
         absent_count += 1;
         blamed = blamed == NULL || departure->node_count > blamed->node_count ? departure : blamed;
     }
-    if (blamed != NULL && 2 * absent_count >= voters.count &&
-        2 * absent_count < blamed->node_count) {
+    if (blamed == NULL || blamed->node_count == 0 || 2 * absent_count < voters.count) {
+        return;
+    }
+    size_t stale_count =
+        blamed->stale_count < absent_count ? blamed->stale_count : absent_count - 1;
+    size_t lost_count = absent_count - stale_count;
+    size_t node_count = blamed->node_count - stale_count;
+    if (2 * lost_count < node_count) {
         char detail[256];
         (void)snprintf(detail, sizeof detail,
                        "the node stopped gracefully while the majority needed its vote, and no "
                        "leader can be elected although the cluster has lost only %zu of %zu nodes",
-                       absent_count, blamed->node_count);
+                       lost_count, node_count);
         check_violate_as(blamed->pod, blamed->release, SIM_PROP_KEEPS_MAJORITY, "stop/vote-needed",
                          detail);
     }
