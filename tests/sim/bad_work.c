@@ -216,7 +216,17 @@ static void taken_in_alone(struct sim_world *world)
     fake_see_file(world, WRITER, RP_SEE_FLUSH_QUEUED, fake_version(world, "db/cpu/a"), 1, 0);
 }
 
+/* The reader never learns of a leader. */
+static void ready_beyond_max_staleness(struct sim_world *world)
+{
+    world->pods[READER].config.max_staleness_ns = 30 * RP_NS_PER_S;
+    story_become_ready(world, READER);
+    fake_pass(world, 45 * RP_NS_PER_S);
+    SIM_CHECK_PORT.step(world->pods[READER].checked);
+}
+
 const struct bad_story bad_of_work[] = {
+    {"ready beyond max_staleness", SIM_PROP_STAYS_COMPLETE, ready_beyond_max_staleness},
     {"taken in alone", SIM_PROP_REFUSES_ALONE, taken_in_alone},
     {"removed while registered", SIM_PROP_NO_WRONG_DELETE, removed_while_registered},
     {"visible after deletion", SIM_PROP_NO_RESURRECTION, visible_after_deletion},
