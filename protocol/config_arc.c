@@ -35,17 +35,11 @@ static const char *name_at(size_t index)
 /* Returns NULL for a name that only replisim knows. */
 static const struct rp_config_key *arc_key(size_t index)
 {
-    static const char *const own_names[] = {"scrub_interval",
-                                            "shutdown_timeout",
-                                            "flush_leader_timeout",
-                                            "max_staleness",
-                                            "nonce_memory_size",
-                                            "zone",
-                                            "shared_secret_file",
-                                            "second_shared_secret",
-                                            "second_shared_secret_file",
-                                            "raft_trailing_logs",
-                                            "control_addr"};
+    static const char *const own_names[] = {
+        "scrub_interval",     "shutdown_timeout",     "flush_leader_timeout",
+        "max_staleness",      "nonce_memory_size",    "zone",
+        "shared_secret_file", "second_shared_secret", "second_shared_secret_file",
+        "raft_trailing_logs", "control_addr"};
     if (index < ROWS(EXTRA_KEYS)) {
         return &EXTRA_KEYS[index];
     }

@@ -168,8 +168,8 @@ struct sim_world;
                     "deleted or has arrived",                                                      \
                     NULL))                                                                         \
     X(SIM_PROP_STAYS_READY, "stays-ready",                                                         \
-      "a ready node stays ready until its stop begins, and is not ready while it hands files "     \
-      "over",                                                                                      \
+      "a ready node stays ready until it is stale or stops, and is not ready while it hands "      \
+      "files over",                                                                                \
       NULL)                                                                                        \
     X(SIM_PROP_WALK_ENDS, "walk-ends", "catch-up comes to its end after every start", NULL)        \
     X(SIM_PROP_STAYS_AVAILABLE, "stays-available",                                                 \
