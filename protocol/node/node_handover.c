@@ -448,6 +448,7 @@ static void begin_round(void *context)
     struct node_handover *handover = context;
     struct rp_node *node = handover->node;
     bool has_lost_taker = handover->taker_count < handover->former_taker_count;
+    node_registry_record_departures(node); /* the next leader may have missed them */
     if (!node_is_manifest_current(node)) {
         pass_barrier(handover);
     }
@@ -489,8 +490,6 @@ void node_handover_begin(struct rp_node *node)
     if (!node_consensus_status(node).has_leader) {
         node_discovery_again(node); /* the node may have been removed while it was cut off */
     }
-    /* A leader records the leave notices that its successor may have missed. */
-    node_registry_check(node);
     begin_round(handover);
 }
 

@@ -129,6 +129,8 @@ void node_handover_answer(struct rp_node *node, const struct rp_heartbeat *quest
 bool node_record_has_left(const struct rp_node_record *record);
 /* At each health check. */
 void node_registry_check(struct rp_node *node);
+/* A leader writes the leave notices that it has received into the node table. */
+void node_registry_record_departures(struct rp_node *node);
 void node_roles_check(struct rp_node *node);
 
 #endif

@@ -237,6 +237,12 @@ static bool is_settled_leader(struct rp_node *node)
     return is_settled;
 }
 
+void node_registry_record_departures(struct rp_node *node)
+{
+    node->membership->tells_departures = node_consensus_status(node).is_leader;
+    tell_departures(node);
+}
+
 void node_registry_check(struct rp_node *node)
 {
     if (node->phase != NODE_RUNNING || !removes_nodes(node)) {
@@ -248,8 +254,7 @@ void node_registry_check(struct rp_node *node)
     if (!is_settled_leader(node)) {
         return;
     }
-    node->membership->tells_departures = true;
-    tell_departures(node);
+    node_registry_record_departures(node);
     if (!node->membership->removal.is_pending) {
         const struct rp_peer *peer = find_dispensable(node);
         if (peer != NULL && is_gone_for_long(node, peer)) {
