@@ -207,7 +207,7 @@ struct sim_world;
       "a merge replaces exactly the versions of files that it has read",                           \
       SIM_BROKEN("12.2: what a merge has read is not compared with what it replaces"))             \
     X(SIM_PROP_LAST_COPY, "last-copy",                                                             \
-      "no node gives up the last intact copy of committed rows while another could take it",       \
+      "no node gives up the last intact copy of committed rows while it could hand it over",       \
       SIM_BROKEN("13.4: a stop does not wait until others have its files"))                        \
     X(SIM_PROP_NOTHING_FORGOTTEN, "nothing-forgotten",                                             \
       "a complete file that was flushed is registered, whatever became of the life that wrote it", \
