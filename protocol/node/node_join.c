@@ -535,7 +535,7 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
     }
     if (message.type == RP_MSG_LEADER_INFO && take_verdict(node, nonce, &message.as.leader_info)) {
         ask_next_seed(node);
-    } else if (message.type == RP_MSG_LEADER_INFO) {
+    } else if (message.type == RP_MSG_LEADER_INFO && !node_consensus_status(node).is_leader) {
         on_redirect(node, &message.as.leader_info);
     } else if (message.type == RP_MSG_JOIN_RESPONSE) {
         if (message.as.join_response.is_success) {
@@ -686,6 +686,25 @@ void rp_node_guard_joins(struct rp_node *node)
     node->membership->guards_joins = true;
 }
 
+/* An only voter leads on when a copy of its data folder has replaced it. Its peers then answer heartbeats and ignore it
+ * in consensus, so it asks one of them for a verdict. */
+static void ask_if_ignored(struct rp_node *node, const struct rp_consensus_status *status)
+{
+    const struct rp_peer *reached = NULL;
+    bool is_active = !checks_folder(node) || !status->has_contact || node->membership->is_asking;
+    size_t cursor = 0;
+    for (const struct rp_peer *peer;
+         !is_active && (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        (void)node->ports.consensus.peer_session(node->ports.consensus.state, peer->raft_id,
+                                                 &is_active);
+        reached = peer->is_reached && !peer->is_self ? peer : reached;
+    }
+    if (!is_active && reached != NULL) {
+        node->membership->next_seed = SIZE_MAX; /* no other address follows */
+        ask(node, reached->address, rp_view_make(NULL, 0));
+    }
+}
+
 /* behaviour.md 13.3: at once, then until the node is listed. Arc asks every five seconds. In `current` the
  * pauses double from half a second to five, because an election takes about one. */
 static void on_discovery_timer(void *context)
@@ -711,6 +730,7 @@ static void on_discovery_timer(void *context)
     node_arm_after(node, &node->membership->discovery_timer, pause_ns);
     if (status.is_leader) {
         node_self_record_check(node);
+        ask_if_ignored(node, &status);
     } else if (!is_settled && !node->membership->is_asking) {
         if (node->membership->next_seed != 0) { /* an answer ended the last round early */
             rp_folder_check_round_ended(&node->membership->folder);

@@ -23,11 +23,11 @@ return {
     end
     c:flush{ files = 2, bytes = "1KiB" }
     c:settle("1m")
-
     if c.rng:chance(0.3) then return end
 
-    -- A frozen process cannot be told from one that has ended.
+    -- A frozen process cannot be told from one that has ended. No other log replaces what the copy of an only voter lacks.
     original:pause("2m")
+    if c.params.voters == 1 then copy:restore_volume(original:snapshot_volume(), { from = original }) end
     c:sleep("5s")
     copy:start()
     c:wait(function() return copy:ready() end, "100s", "the copy takes the place of the original")
