@@ -1,21 +1,23 @@
 #include "sim/cluster/reads.h"
 
 #include "protocol/node/node.h"
-#include "sim/cluster/world_state.h"
+#include "sim/cluster/truth.h"
+#include "sim/cluster/world.h"
 #include "sim/store/store.h"
 
 /* A name stands for its file, unless it has been used again: then only the bytes say which file it is. */
 static bool is_visible(const void *context, const struct rp_file_entry *version)
 {
-    const struct sim_pod *pod = context;
-    const struct sim_content *content = sim_store_content(pod->store, version->path);
+    struct sim_pod *pod = *(struct sim_pod *const *)context;
+    const struct sim_content *content = sim_store_content(sim_pod_store(pod), version->path);
     const struct rp_file_entry *entry =
-        rp_manifest_file(rp_node_manifest(pod->node), version->path);
-    if (content == NULL ||
-        ((entry == NULL || entry == version) && !rp_node_has_outdated(pod->node, version->path))) {
+        rp_manifest_file(rp_node_manifest(sim_pod_node(pod)), version->path);
+    if (content == NULL || ((entry == NULL || entry == version) &&
+                            !rp_node_has_outdated(sim_pod_node(pod), version->path))) {
         return content != NULL;
     }
-    const struct sim_version *shown = sim_truth_shown(pod->world->truth, version->path, content);
+    const struct sim_version *shown =
+        sim_truth_shown(sim_world_truth(sim_pod_world(pod)), version->path, content);
     return shown != NULL && rp_view_equal(shown->sha256, version->sha256);
 }
 
@@ -26,13 +28,14 @@ bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
         return true;
     }
     const struct rp_file_entry *entry = rp_manifest_file(manifest, path);
-    bool is_outdated = rp_node_has_outdated(pod->node, path);
-    if (entry != NULL && (!is_outdated || is_visible(pod, entry))) {
+    bool is_outdated = rp_node_has_outdated(sim_pod_node(pod), path);
+    if (entry != NULL && (!is_outdated || is_visible((const void *)&pod, entry))) {
         return !rp_manifest_is_waiting(manifest, path);
     }
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(manifest, path);
-    return deletion != NULL && (!is_outdated || is_visible(pod, deletion)) &&
-           rp_manifest_missing_successor(manifest, deletion, is_visible, pod).length_bytes > 0;
+    return deletion != NULL && (!is_outdated || is_visible((const void *)&pod, deletion)) &&
+           rp_manifest_missing_successor(manifest, deletion, is_visible, (const void *)&pod)
+                   .length_bytes > 0;
 }
 
 bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *version)

@@ -173,7 +173,7 @@ START_TEST(deletion_is_remembered_until_the_path_is_back)
     ck_assert_uint_eq(deletion(manifest, "db/never"), 0);
     ck_assert_int_eq(put(manifest, 5, "db/a"), 0);
     ck_assert_uint_eq(deletion(manifest, "db/a"), 0);
-    ck_assert_uint_eq(rp_manifest_deletion_count(manifest), 0);
+    ck_assert_uint_eq(rp_manifest_last_deletion(manifest, rp_view_text("db/a"))->lsn, 2);
     rp_manifest_free(manifest);
 }
 END_TEST

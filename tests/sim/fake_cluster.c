@@ -312,6 +312,18 @@ const struct rp_config *sim_pod_config(const struct sim_pod *pod)
 
 /* ---- protocol/node/node.h -------------------------------------------------------------------------- */
 
+bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
+{
+    (void)node;
+    (void)path;
+    return false;
+}
+
+struct sim_world *sim_pod_world(const struct sim_pod *pod)
+{
+    return pod->world;
+}
+
 const struct rp_manifest *rp_node_manifest(const struct rp_node *node)
 {
     return node->manifest;
