@@ -319,7 +319,7 @@ bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
     return false;
 }
 
-struct sim_world *sim_pod_world(const struct sim_pod *pod)
+struct sim_world *sim_pod_world(struct sim_pod *pod)
 {
     return pod->world;
 }
