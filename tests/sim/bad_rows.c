@@ -43,6 +43,22 @@ static void merged_an_older_version(struct sim_world *world)
     fake_commit(world, output);
 }
 
+static void rewrote_an_older_version(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const struct fake_file *rewrite = fake_made_from(world, "db/cpu/a", file);
+    (void)story_flushed(world, "db/cpu/a");
+    fake_commit(world, rewrite);
+}
+
+static void deleted_rows_back_under_a_reused_name(struct sim_world *world)
+{
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    story_become_ready(world, READER);
+    fake_delete(world, "db/cpu/a");
+    (void)story_flushed(world, "db/cpu/a");
+}
+
 static void merged_what_was_deleted(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -171,6 +187,9 @@ const struct bad_story bad_of_rows[] = {
      source_gone_before_the_merged_file_came},
     {"merged file beside its source", SIM_PROP_ROWS_STAY, merged_file_beside_its_source},
     {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
+    {"rewrote an older version", SIM_PROP_MERGE_IS_CURRENT, rewrote_an_older_version},
+    {"deleted rows back under a reused name", SIM_PROP_ROWS_STAY,
+     deleted_rows_back_under_a_reused_name},
     {"merged what was deleted", SIM_PROP_MERGE_IS_CURRENT, merged_what_was_deleted},
     {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, replaced_what_it_had_not_read},
     {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},

@@ -709,6 +709,8 @@ void fake_commit(struct sim_world *world, const struct fake_file *file)
     truth->versions[file - truth->versions].lsn = truth->last_index;
     struct sim_truth_file *entry = truth_file(truth, file->version.path);
     const struct sim_version *former = entry->is_registered ? entry->version : NULL;
+    truth->versions[file - truth->versions].version.was_registered = true;
+    truth->versions[file - truth->versions].version.has_others = entry->version != NULL;
     sim_rows_registered(&file->version, former);
     *entry = (struct sim_truth_file){
         .path = file->version.path,
