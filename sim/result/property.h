@@ -204,8 +204,9 @@ struct sim_world;
       SIM_BROKEN("12.2: queries read whatever is on the disk, and merged files leave it before "   \
                  "their replacement has come, or lie beside it"))                                  \
     X(SIM_PROP_MERGE_IS_CURRENT, "merge-is-current",                                               \
-      "a merge replaces exactly the versions of files that it has read",                           \
-      SIM_BROKEN("12.2: what a merge has read is not compared with what it replaces"))             \
+      "a merge or a rewrite replaces exactly the versions of files that it has read",              \
+      SIM_BROKEN(                                                                                  \
+          "1.9, 12.2: what a rewrite or merge has read is not compared with what it replaces"))    \
     X(SIM_PROP_LAST_COPY, "last-copy",                                                             \
       "no node gives up the last intact copy of committed rows while it could hand it over",       \
       SIM_BROKEN("13.4: a stop does not wait until others have its files"))                        \
@@ -223,7 +224,8 @@ struct sim_world;
       SIM_BROKEN("5.3, 13.3: nobody takes a leader out that leaves, and a node that knows a "      \
                  "leader does not ask to be listed again"))                                        \
     X(SIM_PROP_ROLES_HOLD, "roles-hold",                                                           \
-      "a forwarded command needs a role, changes no node, and registers only its sender's files",  \
+      "a forwarded command needs a role and changes no node, and nodes register only their own "   \
+      "files",                                                                                     \
       SIM_BROKEN_BY(NULL, NULL,                                                                    \
                     "4: an unknown role may do whatever a writer may, and (3) a registration may " \
                     "name any origin",                                                             \
