@@ -36,4 +36,6 @@ printf X | dd of="third/files/$file" conv=notrunc 2>/dev/null
 touch -r intact "third/files/$file"
 kill -TERM "$second_pid"
 until_true 40 has_file third || fail "the damaged copy is not repaired: $(cat second.log third.log)"
+kill -KILL "$second_pid" 2>/dev/null || :
+stop "$second_pid"
 finish
