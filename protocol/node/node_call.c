@@ -17,6 +17,7 @@ static void on_done(struct rp_store_request *request, int error)
     struct node_call *call = request->context;
     struct rp_node *node = call->node;
     unlink_call(call);
+    node->is_store_silent = false;
     if (error == RP_ERR_IO || error == RP_ERR_NO_SPACE) {
         node->has_store_error = true;
         NODE_SEE(node, .kind = RP_SEE_STORE_FAILED, .error = error);

@@ -89,6 +89,8 @@ struct rp_node {
     struct node_call *calls; /* store calls in flight */
     size_t call_count;       /* store and consensus calls in flight */
     struct node_consensus_call *consensus_calls;
+    bool
+        is_store_silent; /* store calls were in flight at the last health check, and none has ended since */
     bool has_store_error;   /* a store call has failed since the volume was last probed */
     uint64_t refused_bytes; /* size of the last own file, if there was no space for it; else 0 */
 

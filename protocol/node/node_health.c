@@ -4,7 +4,7 @@
 /* Heartbeats to every peer, and health checks (behaviour.md 9.3 to 9.6). */
 
 #define PROBE_NAME "probe:write"
-/* Failed probes, or checks without progress of the log, after which a node counts as unable to write. */
+/* Failed probes, or checks without progress of the log or the store, after which a node counts as unable to write. */
 #define UNWRITABLE_CHECKS 2u
 
 static bool is_unwritable(const struct rp_node *node)
@@ -201,7 +201,8 @@ static void check_volume(struct rp_node *node)
 {
     struct node_membership *membership = node->membership;
     uint64_t index = node_consensus_status(node).unstored_index;
-    bool is_stalled = index != 0 && index == membership->unstored_index;
+    bool is_stalled = (index != 0 && index == membership->unstored_index) || node->is_store_silent;
+    node->is_store_silent = node->calls != NULL;
     membership->stalled_check_count = is_stalled ? membership->stalled_check_count + 1 : 0;
     membership->unstored_index = index;
     if (node->has_store_error && !node->is_stopping && !membership->probe_call.is_in_flight &&

@@ -49,7 +49,7 @@ struct node_membership {
     struct node_note probe;
     struct node_call probe_call;  /* before and after the note is written */
     uint32_t failed_probe_count;  /* in a row */
-    uint32_t stalled_check_count; /* checks in a row that found `unstored_index` unchanged */
+    uint32_t stalled_check_count; /* checks in a row without progress of log or store */
     uint64_t unstored_index;
     bool was_unwritable; /* at the last check */
     /* node_registry.c */
