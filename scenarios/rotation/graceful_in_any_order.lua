@@ -13,16 +13,17 @@ local function operate(c, node, is_volume_lost)
 end
 
 local function round(c)
-  local nodes = c:nodes{ up = true }
-  for _ = 1, c.rng:int(0, #nodes // 2) do
-    c.net:isolate(c.rng:pick(nodes), { for_ = c.rng:int(2, 45) })
+  local nodes, reachable = c:nodes{ up = true }, c:nodes{ up = true }
+  for _ = 1, c.rng:int(1, #nodes // 2) do
+    c.net:isolate(table.remove(reachable, c.rng:int(1, #reachable)), { for_ = c.rng:int(2, 45) })
   end
-  c:sleep(c.rng:pick{ "0ms..3s", "3s..20s" })
+  c:sleep(c.rng:pick{ "0ms..3s", "3s..12s" })
+  local targets = c.rng:chance(0.6) and reachable or nodes
   local losses_left = (#nodes - 1) // 2
   -- One node stays, since nobody can take over votes when the whole cluster stops.
-  for _ = 1, c.rng:int(2, #nodes - 1) do
-    local node = table.remove(nodes, c.rng:int(1, #nodes))
-    local is_volume_lost = losses_left > 0 and c.rng:chance(0.7)
+  for _ = 1, math.min(#targets, c.rng:int(2, #nodes - 1)) do
+    local node = table.remove(targets, c.rng:int(1, #targets))
+    local is_volume_lost = losses_left > 0 and c.rng:chance(0.8)
     losses_left = losses_left - (is_volume_lost and 1 or 0)
     c:go(function() operate(c, node, is_volume_lost) end)
     c:sleep(c.rng:pick(GAPS))
@@ -32,7 +33,7 @@ end
 return {
   name = "rotation-graceful-in-any-order",
   about = "Overlapping graceful restarts and replacements, with nodes cut off, never cost the majority.",
-  params = { writers = 2, readers = 3, voters = 5, rounds = 6 },
+  params = { writers = 2, readers = 3, voters = 5, rounds = 8 },
   cluster = function(p) return { writers = p.writers, readers = p.readers, voters = p.voters } end,
   closing = "short",
 
