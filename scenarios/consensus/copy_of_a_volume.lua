@@ -12,14 +12,16 @@ return {
   run = function(c)
     c:flush{ files = 4, bytes = "1KiB" }
     c:settle("1m")
-    local original = c.rng:pick(c:nodes())
-    local copy = c:add{ role = original.role, id = c.rng:chance(0.5) and original.id or nil }
-    copy:kill()
-    copy:restore_volume(original:snapshot_volume(), { from = original })
-    for _ = 1, 2 do
-      copy:start()
-      c:sleep("20s")
-      c:check(not copy:up() and original:ready(), "the copy was not refused")
+    local original, copy
+    for _, n in ipairs(c.rng:shuffle(c:nodes())) do
+      original, copy = n, c:add{ role = n.role, id = c.rng:chance(0.5) and n.id or nil }
+      copy:kill()
+      copy:restore_volume(original:snapshot_volume(), { from = original })
+      for _ = 1, 2 do
+        copy:start()
+        c:sleep("20s")
+        c:check(not copy:up() and original:ready(), "the copy of " .. n.id .. " was not refused")
+      end
     end
     c:flush{ files = 2, bytes = "1KiB" }
     c:settle("1m")

@@ -41,6 +41,14 @@ expect_warning()
     until_true 20 grep -q 'raft: the volume is full' "$1.log" || fail "$1 does not name the full volume: $(cat "$1.log")"
 }
 
+# flush_large MEASUREMENT: sets $file.
+flush_large()
+{
+    run flush --node "$(control_of writer-1)" --measurement "$1" large.parquet
+    expect 0 '' "a flush to the node with room"
+    read -r file _ <out.txt
+}
+
 # restart_full NODE SIGNAL: whatever space the end of the process frees is taken.
 restart_full()
 {
@@ -73,20 +81,28 @@ expect_files writer-2 20 0
 rm writer-2/ballast
 expect_voters 3 "$(control_of writer-1)"
 
+head -c 3000000 /dev/urandom >large.parquet
+flush_large old
+old=$file
+expect_files reader-1 21 0
+expect_files writer-2 21 0
+
 # Two of three voters restart on full volumes, so a commit needs the log of one of them.
 restart_full reader-1 KILL
-expect_files reader-1 20 0
+expect_files reader-1 21 0
 restart_full writer-2 TERM
-expect_files writer-2 20 0
+expect_files writer-2 21 0
 fill reader-1
 fill writer-2
-head -c 2000000 /dev/urandom >large.parquet
-run flush --node "$(control_of writer-1)" large.parquet
-expect 0 '' "a flush to the node with room"
-expect_files writer-1 21 0
-expect_files reader-1 21 1
+flush_large refused
+expect_files reader-1 22 1
 
-rm reader-1/ballast writer-2/ballast
+# Deletions make room.
+run delete --node "$(control_of writer-1)" "$file" "$old"
+expect 0 '' "a deletion on full volumes"
+until_true 20 test ! -e "reader-1/files/$old" -a ! -e "writer-2/files/$old" || fail "the deleted file stays"
+head -c 2000000 /dev/urandom >large.parquet
+flush_large new
 expect_files reader-1 21 0
 expect_files writer-2 21 0
 finish
