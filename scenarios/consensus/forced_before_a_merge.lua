@@ -1,8 +1,10 @@
--- The log of writer-1 ends after the output of a merge was registered and before it came into force. A reader has seen it
--- in force. When the cluster is forced from that log, the reader must learn that the output waits again.
+-- The cluster is forced from the log of writer-1, which lacks a merge that a reader has seen in force. That log ends after
+-- the output was registered, or without `has_output` before that. The reader must learn that the output waits again or is
+-- gone, and fetch the sources.
 return {
   name = "consensus-forced-before-a-merge",
-  about = "A survivor is notified when a forced cluster makes the output of a finished merge wait again.",
+  about = "A survivor is notified when a forced cluster undoes a finished merge, and fetches the sources again.",
+  params = { has_output = true },
   cluster = { writers = 1, compactors = 1, readers = 3 },
   closing = "short",
 
@@ -13,7 +15,7 @@ return {
     c:transfer_leader("reader-1")
     local before = #writer:files()
     c:go(function()
-      c:wait(function() return #writer:files() > before end, "10s", "writer-1 has the output")
+      c:wait(function() return not c.params.has_output or #writer:files() > before end, "10s", "writer-1 has the output")
       writer:kill{ host = false }
     end)
     c:compact{ inputs = 3 }

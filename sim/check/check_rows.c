@@ -137,7 +137,8 @@ void check_rows_vanished(struct check_pod *pod, struct rp_view path,
 }
 
 /* Another entry makes queries read other files, though nothing has changed on the disk. An output that never came
- * into force was not read before either. A node that lags may apply an old deletion of a name that it has flushed anew. */
+ * into force was not read before either. A node that lags may apply an old deletion of a name that it has flushed anew.
+ * A merge that a forced cluster has undone takes its rows away by force, until the sources are fetched again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_version *version =
@@ -146,7 +147,7 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
         sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
     check_once(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
-        file->lsn <= seen->value) {
+        file->lsn <= seen->value && file->departure != SIM_UNDONE) {
         check_still_here(pod, seen->path, version);
     }
 }

@@ -107,6 +107,8 @@ void sim_history_see(struct sim_pod *pod, const struct rp_observation *seen)
 {
     switch (seen->kind) {
     case RP_SEE_LEADER: on_leader(pod, seen); break;
+    case RP_SEE_FILE_WAITS:
+    case RP_SEE_FILE_DELETED:
     case RP_SEE_FILE_REGISTERED:
     case RP_SEE_RESTORED: on_index(pod, seen->value); break;
     default: break;
