@@ -544,6 +544,7 @@ static void verify_next(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
     while (handover->verifying == NULL && handover->queue_count > 0) {
+        RP_ASSERT(handover->queue != NULL);
         const struct rp_file_entry *entry = handover->queue[--handover->queue_count];
         if (!node->is_stopping && node_now(node) < handover->queue_expiry_ns &&
             rp_presence_holds(node->presence, entry) &&

@@ -146,7 +146,8 @@ static bool is_forgotten(const struct check_pod *pod, const struct sim_version *
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            !version->has_others && !version->parts[0]->is_committed &&
-           strcmp(pod->config->role, "reader") != 0 && !check_store_is_exempt(pod, version->path);
+           !rp_view_equal(sim_pod_role(pod->pod), rp_view_text("reader")) &&
+           !check_store_is_exempt(pod, version->path);
 }
 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)

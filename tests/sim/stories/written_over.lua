@@ -19,6 +19,7 @@ return {
     writer:start()
     if c.params.identity == "new" then
       c:wait(function() return writer:up() end, "1m")
+      writer:kill{ host = false } -- a graceful stop would register the rewrite
       writer = writer:replace{ identity = "new", volume = "keep" }
     end
     c:wait(function() return writer:up() end, "1m")
