@@ -10,7 +10,7 @@ return {
     other:flush{ bytes = "100KiB" }
     c:sleep("1s")
     local path = writer:flush{ bytes = "1KiB" }[1]
-    c:wait(function() return reader:has(path) end, "1m", "the reader did not get it")
+    c:wait(function() return reader:has(path) and other:has(path) end, "1m", "the peers did not get it")
     writer:corrupt(path, { kind = "flip" })
     c:check(not writer:has(path), "it is not damaged")
     c.net:link(other, writer, {})
