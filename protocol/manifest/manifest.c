@@ -322,12 +322,12 @@ static void uncover(const struct rp_manifest *manifest, const struct rp_file_ent
     }
 }
 
-/* Returns true if the name of the output belongs to another file by now. */
+/* Returns true if the path of the output has been written again since the merge. */
 static bool is_successor_gone(const struct rp_manifest *manifest,
                               const struct rp_file_entry *deletion)
 {
-    return end_of_successor(manifest, deletion) != NULL &&
-           rp_manifest_file(manifest, deletion->origin_node_id) != NULL;
+    const struct rp_file_entry *entry = rp_manifest_file(manifest, deletion->origin_node_id);
+    return entry != NULL && entry->lsn > deletion->lsn;
 }
 
 int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *has,

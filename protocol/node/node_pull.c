@@ -430,7 +430,7 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
 
 static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
 {
-    node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
     node_kick(node);
 }
 

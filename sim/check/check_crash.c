@@ -51,10 +51,11 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
     if (seen->error == 0) {
         check_synced(pod, seen->path);
     }
+    const bool is_flush = seen->value == 1;
     const struct check_path *record = check_path_find(pod, seen->path);
     for (struct check_pull *pull = record == NULL ? NULL : record->pulls; pull != NULL;
          pull = pull->next) {
-        pull->is_published = pull->is_published || seen->error == 0;
+        pull->is_published = pull->is_published || (seen->error == 0 && !is_flush);
     }
 }
 
