@@ -99,17 +99,24 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
     node_stop_deleted(node);
 }
 
+/* Returns true if the record is of the same process, which has left or whose role has changed. */
+static bool is_state_change(const struct rp_node_record *record,
+                            const struct rp_node_record *before)
+{
+    return record->joined_unix_s != 0 && record->joined_unix_s == before->joined_unix_s &&
+           rp_view_equal(record->raft_address, before->raft_address) &&
+           (rp_view_equal(record->state, rp_view_text(rp_peer_state_name(RP_PEER_LEAVING))) ||
+            !rp_view_equal(record->writer_state, before->writer_state));
+}
+
 static void on_node_changed(void *context, const struct rp_node_record *record,
                             const struct rp_node_record *replaced)
 {
     struct rp_node *node = context;
     node_folder_take(node, record, true);
     node_registry_take(node, record);
-    /* A route tells consensus that the member is back, which a new state or role of the same process does not mean. */
-    if (replaced != NULL && record->joined_unix_s != 0 &&
-        record->joined_unix_s == replaced->joined_unix_s && record->raft_id == replaced->raft_id &&
-        rp_view_equal(record->raft_address, replaced->raft_address)) {
-        return;
+    if (replaced != NULL && is_state_change(record, replaced)) {
+        return; /* a route would tell consensus that the member is back */
     }
     /* A restore also reports nodes whose raft id now belongs to another node. */
     bool has_folder = rp_manifest_node_by_raft_id(node->manifest, record->raft_id) == record;

@@ -172,18 +172,6 @@ static unsigned fewest_voters(const struct rp_members *members)
     return members->voter_max == 1 ? 1 : 2;
 }
 
-/* Would fewer be left than may be a quorum? */
-static bool are_too_few_left(const struct rp_members *members)
-{
-    const struct raft_configuration *configuration = &members->raft->configuration;
-    unsigned staying = 0;
-    for (unsigned i = 0; i < configuration->n; i++) {
-        uint64_t raft_id = configuration->servers[i].id;
-        staying += members_is_reliable(members, raft_id) && !members_is_leaving(members, raft_id);
-    }
-    return staying < fewest_voters(members);
-}
-
 /* Returns true if the member stays or still waits for permission. It must have answered just now and in this
  * leadership, or an earlier leader may have let it go. */
 static bool is_counted_on(const struct rp_members *members, uint64_t raft_id)
@@ -194,6 +182,7 @@ static bool is_counted_on(const struct rp_members *members, uint64_t raft_id)
             members_silence_of(members, raft_id) < members->election_timeout_ns / 3);
 }
 
+/* In a cluster of two nodes no third one could take the vote, so waiting would only delay every restart. */
 static bool may_go(const struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_configuration *configuration = &members->raft->configuration;
@@ -208,7 +197,8 @@ static bool may_go(const struct rp_members *members, uint64_t raft_id)
             staying += server->id != raft_id && is_counted_on(members, server->id);
         }
     }
-    return !is_voter || staying > voters / 2 || (are_too_few_left(members) && do_all_vote(members));
+    return !is_voter || staying > voters / 2 ||
+           (voters == 2 && members->voter_max > 1 && do_all_vote(members));
 }
 
 /* A new leader hears from the voters within a heartbeat; until then it cannot tell who is gone. */

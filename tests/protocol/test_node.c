@@ -135,6 +135,8 @@ static void start_busy(struct node_bench *bench, const char *secret)
     char note[160];
     node_bench_begin(bench, secret);
     bench->is_leader = true;
+    /* The bench's store never answers, so health checks would hand leadership over. */
+    bench->config.health_check_interval_ns = 3600 * RP_NS_PER_S;
     ck_assert_int_eq(node_bench_bear(bench, true, note), 0);
     ck_assert_int_eq(rp_node_start(bench->node), 0);
     node_bench_fire_many(bench, 10);

@@ -261,6 +261,22 @@ START_TEST(lost_files_fail_as_expected)
 }
 END_TEST
 
+/* A scenario that sets a limit still passes when one of Arc's releases loses its majority. `current` fails it. */
+START_TEST(limit_tolerates_a_majority_lost_by_arc)
+{
+    struct sim_expect expect = {0};
+    struct sim_result result = {0};
+    struct sim_limit limit;
+    char note[SIM_LIMIT_NOTE_BYTES];
+    ck_assert(sim_limit_parse("lost=0", &limit, note));
+    sim_expect_limit(&expect, &limit);
+    add_violation(&result, "keeps-majority", _i == 0 ? "old" : "new");
+    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    ck_assert_int_eq(result.verdict, _i == 0 ? SIM_VERDICT_PASS : SIM_VERDICT_FAIL);
+    free_violations(&result);
+}
+END_TEST
+
 /* `current` has no exceptions at all. */
 START_TEST(current_has_no_exceptions)
 {
@@ -276,6 +292,7 @@ int main(void)
     tcase_add_loop_test(tc, wait_is_judged_by_what_it_names, 0, ROWS(wait_rows));
     tcase_add_test(tc, crash_is_excused_in_the_closing_alone);
     tcase_add_test(tc, unseen_violation_is_listed);
+    tcase_add_loop_test(tc, limit_tolerates_a_majority_lost_by_arc, 0, 2);
     tcase_add_test(tc, error_stays_an_error);
     tcase_add_loop_test(tc, lost_files_fail_as_expected, 0, ROWS(loss_rows));
     tcase_add_loop_test(tc, current_has_no_exceptions, 0, SIM_PROPERTY_COUNT);

@@ -231,7 +231,8 @@ START_TEST(the_last_one_does_not_get_all_votes)
     cluster_run(&cluster, RP_NS_PER_S);
     for (unsigned number = 1; number < 3; number++) {
         ask(&cluster, &leaver, &cluster.nodes[number]);
-        ck_assert_uint_lt(await_all(&cluster, &leaver, 1), 50 * RP_NS_PER_MS);
+        (void)await_all(&cluster, &leaver, 1);
+        ck_assert_int_eq(leaver.outcome.error, number == 1 ? 0 : RP_ERR_TIMEOUT);
         cluster_run(&cluster, (rp_time_ns)_i * 3 * RP_NS_PER_S);
     }
     node_kill(&cluster.nodes[0], true);
