@@ -102,8 +102,9 @@ void rp_node_flush(struct rp_node *node, struct rp_flush_request *request);
 /* Returns true while the node has, or may have, a version of `path` that it has not seen registered, and while a pull
  * publishes the path. */
 bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path);
-/* Removes partial downloads from a full disk. Returns true if there were any. */
-bool rp_node_make_room(struct rp_node *node);
+/* Reports that the caller could not stage a file of that size, with RP_ERR_IO or RP_ERR_NO_SPACE. The node probes its
+ * volume (behaviour.md 9.6), and removes partial downloads from a full one. Returns true if there were any. */
+bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes);
 
 /* ---- Compaction (behaviour.md 12.2) ------------------------------------------------------------ */
 

@@ -533,9 +533,11 @@ bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path)
            node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
 }
 
-bool rp_node_make_room(struct rp_node *node)
+bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes)
 {
-    return node_file_make_room(node, RP_ERR_NO_SPACE);
+    node->has_store_error = true;
+    node->refused_bytes = error == RP_ERR_NO_SPACE ? size_bytes : 0;
+    return node_file_make_room(node, error);
 }
 
 static bool is_newer(const struct rp_node *node, struct rp_view path)

@@ -36,7 +36,8 @@ struct real_control_host {
     int (*write_status)(void *context, struct rp_buffer *out);
     /* As real_request_run. The body of a flush is staged in the store, and `has_sha256` is set. */
     void (*run)(void *context, struct real_request *request);
-    bool (*make_room)(void *context); /* as rp_node_make_room */
+    /* As rp_node_write_failed. */
+    bool (*write_failed)(void *context, int error, uint64_t size_bytes);
 };
 
 struct real_control_spec {

@@ -130,7 +130,8 @@ static void proceed(struct control_upload *upload, int error)
     struct real_control *control = upload->control;
     const struct rp_store_port *store = &control->spec.store;
     upload->is_writing = false;
-    if (error == RP_ERR_NO_SPACE && control->spec.host.make_room(control->spec.host.context)) {
+    if ((error == RP_ERR_NO_SPACE || error == RP_ERR_IO) &&
+        control->spec.host.write_failed(control->spec.host.context, error, upload->length_bytes)) {
         finish(upload, RP_ERR_BUSY);
     } else if (error != 0 || upload->conn == NULL) {
         finish(upload, error);

@@ -291,10 +291,10 @@ static void run_request(void *context, struct real_request *request)
                      rp_release_traits(host->spec->release));
 }
 
-static bool make_room(void *context)
+static bool write_failed(void *context, int error, uint64_t size_bytes)
 {
     const struct host *host = context;
-    return rp_node_make_room(host->node);
+    return rp_node_write_failed(host->node, error, size_bytes);
 }
 
 static struct rp_view second_secret(const struct host *host)
@@ -313,7 +313,8 @@ static int open_control(struct host *host)
         .secret = rp_view_text(config->shared_secret),
         .second_secret = second_secret(host),
         .cluster_name = rp_view_text(config->cluster_name),
-        .host = {host, is_ready, is_stopping, write_metrics, write_status, run_request, make_room},
+        .host = {host, is_ready, is_stopping, write_metrics, write_status, run_request,
+                 write_failed},
         .is_reader = strcmp(config->role, "reader") == 0,
         .store = host->node_ports.store,
         .clock = host->ports.clock,
