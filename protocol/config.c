@@ -186,7 +186,7 @@ static const struct row ROWS[] = {
      RP_NS_PER_S,
      0},
     {{"shutdown_timeout", RP_CONFIG_INTEGER, "s", "25", "0: off; below 0: 25",
-      "how long a stop may take to hand over files that no other node has"},
+      "how long a stop may wait to hand over its last copies and a needed vote"},
      FIELD_DURATION_OFF,
      AT(shutdown_timeout_ns),
      RP_NS_PER_S,
