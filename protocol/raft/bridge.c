@@ -519,6 +519,7 @@ static void port_read_index(void *state, struct rp_consensus_request *request,
     if (bridge->is_stopping) {
         rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
     } else {
+        look_around(bridge); /* a hold may have ended, and a stuck disk delays the next tick */
         rp_read_index_ask(bridge->read_index, request, deadline_ns);
     }
 }
