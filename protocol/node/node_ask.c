@@ -34,7 +34,7 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
 {
     struct rp_fetch_request request = {
         .hash = ask->hash,
-        .addressee = peer->is_bound_fetch ? peer->id : rp_view_make(NULL, 0),
+        .addressee = peer->id,
         .path = ask->entry->path,
         .sha256 = ask->entry->sha256,
         .size_bytes = ask->entry->size_bytes,

@@ -345,6 +345,17 @@ static struct listen_probe *find_probe(struct conform_listener *listener,
     return NULL;
 }
 
+/* wire.md 5.4: a node may report a wrong checksum by asking for the end of the file. */
+static bool is_mismatch_report(const struct listen_probe *probe,
+                               const struct rp_fetch_file *request)
+{
+    bool was_wrong = false;
+    for (size_t i = 0; i < probe->asked_count && probe->item->answers[i] != LISTEN_RIGHT; i++) {
+        was_wrong = was_wrong || probe->item->answers[i] == LISTEN_OTHER_BODY;
+    }
+    return was_wrong && request->byte_offset == LISTEN_FILE_SIZE;
+}
+
 /* Another member of the cluster gets nothing: the node under test could take the file from it. */
 static void serve(struct listen_link *link, const struct rp_fetch_file *request)
 {
@@ -363,7 +374,10 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
         note_request(listener, request);
         serving->probe = find_probe(listener, request);
     }
-    if (serving->probe != NULL) {
+    if (serving->probe != NULL && is_mismatch_report(serving->probe, request)) {
+        serving->probe = NULL;
+        answer = LISTEN_BAD_OFFSET;
+    } else if (serving->probe != NULL) {
         answer = listen_probe_asked(serving->probe, request->byte_offset);
     }
     if (write_answer(listener, serving, answer, is_offset ? (size_t)request->byte_offset : 0) !=
