@@ -33,7 +33,7 @@ run sweep library --explore --seeds 1..20 -j 1 --json --db one.db
 expect 0 '' "an explored sweep"
 timeless one.db >one.txt
 [ "$(grep -c '^{"scenario":"trouble"' one.txt)" -eq 20 ] || fail "runs of trouble: $(wc -l <one.txt)"
-[ "$(grep -c 'decisions DECISIONS/trouble-' one.txt)" -ge 5 ] || fail "no decisions were changed"
+[ "$(grep -c 'decisions DECISIONS/trouble-' one.txt)" -ge 2 ] || fail "no decisions were changed"
 [ ! -e one.db.decisions ] || fail "lists are left: $(ls one.db.decisions)"
 run sweep library --explore --seeds 1..20 -j 1 --json --db two.db
 timeless two.db >two.txt

@@ -22,9 +22,10 @@ while IFS= read -r line; do
     esac
 done <shown.txt
 
-# Pods that the StatefulSet still wants were down until the end, and not stopped for good.
+# Pods that the StatefulSet still wants were down until the end, and not stopped for good. Without a peer that
+# stays, they first use their whole grace period.
 run run full_stop.lua --json
-grep -Eq '"reader-2":\{[^}]*"down":(599|600)\.' out.txt || fail "time down: $(grep -o '"reader-2":{[^}]*}' out.txt)"
+grep -Eq '"reader-2":\{[^}]*"down":(559|560)\.' out.txt || fail "time down: $(grep -o '"reader-2":{[^}]*}' out.txt)"
 
 for story in "$sources"/scenarios/kubernetes/[a-z]*.lua; do
     grep -q "\`$(basename "$story" .lua)\`" "$sources/docs/kubernetes.md" || fail "the page does not name $story"

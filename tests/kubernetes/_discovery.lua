@@ -55,8 +55,17 @@ return function(t, rule)
       local path = set:pod(1):flush{}[1]
       c:sleep(30)
       t.same(set:pod(0):has(path), is_found)
-    end, (is_found and cluster or broken){ seeds = { "writer-2" }, advertise = advertise })
+    end, (is_found and cluster or broken){ seeds = { "writer-2" }, advertise = advertise, release = "arc-26.09" })
   end
+
+  rule("without seeds, current asks the members that its log names", PAGE, function(c)
+    local set = c:statefulset(t.timed{ role = "writer", volumeClaimTemplates = {} })
+    set:pod(1):delete_pod()
+    c:sleep(30)
+    local path = set:pod(1):flush{}[1]
+    c:sleep(30)
+    t.same(set:pod(0):has(path), true)
+  end, cluster{ seeds = { "writer-2" } })
 
   rule("the name of a seed passes to a second pod with its id", PAGE, function(c)
     local set = c:statefulset(t.timed{ role = "writer" })

@@ -112,6 +112,7 @@ static void call(void)
 static void await_check(void)
 {
     uint64_t armed = bench.node->membership->health_timer.port_handle;
+    bench.node->is_store_silent = false; /* the bench's store never answers, like a stuck disk */
     while (bench.node->membership->health_timer.port_handle == armed) {
         node_bench_fire(&bench);
     }

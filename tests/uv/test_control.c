@@ -258,10 +258,10 @@ static const char *ask(const char *head, size_t body_bytes)
     struct rp_block *block = NULL;
     uint8_t *bytes = NULL;
     rp_conn conn = 0;
-    struct rp_view text = rp_view_text(head);
+    struct rp_view text = rp_view_make(head, strlen(head));
     size_t length_bytes = text.length_bytes + body_bytes;
     ck_assert_int_eq(rp_block_new(&memory.alloc, length_bytes, &block, &bytes), 0);
-    memcpy(bytes, text.bytes, text.length_bytes);
+    memcpy(bytes, head, text.length_bytes);
     memcpy(bytes + text.length_bytes, body, body_bytes);
     asked = rp_chunk_of(block);
     heard_bytes = 0;

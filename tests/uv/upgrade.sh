@@ -36,7 +36,7 @@ load()
     while [ -d "$scratch" ] && [ ! -e enough ]; do
         number=$((number + 1))
         head -c $((1000 + number % 7 * 30000)) /dev/urandom >"load-$number.parquet"
-        if "$older" flush --node "$(control_of "writer-$((number % 2 + 1))")" "load-$number.parquet" >answer.txt 2>&1; then
+        if "$older" flush --node "$(control_of "writer-$((number % 2 + 1))")" "load-$number.parquet" >answer.txt 2>error.txt; then
             cat answer.txt >>confirmed.txt
         fi
         rm "load-$number.parquet"
@@ -51,7 +51,7 @@ has_confirmed()
 
 await_load()
 {
-    until_true 60 has_confirmed $(($(wc -l <confirmed.txt) + step_count)) || fail "flushes fail: $(cat answer.txt)"
+    until_true 60 has_confirmed $(($(wc -l <confirmed.txt) + step_count)) || fail "flushes fail: $(cat error.txt)"
 }
 
 # replace NODE PROGRAM

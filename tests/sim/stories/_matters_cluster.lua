@@ -185,7 +185,8 @@ local function rotation(row)
     return c:node("reader-2").addr == before
   end)
   rotated("nodes", "10.0.0.3:9100", "10.0.0.5:9100", { nodes = "reader-1" }, address("reader-2"))
-  rotated("max_unavailable", true, false, { max_unavailable = 2 }, function(c) return c:now() < 2 end)
+  rotated("max_unavailable", true, false, { max_unavailable = 2 }, function(c) return c:now() < 2 end,
+    { cluster = { writers = 3, readers = 2 } })
   row("c:rotate grace", false, true, function(c, with)
     local seen = false
     local a = c:attacker{ on_path = { "reader-1", "writer-1" } }
