@@ -543,8 +543,7 @@ bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes)
 static bool is_newer(const struct rp_node *node, struct rp_view path)
 {
     const struct rp_file_record *file = rp_registrar_pending(node->flushes->registrar, path);
-    const struct rp_file_entry *entry =
-        file == NULL ? NULL : rp_manifest_file(node->manifest, path);
+    const struct rp_file_entry *entry = file == NULL ? NULL : node_file_wanted(node, path);
     return entry != NULL && !rp_view_equal(file->sha256, entry->sha256);
 }
 
