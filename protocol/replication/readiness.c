@@ -117,13 +117,10 @@ static bool is_careful(const struct rp_readiness *readiness)
     return readiness->traits->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
-static void update(struct rp_readiness *readiness)
-{
-    readiness->was_ready = readiness->was_ready || rp_readiness_has_caught_up(readiness);
-}
-
+/* Catch-up ends only here, and not between two callbacks of the manifest: the next one may add a file to wait for. */
 bool rp_readiness_poll(struct rp_readiness *readiness, bool *is_ready_out)
 {
+    readiness->was_ready = readiness->was_ready || rp_readiness_has_caught_up(readiness);
     bool is_ready = rp_readiness_is_ready(readiness);
     const char *staleness = rp_readiness_staleness(readiness);
     if (is_ready == readiness->is_ready_told && staleness == readiness->staleness_told) {
@@ -139,7 +136,6 @@ void rp_readiness_start(struct rp_readiness *readiness, bool has_puller)
 {
     readiness->is_started = true;
     readiness->has_puller = has_puller;
-    update(readiness);
 }
 
 void rp_readiness_stop(struct rp_readiness *readiness)
@@ -279,7 +275,6 @@ void rp_readiness_pull_ended(struct rp_readiness *readiness, struct rp_view path
         set(&mark->was_dropped, &readiness->dropped_count, true);
     }
     close_if_bare(readiness, mark);
-    update(readiness);
 }
 
 static bool forget(struct rp_readiness *readiness, struct rp_view path)
@@ -291,7 +286,6 @@ static bool forget(struct rp_readiness *readiness, struct rp_view path)
     set_tagged(readiness, mark, false);
     clear_trouble(readiness, mark);
     close_if_bare(readiness, mark);
-    update(readiness);
     return true;
 }
 
@@ -312,7 +306,6 @@ bool rp_readiness_present(struct rp_readiness *readiness, struct rp_view path)
 void rp_readiness_all_present(struct rp_readiness *readiness)
 {
     readiness->unmarked_drops = 0;
-    update(readiness);
 }
 
 /* ---- Staleness -------------------------------------------------------------------------------- */
@@ -443,14 +436,12 @@ void rp_readiness_walk_ended(struct rp_readiness *readiness, bool is_complete, i
         readiness->is_walk_complete = true;
         readiness->catchup.completed_at_unix_ns = wall_unix_ns;
     }
-    update(readiness);
 }
 
 void rp_readiness_barrier_passed(struct rp_readiness *readiness)
 {
     readiness->has_barrier = true;
     readiness->is_walking_without = false;
-    update(readiness);
 }
 
 bool rp_readiness_asks_for_vote(const struct rp_readiness *readiness)
@@ -461,7 +452,6 @@ bool rp_readiness_asks_for_vote(const struct rp_readiness *readiness)
 void rp_readiness_vote_settled(struct rp_readiness *readiness)
 {
     readiness->is_vote_settled = true;
-    update(readiness);
 }
 
 bool rp_readiness_has_barrier(const struct rp_readiness *readiness)

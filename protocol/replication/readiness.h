@@ -107,7 +107,8 @@ bool rp_readiness_is_ready(const struct rp_readiness *readiness);
 bool rp_readiness_has_barrier(const struct rp_readiness *readiness);
 /* The walk goes on, or went on, without its barrier. */
 bool rp_readiness_is_degraded(const struct rp_readiness *readiness);
-/* Returns true once for each change of is_ready or of the staleness, with the new is_ready. */
+/* Returns true once for each change of is_ready or of the staleness, with the new is_ready. Until a
+ * call has found the node caught up, catch-up may still get more files to wait for. */
 bool rp_readiness_poll(struct rp_readiness *readiness, bool *is_ready_out);
 
 /* Counted by the walk (behaviour.md 7.7, 10.2); owned here so that one status holds them all. */

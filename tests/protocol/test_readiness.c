@@ -57,10 +57,11 @@ static const struct {
     {"cancelled (x) settles the tag", "btwx", true, true, true, true, true},
     {"reactive (r) before the barrier is owed", "wrb", true, true, true, true, false},
     {"reactive after the barrier is not", "bwr", true, true, true, true, true},
-    {"current stays ready", "bwtf", true, true, false, false, true},
+    {"current stays ready", "bw.tf", true, true, false, false, true},
     {"lost (g) after the barrier, before the gate opened", "bgw", true, true, true, true, false},
     {"lost, and pulled again", "bgwp", true, true, true, true, true},
-    {"lost by a node that is ready", "bwg", true, true, true, true, true},
+    {"lost before readiness was polled (.)", "btwdg", true, true, false, true, false},
+    {"lost by a node that is ready", "bw.g", true, true, true, true, true},
     {"failed, and nobody has it (n)", "btwfn", true, true, false, false, true},
     {"nobody has it, and the walk goes on", "btfnw", true, true, false, false, false},
     {"nobody has it, and more was refused", "btqwn", true, true, false, false, false},
@@ -85,7 +86,9 @@ static void pass_barrier(void)
 
 static void tell(char letter)
 {
+    bool is_ready = false;
     switch (letter) {
+    case '.': (void)rp_readiness_poll(readiness, &is_ready); break;
     case 't': ck_assert_int_eq(rp_readiness_tag(readiness, PATH), 0); break;
     case 'b': pass_barrier(); break;
     case 'u': rp_readiness_barrier_passed(readiness); break;
