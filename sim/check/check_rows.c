@@ -153,7 +153,7 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
 }
 
 /* The path was empty before this registration, so queries did not read the old copy. A snapshot of an older release
- * does not say that. */
+ * does not say that. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
 static void check_not_back(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file =
@@ -166,8 +166,9 @@ static void check_not_back(struct check_pod *pod, const struct rp_observation *s
     }
     const struct sim_version *shown =
         version_of(pod, seen->path, sim_store_content(sim_pod_store(pod->pod), seen->path));
-    if (shown != NULL && shown != file->version && shown->parts[0]->is_deleted &&
-        !shown->parts[0]->is_undone && sim_pod_reads(pod->pod, seen->path)) {
+    if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
+        shown->parts[0]->is_deleted && !shown->parts[0]->is_undone &&
+        sim_pod_reads(pod->pod, seen->path)) {
         check_violate(pod, SIM_PROP_ROWS_STAY, "back",
                       "queries read deleted rows of %.*s, whose name is used again",
                       CHECK_TEXT(seen->path));

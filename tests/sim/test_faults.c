@@ -61,6 +61,7 @@ static const char *const stories[] = {
     "damage_settled",
     "scrub_of_a_fresh_node",
     "deleted_under_a_rewrite",
+    "rewritten_while_it_waits",
     "../../../scenarios/consensus/forced_before_a_merge has_output=false",
     "written_over",
     "written_over identity=new",
