@@ -1,5 +1,6 @@
 target_sources(replisim_protocol PRIVATE
     node.c
+    node_admit.c
     node_apply.c
     node_ask.c
     node_call.c
@@ -12,6 +13,7 @@ target_sources(replisim_protocol PRIVATE
     node_files.c
     node_flush.c
     node_flush_note.c
+    node_folder.c
     node_forwarded.c
     node_handover.c
     node_health.c
@@ -34,4 +36,5 @@ target_sources(replisim_protocol PRIVATE
     node_scrub.c
     node_serve.c
     node_staging.c
-    node_stop.c)
+    node_stop.c
+    node_vouch.c)

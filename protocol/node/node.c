@@ -2,7 +2,6 @@
 
 #include "protocol/node/node_catchup.h"
 #include "protocol/node/node_context.h"
-#include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush.h"
 #include "protocol/node/node_life.h"
@@ -86,6 +85,7 @@ static const struct {
     {node_scrub_init, node_scrub_clear},
     {node_leftovers_init, node_leftovers_clear},
     {node_compact_init, node_compact_clear},
+    {node_vouch_init, node_vouch_clear},
     {node_handover_init, node_handover_clear},
     {node_propose_init, node_propose_clear},
 };
@@ -326,10 +326,10 @@ bool rp_node_is_idle(const struct rp_node *node)
     }
     return node_pull_is_idle(node) && node_walk_is_idle(node) && node_lost_is_idle(node) &&
            node_flush_is_idle(node) && node_propose_is_idle(node) && node_delete_is_idle(node) &&
-           node_leftovers_is_idle(node) && node_scrub_is_idle(node) &&
-           node_handover_is_idle(node) && node_compact_is_idle(node) &&
-           node_reconcile_is_idle(node) && !rp_timer_is_armed(&node->work_timer) &&
-           node_membership_is_idle(node) && node_progress_is_idle(node);
+           node_leftovers_is_idle(node) && node_scrub_is_idle(node) && node_vouch_is_idle(node) &&
+           node_compact_is_idle(node) && node_reconcile_is_idle(node) &&
+           !rp_timer_is_armed(&node->work_timer) && node_membership_is_idle(node) &&
+           node_progress_is_idle(node);
 }
 
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out)

@@ -2,7 +2,7 @@
 
 #include "protocol/node/node_catchup.h"
 #include "protocol/node/node_context.h"
-#include "protocol/node/node_delete.h"
+#include "protocol/node/node_files.h"
 #include "protocol/node/node_flush.h"
 #include "protocol/node/node_maintenance.h"
 #include "protocol/node/node_membership.h"

@@ -1,4 +1,4 @@
-#include "protocol/node/node_ask.h"
+#include "protocol/node/node_fetch.h"
 
 #include "protocol/node/node_context.h"
 

@@ -1,11 +1,10 @@
 #include "protocol/node/node_maintenance.h"
 
 #include "protocol/maintenance/compaction.h"
-#include "protocol/node/node_ask.h"
+#include "protocol/node/node_fetch.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush.h"
-#include "protocol/node/node_note.h"
 
 /* Compaction on this node: output, completion file, and what the watcher wants done (behaviour.md 12.2).
  *

@@ -10,8 +10,8 @@
  *   catch-up      node_catchup, node_lost
  *   serving       node_serve
  *   maintenance   node_maintenance, node_scrub, node_leftovers, node_compact, node_reconcile
- *   membership    node_membership, node_join, node_leave, node_health, node_registry,
- *                 node_handover
+ *   membership    node_membership, node_join, node_admit, node_folder, node_leave, node_health,
+ *                 node_registry, node_handover, node_vouch
  *   life          node, node_life, node_apply, node_stop
  */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_CONTEXT_H
@@ -131,6 +131,7 @@ struct rp_node {
     struct node_reconcile *reconcile;
     struct node_membership *membership;
     struct node_handover *handover;
+    struct node_vouch *vouch;
     struct node_stop *stop;
 };
 

@@ -1,5 +1,3 @@
-#include "protocol/node/node_delete.h"
-
 #include "protocol/base/list.h"
 #include "protocol/base/multimap.h"
 #include "protocol/node/node_context.h"

@@ -1,7 +1,6 @@
 #include "protocol/node/node_files.h"
 
 #include "protocol/node/node_context.h"
-#include "protocol/node/node_delete.h"
 #include "protocol/wire/path.h"
 
 /* The first row that applies decides. */

@@ -5,11 +5,13 @@
  * they touch a file, and node_files.c lists what each of them has to wait for, and why.
  *
  * The removal of a deleted copy that is under way is called back when a new version of the file
- * is about to be published (node_delete.h). Older releases remove deleted copies, and sources of
+ * is about to be published (node_delete_cancel). Older releases remove deleted copies, and sources of
  * a compaction, without asking. */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_FILES_H
 #define REPLISIM_PROTOCOL_NODE_NODE_FILES_H
 
+#include "protocol/base/buffer.h"
+#include "protocol/base/chunk.h"
 #include "protocol/manifest/command.h"
 #include "protocol/node/node_call.h"
 
@@ -64,5 +66,60 @@ struct rp_view node_part_name(struct rp_node *node, struct rp_view path);
 
 RP_MUST_USE int node_files_init(struct rp_node *node);
 void node_files_clear(struct rp_node *node);
+
+/* ---- Local copies of deleted files (node_delete.c) ------------------------------------------- */
+
+RP_MUST_USE int node_delete_init(struct rp_node *node);
+void node_delete_clear(struct rp_node *node);
+/* The manifest lost that file; from within apply. */
+void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry);
+/* The manifest has a new entry instead of `replaced`, which may be NULL; from within apply. */
+void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
+                            const struct rp_file_entry *replaced);
+void node_delete_stop(struct rp_node *node);
+bool node_delete_is_idle(const struct rp_node *node);
+/* Copies that stay, since the queue of an older release was full. */
+uint64_t node_delete_dropped_count(const struct rp_node *node);
+/* This file is here now, verified, or nobody needs it any more: copies that stood in for it may go. */
+void node_delete_arrived(struct rp_node *node, struct rp_view path);
+/* Returns the size of the copies that stand in for this merged file. Unverified ones count during catch-up only. */
+uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path);
+/* Removes them to make room for the file, and with `has_copy` the damaged or outdated copy under its name. The node is not
+ * ready until the file is here. */
+void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy);
+/* A new version of the path is about to be published: a removal that is under way may not hit
+ * it. */
+void node_delete_cancel(struct rp_node *node, struct rp_view path);
+/* It was published: what the earlier deletions of the path meant is gone. */
+void node_delete_replaced(struct rp_node *node, struct rp_view path);
+
+/* ---- Notes (node_note.c) --------------------------------------------------------------------- */
+
+/* Notes: small files that this node writes for its next life, and reads as a whole. */
+
+struct node_note {
+    struct node_call call;   /* of the owner, too, while nothing is read or written */
+    struct rp_buffer text;   /* what was read */
+    struct rp_chunk written; /* holds the reference until the next writing */
+    struct rp_chunk rest;
+    rp_store_handle handle;
+    bool is_one_piece; /* set by the owner: written by one call, however long it is */
+    void (*done)(void *owner, int error);
+    /* A piece could not be written: told before what is staged is discarded. May be NULL. */
+    void (*refused)(void *owner, int error);
+    void *owner;
+};
+
+void node_note_init(struct node_note *note, struct rp_node *node, size_t bytes_max, void *owner);
+void node_note_clear(struct node_note *note);
+
+/* `done` comes once, from an event; with RP_ERR_STOPPED when the node's life is over. Errors: those of the
+ * store, RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
+void node_note_read(struct node_note *note, struct rp_view path,
+                    void (*done)(void *owner, int error));
+/* The text is copied, `end` behind it. What lay under the path is replaced at once, or not at all. A piece
+ * that was refused gives RP_ERR_IO. Errors: RP_ERR_NOMEM, and then `done` does not come. */
+RP_MUST_USE int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,
+                                struct rp_view end, void (*done)(void *owner, int error));
 
 #endif

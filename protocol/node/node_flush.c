@@ -1,9 +1,7 @@
 #include "protocol/base/list.h"
 #include "protocol/manifest/command_decode.h"
-#include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
-#include "protocol/node/node_note.h"
 #include "protocol/node/node_presence.h"
 #include "protocol/wire/path.h"
 

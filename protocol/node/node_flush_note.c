@@ -1,6 +1,5 @@
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush_internal.h"
-#include "protocol/node/node_note.h"
 #include "protocol/node/node_presence.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/path.h"

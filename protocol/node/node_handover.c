@@ -3,7 +3,6 @@
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_flush.h"
 #include "protocol/node/node_membership_internal.h"
-#include "protocol/node/node_presence.h"
 #include "protocol/node/node_pull.h"
 
 /* A stopping node serves its files until all of them are safe, or until its deadline (behaviour.md 13.4).
@@ -14,13 +13,11 @@
  *
  * The question is a heartbeat, and the answer lists the files that the peer lacks. One short answer
  * therefore covers any number of files. In each round the node asks two peers, and then all others if
- * that was not enough. Later rounds name the files that depend on one peer, which then verifies them. */
+ * that was not enough. Later rounds name the files that depend on one peer, which then verifies them.
+ * node_vouch.c answers. */
 
 #define PAUSE_FIRST_NS (10 * RP_NS_PER_MS)
-#define PAUSE_MAX_NS   (500 * RP_NS_PER_MS)
 #define PAGE_MAX       128
-/* Limits the paths of one message. JSON may take six bytes for one, and the message must fit a frame. */
-#define PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
 
 /* A file that may be on this disk. */
 struct local_file {
@@ -50,76 +47,7 @@ struct node_handover {
     uint64_t born_sequence;       /* peers before this one were asked */
     size_t asked_count, open_count;
     size_t taker_count, former_taker_count; /* peers that take files over; in the previous round */
-
-    /* Copies that this node verifies for a stopping peer, from the last one backwards. */
-    const struct rp_file_entry **queue; /* owned, and each reference */
-    size_t queue_count;
-    rp_time_ns queue_expiry_ns;
-    const struct rp_file_entry *verifying; /* owned reference, or NULL */
-    struct node_check check;
 };
-
-/* ---- The MAC of an answer (wire.md 8.8) ----------------------------------------------------------- */
-
-static int write_paths(struct rp_buffer *text_out, const struct rp_lacking_file *files,
-                       size_t count)
-{
-    int error = 0;
-    for (size_t row = 0; error == 0 && row < count; row += 1) {
-        error = rp_buffer_append_byte(text_out, 0);
-        error = error == 0 ? rp_buffer_append(text_out, files[row].path) : error;
-    }
-    return error;
-}
-
-/* No path is empty or contains a NUL. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
-static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
-{
-    rp_buffer_reset(text_out);
-    int error = rp_json_append_uint(text_out, ack->applied_index);
-    error = error == 0 ? rp_buffer_append_byte(text_out, ack->is_lacking_more ? '+' : '.') : error;
-    error = error == 0 ? write_paths(text_out, ack->lacking, ack->lacking_count) : error;
-    if (error == 0 && (ack->is_verifying || ack->verified_count > 0)) {
-        error = rp_buffer_append_byte(text_out, 0);
-        error = error == 0 ? write_paths(text_out, ack->verified, ack->verified_count) : error;
-    }
-    return error;
-}
-
-static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp_heartbeat_ack *ack)
-{
-    struct rp_auth_tuple tuple = {
-        .kind = RP_AUTH_LACKING,
-        .node_id = ack->node_id,
-        .cluster = node_cluster(node),
-        .timestamp = ack->auth_timestamp,
-        .command = rp_buffer_view(&node->command),
-    };
-    return tuple;
-}
-
-static bool is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
-{
-    if (write_statement(&node->command, ack) != 0) {
-        return false;
-    }
-    struct rp_auth_tuple tuple = tuple_of(node, ack);
-    return rp_auth_check(node->auth, &tuple, ack->auth_hmac, node_wall_s(node),
-                         RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
-}
-
-static int sign(struct rp_node *node, struct rp_heartbeat_ack *ack)
-{
-    char *mac = rp_arena_allocate(&node->scratch, RP_SHA256_HEX);
-    int error = mac == NULL ? RP_ERR_NOMEM : write_statement(&node->command, ack);
-    if (error != 0) {
-        return error;
-    }
-    ack->auth_timestamp = node_wall_s(node);
-    struct rp_auth_tuple tuple = tuple_of(node, ack);
-    ack->auth_hmac = rp_view_make(mac, RP_SHA256_HEX);
-    return rp_auth_sign(node->auth, &tuple, mac);
-}
 
 /* ---- The local files ------------------------------------------------------------------------------ */
 
@@ -288,7 +216,7 @@ static void on_answered(void *owner, int error, const struct rp_frame *reply)
     if (error == 0 &&
         rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
             0 &&
-        message.type == RP_MSG_HEARTBEAT_ACK && is_authentic(node, ack) &&
+        message.type == RP_MSG_HEARTBEAT_ACK && node_vouch_is_authentic(node, ack) &&
         ack->applied_index != 0) {
         handover->taker_count += 1;
         if (ack->applied_index >= handover->listed_index) {
@@ -365,8 +293,8 @@ static void end_round(struct node_handover *handover)
         stat_next(handover);
     }
     node_arm_after(handover->node, &handover->timer, handover->pause_ns);
-    handover->pause_ns =
-        handover->pause_ns < PAUSE_MAX_NS / 2 ? handover->pause_ns * 2 : PAUSE_MAX_NS;
+    handover->pause_ns = handover->pause_ns < HANDOVER_PAUSE_MAX_NS / 2 ? handover->pause_ns * 2
+                                                                        : HANDOVER_PAUSE_MAX_NS;
 }
 
 static void ask_more(struct node_handover *handover)
@@ -392,9 +320,9 @@ static void name_files(struct node_handover *handover)
     struct rp_heartbeat *question = &handover->question;
     size_t paths_bytes = 0;
     question->verify_count = 0;
-    question->has_verify =
-        handover->former_taker_count == 1 ||
-        (handover->former_taker_count > 1 && node_now(node) - handover->began_ns >= PAUSE_MAX_NS);
+    question->has_verify = handover->former_taker_count == 1 ||
+                           (handover->former_taker_count > 1 &&
+                            node_now(node) - handover->began_ns >= HANDOVER_PAUSE_MAX_NS);
     if (question->has_verify && question->verify == NULL) {
         question->verify =
             rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof *question->verify);
@@ -404,7 +332,7 @@ static void name_files(struct node_handover *handover)
         struct local_file *file = &handover->files[row];
         struct rp_view path = file->entry->path;
         if (question->has_verify && !file->is_safe && question->verify_count < RP_LACKING_MAX &&
-            paths_bytes + path.length_bytes <= PATHS_BYTES_MAX &&
+            paths_bytes + path.length_bytes <= HANDOVER_PATHS_BYTES_MAX &&
             (row < handover->stated_count || rp_presence_holds(node->presence, file->entry)) &&
             (file->holder != 0 || rp_manifest_file(node->manifest, path) == NULL)) {
             question->verify[question->verify_count++].path = path;
@@ -503,13 +431,6 @@ bool node_handover_is_over(const struct rp_node *node)
            (handover->is_list_final && handover->unsafe_count == 0 && !is_greeting);
 }
 
-static void drop_queue(struct node_handover *handover)
-{
-    while (handover->queue_count > 0) {
-        rp_file_entry_release(handover->queue[--handover->queue_count]);
-    }
-}
-
 void node_handover_end(struct rp_node *node)
 {
     struct node_handover *handover = node->handover;
@@ -533,157 +454,10 @@ void node_handover_end(struct rp_node *node)
     node_disarm(node, &handover->timer);
     node_call_cancel(&handover->disk_call);
     drop_files(handover);
-    if (handover->verifying != NULL) {
-        node_check_cancel(&handover->check);
-    }
-}
-
-/* ---- The peer's side: verification ---------------------------------------------------------------- */
-
-static void verify_next(struct node_handover *handover)
-{
-    struct rp_node *node = handover->node;
-    while (handover->verifying == NULL && handover->queue_count > 0) {
-        RP_ASSERT(handover->queue != NULL);
-        const struct rp_file_entry *entry = handover->queue[--handover->queue_count];
-        if (!node->is_stopping && node_now(node) < handover->queue_expiry_ns &&
-            rp_presence_holds(node->presence, entry) &&
-            node_file_ask(node, NODE_USE_SCRUB, entry->path) == NODE_FILE_FREE) {
-            handover->verifying = entry;
-            node_check_again(&handover->check, entry);
-        } else {
-            rp_file_entry_release(entry);
-        }
-    }
-}
-
-/* A copy that is damaged or unreadable is fetched again while the stopping peer still serves it. */
-static void on_verified(void *owner, bool is_present)
-{
-    struct node_handover *handover = owner;
-    struct rp_node *node = handover->node;
-    const struct rp_file_entry *entry = handover->verifying;
-    handover->verifying = NULL;
-    if (!node_is_ended(node) && !node->is_stopping && !is_present) {
-        if (rp_presence_holds(node->presence, entry)) {
-            rp_presence_forget(node->presence, entry->path);
-        }
-        if (rp_manifest_file(node->manifest, entry->path) == entry) {
-            node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
-            node_kick(node);
-        }
-    }
-    rp_file_entry_release(entry);
-    if (!node_is_ended(node)) {
-        verify_next(handover);
-    }
-}
-
-/* Returns the file in which this node keeps the rows of `path`, or else the one that it needs for them.
- * Returns NULL if the rows were deleted. */
-static const struct rp_file_entry *find_copy(const struct rp_node *node, struct rp_view path)
-{
-    const struct rp_file_entry *entry = node_file_wanted(node, path);
-    while (entry == NULL && (path = rp_manifest_successor(node->manifest, path)).length_bytes > 0) {
-        entry = node_file_wanted(node, path);
-    }
-    return entry;
-}
-
-/* Lists the named files that were hashed since the peer began to stop, and queues or fetches the others. */
-static void list_verified(struct rp_node *node, const struct rp_heartbeat *question,
-                          struct rp_heartbeat_ack *ack)
-{
-    struct node_handover *handover = node->handover;
-    rp_time_ns now_ns = node_now(node);
-    rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
-    drop_queue(handover);
-    if (handover->queue == NULL) {
-        handover->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
-    }
-    /* Reading ends soon after the questions do. */
-    handover->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * PAUSE_MAX_NS;
-    ack->is_verifying = ack->has_verified = true;
-    ack->verified = question->verify; /* shortened in place */
-    for (size_t row = 0; row < question->verify_count; row += 1) {
-        const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
-        if (entry == NULL || rp_presence_is_fresh(node->presence, entry, since_ns)) {
-            ack->verified[ack->verified_count++] = question->verify[row];
-        } else if (!rp_presence_holds(node->presence, entry)) {
-            node_pull_stand_in(node, entry);
-        } else if (handover->queue != NULL && entry != handover->verifying) {
-            handover->queue[handover->queue_count++] = rp_file_entry_retain(entry);
-        }
-    }
-    verify_next(handover);
-}
-
-/* ---- The peer's side: the answer ------------------------------------------------------------------ */
-
-static void add_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view path,
-                        size_t *paths_bytes)
-{
-    *paths_bytes += path.length_bytes;
-    if (ack->lacking == NULL) {
-        ack->lacking = rp_arena_allocate(&node->scratch, RP_LACKING_MAX * sizeof *ack->lacking);
-    }
-    if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX ||
-        *paths_bytes > PATHS_BYTES_MAX) {
-        ack->is_lacking_more = true;
-    } else {
-        ack->has_lacking = true;
-        ack->lacking[ack->lacking_count++].path = path;
-    }
-}
-
-static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
-{
-    const struct rp_file_entry *page[PAGE_MAX];
-    struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
-    size_t paths_bytes = 0;
-    for (size_t row = 0; row < ack->verified_count; row += 1) {
-        paths_bytes += ack->verified[row].path.length_bytes;
-    }
-    for (size_t count = PAGE_MAX; count == PAGE_MAX && !ack->is_lacking_more;) {
-        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
-        for (size_t row = 0; row < count; row += 1) {
-            cursor = page[row]->path;
-            if (!rp_presence_holds(node->presence, page[row])) {
-                add_lacking(node, ack, cursor, &paths_bytes);
-            }
-            rp_file_entry_release(page[row]);
-        }
-    }
-}
-
-/* A node that takes nothing over signs its answer too. An answer without a MAC is ignored. */
-void node_handover_answer(struct rp_node *node, const struct rp_heartbeat *question,
-                          struct rp_heartbeat_ack *ack)
-{
-    if (node->auth == NULL) {
-        return;
-    }
-    if (!node->is_stopping && node->config.is_replication_enabled) {
-        /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
-        uint64_t applied_index = rp_manifest_applied_index(node->manifest);
-        ack->applied_index = applied_index == 0 ? 1 : applied_index;
-        if (question->verify_count > 0) {
-            list_verified(node, question, ack);
-        }
-        list_lacking(node, ack);
-    }
-    rp_ignore(sign(node, ack));
-    if (ack->has_lacking) {
-        node_pull_hope(node); /* this may be the last chance to fetch what was given up */
-    }
+    node_vouch_stop(node);
 }
 
 /* ---- Making and freeing --------------------------------------------------------------------------- */
-
-bool node_handover_is_idle(const struct rp_node *node)
-{
-    return node->handover->verifying == NULL;
-}
 
 int node_handover_init(struct rp_node *node)
 {
@@ -695,7 +469,6 @@ int node_handover_init(struct rp_node *node)
     node_timer_init(&handover->timer, on_timer, handover);
     node_call_init(&handover->disk_call, node, on_stated, handover);
     node_consensus_call_init(&handover->index_call, node, on_index, handover);
-    node_check_init(&handover->check, node, on_verified, handover);
     node->handover = handover;
     return 0;
 }
@@ -705,11 +478,7 @@ void node_handover_clear(struct rp_node *node)
     struct node_handover *handover = node->handover;
     if (handover != NULL) {
         node_disarm(node, &handover->timer);
-        node_check_clear(&handover->check);
-        rp_file_entry_release(handover->verifying);
-        drop_queue(handover);
         drop_files(handover);
-        rp_release(node->ports.alloc, (void *)handover->queue);
         rp_release(node->ports.alloc, handover->question.verify);
         rp_release(node->ports.alloc, handover);
     }

@@ -3,8 +3,7 @@
 #include "protocol/maintenance/completion.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_context.h"
-#include "protocol/node/node_delete.h"
-#include "protocol/node/node_note.h"
+#include "protocol/node/node_files.h"
 
 /* What earlier lives left on this disk (invariants.md, no-resurrection; trait deletion_memory).
  *

@@ -35,14 +35,18 @@ bool node_leave_is_sent(const struct rp_node *node);
 /* Before that, what only this node holds goes to others (node_handover.c). Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_handover_init(struct rp_node *node);
 void node_handover_clear(struct rp_node *node);
-bool node_handover_is_idle(const struct rp_node *node); /* no copy is being verified for a peer */
 /* The node goes on registering, serving and sending heartbeats. */
 void node_handover_begin(struct rp_node *node);
 bool node_handover_is_over(const struct rp_node *node);
 /* Over, or out of time: tells what nobody else has. */
 void node_handover_end(struct rp_node *node);
 
-/* node_join.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
+/* node_vouch.c: verifies copies for peers that stop. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int node_vouch_init(struct rp_node *node);
+void node_vouch_clear(struct rp_node *node);
+bool node_vouch_is_idle(const struct rp_node *node);
+
+/* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
 uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0: none yet */
 void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied);
 void node_folder_preview(void *context, uint64_t index, struct rp_view command);

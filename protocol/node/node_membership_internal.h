@@ -1,5 +1,4 @@
-/* Shared by the files of membership: node_membership.c, node_join.c, node_leave.c, node_health.c,
- * node_registry.c and node_handover.c. */
+/* Shared by the files of membership, which node_context.h lists. */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_MEMBERSHIP_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_NODE_MEMBERSHIP_INTERNAL_H
 
@@ -9,7 +8,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
 #include "protocol/node/node_membership.h"
-#include "protocol/node/node_note.h"
+#include "protocol/node/node_files.h"
 
 /* A command of which the manifest will show whether it came true. One at a time. */
 struct membership_proposal {
@@ -33,6 +32,7 @@ struct node_membership {
     uint32_t redirect_count;
     bool guards_joins; /* rp_node_guard_joins */
     unsigned probe_step;
+    /* node_folder.c */
     struct rp_folder_check folder;
     /* node_health.c */
     struct rp_timer health_timer;
@@ -74,8 +74,26 @@ struct node_membership {
 /* Proposes what is in node->command. */
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal);
 
-/* node_join.c */
+/* node_admit.c */
 void node_join_begin(struct node_inbound *inbound, const struct rp_message *message);
+
+/* node_folder.c */
+bool node_folder_is_checked(const struct rp_node *node);
+/* Judges the claim in a join whose second MAC holds. Returns true after writing a signed verdict against the folder
+ * into `info`, which `mac` must outlive. */
+bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
+                         const struct rp_consensus_status *status, struct rp_leader_info *info,
+                         char mac[RP_SHA256_HEX]);
+/* Takes the answer to the join with that nonce. Returns false if it has no authentic verdict. */
+bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
+                              const struct rp_leader_info *info);
+/* Returns the version with the cluster id, which a leader writes into every record of this implementation. */
+struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES]);
+
+/* node_join.c */
+/* Reports a join that was sent or believed to observers. */
+void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
+                   const struct rp_join_request *request, struct rp_view peer_id, bool is_for_us);
 /* A leader that has to see to it proposes its record. */
 void node_self_record_check(struct rp_node *node);
 /* Does the replicated record say of us what we say: raft id, addresses, second MACs? */
@@ -120,9 +138,18 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
 /* Peers that were just learned of get a heartbeat at once. */
 void node_health_greet(struct rp_node *node);
 
-/* node_handover.c: tells a peer that stops what this node lacks, in memory of node->scratch. */
-void node_handover_answer(struct rp_node *node, const struct rp_heartbeat *question,
-                          struct rp_heartbeat_ack *ack);
+/* node_handover.c and node_vouch.c */
+#define HANDOVER_PAUSE_MAX_NS (500 * RP_NS_PER_MS) /* between rounds of questions */
+/* Limits the paths of one message. JSON may take six bytes for one, and the message must fit a frame. */
+#define HANDOVER_PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
+
+/* node_vouch.c */
+/* Checks the MAC of a peer's answer. Uses node->command. */
+bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack);
+void node_vouch_stop(struct rp_node *node); /* cancels the verification that is under way */
+/* Fills the answer to a stopping peer, in memory of node->scratch. */
+void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
+                       struct rp_heartbeat_ack *ack);
 
 /* node_registry.c: the node table says that it has left. This may be about its former life, if the present one
  * joined just then. */

@@ -1,4 +1,4 @@
-#include "protocol/node/node_note.h"
+#include "protocol/node/node_files.h"
 
 #include "protocol/node/node_context.h"
 

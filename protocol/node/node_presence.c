@@ -1,9 +1,7 @@
 #include "protocol/node/node_presence.h"
 
 #include "protocol/node/node_context.h"
-#include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
-#include "protocol/node/node_note.h"
 #include "protocol/replication/progress.h"
 
 /* ---- The progress of the check at the start ------------------------------------------------------- */

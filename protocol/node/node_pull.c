@@ -1,6 +1,5 @@
 #include "protocol/node/node_pull.h"
 
-#include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_pull_internal.h"
 #include "protocol/wire/path.h"

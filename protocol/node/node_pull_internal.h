@@ -9,7 +9,6 @@
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_NODE_PULL_INTERNAL_H
 
-#include "protocol/node/node_ask.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_fetch.h"
 #include "protocol/node/node_presence.h"

@@ -1,4 +1,3 @@
-#include "protocol/node/node_delete.h"
 #include "protocol/node/node_files.h"
 #include "protocol/node/node_pull_internal.h"
 

@@ -1,6 +1,6 @@
 #include "protocol/node/node_maintenance.h"
 
-#include "protocol/node/node_ask.h"
+#include "protocol/node/node_fetch.h"
 #include "protocol/node/node_catchup.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_files.h"
