@@ -104,14 +104,9 @@
 /* behaviour.md 2 and 12.1 */
 #define RP_REGISTRAR_QUEUE_MAX 4096
 #define RP_REGISTRAR_DRAIN_NS  (2 * RP_NS_PER_S)
-/* What a stop leaves unregistered: a full queue, what is under way, and what was being stored; each with
- * the longest path. Lives without a leader add to it, so the bytes are the limit, and no file takes fewer
- * than 128 of them. */
-#define RP_BACKLOG_BYTES_MAX (32u << 20)
-#define RP_BACKLOG_COUNT_MAX (RP_BACKLOG_BYTES_MAX / 128)
-#define RP_DELETE_QUEUE_MAX  1024
-#define RP_DELETE_WORKERS    2
-#define RP_DELETE_GRACE_NS   (500 * RP_NS_PER_MS)
+#define RP_DELETE_QUEUE_MAX    1024
+#define RP_DELETE_WORKERS      2
+#define RP_DELETE_GRACE_NS     (500 * RP_NS_PER_MS)
 
 /* behaviour.md 12.2 */
 #define RP_COMPACTION_LOOK_NS  (1 * RP_NS_PER_S)

@@ -56,7 +56,6 @@ struct rp_compaction_watcher {
     struct job *jobs;                   /* in order of arrival */
     uint64_t next_ticket, asked_ticket; /* the question that is open; 0: none */
     rp_time_ns now_ns, stop_deadline_ns;
-    int last_error;
     struct rp_buffer command;
 };
 
@@ -474,13 +473,6 @@ static int encode_batch(struct rp_compaction_watcher *compaction, const struct j
     return error;
 }
 
-int rp_compaction_map_error(int error)
-{
-    bool is_leaderless = error == RP_ERR_NO_LEADER || error == RP_ERR_UNREACHABLE ||
-                         error == RP_ERR_REFUSED || error == RP_ERR_NOT_LEADER;
-    return is_leaderless ? RP_ERR_NOT_LEADER : error;
-}
-
 /* ---- Looking --------------------------------------------------------------------------------- */
 
 static void conclude(struct job *job, enum rp_compaction_progress progress)
@@ -594,9 +586,8 @@ static bool is_fate_unknown(int error)
     return error == 0 || error == RP_ERR_TIMEOUT || error == RP_ERR_LEADERSHIP_LOST;
 }
 
-static void on_applied(struct rp_compaction_watcher *compaction, struct job *job)
+static void on_applied(struct job *job)
 {
-    compaction->last_error = 0;
     job->is_registered = job->is_registered || job->plan.has_registers;
     if (job->plan.has_deletes) {
         conclude(job, RP_COMPACTION_DONE);
@@ -626,9 +617,7 @@ void rp_compaction_answered(struct rp_compaction_watcher *compaction, uint64_t t
     }
     job->ask_again_ns = now_ns + RP_COMPACTION_LOOK_NS; /* others have only just heard of it */
     if (error == 0) {
-        on_applied(compaction, job);
-    } else {
-        compaction->last_error = rp_compaction_map_error(error);
+        on_applied(job);
     }
 }
 
@@ -785,9 +774,4 @@ size_t rp_compaction_open_count(const struct rp_compaction_watcher *compaction)
         count += !job->is_hopeless;
     }
     return count;
-}
-
-int rp_compaction_last_error(const struct rp_compaction_watcher *compaction)
-{
-    return compaction->last_error;
 }

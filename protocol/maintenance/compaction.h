@@ -105,10 +105,5 @@ size_t rp_compaction_job_count(const struct rp_compaction_watcher *compaction);
 bool rp_compaction_is_output(const struct rp_compaction_watcher *compaction, struct rp_view path);
 /* Jobs that may still get on: those without hope (a batch too large) do not count. */
 size_t rp_compaction_open_count(const struct rp_compaction_watcher *compaction);
-/* The latest error of proposing, as callers see it; 0: none, or none since a success. */
-int rp_compaction_last_error(const struct rp_compaction_watcher *compaction);
-/* TestCompactionBridge: no leader known, unreachable, not leader: RP_ERR_NOT_LEADER. Others as they
- * are. */
-int rp_compaction_map_error(int error);
 
 #endif

@@ -95,7 +95,7 @@ static int judge(const struct rp_reconcile_settings *settings, char note_out[160
     if (!is_complete_host(settings->host)) {
         return refuse(note_out, "reconciliation: a function of the host is missing");
     }
-    if (settings->storage != RP_RECONCILE_STANDALONE && settings->self_id.length_bytes == 0) {
+    if (settings->self_id.length_bytes == 0) {
         return refuse(note_out, "reconciliation: a node of a cluster needs its id");
     }
     return 0;
@@ -491,23 +491,6 @@ bool rp_reconcile_is_idle(const struct rp_reconcile *reconcile)
 {
     return reconcile->phase == RECONCILE_IDLE && reconcile->outstanding_count == 0 &&
            reconcile->marker_count == 0;
-}
-
-const struct rp_reconcile_report *rp_reconcile_find(const struct rp_reconcile *reconcile,
-                                                    uint64_t number)
-{
-    if (number == 0) {
-        return NULL;
-    }
-    if (reconcile->present.report.number == number) {
-        return &reconcile->present.report;
-    }
-    for (size_t slot = 0; slot < RP_RECONCILE_HISTORY; slot += 1) {
-        if (reconcile->history[slot].report.number == number) {
-            return &reconcile->history[slot].report;
-        }
-    }
-    return NULL;
 }
 
 void rp_reconcile_status(const struct rp_reconcile *reconcile,

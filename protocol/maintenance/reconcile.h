@@ -26,7 +26,7 @@
  *                  dry run of the configuration; a listing with gaps is good enough; ages are those
  *                  of the wall clock; files of others are compared only before they are deleted.
  *   OWN_COPY_GONE_WHEN_READY
- *                  the same, but on a disk of its own a node that is not ready deletes no entries, and
+ *                  the same, but a node that is not ready deletes no entries, and
  *                  files are compared with all entries in the first place.
  *   HELD_NOWHERE   asks every known node first and keeps what cannot be told; configuration and
  *                  request must both allow it; acts only after catch-up and a whole listing, on what
@@ -58,10 +58,6 @@ struct rp_reconcile;
 #define RP_RECONCILE_HISTORY         2u
 #define RP_RECONCILE_REASON          "reconcile-orphan-manifest"
 
-/* Local: every node has a disk of its own. Shared: one store for all, so the whole manifest counts.
- * Standalone: no cluster, hence no own name. */
-enum rp_reconcile_storage { RP_RECONCILE_LOCAL, RP_RECONCILE_SHARED, RP_RECONCILE_STANDALONE };
-
 /* What the node may be asked at once; none of these may change the machine. */
 struct rp_reconcile_host {
     void *context;
@@ -85,8 +81,7 @@ struct rp_reconcile_host {
 struct rp_reconcile_settings {
     const struct rp_traits *traits;
     const struct rp_reconcile_host *host; /* copied; every member is needed */
-    enum rp_reconcile_storage storage;
-    struct rp_view self_id; /* copied; needed unless standalone */
+    struct rp_view self_id;               /* copied */
     bool is_enabled, is_dry_run;
     bool keeps_strays;       /* files outside of the layout of the database are told, not deleted */
     struct rp_view schedule; /* empty: the default */
@@ -165,11 +160,6 @@ struct rp_reconcile_report {
  * `wants_act` false: a dry run whatever the configuration says. */
 RP_MUST_USE enum rp_reconcile_end rp_reconcile_trigger(struct rp_reconcile *reconcile,
                                                        bool wants_act, rp_time_ns now_ns);
-
-/* Finished runs and the present one; looks are not among them. NULL: forgotten, or never was.
- * Borrowed until the next change. */
-const struct rp_reconcile_report *rp_reconcile_find(const struct rp_reconcile *reconcile,
-                                                    uint64_t number);
 
 struct rp_reconcile_status {
     bool is_enabled, is_running, is_dry_run;

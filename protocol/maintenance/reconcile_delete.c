@@ -217,7 +217,6 @@ static void meet_shut_gate(struct rp_reconcile *reconcile, rp_time_ns now_ns)
 static bool is_held(const struct rp_reconcile *reconcile)
 {
     return reconcile->rules.entries_need_ready && reconcile->sweep == RP_RECONCILE_ENTRY &&
-           reconcile->settings.storage == RP_RECONCILE_LOCAL &&
            !reconcile->host.is_ready(reconcile->host.context);
 }
 
@@ -228,12 +227,6 @@ static void hold_entries(struct rp_reconcile *reconcile)
         reconcile_report(reconcile)->held_count += 1;
     }
     begin_sweep(reconcile, RP_RECONCILE_FILE);
-}
-
-/* Only a disk of one's own leaves it open who else has the file. */
-static bool asks_peers(const struct rp_reconcile *reconcile)
-{
-    return reconcile->rules.asks_peers && reconcile->settings.storage == RP_RECONCILE_LOCAL;
 }
 
 static void begin_batch(struct rp_reconcile *reconcile, rp_time_ns now_ns)
@@ -249,7 +242,7 @@ static void begin_batch(struct rp_reconcile *reconcile, rp_time_ns now_ns)
     } else {
         fill_batch(reconcile);
         begin_phase(reconcile, reconcile->sweep == RP_RECONCILE_FILE ? RECONCILE_REMOVING
-                               : asks_peers(reconcile)               ? RECONCILE_ASKING
+                               : reconcile->rules.asks_peers         ? RECONCILE_ASKING
                                                                      : RECONCILE_STATING);
     }
 }

@@ -6,11 +6,10 @@
 
 /* ---- Snapshot ----------------------------------------------------------------------------------- */
 
-/* Local storage: an entry of another node says nothing about this disk. */
+/* An entry of another node says nothing about this disk. */
 static bool is_kept(const struct rp_reconcile *reconcile, const struct rp_file_entry *entry)
 {
-    return reconcile->settings.storage != RP_RECONCILE_LOCAL ||
-           entry->origin_node_id.length_bytes == 0 ||
+    return entry->origin_node_id.length_bytes == 0 ||
            rp_view_equal(entry->origin_node_id, reconcile->self_id);
 }
 

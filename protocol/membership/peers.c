@@ -170,14 +170,6 @@ static void set_state(struct rp_peers *peers, struct slot *slot, enum rp_peer_st
     set_state_text(peers, slot, rp_view_text(STATE_NAMES[state]));
 }
 
-void rp_peers_set_self_state(struct rp_peers *peers, enum rp_peer_state state)
-{
-    struct slot *slot = slot_of(peers, peers->self_id);
-    if (slot != NULL && state < RP_PEER_OTHER) {
-        set_state(peers, slot, state);
-    }
-}
-
 static void set_self(struct rp_peers *peers, bool is_self)
 {
     struct slot *slot = slot_of(peers, peers->self_id);

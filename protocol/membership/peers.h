@@ -188,10 +188,6 @@ size_t rp_peers_count(const struct rp_peers *peers);
 size_t rp_peers_state_count(const struct rp_peers *peers, enum rp_peer_state state);
 size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role);
 
-/* Marks the own record, e.g. healthy at start, leaving at stop. No effect when self is not
- * registered. */
-void rp_peers_set_self_state(struct rp_peers *peers, enum rp_peer_state state);
-
 /* "healthy", ...; constant. RP_PEER_OTHER gives "other". */
 const char *rp_peer_state_name(enum rp_peer_state state);
 /* RP_PEER_OTHER for a text that is none of the known ones. */

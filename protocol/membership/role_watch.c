@@ -28,11 +28,6 @@ bool rp_role_watch_check(struct rp_role_watch *watch, rp_time_ns now_ns, size_t 
     return true;
 }
 
-void rp_role_watch_reset(struct rp_role_watch *watch)
-{
-    memset(watch->has_warned, 0, sizeof watch->has_warned);
-}
-
 const char *rp_role_warning_text(enum rp_role_warning warning)
 {
     static const char *const texts[RP_ROLE_WARNING_COUNT] = {

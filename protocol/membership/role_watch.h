@@ -21,8 +21,6 @@ void rp_role_watch_init(struct rp_role_watch *watch, rp_time_ns interval_ns);
 /* With so many elected: is there a warning to be told now, and which? */
 bool rp_role_watch_check(struct rp_role_watch *watch, rp_time_ns now_ns, size_t elected_count,
                          enum rp_role_warning *warning_out);
-/* All is well again, or the node is another: the next warning is told at once. */
-void rp_role_watch_reset(struct rp_role_watch *watch);
 /* Constant. */
 const char *rp_role_warning_text(enum rp_role_warning warning);
 

@@ -345,7 +345,6 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->registrar = node_registrar_counters(node);
     rp_readiness_status(node->readiness, rp_puller_counters(node_puller(node)),
                         &inspection_out->catchup);
-    node_reconcile_inspect(node, &inspection_out->reconcile);
     inspection_out->is_ready = rp_node_is_ready(node);
     inspection_out->is_degraded = rp_readiness_is_degraded(node->readiness);
     inspection_out->is_leader = status.is_leader;
@@ -361,7 +360,6 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->request_count = node->call_count;
     inspection_out->kept_count = node_partial_count(node);
     inspection_out->peer_count = rp_peers_count(node->peers);
-    inspection_out->deletes_dropped_count = node_delete_dropped_count(node);
     inspection_out->nonce_count = rp_nonce_cache_count(node->nonces);
 }
 

@@ -199,7 +199,6 @@ struct rp_node_inspection {
     struct rp_pull_counters puller;
     struct rp_registrar_counters registrar;
     struct rp_catchup_status catchup;
-    struct rp_reconcile_status reconcile;
     bool is_ready, is_degraded, is_leader, has_leader, is_joined;
     /* Nothing queued, active, in flight or awaited: at rest (invariants.md, quiescence). Health
      * checks, heartbeats, discovery and an unneeded rescan do not count. */
@@ -214,7 +213,6 @@ struct rp_node_inspection {
     size_t kept_count;            /* beginnings of missing files, staged for their next pull */
     size_t peer_count;
     size_t nonce_count;
-    uint64_t deletes_dropped_count; /* local deletions that a full queue refused */
 };
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out);
 /* `is_idle` alone: cheap enough to be asked at every instant. */

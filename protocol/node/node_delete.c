@@ -37,7 +37,6 @@ struct node_deletes {
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
     size_t queue_count;
-    uint64_t dropped_count;
     bool is_closed; /* by the stop */
 };
 
@@ -379,7 +378,6 @@ static void take_queued(struct rp_node *node, const struct rp_file_entry *entry)
     struct queued_delete *item =
         is_full ? NULL : rp_allocate_zeroed(node->ports.alloc, sizeof *item);
     if (item == NULL) {
-        deletes->dropped_count += 1;
         node_log(node, RP_LOG_WARN,
                  "cannot remove the local copy of a deleted file: the queue of deletions is full");
         return;
@@ -485,11 +483,6 @@ bool node_delete_is_idle(const struct rp_node *node)
         is_idle = is_idle && node->deletes->workers[index].batch == NULL;
     }
     return is_idle;
-}
-
-uint64_t node_delete_dropped_count(const struct rp_node *node)
-{
-    return node->deletes->dropped_count;
 }
 
 int node_delete_init(struct rp_node *node)

@@ -78,8 +78,6 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
                             const struct rp_file_entry *replaced);
 void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
-/* Copies that stay, since the queue of an older release was full. */
-uint64_t node_delete_dropped_count(const struct rp_node *node);
 /* This file is here now, verified, or nobody needs it any more: copies that stood in for it may go. */
 void node_delete_arrived(struct rp_node *node, struct rp_view path);
 /* Returns the size of the copies that stand in for this merged file. Unverified ones count during catch-up only. */

@@ -3,7 +3,7 @@
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_MAINTENANCE_H
 #define REPLISIM_PROTOCOL_NODE_NODE_MAINTENANCE_H
 
-#include "protocol/maintenance/reconcile.h"
+#include "protocol/manifest/command.h"
 
 struct rp_node;
 
@@ -45,7 +45,6 @@ void node_reconcile_start(struct rp_node *node);
 void node_reconcile_run(struct rp_node *node);
 void node_reconcile_stop(struct rp_node *node);
 bool node_reconcile_is_idle(const struct rp_node *node);
-void node_reconcile_inspect(const struct rp_node *node, struct rp_reconcile_status *status_out);
 /* From within apply: a removal of that path is called back. */
 void node_reconcile_registered(struct rp_node *node, struct rp_view path);
 

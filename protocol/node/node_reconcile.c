@@ -462,11 +462,6 @@ bool node_reconcile_is_idle(const struct rp_node *node)
     return rp_reconcile_is_idle(node->reconcile->machine) && node->reconcile->waiting == NULL;
 }
 
-void node_reconcile_inspect(const struct rp_node *node, struct rp_reconcile_status *status_out)
-{
-    rp_reconcile_status(node->reconcile->machine, status_out);
-}
-
 static int make_machine(struct node_reconcile *reconcile)
 {
     struct rp_node *node = reconcile->node;
@@ -486,7 +481,6 @@ static int make_machine(struct node_reconcile *reconcile)
     struct rp_reconcile_settings settings = {
         .traits = node->traits,
         .host = &host,
-        .storage = RP_RECONCILE_LOCAL,
         .self_id = node_id(node),
         .is_enabled = config->is_reconciliation_enabled,
         .is_dry_run = config->is_reconciliation_dry_run,

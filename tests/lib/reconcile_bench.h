@@ -352,7 +352,6 @@ static inline void bench_setup(void)
     bench.settings = (struct rp_reconcile_settings){
         .traits = rp_release_traits(RP_RELEASE_ARC),
         .host = &bench.host,
-        .storage = RP_RECONCILE_LOCAL,
         .self_id = rp_view_text("self"),
         .is_enabled = true,
     };

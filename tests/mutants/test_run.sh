@@ -33,7 +33,7 @@ mkdir results
 
 alias=protocol/membership/alias
 plant harmless $alias.c 's/DIGIT_COUNT 8/DIGIT_COUNT (8)/' 'found by: scenario fetch/roundtrip'
-plant in-a-header protocol/replication/query_gate.h 's/^#define RP_QUERY_GATE_HTTP_STATUS.*/#error planted/'
+plant in-a-header protocol/replication/query_gate.h 's/^void rp_query_gate_init.*/#error planted/'
 plant for-a-unit-test $alias.c "s/'~'/'-'/"
 plant of-no-code README.md '1s/^/ /'
 plant misrated $alias.c "s/'~'/'-'/" 'difficulty: 9'

@@ -411,8 +411,6 @@ START_TEST(joining_and_self_are_left_alone)
     }
     ck_assert_int_eq(state_of("a"), RP_PEER_DEAD);
     ck_assert_int_eq(state_of("self"), RP_PEER_HEALTHY);
-    rp_peers_set_self_state(peers, RP_PEER_LEAVING);
-    ck_assert_int_eq(state_of("self"), RP_PEER_LEAVING);
 }
 END_TEST
 

@@ -324,29 +324,6 @@ START_TEST(stop_ends_the_run_as_cancelled)
 }
 END_TEST
 
-/* reference-tests.md, Run control: history ring (2), FindRun. */
-START_TEST(last_two_runs_are_remembered)
-{
-    bench_add_entry("db/cpu/a.parquet", "self");
-    bench_new(RP_RELEASE_ARC);
-    for (int run = 0; run < 3; run += 1) {
-        ck_assert_int_eq(bench_trigger(false), RP_RECONCILE_COMPLETE);
-    }
-    ck_assert_ptr_null(rp_reconcile_find(bench.machine, 0));
-    ck_assert_ptr_null(rp_reconcile_find(bench.machine, 1));
-    ck_assert_ptr_null(rp_reconcile_find(bench.machine, 4));
-    for (uint64_t number = 2; number <= 3; number += 1) {
-        const struct rp_reconcile_report *report = rp_reconcile_find(bench.machine, number);
-        ck_assert_ptr_nonnull(report);
-        ck_assert_uint_eq(report->number, number);
-        ck_assert(rp_view_equal(report->sample[0], rp_view_text("db/cpu/a.parquet")));
-    }
-    bench.holds_lists = true;
-    ck_assert_int_eq(bench_trigger(false), RP_RECONCILE_COMPLETE);
-    ck_assert_ptr_nonnull(rp_reconcile_find(bench.machine, 4)); /* while it runs */
-}
-END_TEST
-
 /* reference-tests.md, Run control: RejectsMissingDeps; Scheduler: nil reconciler (a node that has none). */
 START_TEST(missing_parts_are_refused)
 {
@@ -367,20 +344,6 @@ START_TEST(missing_parts_are_refused)
                      RP_ERR_INVALID);
     ck_assert_str_ne(note, "");
     rp_reconcile_free(machine); /* NULL is fine */
-}
-END_TEST
-
-/* reference-tests.md, Run control: StandaloneAcceptsNilCoord: without a cluster there is no own name, and
- * every entry is this process's. */
-START_TEST(standalone_needs_no_id_and_keeps_every_entry)
-{
-    bench.settings.storage = RP_RECONCILE_STANDALONE;
-    bench.settings.self_id = rp_view_make(NULL, 0);
-    bench_add_entry("db/cpu/a.parquet", "");
-    bench_add_entry("db/cpu/b.parquet", "somebody");
-    dry_run(RP_RELEASE_CURRENT);
-    ck_assert_uint_eq(bench.ended.kept_count, 2);
-    ck_assert_uint_eq(bench.ended.orphan_manifest_count, 2);
 }
 END_TEST
 
@@ -594,7 +557,6 @@ START_TEST(status_tells_of_runs)
     ck_assert(status.is_enabled && status.is_running && status.is_dry_run);
     ck_assert_uint_eq(status.run_count, 1);
     ck_assert_ptr_null(status.last);
-    ck_assert_ptr_nonnull(rp_reconcile_find(bench.machine, 1));
     bench.holds_lists = false;
     bench.now_ns += RP_NS_PER_S;
     rp_reconcile_listed(bench.machine, NULL, 0, false, 0, bench.now_ns);
@@ -669,9 +631,7 @@ int main(void)
     tcase_add_test(tests, second_run_is_refused_while_one_runs);
     tcase_add_test(tests, manifest_above_its_cap_aborts);
     tcase_add_test(tests, stop_ends_the_run_as_cancelled);
-    tcase_add_test(tests, last_two_runs_are_remembered);
     tcase_add_loop_test(tests, missing_parts_are_refused, 0, 6);
-    tcase_add_test(tests, standalone_needs_no_id_and_keeps_every_entry);
     tcase_add_test(tests, every_failed_allocation_is_survived);
     tcase_add_loop_test(tests, root_walk_is_bounded, 0, ROWS(root_rows));
     tcase_add_loop_test(tests, second_looks_at_a_time_are_bounded, 0, ROWS(recheck_rows));

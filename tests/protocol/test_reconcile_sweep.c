@@ -183,24 +183,21 @@ START_TEST(held_entry_is_kept_by_current_alone)
 }
 END_TEST
 
-/* After a disk was lost, the missing files can be pulled again: entries wait until the node is ready. On
- * shared storage readiness says nothing, and `arc` does not ask. */
+/* After a disk was lost, the missing files can be pulled again: entries wait until the node is ready.
+ * `arc` does not ask. */
 static const struct {
     const char *name;
     enum rp_release release;
-    enum rp_reconcile_storage storage;
     bool is_ready;
     uint64_t held_count;
 } ready_rows[] = {
-    {"not ready", RP_RELEASE_ARC_26_09, RP_RECONCILE_LOCAL, false, 1},
-    {"ready", RP_RELEASE_ARC_26_09, RP_RECONCILE_LOCAL, true, 0},
-    {"shared storage", RP_RELEASE_ARC_26_09, RP_RECONCILE_SHARED, false, 0},
-    {"arc, not ready", RP_RELEASE_ARC, RP_RECONCILE_LOCAL, false, 0},
+    {"not ready", RP_RELEASE_ARC_26_09, false, 1},
+    {"ready", RP_RELEASE_ARC_26_09, true, 0},
+    {"arc, not ready", RP_RELEASE_ARC, false, 0},
 };
 
 START_TEST(entries_wait_until_the_node_is_ready)
 {
-    bench.settings.storage = ready_rows[_i].storage;
     bench.is_unready = !ready_rows[_i].is_ready;
     both_kinds();
     bench_new(ready_rows[_i].release);
@@ -214,21 +211,19 @@ START_TEST(entries_wait_until_the_node_is_ready)
 }
 END_TEST
 
-/* reference-tests.md, Sweeps: LocalModeFiltersForeignOriginFiles. In shared mode every entry counts. */
+/* reference-tests.md, Sweeps: LocalModeFiltersForeignOriginFiles. */
 START_TEST(entries_of_others_are_none_of_our_business)
 {
-    bool is_shared = _i == 1;
-    bench.settings.storage = is_shared ? RP_RECONCILE_SHARED : RP_RECONCILE_LOCAL;
     bench_add_entry("db/cpu/a.parquet", "other");
     bench_add_entry("db/cpu/b.parquet", "other");
     bench_add_file("db/cpu/b.parquet", 100);
     bench_new(RP_RELEASE_ARC);
     act();
-    ck_assert_uint_eq(bench.ended.kept_count, is_shared ? 2 : 0);
-    ck_assert_uint_eq(bench.ended.orphan_manifest_count, is_shared ? 1 : 0);
-    ck_assert_str_eq(bench.story, is_shared ? "propose db/cpu/a.parquet" : "");
+    ck_assert_uint_eq(bench.ended.kept_count, 0);
+    ck_assert_uint_eq(bench.ended.orphan_manifest_count, 0);
+    ck_assert_str_eq(bench.story, "");
     /* The copy of another node's file counts as an orphan in the diff; the second look saves it. */
-    ck_assert_uint_eq(bench.ended.orphan_storage_count, is_shared ? 0 : 1);
+    ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
 }
 END_TEST
 
@@ -453,7 +448,7 @@ int main(void)
     tcase_add_test(tests, newer_version_is_not_deleted);
     tcase_add_loop_test(tests, held_entry_is_kept_by_current_alone, 0, 2);
     tcase_add_loop_test(tests, entries_wait_until_the_node_is_ready, 0, ROWS(ready_rows));
-    tcase_add_loop_test(tests, entries_of_others_are_none_of_our_business, 0, 2);
+    tcase_add_test(tests, entries_of_others_are_none_of_our_business);
     tcase_add_loop_test(tests, copies_of_others_are_no_orphans, 0, 2);
     tcase_add_loop_test(tests, failed_proposal_ends_the_run, 0, 2);
     tcase_add_loop_test(tests, cap_counts_both_kinds, 0, ROWS(cap_rows));

@@ -66,18 +66,6 @@ START_TEST(no_interval_no_warning)
 }
 END_TEST
 
-/* TestHealth_ResetAllowsNextWarning: after a reset it need not wait. */
-START_TEST(reset_lets_the_next_through)
-{
-    struct rp_role_watch watch;
-    rp_role_watch_init(&watch, INTERVAL);
-    ck_assert(told(&watch, 5, 0, RP_ROLE_NO_COMPACTOR));
-    rp_role_watch_reset(&watch);
-    ck_assert(told(&watch, 6, 0, RP_ROLE_NO_COMPACTOR));
-    ck_assert(!told(&watch, 7, 0, RP_ROLE_NO_COMPACTOR));
-}
-END_TEST
-
 /* A role that nobody has is given at once; a holder that is absent has until the second look, and
  * one that came back starts anew. */
 START_TEST(holder_is_given_a_second_look)
@@ -102,7 +90,6 @@ int main(void)
     tcase_add_test(tc, each_is_told_once_a_minute);
     tcase_add_test(tc, kinds_have_their_own_time);
     tcase_add_test(tc, no_interval_no_warning);
-    tcase_add_test(tc, reset_lets_the_next_through);
     tcase_add_test(tc, holder_is_given_a_second_look);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
