@@ -146,9 +146,24 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
     return error;
 }
 
+/* A snapshot can change what a deleted file was merged into without a callback. Stand-ins that are still needed are
+ * pulled again after the next failed pull of their merged file. */
+static void end_pulls_of_stand_ins(struct rp_node *node)
+{
+    const struct rp_file_entry *source =
+        rp_manifest_next_replaced(node->manifest, rp_view_make(NULL, 0));
+    for (; source != NULL; source = rp_manifest_next_replaced(node->manifest, source->path)) {
+        if (node->are_callbacks_attached &&
+            rp_manifest_file(node->manifest, source->path) == NULL) {
+            node_pull_deleted(node, source->path);
+        }
+    }
+}
+
 static int on_restore(void *context, struct rp_view snapshot)
 {
     struct rp_node *node = context;
+    end_pulls_of_stand_ins(node);
     int error = rp_manifest_restore(node->manifest, snapshot, 0);
     struct rp_observation seen = {
         .kind = RP_SEE_RESTORED,
