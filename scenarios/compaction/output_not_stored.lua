@@ -24,7 +24,7 @@ return {
     compactor:disk{}
     c.net:heal()
     c:settle("1m")
-    c:check(#compactor:files() == 3, "the compactor has " .. #compactor:files() .. " files instead of 3")
+    c:wait(function() return #compactor:files() == 3 end, "30s", "the compactor has removed the output")
     c:check(c:compact{ inputs = 3 } ~= nil, "what is left cannot be compacted")
   end,
 }

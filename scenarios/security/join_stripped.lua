@@ -6,7 +6,8 @@ return {
   about = "A captured join without its second MAC does not lift the requirement of second MACs from a node.",
   phase = 4,
   params = {},
-  cluster = { writers = 2, readers = 3 },
+  -- Joins go to a follower first, where they can be captured.
+  cluster = { writers = 2, readers = 3, seeds = { "writer-2", "writer-1" } },
   closing = "short",
   breaks = { arc = "scenario-check" },
 

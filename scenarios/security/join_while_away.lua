@@ -7,7 +7,8 @@ return {
   about = "A node that left corrects a forged record of itself within seconds of its next join.",
   phase = 4,
   params = {},
-  cluster = { writers = 2, readers = 3 },
+  -- Joins go to a follower first, where they can be captured.
+  cluster = { writers = 2, readers = 3, seeds = { "writer-2", "writer-1" } },
   closing = "short",
   breaks = { arc = "no-replay" },
 
