@@ -238,6 +238,18 @@ static bool is_running(const struct sim_checks *checks, uint64_t raft_id)
     return false;
 }
 
+bool check_consensus_is_lost_gracefully(const struct sim_checks *checks)
+{
+    struct voters voters = find_voters(checks);
+    size_t row = 0;
+    while (row < voters.count &&
+           (is_running(checks, voters.ids[row]) || departure_of(checks, voters.ids[row]) != NULL)) {
+        row += 1;
+    }
+    return row > 0 && row == voters.count &&
+           sim_recover_leader(checks->world) == SIM_RECOVER_LEADER_LOST;
+}
+
 /* invariants.md, Recoverability: one absent voter that was killed, or ran out of time, makes it a loss by force. */
 static void rest_all(struct sim_checks *checks, bool is_live)
 {

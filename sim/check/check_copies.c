@@ -51,11 +51,12 @@ void check_copies_vanished(struct check_pod *pod, struct rp_view path,
 
 /* State of a process. Times are true virtual time, unless they say otherwise. */
 struct stop {
-    rp_time_ns began_ns;
-    rp_time_ns deadline_ns; /* of the handover, by check_clock */
+    rp_time_ns started_ns, began_ns; /* of the process, and of its stop */
+    rp_time_ns deadline_ns;          /* of the handover, by check_clock */
     rp_time_ns busy_ns,
         free_ns; /* when a handover was last seen held up or at work, and when not */
     bool has_used_its_time;
+    bool was_stranded;    /* at its deadline; see is_stranded */
     bool had_taker;       /* when the stop began, a peer could take the files */
     bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
 };
@@ -85,15 +86,17 @@ static void note_end_of_peer(const struct check_pod *ended)
     }
 }
 
-/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders do not verify at all. */
+/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders do not verify at all. Only a
+ * running process can have vouched: the volume of a peer that left before, or was wiped before its start, is no excuse. */
 static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
                              rp_time_ns began_ns)
 {
+    const struct stop *its = other->life_state[CHECK_COPIES];
     unsigned weight = 0;
-    for (size_t row = 0; row < rows->holder_count && weight == 0; row += 1) {
+    for (size_t row = 0; other->life.is_open && row < rows->holder_count && weight == 0; row += 1) {
         struct rp_view path = rows->holders[row]->path;
         const struct check_damage *damage = check_store_damage(other, path);
-        if (damage != NULL) {
+        if (damage != NULL && damage->at_ns >= its->started_ns) {
             weight = damage->at_ns >= began_ns ? 2 : check_store_is_exempt(other, path);
         }
     }
@@ -150,6 +153,13 @@ static bool is_forgotten(const struct check_pod *pod, const struct sim_version *
            !check_store_is_exempt(pod, version->path);
 }
 
+static void on_started(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct stop *stop = pod->life_state[CHECK_COPIES];
+    (void)seen;
+    stop->started_ns = check_now(pod->checks);
+}
+
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
@@ -202,7 +212,22 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
 static bool has_waited_idly(const struct check_pod *pod)
 {
     const struct stop *stop = pod->life_state[CHECK_COPIES];
-    return stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS;
+    return stop->was_stranded ||
+           (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
+}
+
+/* Returns true if a successor was there in time, and only the majority that graceful stops have lost keeps it out. */
+static bool is_stranded(struct check_pod *pod)
+{
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        const struct stop *its = other->life_state[CHECK_COPIES];
+        if (other->life.is_open && !other->life.is_stopping && hands_over(other) &&
+            check_has_catchup(other) && its->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
+            sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
+            return check_consensus_is_lost_gracefully(pod->checks);
+        }
+    }
+    return false;
 }
 
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
@@ -210,6 +235,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     struct stop *stop = pod->life_state[CHECK_COPIES];
     (void)seen;
     stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
+    stop->was_stranded = stop->has_used_its_time &&
+                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS && is_stranded(pod);
 }
 
 /* Returns true after a violation: rows are lost if the disk goes with the pod. */
@@ -219,9 +246,14 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
         sim_truth_shown(sim_world_truth(pod->checks->world), path,
                         sim_store_content(sim_pod_store(pod->pod), path));
     if (has_waited_idly(pod)) {
+        const struct stop *stop = pod->life_state[CHECK_COPIES];
         if (is_only_here(pod, version)) {
-            check_violate(pod, SIM_PROP_LAST_COPY, "stopped/idle",
-                          "the stop has waited beside idle peers, and still only its disk has %.*s",
+            check_violate(pod, SIM_PROP_LAST_COPY,
+                          stop->was_stranded ? "stopped/no-majority" : "stopped/idle",
+                          "%s, and still only its disk has %.*s",
+                          stop->was_stranded
+                              ? "graceful stops have left no majority to admit the node's successor"
+                              : "the stop has waited beside idle peers",
                           CHECK_TEXT(path));
             return true;
         }
@@ -283,6 +315,7 @@ const struct checker checker_copies = {
     .life_bytes = sizeof(struct stop),
     .on =
         {
+            [RP_SEE_STARTED] = on_started,
             [RP_SEE_STOP_BEGIN] = on_stop_begin,
             [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
             [RP_SEE_HEARTBEAT] = on_heartbeat,

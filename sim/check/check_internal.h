@@ -503,6 +503,8 @@ bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said);
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
 void check_consensus_given(struct check_pod *pod, const struct sim_check_consensus *seen);
 void check_consensus_recorded(struct check_pod *pod, const uint64_t identity[3]);
+/* Returns true if the logs of a majority are gone, and every absent voter stopped gracefully before its deadline. */
+bool check_consensus_is_lost_gracefully(const struct sim_checks *checks);
 void check_consensus_shown(struct check_pod *pod, uint64_t bytes_hash);
 
 void check_end_stop_asked(struct check_pod *pod);

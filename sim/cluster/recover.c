@@ -351,6 +351,12 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod)
     return has_taker(world, pod, false);
 }
 
+bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
+                             const struct sim_pod *other)
+{
+    return is_partner(world, pod, other) && sim_store_is_healthy(pod->store) && !is_set_back(pod);
+}
+
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)
 {
     const struct sim_pod *leader = sim_world_leader(world);

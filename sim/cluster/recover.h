@@ -65,6 +65,10 @@ bool sim_recover_has_taker(struct sim_world *world, struct sim_pod *pod);
 /* Likewise, one that has joined, so that the pod can know of it. */
 bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod);
 
+/* Returns true if no fault keeps `other` from fetching files from the pod, which may be stopping. */
+bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
+                             const struct sim_pod *other);
+
 /* False: a fault keeps the pod from the node that leads now. */
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod);
 

@@ -155,6 +155,19 @@ bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *p
     return true;
 }
 
+bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
+                             const struct sim_pod *other)
+{
+    (void)world;
+    return pod != other;
+}
+
+enum sim_recover_leader sim_recover_leader(struct sim_world *world)
+{
+    (void)world;
+    return SIM_RECOVER_LEADER_POSSIBLE;
+}
+
 bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod)
 {
     return sim_recover_has_taker(world, pod);
