@@ -35,7 +35,7 @@ struct rp_folder_claim {
     uint64_t raft_ids[RP_FOLDER_MEMBER_MAX - 1];
 };
 
-/* What the check needs of a node record. */
+/* The fields of a node record that the check needs. */
 struct rp_folder_record {
     uint64_t index, raft_id;
     struct rp_view address, version;
@@ -76,7 +76,7 @@ void rp_folder_check_round_ended(struct rp_folder_check *check);
 /* The node has joined, or a member of its own cluster has asked to. */
 void rp_folder_check_clear(struct rp_folder_check *check);
 
-/* The word on the wire (wire.md 5.1), and what the operator is told. */
+/* Return the word on the wire (wire.md 5.1), and the advice for the operator. */
 const char *rp_folder_verdict_name(enum rp_folder_verdict verdict);
 const char *rp_folder_verdict_advice(enum rp_folder_verdict verdict);
 

@@ -66,7 +66,8 @@ static void clear_auth(struct rp_node *node)
 }
 
 /* Made in this order and freed in the opposite one. A part may be freed that was not made. Proposals are
- * freed first: those that are open are answered, and their owners must still be there. */
+ * freed first: those that are open are answered, and their owners must still be there. The node is dead by then
+ * and calls no port, so the parts leave their timers armed. */
 static const struct {
     int (*init)(struct rp_node *node);
     void (*clear)(struct rp_node *node);

@@ -138,11 +138,12 @@ void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
 /* ---- Proposals -------------------------------------------------------------------------------- */
 
 /* A command from above (retention, tests): applied here when this node leads, else forwarded.
- * `done` comes once. `code` and `text` are those of wire.md 7 and live as long as the program. */
+ * `done` comes once. */
 struct rp_node_proposal {
-    void (*done)(struct rp_node_proposal *proposal, int error, const char *code, const char *text);
+    void (*done)(struct rp_node_proposal *proposal, int error);
     void *context;
-    bool is_local; /* when done: answered by our own consensus, not by a peer */
+    const char *code, *text; /* when done: those of wire.md 7, constant */
+    bool is_local;           /* when done: answered by our own consensus, not by a peer */
 };
 void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
                      struct rp_view command);

@@ -48,7 +48,7 @@ static void end_join(struct node_join *join, const char *refusal)
     destroy(join);
 }
 
-/* The nodes of the manifest, for the answer; in the scratch arena. */
+/* Lists the nodes of the manifest for the answer, in the scratch arena. */
 static int list_nodes(struct rp_node *node, struct rp_join_response *response)
 {
     const struct rp_node_record **records =
@@ -107,11 +107,8 @@ static void on_admitted(void *owner, int error)
     answer_success(join);
 }
 
-static void on_recorded(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void on_recorded(struct rp_node_proposal *proposal, int error)
 {
-    (void)code;
-    (void)text;
     struct node_join *join = proposal->context;
     struct rp_node *node = join->node;
     if (join->inbound == NULL || error != 0 || node->phase != NODE_RUNNING) {
@@ -294,7 +291,7 @@ static bool refuse_probe(struct node_inbound *inbound, const struct rp_join_requ
     return is_probe;
 }
 
-/* wire.md 5: seeds of older releases tell everybody that the cluster name is wrong. */
+/* wire.md 5: seeds of older releases reveal a wrong cluster name before authentication. */
 static bool refuse_name(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
@@ -308,7 +305,7 @@ static bool refuse_name(struct node_inbound *inbound, const struct rp_join_reque
     return true;
 }
 
-/* behaviour.md 4. Without a leader too: a wrong role is wrong everywhere. */
+/* behaviour.md 4. Any node refuses an unknown role, even without a leader. */
 static bool refuse_role(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
@@ -334,7 +331,7 @@ static const char *refusal_of(const struct rp_node *node, const struct rp_join_r
                                                : "shared secret authentication required";
 }
 
-/* Where the consensus of the asker listens: needed when it moved while no leader can record that. A
+/* Learns the consensus address of the asker, which is needed if it moved while no leader can record that. A
  * join that is not signed for this node may be a recording of one made to another node. It is believed
  * only without a leader; with one the address comes by the log. */
 static void learn_route(struct rp_node *node, const struct rp_join_request *request,

@@ -9,10 +9,10 @@ void node_ask_end(struct node_ask *ask)
     ask->entry = NULL;
 }
 
-static void conclude(struct node_ask *ask, enum node_ask_answer answer, struct rp_view holder_id)
+static void conclude(struct node_ask *ask, enum node_ask_answer answer)
 {
     node_ask_end(ask);
-    ask->answered(ask->owner, answer, holder_id);
+    ask->answered(ask->owner, answer);
 }
 
 /* In the order in which they became known. */
@@ -65,7 +65,7 @@ static void ask_next(struct node_ask *ask)
         }
         ask->is_doubtful = ask->is_doubtful || !is_gone(ask, peer);
     }
-    conclude(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE, rp_view_make(NULL, 0));
+    conclude(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE);
 }
 
 /* Returns the peer that was asked last, or NULL if it is no longer a member. */
@@ -111,7 +111,7 @@ static bool on_answer(void *owner, const struct rp_fetch_action *action)
     if (ask->is_reporting) {
         node_ask_end(ask);
     } else if (peer != NULL && (has_ack ? is_offered : action->outcome == RP_FETCH_OK)) {
-        conclude(ask, NODE_ASK_HELD, peer->id);
+        conclude(ask, NODE_ASK_HELD);
     } else if (peer == NULL || has_ack || !follow_up(ask, peer, action)) {
         ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
         ask_next(ask);
@@ -132,7 +132,7 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     ask->born_sequence = 0;
     ask->is_doubtful = ask->is_reporting = false;
     if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
-        conclude(ask, NODE_ASK_UNTOLD, rp_view_make(NULL, 0));
+        conclude(ask, NODE_ASK_UNTOLD);
     } else {
         ask_next(ask);
     }
@@ -152,9 +152,7 @@ void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
 }
 
 void node_ask_init(struct node_ask *ask, struct rp_node *node,
-                   void (*answered)(void *owner, enum node_ask_answer answer,
-                                    struct rp_view holder_id),
-                   void *owner)
+                   void (*answered)(void *owner, enum node_ask_answer answer), void *owner)
 {
     static const struct node_fetch_owner ANSWERS = {on_answer, on_answered};
     memset(ask, 0, sizeof *ask);

@@ -68,8 +68,7 @@ static void drop_list(struct rp_node *node)
 static int fill_list(struct rp_node *node)
 {
     struct page_list *list = &node->catchup->list;
-    struct rp_view cursor = rp_view_make(NULL, 0);
-    size_t count_max = rp_manifest_file_count(node->manifest) + RP_WALK_PAGE_MAX;
+    size_t count_max = rp_manifest_file_count(node->manifest) + 1;
     if (list->entries != NULL) {
         return 0;
     }
@@ -77,12 +76,7 @@ static int fill_list(struct rp_node *node)
     if (list->entries == NULL) {
         return RP_ERR_NOMEM;
     }
-    for (size_t count = RP_WALK_PAGE_MAX; count == RP_WALK_PAGE_MAX;) {
-        count =
-            rp_manifest_page(node->manifest, cursor, &list->entries[list->count], RP_WALK_PAGE_MAX);
-        list->count += count;
-        cursor = count == 0 ? cursor : list->entries[list->count - 1]->path;
-    }
+    list->count = rp_manifest_page(node->manifest, rp_view_make(NULL, 0), list->entries, count_max);
     return 0;
 }
 
@@ -218,13 +212,12 @@ static void send_barrier(void *context)
 }
 
 /* It is sent again after any failure but a refusal of this node, or of the command. */
-static void on_barrier_proposed(struct rp_node_proposal *proposal, int error, const char *code,
-                                const char *text)
+static void on_barrier_proposed(struct rp_node_proposal *proposal, int error)
 {
-    (void)text;
     struct rp_node *node = proposal->context;
     struct forwarded_barrier *barrier = &node->catchup->barrier;
-    bool is_refused = strcmp(code, "auth") == 0 || strcmp(code, "invalid_command") == 0;
+    bool is_refused =
+        strcmp(proposal->code, "auth") == 0 || strcmp(proposal->code, "invalid_command") == 0;
     barrier->is_proposed = false;
     if (error == 0 || node_is_ended(node) || barrier->command.length_bytes == 0) {
         return;
@@ -710,11 +703,7 @@ void node_walk_clear(struct rp_node *node)
     if (catchup == NULL) {
         return;
     }
-    forget_barrier(node);
     rp_buffer_clear(&catchup->barrier.command);
-    node_disarm(node, &catchup->timer);
-    node_disarm(node, &catchup->rescan_timer);
-    node_disarm(node, &catchup->staleness_timer);
     rp_catchup_free(catchup->machine);
     drop_list(node);
     rp_buffer_clear(&catchup->rescan_cursor);

@@ -202,7 +202,7 @@ static void note_state(struct node_job *job, enum rp_completion_state state)
     int error = encode_note(job, &json);
     if (error == 0) {
         error = node_note_write(&job->note, rp_buffer_view(&job->name), rp_buffer_view(&json),
-                                rp_view_make(NULL, 0), on_noted);
+                                on_noted);
     }
     rp_buffer_clear(&json);
     if (error != 0) {
@@ -286,11 +286,8 @@ static void go_on_looking(struct node_compaction *compaction, bool is_fine)
     node_stop_advance(compaction->node);
 }
 
-static void on_proposed(struct rp_node_proposal *request, int error, const char *code,
-                        const char *text)
+static void on_proposed(struct rp_node_proposal *request, int error)
 {
-    (void)code;
-    (void)text;
     struct proposal *proposal = request->context;
     struct node_compaction *compaction = proposal->compaction;
     struct rp_node *node = compaction->node;
@@ -321,13 +318,12 @@ static void propose(struct node_compaction *compaction, const struct rp_compacti
 
 /* The loss of an output that nobody else has would be the loss of its rows; but not where there is nobody who
  * could have it. */
-static void on_told(void *owner, enum node_ask_answer answer, struct rp_view holder_id)
+static void on_told(void *owner, enum node_ask_answer answer)
 {
     struct node_compaction *compaction = owner;
     struct rp_node *node = compaction->node;
     bool is_alone = answer == NODE_ASK_BY_NONE && rp_peers_count(node->peers) <= 1;
     bool is_held = answer == NODE_ASK_HELD || is_alone;
-    (void)holder_id;
     if (!node->is_dead) {
         is_held |= rp_compaction_is_unwanted(compaction->watcher, answer == NODE_ASK_BY_NONE,
                                              node_now(node));
@@ -798,7 +794,6 @@ void node_compact_clear(struct rp_node *node)
     while (compaction->jobs != NULL) {
         finish(compaction->jobs, RP_ERR_STOPPED);
     }
-    node_disarm(node, &compaction->look_timer);
     node_ask_clear(&compaction->ask);
     rp_compaction_free(compaction->watcher);
     rp_release(node->ports.alloc, compaction);

@@ -43,11 +43,11 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
 
 /* ---- Questions to peers (node_ask.c) --------------------------------------------------------- */
 
-/* Who holds this version of a file? One question goes to peer after peer, as an ordinary fetch request that
+/* Finds a holder of a version of a file. The question goes to one peer after another, as a fetch request that
  * ends as soon as its ack is read, so nodes of every release can answer.
  *
  * What an answer proves:
- * - HELD: the named peer has registered this very version, and a file of its size lies on that peer's disk
+ * - HELD: a peer has registered this very version, and a file of its size lies on that peer's disk
  *   and is not known there to be of another version. Nobody hashed it for this answer, unless `is_verifying` is
  *   set: then the whole body was received and hashed here, and not stored.
  * - BY_NONE: every other known node said that it has no such file. So it is also the answer where no other
@@ -56,7 +56,7 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
  *   not asked: they may hold the file all the same.
  * All of it was true when the peer answered, and may change at once.
  *
- * Whoever can bear a mistake leaves out nodes that are gone: `heard_since_ns`. */
+ * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. */
 
 enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 
@@ -71,17 +71,14 @@ struct node_ask {
     struct rp_hash *hash;
     rp_time_ns
         heard_since_ns; /* an unhealthy peer not heard from since then is no doubt; 0: any is */
-    void (*answered)(void *owner, enum node_ask_answer answer, struct rp_view holder_id);
+    void (*answered)(void *owner, enum node_ask_answer answer);
     void *owner;
 };
 
 /* `answered` comes once for each question, and may begin the next one. It may come from within
- * node_ask_begin, when there is nobody to ask. `holder_id` is borrowed for the call, and empty unless the
- * answer is HELD. */
+ * node_ask_begin, when there is nobody to ask. */
 void node_ask_init(struct node_ask *ask, struct rp_node *node,
-                   void (*answered)(void *owner, enum node_ask_answer answer,
-                                    struct rp_view holder_id),
-                   void *owner);
+                   void (*answered)(void *owner, enum node_ask_answer answer), void *owner);
 void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry);
 /* Reports to a peer that its copy had a wrong checksum (behaviour.md 7.4), in place of any open question. `answered`
  * is not called. */

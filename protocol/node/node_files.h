@@ -88,12 +88,12 @@ void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, 
 /* A new version of the path is about to be published: a removal that is under way may not hit
  * it. */
 void node_delete_cancel(struct rp_node *node, struct rp_view path);
-/* It was published: what the earlier deletions of the path meant is gone. */
+/* A new version was published, so earlier deletions of the path no longer apply. */
 void node_delete_replaced(struct rp_node *node, struct rp_view path);
 
 /* ---- Notes (node_note.c) --------------------------------------------------------------------- */
 
-/* Notes: small files that this node writes for its next life, and reads as a whole. */
+/* Notes: small files that this node writes for its next start, and reads as a whole. */
 
 struct node_note {
     struct node_call call;   /* of the owner, too, while nothing is read or written */
@@ -103,7 +103,7 @@ struct node_note {
     rp_store_handle handle;
     bool is_one_piece; /* set by the owner: written by one call, however long it is */
     void (*done)(void *owner, int error);
-    /* A piece could not be written: told before what is staged is discarded. May be NULL. */
+    /* Called when a piece cannot be written, before the staged file is discarded. May be NULL. */
     void (*refused)(void *owner, int error);
     void *owner;
 };
@@ -111,13 +111,13 @@ struct node_note {
 void node_note_init(struct node_note *note, struct rp_node *node, size_t bytes_max, void *owner);
 void node_note_clear(struct node_note *note);
 
-/* `done` comes once, from an event; with RP_ERR_STOPPED when the node's life is over. Errors: those of the
+/* `done` comes once, from an event; with RP_ERR_STOPPED once the node has stopped. Errors: those of the
  * store, RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 void node_note_read(struct node_note *note, struct rp_view path,
                     void (*done)(void *owner, int error));
-/* The text is copied, `end` behind it. What lay under the path is replaced at once, or not at all. A piece
+/* The text is copied. What lay under the path is replaced at once, or not at all. A piece
  * that was refused gives RP_ERR_IO. Errors: RP_ERR_NOMEM, and then `done` does not come. */
 RP_MUST_USE int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,
-                                struct rp_view end, void (*done)(void *owner, int error));
+                                void (*done)(void *owner, int error));
 
 #endif

@@ -201,7 +201,7 @@ static void write_note(struct node_flush *flush)
     int error = rp_flush_note_encode(&note, &json);
     if (error == 0) {
         error = node_note_write(&flush->note, rp_view_make(name, sizeof name),
-                                rp_buffer_view(&json), rp_view_make(NULL, 0), on_noted);
+                                rp_buffer_view(&json), on_noted);
     }
     rp_buffer_clear(&json);
     if (error != 0) {

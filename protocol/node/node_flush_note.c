@@ -405,8 +405,6 @@ void node_flush_notes_clear(struct rp_node *node)
     if (notes == NULL) {
         return;
     }
-    node_disarm(node, &notes->retry_timer);
-    node_disarm(node, &notes->tidy_timer);
     while (notes->noted != NULL) {
         forget_noted(notes, notes->noted);
     }

@@ -163,7 +163,7 @@ static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heart
     return false;
 }
 
-/* A peer that is ahead in the log may lack the output of a merge whose sources this node cannot tell. */
+/* A peer that is ahead in the log may lack the output of a merge whose sources this node does not know. */
 static bool is_conclusive(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack)
 {
     bool is_ahead = ack->applied_index > rp_manifest_applied_index(manifest);
@@ -477,7 +477,6 @@ void node_handover_clear(struct rp_node *node)
 {
     struct node_handover *handover = node->handover;
     if (handover != NULL) {
-        node_disarm(node, &handover->timer);
         drop_files(handover);
         rp_release(node->ports.alloc, handover->question.verify);
         rp_release(node->ports.alloc, handover);

@@ -189,7 +189,7 @@ static void on_space(void *owner, int error)
         error = RP_ERR_NO_SPACE;
     }
     if (error != 0 || node_is_ended(node) ||
-        node_note_write(probe, rp_view_text(PROBE_NAME), rp_view_text("probe"), rp_view_text("\n"),
+        node_note_write(probe, rp_view_text(PROBE_NAME), rp_view_text("probe\n"),
                         on_probe_written) != 0) {
         end_probe(node, error);
     }

@@ -123,12 +123,9 @@ static struct rp_view id_of(const struct removal *removal)
     return rp_view_make(removal->id, removal->id_bytes);
 }
 
-static void on_unrecorded(struct rp_node_proposal *proposal, int error, const char *code,
-                          const char *text)
+static void on_unrecorded(struct rp_node_proposal *proposal, int error)
 {
     (void)error; /* logged in the reference, and no more */
-    (void)code;
-    (void)text;
     struct removal *removal = proposal->context;
     struct rp_node *node = removal->node;
     if (!node->is_dead) {

@@ -243,8 +243,6 @@ int node_leftovers_init(struct rp_node *node)
 void node_leftovers_clear(struct rp_node *node)
 {
     if (node->leftovers != NULL) {
-        node_disarm(node, &node->leftovers->timer);
-        node_disarm(node, &node->leftovers->job_timer);
         rp_buffer_clear(&node->leftovers->cursor);
         rp_buffer_clear(&node->leftovers->job_cursor);
         node_note_clear(&node->leftovers->job);

@@ -31,10 +31,9 @@ static void drop_files(struct node_lost *lost)
     lost->file_count = lost->asked_count = 0;
 }
 
-static void on_answered(void *owner, enum node_ask_answer answer, struct rp_view holder_id)
+static void on_answered(void *owner, enum node_ask_answer answer)
 {
     struct node_lost *lost = owner;
-    (void)holder_id; /* rescans pull it from there */
     if (answer == NODE_ASK_BY_NONE) {
         lost->asked_count += 1;
     } else {
@@ -179,7 +178,6 @@ void node_lost_clear(struct rp_node *node)
     if (lost == NULL) {
         return;
     }
-    node_disarm(node, &lost->timer);
     drop_files(lost);
     node_ask_clear(&lost->ask);
     rp_buffer_clear(&lost->text);

@@ -33,12 +33,9 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
     }
 }
 
-static void on_proposed(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
     (void)error;
-    (void)code;
-    (void)text;
     bool *is_pending = proposal->context;
     *is_pending = false;
 }

@@ -122,20 +122,17 @@ static void on_staged(void *owner, int error)
 }
 
 int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,
-                    struct rp_view end, void (*done)(void *owner, int error))
+                    void (*done)(void *owner, int error))
 {
     const struct rp_ports *ports = &note->call.node->ports;
     struct rp_block *block = NULL;
     uint8_t *bytes = NULL;
-    int error = rp_block_new(ports->alloc, text.length_bytes + end.length_bytes, &block, &bytes);
+    int error = rp_block_new(ports->alloc, text.length_bytes, &block, &bytes);
     if (error != 0) {
         return error;
     }
     if (text.length_bytes != 0) {
         memcpy(bytes, text.bytes, text.length_bytes);
-    }
-    if (end.length_bytes != 0) {
-        memcpy(bytes + text.length_bytes, end.bytes, end.length_bytes);
     }
     rp_block_release(note->written.block);
     note->written = note->rest = rp_chunk_of(block);

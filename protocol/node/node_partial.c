@@ -187,11 +187,10 @@ void node_partial_leave(struct node_worker *worker)
 
 /* ---- Room for a file: free space is read, a peer's copy is verified, what the file replaces goes --- */
 
-static void on_verified(void *owner, enum node_ask_answer answer, struct rp_view holder_id)
+static void on_verified(void *owner, enum node_ask_answer answer)
 {
     struct rp_node *node = owner;
     const struct rp_file_entry *entry = node->pulls->room_entry;
-    (void)holder_id;
     if (answer == NODE_ASK_HELD && rp_manifest_file(node->manifest, entry->path) == entry &&
         !node_file_is_here(node, entry)) {
         node_delete_evict(node, entry, node->pulls->room_copy_bytes > 0);

@@ -81,7 +81,7 @@ static void write_progress(struct node_progress *progress)
     int error = rp_progress_write(progress->files, &json);
     if (error == 0) {
         error = node_note_write(&progress->note, rp_view_text(RP_PROGRESS_NAME),
-                                rp_buffer_view(&json), rp_view_make(NULL, 0), on_progress_written);
+                                rp_buffer_view(&json), on_progress_written);
     }
     rp_buffer_clear(&json);
     progress->is_busy = error == 0;
@@ -199,7 +199,6 @@ void node_progress_clear(struct rp_node *node)
 {
     struct node_progress *progress = node->progress;
     if (progress != NULL) {
-        node_disarm(node, &progress->timer);
         rp_progress_free(progress->files);
         node_note_clear(&progress->note);
         rp_release(node->ports.alloc, progress);

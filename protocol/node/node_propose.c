@@ -224,6 +224,13 @@ static void see_end(struct rp_node *node, const struct node_pending_proposal *pe
              .code = rp_view_text(pending->code), .value = pending->request);
 }
 
+static void answer(struct rp_node_proposal *proposal, int error, const char *code, const char *text)
+{
+    proposal->code = code;
+    proposal->text = text;
+    proposal->done(proposal, error);
+}
+
 static void on_propose_timer(void *context)
 {
     struct rp_node *node = context;
@@ -241,7 +248,7 @@ static void on_propose_timer(void *context)
             rp_release(node->ports.alloc, pending);
         }
         if (proposal != NULL) {
-            proposal->done(proposal, error, code, text);
+            answer(proposal, error, code, text);
         }
     }
 }
@@ -469,7 +476,7 @@ void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
             : NULL;
     if (pending == NULL) {
         int error = node->phase == NODE_RUNNING ? RP_ERR_NOMEM : RP_ERR_STOPPED;
-        proposal->done(proposal, error, "", rp_strerror(error));
+        answer(proposal, error, "", rp_strerror(error));
         return;
     }
     pending->node = node;
@@ -540,8 +547,6 @@ void node_propose_clear(struct rp_node *node)
     if (proposals == NULL) {
         return;
     }
-    node_disarm(node, &proposals->forward_timer);
-    node_disarm(node, &proposals->answer_timer);
     node_link_abort(&proposals->link);
     while (proposals->pending != NULL) {
         struct node_pending_proposal *pending = proposals->pending;
@@ -549,7 +554,7 @@ void node_propose_clear(struct rp_node *node)
         proposals->pending = pending->next;
         rp_release(node->ports.alloc, pending);
         if (proposal != NULL) {
-            proposal->done(proposal, RP_ERR_STOPPED, "", "stopped");
+            answer(proposal, RP_ERR_STOPPED, "", "stopped");
         }
     }
     rp_forward_client_free(proposals->forward);

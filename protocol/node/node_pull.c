@@ -533,8 +533,6 @@ void node_pull_clear(struct rp_node *node)
     if (pulls == NULL) {
         return;
     }
-    node_disarm(node, &pulls->timer);
-    node_disarm(node, &pulls->greeting_timer);
     for (uint32_t index = 0; index < pulls->worker_count; index += 1) {
         node_worker_clear(&pulls->workers[index]);
     }

@@ -21,7 +21,7 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
 /* A copy that counts as intact is in doubt: it is hashed again, and pulled if it is damaged. Returns false if there is no
  * such copy, or the release does not verify copies. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
-/* Like node_pull_announce, but the caller tells the node's readiness. */
+/* Like node_pull_announce, but the caller updates the node's readiness. */
 enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
                                         enum rp_announce_source source);
 /* Fetches a merged source that would stand in here (node_file_wanted). Ignores other files. */

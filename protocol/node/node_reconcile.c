@@ -194,7 +194,7 @@ static void call_back(struct node_reconcile *reconcile)
 
 /* ---- Other nodes, and the log ------------------------------------------------------------------- */
 
-static void on_answered(void *owner, enum node_ask_answer answer, struct rp_view holder_id)
+static void on_answered(void *owner, enum node_ask_answer answer)
 {
     static const enum rp_reconcile_holding HOLDINGS[] = {
         [NODE_ASK_HELD] = RP_RECONCILE_HELD,
@@ -202,16 +202,12 @@ static void on_answered(void *owner, enum node_ask_answer answer, struct rp_view
         [NODE_ASK_UNTOLD] = RP_RECONCILE_UNTOLD,
     };
     struct reconcile_call *call = owner;
-    (void)holder_id;
     rp_reconcile_asked(call->owner->machine, call->slot, HOLDINGS[answer],
                        node_now(call->owner->node));
 }
 
-static void on_proposed(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
-    (void)code;
-    (void)text;
     struct node_reconcile *reconcile = proposal->context;
     rp_reconcile_proposed(reconcile->machine, error, node_now(reconcile->node));
     node_settle(reconcile->node);
@@ -346,7 +342,7 @@ static void cancel_calls(struct node_reconcile *reconcile)
         node_call_cancel(&call->call);
         if (node_ask_is_open(&call->ask)) {
             node_ask_end(&call->ask);
-            on_answered(call, NODE_ASK_UNTOLD, rp_view_make(NULL, 0));
+            on_answered(call, NODE_ASK_UNTOLD);
         }
     }
 }
@@ -371,7 +367,7 @@ static void refuse_call(struct node_reconcile *reconcile, const struct rp_reconc
 static void ask(struct reconcile_call *call, const struct rp_file_entry *entry)
 {
     if (rp_manifest_has_replaced_any(call->owner->node->manifest, entry->path)) {
-        on_answered(call, NODE_ASK_UNTOLD, rp_view_make(NULL, 0));
+        on_answered(call, NODE_ASK_UNTOLD);
     } else {
         node_ask_begin(&call->ask, entry);
     }
@@ -534,8 +530,6 @@ void node_reconcile_clear(struct rp_node *node)
     if (reconcile == NULL) {
         return;
     }
-    node_disarm(node, &reconcile->timer);
-    node_disarm(node, &reconcile->reply_timer);
     tell_all_cancelled(reconcile);
     for (uint32_t slot = 0; slot < reconcile->call_count; slot += 1) {
         rp_release(node->ports.alloc, reconcile->calls[slot].removing);

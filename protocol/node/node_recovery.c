@@ -265,7 +265,7 @@ static void leave_all(struct node_recovery *recovery)
     int error = encode_note(recovery, &json);
     if (error == 0) {
         error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
-                                rp_view_make(NULL, 0), on_noted);
+                                on_noted);
     }
     rp_buffer_clear(&json);
     if (error != 0) {
@@ -502,7 +502,6 @@ void node_recovery_clear(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     if (recovery != NULL) {
-        node_disarm(node, &recovery->retry_timer);
         recovery->is_again = false;
         finish(recovery);
         node_note_clear(&recovery->note);

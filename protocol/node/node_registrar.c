@@ -79,17 +79,15 @@ static void end_registration(struct registration *registration)
     rp_release(registration->node->ports.alloc, registration);
 }
 
-static void on_answered(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void on_answered(struct rp_node_proposal *proposal, int error)
 {
-    (void)text;
     struct registration *registration = proposal->context;
     struct rp_node *node = registration->node;
     struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
     event.ticket = registration->ticket;
     event.error = error;
     event.is_proven = proposal->is_local && error != RP_ERR_OVERTAKEN; /* see is_overtaken */
-    event.is_unknown_command = strcmp(code, "invalid_command") == 0;
+    event.is_unknown_command = strcmp(proposal->code, "invalid_command") == 0;
     end_registration(registration);
     if (node->is_dead) {
         return;
@@ -116,7 +114,8 @@ static void on_looked(void *owner, int error)
         end_registration(registration);
     } else if (is_gone) {
         registration->proposal.is_local = true;
-        on_answered(&registration->proposal, RP_ERR_NOT_FOUND, "", "");
+        registration->proposal.code = "";
+        on_answered(&registration->proposal, RP_ERR_NOT_FOUND);
     } else {
         propose(registration);
     }
@@ -327,6 +326,5 @@ int node_registrar_init(struct rp_node *node)
 
 void node_registrar_clear(struct rp_node *node)
 {
-    node_disarm(node, &node->flushes->registrar_timer);
     rp_registrar_free(node->flushes->registrar);
 }

@@ -311,8 +311,6 @@ void node_scrub_clear(struct rp_node *node)
     if (scrub == NULL) {
         return;
     }
-    node_disarm(node, &scrub->timer);
-    node_disarm(node, &scrub->names_timer);
     if (scrub->entry != NULL) {
         rp_file_entry_release(scrub->entry);
     }

@@ -26,12 +26,9 @@ static void on_flushed(struct rp_flush_request *file, int error)
     request->done(request, error);
 }
 
-static void on_proposed(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
     struct real_request *request = proposal->context;
-    (void)code;
-    (void)text;
     if (error != 0) {
         request->done(request, error == RP_ERR_NO_LEADER ? error : RP_ERR_TIMEOUT);
         return;

@@ -482,10 +482,9 @@ static void tell_deletion(void *context, uint64_t argument)
     sim_world_let_go(deletion->world, deletion);
 }
 
-static void on_proposed(struct rp_node_proposal *proposal, int error, const char *code,
-                        const char *text)
+static void end_deletion(struct sim_deletion *deletion, int error, const char *code,
+                         const char *text)
 {
-    struct sim_deletion *deletion = proposal->context;
     deletion->result = (struct sim_propose_result){
         .error = error,
         .status = error == 0 ? "ok" : "error",
@@ -494,6 +493,11 @@ static void on_proposed(struct rp_node_proposal *proposal, int error, const char
     };
     (void)sim_event_queue_add(deletion->world->queue, 0, SIM_EVENT_WORKLOAD, tell_deletion,
                               deletion, 0);
+}
+
+static void on_proposed(struct rp_node_proposal *proposal, int error)
+{
+    end_deletion(proposal->context, error, proposal->code, proposal->text);
 }
 
 static struct sim_deletion *deletion_new(struct sim_world *world,
@@ -514,7 +518,7 @@ void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
     struct sim_world *world = pod->world;
     struct sim_deletion *deletion = deletion_new(world, wait);
     if (pod->node == NULL) {
-        on_proposed(&deletion->proposal, RP_ERR_STOPPED, "", "the node is down");
+        end_deletion(deletion, RP_ERR_STOPPED, "", "the node is down");
         return;
     }
     rp_node_propose(pod->node, &deletion->proposal, command);
@@ -557,7 +561,7 @@ void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp
     if (error == 0) {
         sim_workload_propose(pod, rp_buffer_view(&command), wait);
     } else {
-        on_proposed(&deletion_new(world, wait)->proposal, error, "", rp_strerror(error));
+        end_deletion(deletion_new(world, wait), error, "", rp_strerror(error));
     }
     rp_buffer_clear(&command);
 }
