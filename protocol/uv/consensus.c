@@ -6,6 +6,7 @@
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/routes.h"
 #include "protocol/uv/clock.h"
+#include "protocol/uv/log.h"
 #include "protocol/uv/net.h"
 #include "protocol/uv/raft_disk.h"
 #include "protocol/uv/raft_transport.h"
@@ -57,13 +58,6 @@ struct real_consensus {
 static struct real_consensus *consensus_of(struct raft_io *io)
 {
     return (struct real_consensus *)(void *)io;
-}
-
-static void log_error(const struct real_consensus *consensus, const char *text)
-{
-    if (consensus->log.write != NULL) {
-        consensus->log.write(consensus->log.state, RP_LOG_ERROR, rp_view_text(text));
-    }
 }
 
 /* ---- Sending ---------------------------------------------------------------------------------- */
@@ -236,19 +230,17 @@ static void check_space(struct real_consensus *consensus)
 {
     const struct real_raft_folder *folder = &consensus->disk.folder;
     const uint64_t now_ms = uv_now(consensus->turn.loop);
-    char text[REAL_RAFT_NOTE_BYTES];
-    if (now_ms < consensus->space_check_ms || consensus->log.write == NULL) {
+    if (now_ms < consensus->space_check_ms) {
         return;
     }
     const bool is_full =
         (consensus->space_check_ms == 0 && folder->was_full) || real_raft_folder_is_full(folder);
     consensus->space_check_ms = now_ms + (is_full ? SPACE_WARNING_MS : SPACE_CHECK_MS);
     if (is_full) {
-        (void)snprintf(text, sizeof text,
-                       "%s: the volume is full: when the log has no space left, it waits until 8 "
-                       "MiB are free. Delete files or enlarge the volume",
-                       folder->path);
-        consensus->log.write(consensus->log.state, RP_LOG_WARN, rp_view_text(text));
+        real_log_printf(&consensus->log, RP_LOG_WARN,
+                        "%s: the volume is full: when the log has no space left, it waits until 8 "
+                        "MiB are free. Delete files or enlarge the volume",
+                        folder->path);
     }
 }
 
@@ -296,7 +288,7 @@ static void on_bridge_failed(void *context, const char *reason)
 static void tell_failure(struct real_consensus *consensus)
 {
     consensus->is_failure_told = true;
-    log_error(consensus, consensus->disk.folder.note);
+    real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
     if (consensus->failed != NULL) {
         consensus->failed(consensus->context); /* may close */
     }
@@ -453,7 +445,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
     consensus->disk.context = consensus;
     int error = rp_bridge_new(&params, &consensus->bridge);
     if (error == RP_ERR_IO) {
-        log_error(consensus, consensus->disk.folder.note);
+        real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
     }
     return error;
 }
@@ -463,7 +455,7 @@ static int open_disk(struct real_consensus *consensus, uv_loop_t *loop)
     int error = real_raft_disk_open(&consensus->disk, consensus->alloc, loop, consensus->path,
                                     real_random_port());
     if (error != 0) {
-        log_error(consensus, consensus->disk.folder.note);
+        real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
     }
     return error;
 }

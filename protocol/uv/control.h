@@ -10,9 +10,8 @@
  *     POST /delete/PATH  deletes a file from the cluster; signed, without a body
  *
  * HEAD and OPTIONS are answered like GET, and query strings are ignored. Idle connections never keep a request out
- * (net.h). It is plain HTTP, on
- * loopback unless the configuration says otherwise. What there is to tell is the host's; the
- * channel knows no node. */
+ * (net.h). The protocol is plain HTTP, on loopback unless the configuration says otherwise. The host provides the
+ * contents; the channel knows no node. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_H
 

@@ -36,7 +36,8 @@ struct host {
     uv_signal_t signals[SIGNAL_COUNT];
     struct real_clock *clock;
     struct real_log *log;
-    struct real_tls_context *tls; /* NULL: plain TCP */
+    struct rp_log_port unlimited_log; /* `write` is NULL until the log is open */
+    struct real_tls_context *tls;     /* NULL: plain TCP */
     struct real_net *net;
     struct real_store *store;
     struct rp_hasher *hasher;
@@ -63,15 +64,6 @@ struct host {
 };
 
 /* ---- The log ----------------------------------------------------------------------------------- */
-
-static void tell(const struct host *host, enum rp_log_level level, const char *text)
-{
-    if (host->log == NULL) {
-        return;
-    }
-    const struct rp_log_port log = real_log_port(host->log);
-    log.write(log.state, level, rp_view_text(text));
-}
 
 /* The parts log why they failed, and return only that they did. */
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
@@ -191,7 +183,7 @@ static void end_soon(struct host *host)
 static void on_stopped(void *context)
 {
     struct host *host = context;
-    tell(host, RP_LOG_INFO, "stopped");
+    real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopped");
     end_soon(host);
 }
 
@@ -199,7 +191,7 @@ static void on_consensus_failed(void *context)
 {
     struct host *host = context;
     host->error = RP_ERR_IO;
-    tell(host, RP_LOG_ERROR, "consensus failed: the process ends");
+    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "consensus failed: the process ends");
     end_soon(host);
 }
 
@@ -214,13 +206,13 @@ static void on_signal(uv_signal_t *handle, int number)
     if (host->is_stopping) {
         host->error = RP_ERR_CANCELLED;
         (void)snprintf(host->note, 160, "stopped at once: it was told to stop twice");
-        tell(host, RP_LOG_WARN, "told to stop twice: stopping at once");
+        real_log_printf(&host->unlimited_log, RP_LOG_WARN, "told to stop twice: stopping at once");
         close_all(host);
         return;
     }
     host->is_stopping = true;
     host->stopping_ns = now_ns;
-    tell(host, RP_LOG_INFO, "stopping");
+    real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopping");
     if (rp_node_stop(host->node, on_stopped, host) != 0) {
         end_soon(host);
     }
@@ -238,17 +230,17 @@ static void on_hangup(uv_signal_t *handle, int number)
 {
     struct host *host = handle->data;
     const struct real_tls_files files = tls_files(&host->config);
-    const struct rp_log_port log = real_log_port(host->log);
     char note[160] = "out of memory";
     (void)number;
     if (host->tls == NULL) {
-        tell(host, RP_LOG_INFO, "SIGHUP: no certificates to reload, since TLS is off");
+        real_log_printf(&host->unlimited_log, RP_LOG_INFO,
+                        "SIGHUP: no certificates to reload, since TLS is off");
     } else if (real_tls_context_reload(host->tls, &files, note) != 0) {
-        real_log_printf(&log, RP_LOG_ERROR,
+        real_log_printf(&host->unlimited_log, RP_LOG_ERROR,
                         "SIGHUP: reload failed, the previous certificates stay in use: %s", note);
     } else {
-        tell(host, RP_LOG_INFO, "SIGHUP: reloaded the certificates");
-        real_tls_check_dates(&files, &log);
+        real_log_printf(&host->unlimited_log, RP_LOG_INFO, "SIGHUP: reloaded the certificates");
+        real_tls_check_dates(&files, &host->unlimited_log);
     }
 }
 
@@ -369,6 +361,7 @@ static int open_clock_and_log(struct host *host)
         error = real_log_new(spec->alloc, &host->loop, &log, &host->log);
     }
     if (error == 0) {
+        host->unlimited_log = real_log_port(host->log);
         host->ports.log = (struct rp_log_port){host, write_log};
     }
     return error;
@@ -458,7 +451,6 @@ static int open_consensus(struct host *host)
  * would not correct its seed addresses. */
 static void on_foreign_peer(struct host *host, struct rp_view address)
 {
-    char text[ADDRESS_BYTES + 200];
     int address_bytes =
         address.length_bytes < ADDRESS_BYTES ? (int)address.length_bytes : ADDRESS_BYTES;
     rp_time_ns now_ns = host->ports.clock.now_ns(host->ports.clock.state);
@@ -471,30 +463,29 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
                        "%.*s is not a replisim node, and replisim cannot join Arc's consensus; "
                        "correct the seeds",
                        address_bytes < 70 ? address_bytes : 70, (const char *)address.bytes);
-        tell(host, RP_LOG_ERROR, "no seed address leads to a replisim cluster: the process ends");
+        real_log_printf(&host->unlimited_log, RP_LOG_ERROR,
+                        "no seed address leads to a replisim cluster: the process ends");
         end_soon(host);
     } else if (!host->has_met_foreign_peer || since_ns >= REAL_MILESTONES_PAUSE_NS) {
         host->has_met_foreign_peer = true;
         host->foreign_peer_ns = now_ns;
-        (void)snprintf(
-            text, sizeof text,
+        real_log_printf(
+            &host->unlimited_log, RP_LOG_WARN,
             "not joining %.*s: it runs Arc or another program whose consensus replisim "
             "cannot speak, and a vote for this node could cost that cluster its majority",
             address_bytes, (const char *)address.bytes);
-        tell(host, RP_LOG_WARN, text);
     }
 }
 
 /* behaviour.md 17. The node does not stop gracefully: a leave notice would be taken for that of a member. */
 static void on_folder_refused(struct host *host, const struct rp_observation *seen)
 {
-    char text[ADDRESS_BYTES + 200];
     host->error = RP_ERR_INVALID;
     (void)snprintf(host->note, 160, "%.*s", (int)seen->code.length_bytes,
                    (const char *)seen->code.bytes);
-    (void)snprintf(text, sizeof text, "refused by %.*s: %s", (int)seen->peer_address.length_bytes,
-                   (const char *)seen->peer_address.bytes, host->note);
-    tell(host, RP_LOG_ERROR, text);
+    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "refused by %.*s: %s",
+                    (int)seen->peer_address.length_bytes, (const char *)seen->peer_address.bytes,
+                    host->note);
     end_soon(host);
 }
 
@@ -520,7 +511,7 @@ static int surround(struct host *host)
     const struct real_host_around *around = &host->spec->around;
     host->node_ports = host->ports;
     host->is_surrounded = true;
-    host->node_ports.log = real_log_port(host->log); /* a drill logs each fault, however many */
+    host->node_ports.log = host->unlimited_log; /* a drill logs each fault, however many */
     int error = around->opened == NULL
                     ? 0
                     : around->opened(around->context, &host->config, &host->node_ports);
@@ -583,11 +574,10 @@ static int open_node(struct host *host)
 
 static void tell_addresses(const struct host *host)
 {
-    char text[3 * ADDRESS_BYTES];
-    (void)snprintf(text, sizeof text, "started: peers %s, consensus %s, control port %u",
-                   host->config.advertise_addr, host->config.raft_advertise_addr,
-                   host->control == NULL ? 0 : real_control_listen_port(host->control));
-    tell(host, RP_LOG_INFO, text);
+    real_log_printf(&host->unlimited_log, RP_LOG_INFO,
+                    "started: peers %s, consensus %s, control port %u", host->config.advertise_addr,
+                    host->config.raft_advertise_addr,
+                    host->control == NULL ? 0 : real_control_listen_port(host->control));
 }
 
 static int open_all(struct host *host)

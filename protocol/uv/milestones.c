@@ -3,19 +3,13 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
-
-static void tell(const struct real_milestones *milestones, enum rp_log_level level,
-                 const char *text)
-{
-    milestones->log.write(milestones->log.state, level, rp_view_text(text));
-}
+#include "protocol/uv/log.h"
 
 /* A leader that this node has no record of yet is told when there is one. */
 static void tell_leader(struct real_milestones *milestones)
 {
     struct rp_consensus_status status = milestones->consensus->status(milestones->consensus->state);
     const struct rp_peer *peer = NULL;
-    char text[200];
     size_t cursor = 0;
     if (status.leader_raft_id == 0 || status.leader_raft_id == milestones->leader_raft_id) {
         return;
@@ -28,28 +22,25 @@ static void tell_leader(struct real_milestones *milestones)
     }
     milestones->leader_raft_id = status.leader_raft_id;
     if (status.is_leader) {
-        tell(milestones, RP_LOG_INFO, "this node leads the cluster");
+        real_log_printf(&milestones->log, RP_LOG_INFO, "this node leads the cluster");
         return;
     }
-    size_t id_bytes = peer->id.length_bytes < 150 ? peer->id.length_bytes : 150;
-    (void)snprintf(text, sizeof text, "%.*s leads the cluster", (int)id_bytes,
-                   (const char *)peer->id.bytes);
-    tell(milestones, RP_LOG_INFO, text);
+    real_log_printf(&milestones->log, RP_LOG_INFO, "%.*s leads the cluster",
+                    REAL_LOG_VIEW(peer->id));
 }
 
 static void complain(struct real_milestones *milestones, rp_time_ns now_ns)
 {
-    char text[sizeof milestones->asked + 100];
     if (now_ns < milestones->complaint_ns || milestones->asked[0] == '\0') {
         return;
     }
     milestones->complaint_ns = now_ns + REAL_MILESTONES_PAUSE_NS;
-    (void)snprintf(text, sizeof text, "no member of the cluster yet: %s: %s", milestones->asked,
-                   milestones->is_asked_own ? "is this node itself, and no other seed has answered"
-                   : milestones->asked_error == RP_ERR_UNSUPPORTED ? "is not a replisim node"
-                   : milestones->asked_error == 0 ? "answers, but has not let this node in"
-                                                  : rp_strerror(milestones->asked_error));
-    tell(milestones, RP_LOG_WARN, text);
+    real_log_printf(&milestones->log, RP_LOG_WARN, "no member of the cluster yet: %s: %s",
+                    milestones->asked,
+                    milestones->is_asked_own ? "is this node itself, and no other seed has answered"
+                    : milestones->asked_error == RP_ERR_UNSUPPORTED ? "is not a replisim node"
+                    : milestones->asked_error == 0 ? "answers, but has not let this node in"
+                                                   : rp_strerror(milestones->asked_error));
 }
 
 static void look(void *context)
@@ -61,18 +52,16 @@ static void look(void *context)
     rp_node_inspect(milestones->node, &seen);
     if (seen.is_joined && !milestones->is_member) {
         milestones->is_member = true;
-        tell(milestones, RP_LOG_INFO, "member of the cluster");
+        real_log_printf(&milestones->log, RP_LOG_INFO, "member of the cluster");
     }
     tell_leader(milestones);
     if (seen.is_ready && !milestones->is_ready) {
-        tell(milestones, RP_LOG_INFO, "ready");
+        real_log_printf(&milestones->log, RP_LOG_INFO, "ready");
     }
     milestones->is_ready = seen.is_ready;
     const char *staleness = rp_node_staleness(milestones->node);
     if (staleness != NULL && staleness != milestones->staleness) {
-        char text[120];
-        (void)snprintf(text, sizeof text, "not ready: %s", staleness);
-        tell(milestones, RP_LOG_WARN, text);
+        real_log_printf(&milestones->log, RP_LOG_WARN, "not ready: %s", staleness);
     }
     milestones->staleness = staleness;
     if (!milestones->is_member) {

@@ -35,7 +35,7 @@ static void part_gone(struct real_net *net)
     if (net->part_count == 0) {
         (void)close(net->poll_fd);
         rp_block_release(net->block);
-        rp_release(net->alloc, net->slots);
+        rp_handles_clear(&net->handles);
         rp_release(net->alloc, net);
     } else if (net->is_closed && net->first == NULL && !uv_is_closing((uv_handle_t *)&net->sweep)) {
         close_handles(net);
@@ -109,47 +109,25 @@ struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum 
 bool net_conn_name(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
-    if (net->first_free == 0) {
-        uint32_t slot_count = net->slot_count == 0 ? 64 : net->slot_count * 2;
-        struct net_slot *slots = rp_resize(net->alloc, net->slots, slot_count * sizeof *slots);
-        if (slots == NULL) {
-            return false;
-        }
-        net->slots = slots;
-        for (uint32_t at = slot_count; at > net->slot_count; at -= 1) {
-            slots[at - 1] = (struct net_slot){NULL, 0, net->first_free};
-            net->first_free = at;
-        }
-        net->slot_count = slot_count;
+    net->last_number += 1;
+    conn->handle.number = net->last_number;
+    if (rp_handles_add(&net->handles, &conn->handle) != 0) {
+        conn->handle.number = 0;
     }
-    uint32_t place = net->first_free;
-    struct net_slot *slot = &net->slots[place - 1];
-    net->first_free = slot->next_free;
-    slot->conn = conn;
-    conn->handle = (uint64_t)slot->generation << 32 | place;
-    return true;
+    return conn->handle.number != 0;
 }
 
 void net_conn_unname(struct net_conn *conn)
 {
-    if (conn->handle != 0) {
-        struct real_net *net = conn->net;
-        uint32_t place = (uint32_t)conn->handle;
-        struct net_slot *slot = &net->slots[place - 1];
-        *slot = (struct net_slot){NULL, slot->generation + 1, net->first_free};
-        net->first_free = place;
-        conn->handle = 0;
+    if (conn->handle.number != 0) {
+        rp_handles_remove(&conn->net->handles, &conn->handle);
+        conn->handle.number = 0;
     }
 }
 
 static struct net_conn *find(const struct real_net *net, rp_conn handle)
 {
-    uint32_t place = (uint32_t)handle;
-    if (place == 0 || place > net->slot_count) {
-        return NULL;
-    }
-    const struct net_slot *slot = &net->slots[place - 1];
-    return slot->generation == (uint32_t)(handle >> 32) ? slot->conn : NULL;
+    return (struct net_conn *)rp_handles_find(&net->handles, handle);
 }
 
 void net_conn_destroy(struct net_conn *conn)
@@ -409,6 +387,7 @@ int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct rea
         return RP_ERR_INVALID;
     }
     net->alloc = alloc;
+    rp_handles_init(&net->handles, alloc);
     net->loop = loop;
     net->tls = spec->tls;
     net->log = spec->log;

@@ -187,6 +187,6 @@ int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_ou
         net_conn_destroy(conn);
         return error;
     }
-    *conn_out = conn->handle;
+    *conn_out = conn->handle.number;
     return 0;
 }

@@ -8,6 +8,7 @@
 #ifndef REPLISIM_PROTOCOL_UV_NET_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_NET_INTERNAL_H
 
+#include "protocol/base/handles.h"
 #include "protocol/uv/address.h"
 #include "protocol/uv/net.h"
 
@@ -24,10 +25,11 @@ struct net_piece {
 };
 
 struct net_conn {
+    struct rp_handle
+        handle; /* first; its number is an rp_conn, 0: the node has none, or none any more */
     struct real_net *net;
     int fd; /* -1: none */
     enum net_phase phase;
-    rp_conn handle;        /* 0: the node has none, or none any more */
     struct net_dial *dial; /* owned; NULL: inbound */
     struct real_tls *tls; /* owned; NULL: plain, or an inbound connection without its first bytes */
     uint64_t since_ms;    /* when the phase or attempt began; LINGERING: the last progress */
@@ -52,12 +54,6 @@ struct net_conn {
     struct net_conn *due_next;
 };
 
-struct net_slot {
-    struct net_conn *conn;
-    uint32_t generation;
-    uint32_t next_free; /* 1 + its place; 0: the last */
-};
-
 struct real_net {
     const struct rp_alloc *alloc;
     uv_loop_t *loop;
@@ -66,16 +62,16 @@ struct real_net {
     struct rp_net_events events;
     struct real_address address;
     bool has_address, is_closed;
-    int listen_fd;          /* -1: it does not listen */
-    int reserve_fd;         /* -1: a connection uses it, or there is no listener */
-    bool is_held_up;        /* there was no room for a connection: the next sweep tries again */
-    int poll_fd;            /* of epoll: the listener, and each connection once and for all */
-    uv_poll_t poll;         /* of poll_fd */
-    uv_timer_t sweep;       /* runs while there are handshakes or lingerers */
-    uv_idle_t soon;         /* runs while somebody is due */
-    unsigned part_count;    /* connections and handles of libuv that are not gone */
-    struct net_slot *slots; /* owned */
-    uint32_t slot_count, first_free;
+    int listen_fd;             /* -1: it does not listen */
+    int reserve_fd;            /* -1: a connection uses it, or there is no listener */
+    bool is_held_up;           /* there was no room for a connection: the next sweep tries again */
+    int poll_fd;               /* of epoll: the listener, and each connection once and for all */
+    uv_poll_t poll;            /* of poll_fd */
+    uv_timer_t sweep;          /* runs while there are handshakes or lingerers */
+    uv_idle_t soon;            /* runs while somebody is due */
+    unsigned part_count;       /* connections and handles of libuv that are not gone */
+    struct rp_handles handles; /* of struct net_conn */
+    rp_conn last_number;       /* numbers are never reused */
     struct net_conn *first, *last;
     struct net_conn *due_first, *due_last;
     size_t phase_count[NET_CLOSED + 1];

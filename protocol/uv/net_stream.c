@@ -46,7 +46,7 @@ static void deliver(struct net_conn *conn, size_t length_bytes)
     struct real_net *net = conn->net;
     struct rp_chunk chunk = {net->block, net->block_used, length_bytes};
     net->block_used += length_bytes;
-    net->events.received(net->events.context, conn->handle, chunk);
+    net->events.received(net->events.context, conn->handle.number, chunk);
     if (net->block->reference_count == 1) {
         net->block_used = 0;
     }
@@ -57,7 +57,7 @@ static void deliver(struct net_conn *conn, size_t length_bytes)
 void net_stream_fail(struct net_conn *conn, int error)
 {
     const struct rp_net_events *events = &conn->net->events;
-    rp_conn handle = conn->handle;
+    rp_conn handle = conn->handle.number;
     bool is_dialing = conn->phase == NET_DIALING;
     net_conn_destroy(conn);
     if (handle != 0 && is_dialing) {
@@ -78,7 +78,7 @@ static void peer_ended(struct net_conn *conn)
 {
     const struct rp_net_events *events = &conn->net->events;
     conn->is_peer_ended = true;
-    events->ended(events->context, conn->handle, 0);
+    events->ended(events->context, conn->handle.number, 0);
 }
 
 /* ---- Writing ---------------------------------------------------------------------------------- */
@@ -86,10 +86,10 @@ static void peer_ended(struct net_conn *conn)
 static void tell_room(struct net_conn *conn)
 {
     const struct rp_net_events *events = &conn->net->events;
-    if (conn->wants_room && conn->handle != 0 && conn->phase == NET_OPEN &&
+    if (conn->wants_room && conn->handle.number != 0 && conn->phase == NET_OPEN &&
         conn->queued_bytes <= REAL_NET_SEND_BYTES_MAX / 2) {
         conn->wants_room = false;
-        events->writable(events->context, conn->handle);
+        events->writable(events->context, conn->handle.number);
     }
 }
 
@@ -278,13 +278,13 @@ static void open_conn(struct net_conn *conn)
     const struct rp_net_events *events = &conn->net->events;
     net_conn_enter(conn, NET_OPEN);
     if (conn->dial != NULL) {
-        events->connected(events->context, conn->handle, 0);
+        events->connected(events->context, conn->handle.number, 0);
     } else if (net_conn_name(conn)) {
-        events->accepted(events->context, conn->handle);
+        events->accepted(events->context, conn->handle.number);
     } else {
         net_conn_reset(conn);
     }
-    if (conn->handle != 0) {
+    if (conn->handle.number != 0) {
         tell_room(conn);
     }
 }
@@ -292,7 +292,7 @@ static void open_conn(struct net_conn *conn)
 /* Everything that came and can be told now. */
 static void read_tls(struct net_conn *conn)
 {
-    while (conn->handle != 0 && !conn->is_paused && !conn->is_peer_ended) {
+    while (conn->handle.number != 0 && !conn->is_paused && !conn->is_peer_ended) {
         size_t room = receive_room(conn->net);
         size_t length = 0;
         int error = room == 0
