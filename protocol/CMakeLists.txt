@@ -10,6 +10,7 @@ replisim_room(replisim_raft
         raft/bridge_force.c
         raft/bridge_fsm.c
         raft/bridge_hold.c
+        raft/bridge_params.c
         raft/bridge_propose.c
         raft/bridge_setback.c
         raft/bridge_view.c

@@ -511,14 +511,22 @@ static bool port_awaits_vote(void *state)
     return bridge->has_said_awaits_vote;
 }
 
+/* Returns false after failing the request, because the bridge is stopping. */
+static bool begin_request(struct rp_bridge *bridge, struct rp_consensus_request *request)
+{
+    rp_bridge_begin(request);
+    if (bridge->is_stopping) {
+        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
+        return false;
+    }
+    return true;
+}
+
 static void port_read_index(void *state, struct rp_consensus_request *request,
                             rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-    } else {
+    if (begin_request(bridge, request)) {
         look_around(bridge); /* a hold may have ended, and a stuck disk delays the next tick */
         rp_read_index_ask(bridge->read_index, request, deadline_ns);
     }
@@ -528,10 +536,7 @@ static void port_admit(void *state, struct rp_consensus_request *request,
                        const struct rp_member *member, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-    } else {
+    if (begin_request(bridge, request)) {
         rp_members_admit(bridge->members, request, member, deadline_ns);
     }
 }
@@ -553,10 +558,7 @@ static bool port_is_member(void *state, uint64_t raft_id)
 static void port_expel(void *state, struct rp_consensus_request *request, uint64_t raft_id)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-    } else {
+    if (begin_request(bridge, request)) {
         rp_members_expel(bridge->members, request, raft_id);
     }
 }
@@ -579,10 +581,7 @@ static void port_departed(void *state, uint64_t raft_id)
 static void port_transfer(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-    } else {
+    if (begin_request(bridge, request)) {
         rp_members_transfer(bridge->members, request, deadline_ns);
     }
 }
@@ -590,10 +589,7 @@ static void port_transfer(void *state, struct rp_consensus_request *request, rp_
 static void port_leave(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns)
 {
     struct rp_bridge *bridge = state;
-    rp_bridge_begin(request);
-    if (bridge->is_stopping) {
-        rp_bridge_finish(bridge, request, RP_ERR_STOPPED);
-    } else {
+    if (begin_request(bridge, request)) {
         rp_members_leave(bridge->members, request, deadline_ns);
     }
 }
@@ -669,36 +665,6 @@ static void host_finish(void *context, struct rp_consensus_request *request, int
 }
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
-
-static uint32_t trailing_count(const struct rp_config *config, const struct rp_traits *traits)
-{
-    if (config->raft_trailing_logs != 0) {
-        return config->raft_trailing_logs;
-    }
-    return traits->trailing_log_count != 0 ? traits->trailing_log_count
-                                           : config->raft_snapshot_threshold;
-}
-
-void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp_config *config,
-                                const struct rp_traits *traits)
-{
-    uint64_t election_ms = config->raft_election_timeout_ns / RP_NS_PER_MS;
-    uint64_t heartbeat_ms = config->raft_heartbeat_timeout_ns / RP_NS_PER_MS;
-    if (election_ms < 50) {
-        election_ms = 50;
-    }
-    if (election_ms > 600000) {
-        election_ms = 600000;
-    }
-    uint64_t tick_ms = (heartbeat_ms < election_ms ? heartbeat_ms : election_ms) / 5;
-    params->election_timeout_ms = (uint32_t)election_ms;
-    params->heartbeat_interval_ms = (uint32_t)(tick_ms < 10 ? 10 : tick_ms);
-    params->snapshot_interval_ns = config->raft_snapshot_interval_ns;
-    params->snapshot_threshold = config->raft_snapshot_threshold;
-    params->snapshot_trailing = trailing_count(config, traits);
-    params->voter_max = config->voter_max;
-    params->is_vote_by_join = !rp_release_manages_votes(traits);
-}
 
 static int create_helpers(struct rp_bridge *bridge)
 {
