@@ -224,6 +224,7 @@ static void on_grace(void *context)
         return;
     }
     clear_outdated(node, path);
+    node->drop_pull(node, path);
     node_file_remove(&deletion->call, on_removed, path, "deleted");
 }
 

@@ -433,6 +433,16 @@ static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
     node_kick(node);
 }
 
+/* A check that has the file open would still find it intact, and the node would count on a copy that is gone. */
+static void drop_pull(struct rp_node *node, struct rp_view path)
+{
+    if (is_pulled(node, path)) {
+        rp_puller_deleted(node->pulls->puller, path, node_now(node));
+        node_pull_run(node);
+        node_kick(node);
+    }
+}
+
 void node_pull_deleted(struct rp_node *node, struct rp_view path)
 {
     rp_puller_deleted(node->pulls->puller, path, node_now(node));
@@ -491,6 +501,7 @@ int node_pull_init(struct rp_node *node)
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
+    node->drop_pull = drop_pull;
     node->drop_partials = node_partial_drop_all;
     node_room_init(node);
     pulls->transfer = &NODE_TRANSFER_NETWORK;

@@ -62,6 +62,7 @@ static const char *const stories[] = {
     "scrub_of_a_fresh_node",
     "deleted_under_a_rewrite",
     "rewritten_while_it_waits",
+    "stand_in_removed_under_a_check",
     "successors_without_a_majority",
     "../../../scenarios/consensus/forced_before_a_merge has_output=false",
     "written_over",
