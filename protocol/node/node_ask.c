@@ -21,7 +21,8 @@ static const struct rp_peer *next_peer(struct node_ask *ask)
     size_t cursor = 0;
     const struct rp_peer *peer;
     while ((peer = rp_peers_next(ask->fetch.node->peers, &cursor)) != NULL) {
-        if (!peer->is_self && peer->born_sequence >= ask->born_sequence) {
+        if (!peer->is_self && peer->born_sequence >= ask->born_sequence &&
+            (ask->may_ask == NULL || ask->may_ask(ask->owner, peer))) {
             ask->born_sequence = peer->born_sequence + 1;
             return peer;
         }

@@ -24,6 +24,7 @@ struct delete_worker {
 /* Copies that stand in for the same file. */
 struct stand_ins {
     struct node_delete *first;
+    rp_time_ns needed_ns; /* see node_delete_needed_for; 0: not needed */
     size_t path_bytes;
     uint8_t path[]; /* of that file */
 };
@@ -162,21 +163,47 @@ void node_delete_arrived(struct rp_node *node, struct rp_view path)
     release_group(node, path, RP_DELETE_GRACE_NS);
 }
 
+/* Returns NULL if the copy is known not to be on the disk. */
+static const struct rp_file_entry *source_of(const struct node_delete *copy)
+{
+    const struct rp_node *node = copy->node;
+    const struct rp_file_entry *source = rp_manifest_replaced(node->manifest, copy->entry->path);
+    bool may_be_here = source != NULL && (node_file_is_here(node, source) ||
+                                          rp_presence_holds_other(node->presence, source) ||
+                                          !rp_readiness_has_caught_up(node->readiness));
+    return may_be_here ? source : NULL;
+}
+
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path)
 {
     const struct stand_ins *group = rp_table_get(&node->deletes->stand_ins, path);
     uint64_t sum_bytes = 0;
     for (const struct node_delete *copy = group == NULL ? NULL : group->first; copy != NULL;
          copy = copy->next_standing) {
-        const struct rp_file_entry *source =
-            rp_manifest_replaced(node->manifest, copy->entry->path);
-        if (source != NULL &&
-            (node_file_is_here(node, source) || rp_presence_holds_other(node->presence, source) ||
-             !rp_readiness_has_caught_up(node->readiness))) {
-            sum_bytes += (uint64_t)source->size_bytes;
-        }
+        const struct rp_file_entry *source = source_of(copy);
+        sum_bytes += source == NULL ? 0 : (uint64_t)source->size_bytes;
     }
     return sum_bytes;
+}
+
+const struct rp_file_entry *node_delete_stand_in(const struct rp_node *node, struct rp_view path,
+                                                 size_t index)
+{
+    const struct stand_ins *group = rp_table_get(&node->deletes->stand_ins, path);
+    const struct node_delete *copy = group == NULL ? NULL : group->first;
+    while (copy != NULL && (source_of(copy) == NULL || index-- > 0)) {
+        copy = copy->next_standing;
+    }
+    return copy == NULL ? NULL : source_of(copy);
+}
+
+rp_time_ns node_delete_needed_for(struct rp_node *node, struct rp_view path, bool is_needed)
+{
+    struct stand_ins *group = rp_table_get(&node->deletes->stand_ins, path);
+    if (group != NULL && (!is_needed || group->needed_ns == 0)) {
+        group->needed_ns = is_needed ? node_now(node) : 0;
+    }
+    return group == NULL || !is_needed ? 0 : node_now(node) - group->needed_ns;
 }
 
 static void destroy(struct node_delete *deletion)

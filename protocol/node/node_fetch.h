@@ -4,6 +4,7 @@
 #define REPLISIM_PROTOCOL_NODE_NODE_FETCH_H
 
 #include "protocol/manifest/command.h"
+#include "protocol/membership/peers.h"
 #include "protocol/node/node_connection.h"
 #include "protocol/replication/fetch_client.h"
 
@@ -72,6 +73,8 @@ struct node_ask {
     rp_time_ns
         heard_since_ns; /* an unhealthy peer not heard from since then is no doubt; 0: any is */
     void (*answered)(void *owner, enum node_ask_answer answer);
+    bool (*may_ask)(void *owner,
+                    const struct rp_peer *peer); /* set by the owner; NULL: all peers */
     void *owner;
 };
 

@@ -82,6 +82,11 @@ bool node_delete_is_idle(const struct rp_node *node);
 void node_delete_arrived(struct rp_node *node, struct rp_view path);
 /* Returns the size of the copies that stand in for this merged file. Unverified ones count during catch-up only. */
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path);
+/* Returns one of these copies, borrowed from the manifest, or NULL if `index` is past the last. */
+const struct rp_file_entry *node_delete_stand_in(const struct rp_node *node, struct rp_view path,
+                                                 size_t index);
+/* Notes whether they are needed as the second copy of their rows, and returns for how long they have been. */
+rp_time_ns node_delete_needed_for(struct rp_node *node, struct rp_view path, bool is_needed);
 /* Removes them to make room for the file, and with `has_copy` the damaged or outdated copy under its name. The node is not
  * ready until the file is here. */
 void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy);

@@ -187,16 +187,67 @@ void node_partial_leave(struct node_worker *worker)
 
 /* ---- Room for a file: free space is read, a peer's copy is verified, what the file replaces goes --- */
 
-static void on_verified(void *owner, enum node_ask_answer answer)
+/* A second copy may never appear, for example if the other nodes are down or too small. */
+#define SECOND_COPY_WAIT_NS (180 * RP_NS_PER_S)
+
+void node_room_hold(struct rp_node *node)
+{
+    node->pulls->room_held_ns =
+        node_now(node) + RP_HEARTBEAT_INTERVALS * node->config.health_check_interval_ns;
+}
+
+/* Stand-ins stay while a peer hands over: its copies are about to go. */
+static bool is_held(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return node_now(node) < node->pulls->room_held_ns &&
+           node_delete_stand_in(node, entry->path, 0) != NULL;
+}
+
+/* The stand-ins of a peer count only if its id is greater, so that two nodes never rely on each other's. */
+static bool may_hold_second_copy(void *owner, const struct rp_peer *peer)
+{
+    const struct rp_node *node = owner;
+    const struct node_pulls *pulls = node->pulls;
+    return pulls->room_step == 0 ||
+           (peer->born_sequence != pulls->room_holder &&
+            (pulls->room_step == 1 || rp_view_compare(peer->id, node_id(node)) > 0));
+}
+
+/* Step 0 verifies a copy of the file, step 1 looks for a second one, and each further step for a stand-in. */
+static void ask_step(struct rp_node *node, size_t step, const struct rp_file_entry *entry)
+{
+    node->pulls->room_step = step;
+    node->pulls->room_ask.is_verifying = step == 0;
+    node_ask_begin(&node->pulls->room_ask, entry);
+}
+
+static void on_answered(void *owner, enum node_ask_answer answer)
 {
     struct rp_node *node = owner;
-    const struct rp_file_entry *entry = node->pulls->room_entry;
-    if (answer == NODE_ASK_HELD && rp_manifest_file(node->manifest, entry->path) == entry &&
-        !node_file_is_here(node, entry)) {
-        node_delete_evict(node, entry, node->pulls->room_copy_bytes > 0);
-        node_pull_hope(node);
+    struct node_pulls *pulls = node->pulls;
+    const struct rp_file_entry *entry = pulls->room_entry;
+    size_t step = pulls->room_step;
+    bool is_found = answer == NODE_ASK_HELD;
+    if ((step == 0 && !is_found) || rp_manifest_file(node->manifest, entry->path) != entry ||
+        node_file_is_here(node, entry) || is_held(node, entry)) {
+        (void)node_delete_needed_for(node, entry->path, false);
+        node_room_end(node);
+        return;
     }
-    node_room_end(node);
+    const struct rp_file_entry *source =
+        node_delete_stand_in(node, entry->path, step == 0 ? 0 : step - 1);
+    if (step == 0 && source != NULL && rp_peers_count(node->peers) > 2) {
+        pulls->room_holder = pulls->room_ask.born_sequence - 1;
+        ask_step(node, 1, entry);
+    } else if (source != NULL && (step == 1 ? !is_found : step > 1 && is_found)) {
+        ask_step(node, step + 1, source);
+    } else {
+        if (is_found || node_delete_needed_for(node, entry->path, true) >= SECOND_COPY_WAIT_NS) {
+            node_delete_evict(node, entry, pulls->room_copy_bytes > 0);
+            node_pull_hope(node);
+        }
+        node_room_end(node);
+    }
 }
 
 static void on_space(void *owner, int error)
@@ -208,7 +259,7 @@ static void on_space(void *owner, int error)
     if (error == 0 && entry != NULL && free_bytes < (uint64_t)entry->size_bytes &&
         free_bytes + pulls->room_copy_bytes + node_delete_stand_in_bytes(node, entry->path) >=
             (uint64_t)entry->size_bytes) {
-        node_ask_begin(&pulls->room_ask, entry);
+        ask_step(node, 0, entry);
     } else {
         node_room_end(node);
     }
@@ -219,9 +270,11 @@ void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
                         uint64_t copy_bytes)
 {
     struct node_pulls *pulls = node->pulls;
-    if (pulls->room_entry == NULL && !node->is_stopping &&
-        node->traits->presence == RP_PRESENT_VERIFIED &&
-        copy_bytes + node_delete_stand_in_bytes(node, entry->path) > 0) {
+    if (is_held(node, entry)) {
+        (void)node_delete_needed_for(node, entry->path, false);
+    } else if (pulls->room_entry == NULL && !node->is_stopping &&
+               node->traits->presence == RP_PRESENT_VERIFIED &&
+               copy_bytes + node_delete_stand_in_bytes(node, entry->path) > 0) {
         pulls->room_entry = rp_file_entry_retain(entry);
         pulls->room_copy_bytes = copy_bytes;
         node->ports.store.space(node->ports.store.state,
@@ -232,8 +285,8 @@ void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
 void node_room_init(struct rp_node *node)
 {
     node_call_init(&node->pulls->room_call, node, on_space, node);
-    node_ask_init(&node->pulls->room_ask, node, on_verified, node);
-    node->pulls->room_ask.is_verifying = true;
+    node_ask_init(&node->pulls->room_ask, node, on_answered, node);
+    node->pulls->room_ask.may_ask = may_hold_second_copy;
 }
 
 void node_room_end(struct rp_node *node)

@@ -36,6 +36,8 @@ void node_pull_undone(struct rp_node *node, struct rp_view path);
 void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id);
 /* A peer joined or became healthy: missing files are looked for at once. */
 void node_pull_hope(struct rp_node *node);
+/* A peer is handing over, so no stand-in is removed to make room for a while (behaviour.md 12.1). */
+void node_room_hold(struct rp_node *node);
 
 /* Peers that were just learned of are greeted. Pulls without a source that is known to answer
  * wait a moment for the answers. */

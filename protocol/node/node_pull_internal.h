@@ -114,6 +114,9 @@ struct node_pulls {
     const struct rp_file_entry
         *room_entry;          /* owned reference: the file that may lack room, or NULL */
     uint64_t room_copy_bytes; /* of a damaged or outdated copy under its name */
+    size_t room_step;         /* of the questions to peers */
+    uint64_t room_holder;     /* born_sequence of the peer whose copy was verified */
+    rp_time_ns room_held_ns;  /* a peer is handing over until then */
     struct node_call room_call;
     struct node_ask room_ask;
 };

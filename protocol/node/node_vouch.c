@@ -222,6 +222,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         list_lacking(node, ack);
     }
     rp_ignore(sign(node, ack));
+    node_room_hold(node);
     if (ack->has_lacking) {
         node_pull_hope(node); /* this may be the last chance to fetch what was given up */
     }

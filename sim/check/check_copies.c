@@ -5,6 +5,10 @@
 
 #define PAGE_MAX    256u
 #define IDLE_MAX_NS (20 * RP_NS_PER_S)
+/* Peers learn within this time that a process is stopping or has ended. */
+#define NOTICE_NS (10 * RP_NS_PER_S)
+/* A node waits three minutes for a second copy before it makes room; its clock may run fast. */
+#define ROOM_WAIT_NS (150 * RP_NS_PER_S)
 
 static bool is_shown(struct check_pod *pod, const struct sim_version *version)
 {
@@ -29,22 +33,6 @@ static bool exists(const struct sim_checks *checks, const struct sim_rows *rows,
         pod = pod->next;
     }
     return pod != NULL;
-}
-
-void check_copies_vanished(struct check_pod *pod, struct rp_view path,
-                           const struct sim_content *content)
-{
-    const struct sim_version *version =
-        sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
-    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
-        check_reached(pod, SIM_PROP_LAST_COPY);
-        if (sim_rows_are_owed(version->parts[part]) &&
-            !exists(pod->checks, version->parts[part], NULL)) {
-            check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
-                          "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
-            return;
-        }
-    }
 }
 
 /* ---- Graceful stops ------------------------------------------------------------------------------- */
@@ -307,6 +295,72 @@ static void life_ends(struct check_pod *pod, bool is_crash)
             if (is_left_behind(pod, names[row])) {
                 return;
             }
+        }
+    }
+}
+
+/* ---- Removals ------------------------------------------------------------------------------------- */
+
+/* Counts a copy that the scenario has damaged, and any process that has just ended: a node cannot know of these. */
+static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        if (check_store_is_exempt(pod, rows->holders[row]->path)) {
+            return true;
+        }
+    }
+    return (pod->ended_ns != 0 && check_now(pod->checks) < pod->ended_ns + NOTICE_NS) ||
+           (!sim_pod_is_gone(pod->pod) && has_copy(pod, rows));
+}
+
+static bool is_known_to_stop(const struct check_pod *pod)
+{
+    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    return pod->life.is_open && pod->life.is_handing_over &&
+           check_now(pod->checks) > stop->began_ns + NOTICE_NS;
+}
+
+/* behaviour.md 12.1: the node has removed a stand-in, which was merged at `merged_ns`. */
+static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path,
+                            rp_time_ns merged_ns)
+{
+    size_t peer_count = 0, holder_count = 0;
+    if (!hands_over(pod) || !sim_rows_are_owed(rows) || may_have_copy(pod, rows)) {
+        return;
+    }
+    for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        peer_count += other != pod && other->life.has_caught_up;
+        holder_count += other != pod && !is_known_to_stop(other) && may_have_copy(other, rows);
+    }
+    if (holder_count == 0) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "room/stopping",
+                      "the node removes %.*s, and only nodes that are stopping have its rows",
+                      CHECK_TEXT(path));
+    } else if (holder_count == 1 && peer_count > 1 &&
+               check_now(pod->checks) < merged_ns + ROOM_WAIT_NS) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "room/alone",
+                      "the node removes %.*s without waiting, and only one node has its rows",
+                      CHECK_TEXT(path));
+    }
+}
+
+void check_copies_vanished(struct check_pod *pod, struct rp_view path,
+                           const struct sim_content *content)
+{
+    const struct sim_version *version =
+        sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        check_reached(pod, SIM_PROP_LAST_COPY);
+        if (sim_rows_are_owed(version->parts[part]) &&
+            !exists(pod->checks, version->parts[part], NULL)) {
+            check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
+                          "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
+            return;
+        }
+        if (file != NULL && file->version == version && !file->is_registered &&
+            file->departure == SIM_MERGED) {
+            check_room_made(pod, version->parts[part], path, file->delete_ns);
         }
     }
 }
