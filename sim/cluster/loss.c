@@ -180,10 +180,12 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
                        words.before, copies->pod->label, words.after);
     } else if (copies->cause != SIM_LOSS_NONE) {
         struct words words = words_of(copies);
+        /* The rows of a merge or a rewrite had copies in the files that it was made from. */
+        bool was_alone =
+            copies->count_max == 1 && (file->version == NULL || file->version->source_count == 0);
         say_duration(copies->lost_ns - file->commit_ns, after);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s %s after the commit; %s",
                        words.before, copies->pod->label, words.after, after,
-                       copies->count_max == 1 ? "there never was another copy"
-                                              : "that was the last copy");
+                       was_alone ? "there never was another copy" : "that was the last copy");
     }
 }

@@ -43,6 +43,7 @@ static const struct {
     {"elsewhere", NULL, 2, "removed", "writer-1", "the story removed it from the disk of writer-1"},
     {"unregistered", "voters=3", 1, "unregistered", "writer-1",
      "the story removed it from the disk of writer-1 before the file was registered"},
+    {"merged_alone", NULL, 1, "volume", "writer-1", "that was the last copy"},
     {"only_down", NULL, 0, NULL, NULL, NULL},
     {"comes_back", NULL, 0, NULL, NULL, NULL},
     {"volume_moves", NULL, 0, NULL, NULL, NULL},

@@ -82,6 +82,18 @@ function stories.unregistered(c)
   writer:remove(path)
 end
 
+-- The merged file has only ever been on one disk, but its rows were on three.
+function stories.merged_alone(c)
+  local paths = c:flush{ files = 3 }
+  c:settle("1m")
+  for _, n in ipairs(c:readers()) do n:disk{ full = true } end
+  c:check(c:compact{ inputs = 3 } ~= nil, "nothing was compacted")
+  for _, n in ipairs(c:readers()) do
+    for _, path in ipairs(paths) do n:remove(path) end
+  end
+  gone(c:node("writer-1"))
+end
+
 -- ---- What c:settle waits for ----
 
 function stories.settles(c)
