@@ -72,7 +72,9 @@ static void judge(struct lack *lack, const struct sim_truth_file *file)
     rp_time_ns now_ns = check_now(pod->checks);
     uint64_t rate = 0;
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
-    if (!sim_recover_is_within_reach(world, pod->pod, file, &rate)) {
+    bool can_know = pod->life.applied_index >= file->lsn ||
+                    sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
+    if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate)) {
         lack->since_ns = RP_TIME_NEVER;
         return;
     }

@@ -110,6 +110,18 @@ static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file 
     return damage_of(pod, file->path) == DAMAGE_FOUND && !has_holder(pod, file);
 }
 
+/* The disk has an earlier version, and no leader is possible that would let the node catch up. */
+static bool cannot_know_better(struct check_pod *pod, const struct check_rest *rest,
+                               const struct sim_truth_file *file, const struct sim_content *content)
+{
+    if (rest->is_live || (pod->life.has_barrier && pod->life.applied_index >= file->lsn)) {
+        return false;
+    }
+    const struct sim_version *shown =
+        sim_truth_shown(sim_world_truth(pod->checks->world), file->path, content);
+    return shown != NULL && shown->was_registered;
+}
+
 static void check_missing_file(struct check_pod *pod, const struct check_rest *rest,
                                const struct sim_truth_file *file)
 {
@@ -126,7 +138,8 @@ static void check_missing_file(struct check_pod *pod, const struct check_rest *r
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
-        !is_written_over(pod, file, content) && !is_admitted_loss(pod, file)) {
+        !is_written_over(pod, file, content) && !is_admitted_loss(pod, file) &&
+        !cannot_know_better(pod, rest, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
                       CHECK_TEXT(file->path));

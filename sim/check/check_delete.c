@@ -72,13 +72,14 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
  * registration was undone. */
 static void rest(struct check_pod *pod, struct check_rest *rest)
 {
-    (void)rest;
     struct sim_truth *truth = sim_world_truth(pod->checks->world);
     rp_time_ns now_ns = check_now(pod->checks);
     size_t cursor = 0;
     const struct sim_truth_file *file;
     while ((file = sim_truth_deleted(truth, &cursor)) != NULL) {
-        if (file->departure != SIM_UNDONE &&
+        /* A node whose log ends before the registration needs a leader to learn of the deletion. */
+        bool can_know = rest->is_live || pod->life.applied_index >= file->lsn;
+        if (file->departure != SIM_UNDONE && can_know &&
             now_ns - file->delete_ns > RP_DELETE_GRACE_NS + REMOVAL_NS) {
             check_gone(pod, file);
         }
