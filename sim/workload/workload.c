@@ -222,12 +222,14 @@ static void make_body(struct sim_flush *flush)
     flush->request.size_bytes = sim_rng_range(&flush->rng, flush->size_bytes);
 }
 
-/* Is there a process that takes files? Ingest goes on in a stop until the node refuses it. */
+/* Is there a process that takes files? Ingest goes on in a stop until the node refuses it. Load for any writer moves to
+ * the primary when its own writer is down, or is up and could not store the last file. */
 static bool finds_process(struct sim_flush *flush)
 {
     bool is_running = flush->pod->state == SIM_POD_UP || flush->pod->state == SIM_POD_STOPPING;
+    bool is_failing = !is_running || (flush->pod->state == SIM_POD_UP && flush->failed_ns != 0);
     struct sim_pod *primary =
-        is_running || !flush->is_for_any_writer ? NULL : sim_world_primary_writer(flush->world);
+        is_failing && flush->is_for_any_writer ? sim_world_primary_writer(flush->world) : NULL;
     if (primary != NULL) {
         flush->pod = primary;
         is_running = true;

@@ -41,8 +41,22 @@ foreach(scenario IN LISTS found)
 endforeach()
 
 # Stories in which an honest node looks guilty: no check may fail.
-foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader)
+foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader no_leader_to_learn_from
+    load_follows_a_failover)
     seeds_test(scenarios.quiet.${name} tests/scenarios/quiet/${name}.lua 1 ${few} sim)
+endforeach()
+
+add_test(NAME scenarios.no_room_on_the_compactor
+    COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
+set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120
+    PASS_REGULAR_EXPRESSION "PASS .*warning +A merge failed because the volume of compactor-1 has no room")
+
+# Making room must not wait for ever for a second copy.
+foreach(setting peers=1 down=true)
+    string(REGEX REPLACE "=.*" "" name ${setting})
+    add_test(NAME scenarios.compaction.no_room_on_any_node.${name} COMMAND replisim run
+        ${CMAKE_SOURCE_DIR}/scenarios/compaction/no_room_on_any_node.lua --set ${setting} --seed 1)
+    set_tests_properties(scenarios.compaction.no_room_on_any_node.${name} PROPERTIES LABELS sim TIMEOUT 120)
 endforeach()
 
 # Only few seeds make the leader change between two voters' leaves.
