@@ -54,8 +54,7 @@ struct rp_members {
     struct rp_consensus_request *leave_request;
     rp_time_ns leave_began_ns, leave_deadline_ns, leave_retry_at_ns;
     rp_time_ns stop_seen_ns; /* when a member last began to ask for leave; 0: never */
-    bool was_dispensable; /* a majority stayed without this member when it handed leadership over */
-    bool has_left;        /* this member no longer waits, and answers only until its process ends */
+    bool has_left; /* this member no longer waits, and answers only until its process ends */
     bool is_leave_awaited;  /* we lead, and somebody cannot go yet */
     bool is_leave_pressing; /* since its vote is needed, not since we have just begun to lead */
     rp_time_ns leaderless_since_ns; /* when we heard last that nobody leads */

@@ -8,8 +8,6 @@
 #include "protocol/raft/aux_message.h"
 #include "protocol/raft/voters_internal.h"
 
-static bool may_go(const struct rp_members *members, uint64_t raft_id);
-
 static void send_kind(struct rp_members *members, uint64_t raft_id, enum rp_aux_kind kind)
 {
     uint8_t byte = (uint8_t)kind;
@@ -109,7 +107,7 @@ static bool is_waiting_useless(const struct rp_members *members)
         return is_leaderless || do_all_stop(members, 0);
     }
     if (do_all_vote(members)) {
-        return (is_leaderless && members->was_dispensable) || do_all_stop(members, 0);
+        return do_all_stop(members, 0);
     }
     /* The whole cluster stops at once, with all the voters that it is configured to have. */
     rp_time_ns began_ns = members->leave_began_ns;
@@ -137,7 +135,6 @@ void members_pursue_leave(struct rp_members *members)
         tell_all(members, RP_AUX_LEAVE_TAKEN); /* a leader counts on the votes of those that wait */
         members_leave_end(members, is_late ? RP_ERR_TIMEOUT : 0);
     } else if (members_lead(members) && !members->is_transfer_flying) {
-        members->was_dispensable = may_go(members, members->raft->id);
         (void)members_hand_on(members); /* without a successor the policy promotes one */
     }
 }

@@ -30,6 +30,23 @@ local function round(c)
   end
 end
 
+-- The leader stops at the same moment as others, and its successor is cut off before it has let all of them go.
+local function round_with_lost_successor(c)
+  local leader, nodes = c:leader(), c:nodes{ up = true }
+  local losses_left = (#nodes - 1) // 2 - 1
+  local others = {}
+  for _, node in ipairs(nodes) do
+    if node.id ~= leader.id then others[#others + 1] = node end
+  end
+  for index = 1, #nodes // 2 do
+    local node = table.remove(others, c.rng:int(1, #others))
+    c:go(function() operate(c, node, index <= losses_left) end)
+  end
+  c:go(function() operate(c, leader, losses_left >= 0) end)
+  c:sleep("50ms..900ms")
+  c.net:isolate(c:leader() or leader, { for_ = c.rng:int(5, 20) })
+end
+
 return {
   name = "rotation-graceful-in-any-order",
   about = "Overlapping graceful restarts and replacements, with nodes cut off, never cost the majority.",
@@ -39,8 +56,8 @@ return {
 
   run = function(c)
     local count = #c:nodes()
-    for _ = 1, c.params.rounds do
-      round(c)
+    for index = 1, c.params.rounds + c.params.rounds // 2 do
+      if index <= c.params.rounds then round(c) else round_with_lost_successor(c) end
       c:sleep("100s")
       c:check(c:leader() ~= nil, "the cluster has no leader")
       c:wait(function() return #c:nodes{ up = true } == count end, "2m", "all nodes run")

@@ -277,6 +277,30 @@ START_TEST(voter_without_a_leader_waits)
 }
 END_TEST
 
+/* The others were a majority when the leader handed over, but fail before its successor has let it go. */
+START_TEST(former_leader_waits_like_any_voter)
+{
+    struct cluster cluster;
+    struct leaver leaver;
+    cluster_open(&cluster, 22, 5);
+    cluster_boot(&cluster, 3);
+    cluster_run(&cluster, RP_NS_PER_S);
+    struct node *former = cluster_leader(&cluster);
+    ask(&cluster, &leaver, former);
+    while (cluster_leader(&cluster) == former) {
+        cluster_run(&cluster, 10 * RP_NS_PER_US);
+    }
+    for (unsigned number = 0; number < 3; number++) {
+        if (&cluster.nodes[number] != former) {
+            node_kill(&cluster.nodes[number], false);
+        }
+    }
+    ck_assert_uint_ge(await_all(&cluster, &leaver, 1), RP_STOP_LEAVE_NS);
+    ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
+    cluster_close(&cluster);
+}
+END_TEST
+
 /* Three of five stop for good. One of them keeps its vote, so that the cluster survives the loss of one more log. */
 START_TEST(three_voters_remain)
 {
@@ -315,6 +339,7 @@ int main(void)
     tcase_add_loop_test(tc, the_last_one_does_not_get_all_votes, 0, 4);
     tcase_add_loop_test(tc, nobody_waits_when_all_go, 0, 8);
     tcase_add_loop_test(tc, voter_without_a_leader_waits, 0, 2);
+    tcase_add_test(tc, former_leader_waits_like_any_voter);
     tcase_add_loop_test(tc, three_voters_remain, 0, 4);
     suite_add_tcase(suite, tc);
     SRunner *runner = srunner_create(suite);
