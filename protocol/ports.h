@@ -269,8 +269,9 @@ enum rp_hold {
 };
 
 struct rp_consensus_status {
-    bool is_loading;  /* the stored log has not been read yet */
-    bool has_contact; /* a message of another member has arrived since the start */
+    bool is_loading;      /* the stored log has not been read yet */
+    bool has_contact;     /* a message of another member has arrived since the start */
+    bool is_contradicted; /* a leader lacks entries that are committed here (behaviour.md 15.6) */
     uint64_t session; /* higher than that of any earlier process on this log; 0: there is none */
     bool is_leader;
     bool has_leader;

@@ -8,21 +8,28 @@
 #define ID_RANDOM_BITS       20u
 #define NUMBER_DIGITS        16u
 
+#define CHECK_SIDES                                                                                \
+    "check which side has the right files, since a node with --bootstrap that has lost its "       \
+    "volume forms a new cluster. "
+
 static const struct {
     const char *name, *advice;
 } VERDICTS[RP_FOLDER_VERDICT_COUNT] = {
     [RP_FOLDER_ACCEPTED] = {"", ""},
-    [RP_FOLDER_UNRELATED] = {"unrelated", "this node and a peer have data folders of different "
-                                          "clusters: give the misplaced one an empty data folder"},
-    [RP_FOLDER_FOREIGN] = {"foreign",
-                           "the data folder belongs to another cluster: move it away and "
-                           "start with an empty one, or correct the seeds"},
+    [RP_FOLDER_UNRELATED] =
+        {"unrelated",
+         "this node and the peer have data folders of different clusters: " CHECK_SIDES
+         "Then give the node on the wrong side an empty data folder, without --bootstrap"},
+    [RP_FOLDER_FOREIGN] = {"foreign", "the data folder belongs to another cluster: " CHECK_SIDES
+                                      "If the peer has them, move this folder away; otherwise stop "
+                                      "the peer, or correct the seeds"},
     [RP_FOLDER_IN_USE] =
         {"in_use", "the data folder is a copy of a running node's: stop that node, or remove "
                    "raft/ from the copy to join as a new member"},
-    [RP_FOLDER_REPLACED] = {"replaced",
-                            "a copy of the data folder has replaced this node: remove raft/ from "
-                            "the data folder to join as a new member"},
+    [RP_FOLDER_REPLACED] = {"replaced", "a copy of the data folder has replaced this node. The "
+                                        "folder may hold unregistered files: "
+                                        "remove only raft/ from it and start the node as a writer, "
+                                        "which joins as a new member and registers them"},
 };
 
 const char *rp_folder_verdict_name(enum rp_folder_verdict verdict)
@@ -134,10 +141,10 @@ void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns
 }
 
 bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
-                             bool has_contact, rp_time_ns now_ns, rp_time_ns patience_ns)
+                             bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns)
 {
     check->rounds_due = ROUNDS_AFTER_VERDICT;
-    if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && has_contact)) {
+    if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && is_active)) {
         return false;
     }
     if (check->refusal_ns == 0) {

@@ -17,6 +17,7 @@
 
 #define RP_FOLDER_MEMBER_MAX        5u
 #define RP_FOLDER_ADDRESS_BYTES_MAX 272u
+#define RP_FOLDER_ADVICE_BYTES_MAX  320u
 #define RP_FOLDER_VERSION           "replisim"
 #define RP_FOLDER_VERSION_BYTES     (sizeof RP_FOLDER_VERSION + (size_t)17 * (1 + RP_FOLDER_MEMBER_MAX))
 
@@ -52,6 +53,12 @@ struct rp_folder_check {
         char address[RP_FOLDER_ADDRESS_BYTES_MAX];
     } members[RP_FOLDER_MEMBER_MAX];
     bool has_records, is_cleared;
+    /* A folder without a cluster id skips redirects in its first round of seeds, and then repeats the round. */
+    enum {
+        RP_FOLDER_REDIRECT_NONE,
+        RP_FOLDER_REDIRECT_SKIPPED,
+        RP_FOLDER_REDIRECT_FOLLOWED
+    } redirects;
     uint32_t rounds_due;   /* that must end without a verdict before the folder is cleared */
     rp_time_ns refusal_ns; /* from when a final verdict refuses the folder; 0: none came */
 };
@@ -68,10 +75,10 @@ struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint
 /* Accepts any bytes. */
 struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
 
-/* Returns true if the folder is refused now. `has_contact`: consensus has received a message since the start, which
- * proves that the folder's own cluster exists. */
+/* Returns true if the folder is refused now. `is_active`: the node leads, or consensus has received a message since
+ * the start, so the folder's own cluster is running. */
 bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
-                             bool has_contact, rp_time_ns now_ns, rp_time_ns patience_ns);
+                             bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);
 /* The node has joined, or a member of its own cluster has asked to. */
 void rp_folder_check_clear(struct rp_folder_check *check);

@@ -333,6 +333,15 @@ bool rp_node_is_idle(const struct rp_node *node)
            node_progress_is_idle(node);
 }
 
+void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)
+{
+    if (node->is_flush_open && node_folder_is_in_doubt(node)) {
+        request->done(request, RP_ERR_FULL);
+    } else {
+        node_flush_accept(node, request);
+    }
+}
+
 void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out)
 {
     memset(inspection_out, 0, sizeof *inspection_out);

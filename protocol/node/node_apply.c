@@ -191,6 +191,7 @@ static void on_leader_changed(void *context)
     struct rp_consensus_status status = node_consensus_status(node);
     NODE_SEE(node, .kind = RP_SEE_LEADER, .value = status.leader_raft_id,
              .value2 = status.is_leader ? status.term : 0);
+    rp_readiness_set_contradicted(node->readiness, status.is_contradicted);
     node_forwarded_leader_changed(node);
     node->has_leader_changed = true;
     node_kick(node);

@@ -468,7 +468,7 @@ static int judge(struct rp_node *node, struct rp_flush_request *request)
                : node_flush_check(node, request);
 }
 
-void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)
+void node_flush_accept(struct rp_node *node, struct rp_flush_request *request)
 {
     int error = judge(node, request);
     if (error != 0) {

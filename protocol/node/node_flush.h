@@ -17,6 +17,8 @@ bool node_flush_is_idle(const struct rp_node *node);
  * Store: `done` comes from an event, or at once when memory is short. Errors as rp_node_flush. */
 RP_MUST_USE int node_flush_check(struct rp_node *node, struct rp_flush_request *request);
 void node_flush_store(struct rp_node *node, struct rp_flush_request *request);
+/* Carries out rp_node_flush, once the data folder is not in doubt. */
+void node_flush_accept(struct rp_node *node, struct rp_flush_request *request);
 bool node_flush_is_storing(const struct rp_node *node);
 void node_flush_cancel(struct rp_node *node);
 /* No partial download is being removed any more (node_file_make_room). */

@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "protocol/manifest/command_decode.h"
 #include "protocol/node/node_membership_internal.h"
 
@@ -55,6 +57,23 @@ enum rp_hold node_folder_hold(void *context)
                : RP_HOLD_MESSAGES;
 }
 
+bool node_folder_is_on_hold(struct rp_node *node)
+{
+    return node_folder_hold(node) != RP_HOLD_NONE && !node_consensus_status(node).has_contact;
+}
+
+/* A final verdict counts until its repetition is overdue, since a node that has become the leader asks no more. */
+bool node_folder_is_in_doubt(struct rp_node *node)
+{
+    if (!node_folder_is_checked(node) || node->phase == NODE_STANDALONE) {
+        return false;
+    }
+    const struct rp_consensus_status status = node_consensus_status(node);
+    const rp_time_ns refusal_ns = node->membership->folder.refusal_ns;
+    return status.is_loading || status.is_contradicted || node_folder_is_on_hold(node) ||
+           (refusal_ns != 0 && node_now(node) < refusal_ns + 2 * RP_DISCOVERY_INTERVAL_NS);
+}
+
 uint64_t node_folder_cluster_id(const struct rp_node *node)
 {
     return node->membership->folder.applied_id;
@@ -99,9 +118,11 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                                                                        : RP_FOLDER_ACCEPTED;
     }
     if (!shares_history(node, request->raft_id, &claim)) {
-        const bool is_later = rp_folder_check_id(folder) > claim.cluster_id;
-        return status->has_leader && (status->has_contact || is_later) ? RP_FOLDER_FOREIGN
-                                                                       : RP_FOLDER_UNRELATED;
+        /* A lone node may be a seed that has lost its volume, so it prevails only over another lone node. */
+        const bool prevails =
+            status->has_contact ||
+            (claim.raft_ids[0] == 0 && rp_folder_check_id(folder) > claim.cluster_id);
+        return status->has_leader && prevails ? RP_FOLDER_FOREIGN : RP_FOLDER_UNRELATED;
     }
     bool is_active = false;
     const uint64_t heard = node->ports.consensus.peer_session(node->ports.consensus.state,
@@ -111,7 +132,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
     if (heard > claim.session) {
         return RP_FOLDER_REPLACED;
     }
-    if (folder->rounds_due == 0) {
+    if (folder->refusal_ns == 0) {
         rp_folder_check_clear(folder); /* the asker is of this node's own cluster */
     }
     return heard < claim.session && is_active && record != NULL &&
@@ -159,14 +180,18 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
         return false;
     }
     const bool is_related = verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED;
+    const struct rp_consensus_status status = node_consensus_status(node);
+    const struct rp_view peer = rp_buffer_view(&node->membership->asked_address);
     if (node->membership->folder.rounds_due == 0 && !is_related) {
-        node_log(node, RP_LOG_WARN, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
+        char text[RP_FOLDER_ADDRESS_BYTES_MAX + RP_FOLDER_ADVICE_BYTES_MAX];
+        (void)snprintf(text, sizeof text, "peer %.*s: %s", (int)peer.length_bytes,
+                       (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
+        node_log(node, RP_LOG_WARN, text);
     }
     if (rp_folder_check_verdict(&node->membership->folder, verdict,
-                                node_consensus_status(node).has_contact, node_now(node),
+                                status.has_contact || status.is_leader, node_now(node),
                                 VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
-        NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED,
-                 .peer_address = rp_buffer_view(&node->membership->asked_address),
+        NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED, .peer_address = peer,
                  .code = rp_view_text(rp_folder_verdict_advice(verdict)));
     }
     return true;

@@ -346,8 +346,7 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
         message.as.heartbeat_ack.timestamp = node_wall_time(node);
         message.as.heartbeat_ack.zone = node->zone;
         /* A node whose data folder may be another cluster's cannot vouch for files of this one. */
-        if (heartbeat->is_leaving &&
-            (node_folder_hold(node) == RP_HOLD_NONE || node_consensus_status(node).has_contact)) {
+        if (heartbeat->is_leaving && !node_folder_is_on_hold(node)) {
             node_vouch_answer(node, heartbeat, &message.as.heartbeat_ack);
         }
         node_inbound_answer(inbound, &message);

@@ -277,6 +277,12 @@ static struct rp_view address_at(const struct rp_node *node, size_t index)
 static void ask_next_seed(struct rp_node *node)
 {
     struct rp_view seed = address_at(node, node->membership->next_seed);
+    if (seed.length_bytes == 0 &&
+        node->membership->folder.redirects == RP_FOLDER_REDIRECT_SKIPPED) {
+        node->membership->folder.redirects = RP_FOLDER_REDIRECT_FOLLOWED;
+        node->membership->next_seed = 0;
+        seed = address_at(node, 0);
+    }
     if (seed.length_bytes == 0) {
         node->membership->next_seed = 0;
         rp_folder_check_round_ended(&node->membership->folder);
@@ -333,6 +339,20 @@ static bool is_asked_already(const struct rp_node *node, const struct rp_leader_
             rp_view_equal(info->leader_id, rp_buffer_view(&node->membership->asked_id)));
 }
 
+/* behaviour.md 17.3: a leader of an earlier version admits any folder, so one without a cluster id asks all seeds for a
+ * verdict first. */
+static bool skips_redirect(struct rp_node *node)
+{
+    struct rp_folder_check *folder = &node->membership->folder;
+    if (rp_folder_check_id(folder) != 0 || !node_folder_is_on_hold(node)) {
+        return false;
+    }
+    if (folder->redirects == RP_FOLDER_REDIRECT_NONE) {
+        folder->redirects = RP_FOLDER_REDIRECT_SKIPPED;
+    }
+    return folder->redirects == RP_FOLDER_REDIRECT_SKIPPED || folder->refusal_ns != 0;
+}
+
 /* A peer that knows no leader, or names one that was asked already, is no help: the next seed may be.
  * The pause between rounds grows for silent seeds and for elections. A seed that answers, while this
  * node is new, shows neither: its name may stand for many nodes, the next of which may know the leader.
@@ -344,7 +364,7 @@ static void on_redirect(struct rp_node *node, const struct rp_leader_info *info)
         node->membership->discovery_pause_ns = 0;
     }
     if (info->leader_coord_addr.length_bytes == 0 || is_same ||
-        node->membership->redirect_count >= REDIRECT_MAX) {
+        node->membership->redirect_count >= REDIRECT_MAX || skips_redirect(node)) {
         ask_next_seed(node);
         return;
     }
@@ -373,6 +393,8 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
         ask_next_seed(node);
     } else if (message.type == RP_MSG_LEADER_INFO && !node_consensus_status(node).is_leader) {
         on_redirect(node, &message.as.leader_info);
+    } else if (message.type == RP_MSG_LEADER_INFO && node_folder_is_checked(node)) {
+        ask_next_seed(node); /* a leader asks only for verdicts */
     } else if (message.type == RP_MSG_JOIN_RESPONSE) {
         if (message.as.join_response.is_success) {
             node->is_joined = node->membership->has_joined = true;
@@ -523,9 +545,11 @@ void rp_node_guard_joins(struct rp_node *node)
 }
 
 /* An only voter leads on when a copy of its data folder has replaced it. Its peers then answer heartbeats and ignore it
- * in consensus, so it asks one of them for a verdict. */
+ * in consensus, so it asks one of them for a verdict. A leader that has never had a peer asks its seeds, which may belong
+ * to the cluster whose volume it has lost. */
 static void ask_if_ignored(struct rp_node *node, const struct rp_consensus_status *status)
 {
+    const struct rp_folder_check *folder = &node->membership->folder;
     const struct rp_peer *reached = NULL;
     bool is_active =
         !node_folder_is_checked(node) || !status->has_contact || node->membership->is_asking;
@@ -539,6 +563,10 @@ static void ask_if_ignored(struct rp_node *node, const struct rp_consensus_statu
     if (!is_active && reached != NULL) {
         node->membership->next_seed = SIZE_MAX; /* no other address follows */
         ask(node, reached->address, rp_view_make(NULL, 0));
+    } else if (folder->has_records && folder->members[1].raft_id == 0 &&
+               !node->membership->is_asking) {
+        node->membership->next_seed = 0;
+        ask_next_seed(node);
     }
 }
 

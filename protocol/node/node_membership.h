@@ -48,6 +48,9 @@ bool node_vouch_is_idle(const struct rp_node *node);
 
 /* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
 uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0: none yet */
+bool node_folder_is_on_hold(struct rp_node *node);
+/* Returns true while the folder may be refused, and a new file would be stranded in it. */
+bool node_folder_is_in_doubt(struct rp_node *node);
 void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied);
 void node_folder_preview(void *context, uint64_t index, struct rp_view command);
 enum rp_hold node_folder_hold(void *context);

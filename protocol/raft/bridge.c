@@ -224,17 +224,28 @@ static void on_tick(struct raft_io *io)
 /* behaviour.md 15.6: the member stays as it is, since it may be the only one that knows what was committed. */
 static bool is_contradicted(struct rp_bridge *bridge, const struct raft_message *message)
 {
-    if (!rp_guards_is_contradiction(&bridge->guards, message)) {
-        return false;
-    }
-    if (!bridge->is_contradiction_told) {
-        bridge->is_contradiction_told = true;
+    const bool is_found = rp_guards_is_contradiction(&bridge->guards, message);
+    const bool is_replication = message->type == RAFT_APPEND_ENTRIES_RESULT ||
+                                (message->type == RAFT_APPEND_ENTRIES &&
+                                 message->append_entries.term >= bridge->raft.current_term);
+    if (is_found && bridge->contradicted_index == 0) {
+        bridge->is_leader_news = true;
+        rp_bridge_drain_soon(bridge);
         rp_bridge_tell(bridge, RP_LOG_ERROR,
-                       "the leader lacks entries that are committed here, as after restored "
-                       "volumes: this node does not follow it. Restart the node with the longest "
+                       "the leader lacks entries that are committed here: this node does not "
+                       "follow it. Check that this data folder belongs to the cluster. Only if it "
+                       "does, and most volumes were restored, restart the node with the longest "
                        "log with --force-new-cluster");
     }
-    return true;
+    if (is_found) {
+        bridge->contradicted_index = bridge->raft.commit_index;
+    } else if (is_replication && bridge->contradicted_index != 0 &&
+               bridge->raft.commit_index > bridge->contradicted_index) {
+        bridge->contradicted_index = 0; /* it commits with other members again */
+        bridge->is_leader_news = true;
+        rp_bridge_drain_soon(bridge);
+    }
+    return is_found;
 }
 
 /* A leader of an earlier history may reach our term: as an only voter it leads for a moment at its start. One of a lower
@@ -486,6 +497,7 @@ static struct rp_consensus_status port_status(void *state)
     struct rp_consensus_status status = {.raft_id = bridge->params.raft_id};
     status.is_loading = !bridge->is_started;
     status.has_contact = bridge->has_contact;
+    status.is_contradicted = bridge->contradicted_index != 0;
     status.session = bridge->is_stopping ? 0 : bridge->params.guard->session;
     status.applied_index = applied_of(bridge);
     if (bridge->is_started && !bridge->is_close_called) {

@@ -59,6 +59,7 @@ struct rp_bridge {
     struct bridge_forcing forcing;
     struct bridge_setback setback;
     struct bridge_stored stored;
+    raft_index contradicted_index; /* the commit index that a leader has contradicted; 0: none */
 
     struct rp_timer drain;
     struct rp_consensus_request *finished_first, *finished_last;
@@ -77,7 +78,6 @@ struct rp_bridge {
     bool is_abandoned;
     bool is_in_event; /* inside apply, restore or snapshot: the library is on the stack */
     bool is_leader_news, is_vote_news;
-    bool is_contradiction_told;
 
     bool was_leader, has_said_awaits_vote;
     uint64_t known_leader;

@@ -29,7 +29,7 @@ struct rp_readiness {
     bool is_started, is_stopped, has_puller;
     bool is_walk_complete, has_barrier, is_vote_settled, is_walking_without;
     bool was_ready; /* in this life */
-    bool is_ready_told;
+    bool is_ready_told, is_contradicted;
     struct rp_catchup_counters catchup;
 };
 
@@ -97,6 +97,9 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness)
 {
     if (!rp_readiness_has_caught_up(readiness)) {
         return NULL;
+    }
+    if (readiness->is_contradicted) {
+        return "the leader contradicts its log";
     }
     if (readiness->away_count > 0) {
         return "it has removed files to make room for the one that replaces them";
@@ -360,6 +363,11 @@ void rp_readiness_set_manifest(struct rp_readiness *readiness, rp_time_ns curren
 {
     readiness->current_ns = current_ns;
     readiness->outdated = outdated;
+}
+
+void rp_readiness_set_contradicted(struct rp_readiness *readiness, bool is_contradicted)
+{
+    readiness->is_contradicted = is_contradicted && is_careful(readiness);
 }
 
 void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output)

@@ -80,6 +80,8 @@ void rp_readiness_vote_settled(struct rp_readiness *readiness);
  * text; otherwise it is NULL. */
 void rp_readiness_set_manifest(struct rp_readiness *readiness, rp_time_ns current_ns,
                                const char *outdated);
+/* The node is stale while the leader lacks entries that are committed here (behaviour.md 15.6). */
+void rp_readiness_set_contradicted(struct rp_readiness *readiness, bool is_contradicted);
 /* Tracks a missing file until it arrives, is deleted, or is given up. It counts as missing since `current_ns`, unless
  * it is tracked already. Without memory it is not tracked. */
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);

@@ -239,7 +239,8 @@ static void check_space(struct real_consensus *consensus)
     if (is_full) {
         real_log_printf(&consensus->log, RP_LOG_WARN,
                         "%s: the volume is full: when the log has no space left, it waits until 8 "
-                        "MiB are free. Delete files or enlarge the volume",
+                        "MiB are free. Enlarge the volume or free space on it; `replisim delete` "
+                        "works only while most voters can write their logs",
                         folder->path);
     }
 }

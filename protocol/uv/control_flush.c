@@ -20,9 +20,12 @@ static const struct {
     {RP_ERR_OVERTAKEN, 409, "this request was sent before, and has taken effect"},
     {RP_ERR_NO_LEADER, 503, "the node has no leader, or the leader does not answer"},
     {RP_ERR_TIMEOUT, 503, "the leader has not confirmed a change of this path in time"},
-    {RP_ERR_FULL, 503, "too many files are waiting to be registered"},
+    {RP_ERR_FULL, 503,
+     "the node is checking its data folder, or too many files are waiting to be registered"},
     {RP_ERR_BUSY, 503, "the node is freeing space, or is receiving the same request"},
     {RP_ERR_STOPPED, 503, "the node is stopping"},
+    {RP_ERR_IO, 500,
+     "input or output failed on the node's volume: its log names the file and the cause"},
     {RP_ERR_NO_SPACE, 507, NULL},
 };
 

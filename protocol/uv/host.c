@@ -481,11 +481,10 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
 static void on_folder_refused(struct host *host, const struct rp_observation *seen)
 {
     host->error = RP_ERR_INVALID;
-    (void)snprintf(host->note, 160, "%.*s", (int)seen->code.length_bytes,
-                   (const char *)seen->code.bytes);
-    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "refused by %.*s: %s",
-                    (int)seen->peer_address.length_bytes, (const char *)seen->peer_address.bytes,
-                    host->note);
+    (void)snprintf(host->note, REAL_HOST_NOTE_BYTES, "refused by %.*s: %.*s",
+                   (int)seen->peer_address.length_bytes, (const char *)seen->peer_address.bytes,
+                   (int)seen->code.length_bytes, (const char *)seen->code.bytes);
+    real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "%s", host->note);
     end_soon(host);
 }
 
@@ -636,7 +635,7 @@ static int judge(const struct real_host_spec *spec, char note_out[160])
     return RP_ERR_INVALID;
 }
 
-int real_host_run(const struct real_host_spec *spec, char note_out[160])
+int real_host_run(const struct real_host_spec *spec, char note_out[REAL_HOST_NOTE_BYTES])
 {
     struct host host = {.spec = spec, .note = note_out};
     int error = judge(spec, note_out);

@@ -34,11 +34,14 @@ struct real_host_spec {
     struct real_host_around around; /* all zero: nothing */
 };
 
+#define REAL_HOST_NOTE_BYTES 640u
+
 /* Runs until the process is told to stop: SIGTERM and SIGINT stop the node in order (behaviour.md 13.4), a second one
  * at once, a third one kills it. Those that come within a second of the first count as the first. SIGHUP reloads the
  * certificates. SIGPIPE is ignored from here on, and SIGHUP after the run.
  * Errors: RP_ERR_INVALID (`note_out` says what to change), RP_ERR_IO (`note_out` or the log says why), RP_ERR_CANCELLED
  * (stopped at once), RP_ERR_NOMEM. */
-RP_MUST_USE int real_host_run(const struct real_host_spec *spec, char note_out[160]);
+RP_MUST_USE int real_host_run(const struct real_host_spec *spec,
+                              char note_out[REAL_HOST_NOTE_BYTES]);
 
 #endif

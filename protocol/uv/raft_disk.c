@@ -74,12 +74,14 @@ static bool is_damage(int status, const char *text)
 static void explain(struct real_raft_disk *disk, int status)
 {
     const char *text = disk->io.errmsg[0] != '\0' ? disk->io.errmsg : raft_strerror(status);
-    (void)snprintf(disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path,
-                   text,
-                   is_damage(status, disk->io.errmsg)
-                       ? "When the file is damaged, remove the folder: the node then joins as a "
-                         "new member, and the others send it their log"
-                       : "Keep the folder, correct the cause, and start the node again");
+    (void)snprintf(
+        disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path, text,
+        is_damage(status, disk->io.errmsg)
+            ? "When the file is damaged, remove the folder: the node then joins as a "
+              "new member, and the others send it their log"
+        : strstr(text, "no space") != NULL
+            ? "Keep the folder, free space or inodes (see df -i), and start the node again"
+            : "Keep the folder, correct the cause, and start the node again");
 }
 
 void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason)

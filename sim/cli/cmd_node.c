@@ -280,7 +280,7 @@ static uint32_t forced_generation(const struct node_options *options)
 
 static int run(const struct node_options *options, struct rp_config *config)
 {
-    char note[160] = "";
+    char note[REAL_HOST_NOTE_BYTES] = "";
     struct surroundings around = {.options = options};
     const struct real_host_spec spec = {
         .alloc = sim_libc_alloc(),

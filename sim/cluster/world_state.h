@@ -70,7 +70,7 @@ struct sim_pod {
     struct sim_pod *successor;           /* of another identity, once one was ordered; borrowed */
     const struct sim_pod_keeper *keeper; /* borrowed; or NULL */
     uint32_t replace_count; /* calls of sim_pod_replace that wait for the end of a life */
-    char boot_note[160];    /* why its last boot failed; "" else */
+    char boot_note[320];    /* why its last boot failed; "" else */
     enum rp_config_judgement judgement; /* of its last boot: whether it may run, and with others */
     enum rp_release release;            /* of the next life */
     enum rp_release life_release;       /* of the present or last one */

@@ -1,7 +1,9 @@
 /* The files that the clusters of a run have lost, for its result. */
 #include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/run/run_internal.h"
 
 struct lost_file {
@@ -81,6 +83,30 @@ static void judge_version(struct losses *losses, struct sim_world *world,
     }
 }
 
+/* A node whose data folder is refused never registers the files that it had accepted. They are not lost, since an
+ * operator can still recover them. */
+static void warn_if_stranded(struct sim_world *world, const struct sim_version *version)
+{
+    const struct sim_rows *rows = version->part_count == 1 ? version->parts[0] : NULL;
+    if (rows == NULL || !rows->is_accepted || rows->is_committed || rows->is_deleted) {
+        return;
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (!sim_pod_is_ready(pod) && (sim_pod_has_double(pod) || sim_pod_is_foreign(pod)) &&
+            sim_store_verify(pod->store, version->path, version->key, version->length_bytes)) {
+            char text[SIM_WARNING_BYTES_MAX];
+            const struct rp_view label = sim_pod_label(pod);
+            (void)snprintf(text, sizeof text,
+                           "Files that were confirmed and never registered are stranded on the "
+                           "volume of %.*s, "
+                           "which cannot rejoin the cluster with its data folder.",
+                           (int)label.length_bytes, (const char *)label.bytes);
+            sim_warnings_add(&world->run->result.warnings, text, true);
+        }
+    }
+}
+
 /* Of a merge nothing is lost if what it was made of is in force again. */
 static bool has_undone_rows(const struct sim_version *version)
 {
@@ -121,6 +147,7 @@ static void gather(struct losses *losses, struct sim_world *world)
     while ((version = sim_truth_next_version(world->truth, &cursor)) != NULL) {
         judge_version(losses, world, version);
         judge_undone(losses, world, version);
+        warn_if_stranded(world, version);
     }
 }
 

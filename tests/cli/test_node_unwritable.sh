@@ -26,6 +26,7 @@ until_true 20 grep -q 'fault begins' first.log || fail "the fault does not begin
 printf 'rows' >one.parquet
 run flush --node "$first_control" --measurement cpu one.parquet
 [ "$code" -ne 0 ] || fail "a volume that refuses writes takes a file"
+grep -q 'its log names the file' err.txt || fail "the error does not point to the log: $(cat err.txt)"
 until_true 30 grep -q 'cannot write to its volume' first.log || fail "the log lacks the cause: $(cat first.log)"
 until_true 30 grep -q 'this node leads' second.log || fail "leadership does not move: $(cat second.log)"
 give "$control" one.parquet

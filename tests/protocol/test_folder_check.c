@@ -75,7 +75,7 @@ END_TEST
 
 static const struct {
     enum rp_folder_verdict verdict;
-    bool has_contact, is_final;
+    bool is_active, is_final;
 } VERDICTS[] = {
     {RP_FOLDER_UNRELATED, false, false}, {RP_FOLDER_FOREIGN, true, false},
     {RP_FOLDER_FOREIGN, false, true},    {RP_FOLDER_IN_USE, true, true},
@@ -84,7 +84,7 @@ static const struct {
 
 static bool refuses(struct rp_folder_check *check, int row, rp_time_ns now_ns)
 {
-    return rp_folder_check_verdict(check, VERDICTS[row].verdict, VERDICTS[row].has_contact, now_ns,
+    return rp_folder_check_verdict(check, VERDICTS[row].verdict, VERDICTS[row].is_active, now_ns,
                                    PATIENCE_NS);
 }
 

@@ -93,6 +93,10 @@ add_test(NAME scenarios.copy_of_the_only_voter
     COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/consensus/copy_of_a_volume.lua --set voters=1 --seeds 1..12 --jobs 1)
 set_tests_properties(scenarios.copy_of_the_only_voter PROPERTIES LABELS sim TIMEOUT 120)
 
+add_test(NAME scenarios.data_folder
+    COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_data_folder.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+set_tests_properties(scenarios.data_folder PROPERTIES LABELS sim TIMEOUT 120)
+
 # docs/scenarios.md is made, not written.
 add_test(NAME docs.scenarios
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_index.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})

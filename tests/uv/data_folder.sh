@@ -52,14 +52,18 @@ end "$pid"
 tar -xzf "$sources/tests/data/stored/cluster.tar.gz" --strip-components 1
 
 start writer --role writer --config "$quick"
-writer=$control seed=$peers
+writer=$control seed=$peers writer_pid=$pid
 start second --role reader --seeds "$seed" --config "$quick"
-second=$control
+second=$control second_pid=$pid
 start third --role reader --seeds "$seed" --config "$quick"
 third=$control third_pid=$pid
 expect_voters 3 "$writer"
 await_ready
 give "$writer" new.parquet
+
+# This node is a seed that has lost its volume and still has --bootstrap.
+start lone --role writer --bootstrap --seeds "$seed"
+lone_peers=$peers
 
 # An only voter with the name of the leader, a folder without a cluster id, and copies of a leader and a follower.
 cp -R writer copied-leader
@@ -68,8 +72,8 @@ try former --config node_id=writer --role writer --bootstrap --seeds "$seed"
 try writer-1 --config node_id=writer-1 --role writer --seeds "$seed"
 try copied-leader --config node_id=writer --role writer --bootstrap
 try copied-follower --config node_id=other --role reader --seeds "$seed"
-expect_refused former 'belongs to another cluster: move it away'
-expect_refused writer-1 'belongs to another cluster: move it away'
+expect_refused former "refused by $seed: .*belongs to another cluster: check which side"
+expect_refused writer-1 "refused by $seed: .*belongs to another cluster: check which side"
 expect_refused copied-leader 'is a copy of a running node'
 expect_refused copied-follower 'is a copy of a running node'
 
@@ -77,12 +81,12 @@ expect_refused copied-follower 'is a copy of a running node'
 start former --role writer
 await_ready
 end "$third_pid"
-former_pid=$pid
+former_pid=$pid former_peers=$peers
 mv third moved
 start moved --role reader --seeds "$peers" --config "$quick"
-third=$control
+third=$control third_pid=$pid
 await_ready
-grep -q 'data folders of different clusters' moved.log || fail "no warning about the seed: $(cat moved.log)"
+grep -q "peer $former_peers: .*data folders of different clusters" moved.log || fail "no warning about the seed: $(cat moved.log)"
 end "$former_pid"
 
 run flush --node "$writer" --measurement later new.parquet
@@ -90,6 +94,18 @@ expect 0 '' "a flush after the refusals"
 for node in "$writer" "$second" "$third"; do
     until_true 30 has_count "$node" 2 || fail "$node has other files: $("$program" status --json --node "$node")"
 done
+
+# The lone node warns, and does not evict members that return one by one at new addresses. The first takes no files
+# meanwhile.
+until_true 30 grep -q "peer $seed: .*different clusters" lone.log || fail "the lone node does not warn: $(cat lone.log)"
+end "$writer_pid"
+end "$second_pid"
+end "$third_pid"
+start writer --role writer --seeds "$lone_peers" --config raft_election_timeout=150
+timeout 2 "$program" flush --node "$control" --measurement held new.parquet 2>held.txt || true
+grep -q 'checking its data folder' held.txt || fail "a node on hold takes a file: $(cat held.txt)"
+start second --role reader --seeds "$lone_peers,$peers" --config "$quick"
+await_ready
 
 # An error that is no damage must not be answered by removing the log.
 ln -sf metadata1 former/raft/metadata1
