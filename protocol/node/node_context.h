@@ -133,6 +133,7 @@ struct rp_node {
     struct node_reconcile *reconcile;
     struct node_membership *membership;
     struct node_handover *handover;
+    rp_time_ns damage_found_ns; /* when a copy last turned out to be damaged or gone; 0: never */
     struct node_vouch *vouch;
     struct node_stop *stop;
 };

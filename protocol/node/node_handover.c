@@ -7,22 +7,26 @@
 
 /* A stopping node serves its files until all of them are safe, or until its deadline (behaviour.md 13.4).
  *
- * A file is safe once it is registered, and either two peers hold it or one peer has verified its copy
- * since the stop began. Only peers that keep running count. The node does not guess whether such a peer
- * may still appear: it keeps asking.
+ * A file is safe once it is registered and one peer has verified its copy since the stop began. Two
+ * unverified copies suffice after a short time, unless a peer has found a damaged file. Only peers that
+ * keep running count. The node does not guess whether such a peer may still appear: it keeps asking.
  *
- * The question is a heartbeat, and the answer lists the files that the peer lacks. One short answer
- * therefore covers any number of files. In each round the node asks two peers, and then all others if
- * that was not enough. Later rounds name the files that depend on one peer, which then verifies them.
+ * The question is a heartbeat that names files to verify. The answer also lists the files that the peer
+ * lacks, so one short answer covers any number of files. In each round the node asks two peers, and then
+ * all others if some file does not have two holders.
  * node_vouch.c answers. */
 
 #define PAUSE_FIRST_NS (10 * RP_NS_PER_MS)
 #define PAGE_MAX       128
+#define GOLDEN_RATIO   UINT64_C(0x9e3779b97f4a7c15) /* spreads the bits of a hash */
 
 /* A file that may be on this disk. */
 struct local_file {
     const struct rp_file_entry *entry; /* owned reference */
-    uint64_t holder; /* hash of the id of a peer that holds it in this round, or 0 */
+    /* Peers are named by a hash of their id; 0 is none. */
+    uint64_t holder;       /* holds it in this round */
+    uint64_t verifier;     /* the holder that is asked to verify it */
+    rp_time_ns trusted_ns; /* from then on two unverified copies suffice; 0: two were never seen */
     bool is_safe;
 };
 
@@ -36,6 +40,7 @@ struct node_handover {
     uint64_t barrier_index; /* 0: the leader has not named one */
     bool is_list_final;     /* nothing was left to register by then */
     bool is_stating;        /* the result of `disk_call` belongs to this list */
+    bool has_found_damage;  /* a peer has, so only verified copies count */
     bool is_over;
     const char *logged_reason;
     struct rp_timer timer;
@@ -43,8 +48,9 @@ struct node_handover {
     struct node_call disk_call;
 
     /* The current round. */
-    struct rp_heartbeat question; /* its `verify` is owned, and borrows the paths of `files` */
-    uint64_t born_sequence;       /* peers before this one were asked */
+    struct rp_heartbeat question;                 /* its `verify` is `named` */
+    struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
+    uint64_t born_sequence;                       /* peers before this one were asked */
     size_t asked_count, open_count;
     size_t taker_count, former_taker_count; /* peers that take files over; in the previous round */
 };
@@ -176,15 +182,49 @@ static bool is_conclusive(const struct rp_manifest *manifest, const struct rp_he
     return !ack->is_lacking_more;
 }
 
+static uint64_t hash_peer(struct rp_view node_id)
+{
+    return rp_table_hash(node_id) | 1;
+}
+
+/* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
+ * from time to time, because one holder may have a slow disk. */
+static uint64_t rank_holder(const struct node_handover *handover, const struct local_file *file,
+                            uint64_t peer)
+{
+    uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
+    return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
+}
+
+/* An older build cannot verify, so its copy counts as much as two unverified ones. */
+static void add_holder(struct node_handover *handover, struct local_file *file, uint64_t peer,
+                       bool can_verify)
+{
+    struct rp_node *node = handover->node;
+    if (can_verify && (file->verifier == 0 || rank_holder(handover, file, peer) >
+                                                  rank_holder(handover, file, file->verifier))) {
+        file->verifier = peer;
+    }
+    if (!can_verify || (file->holder != 0 && file->holder != peer)) {
+        if (file->trusted_ns == 0) {
+            rp_time_ns half_ns = node->config.shutdown_timeout_ns / 2;
+            file->trusted_ns = node_now(node) +
+                               (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
+        } else if (node_now(node) >= file->trusted_ns && !handover->has_found_damage) {
+            mark_safe(handover, file);
+        }
+    }
+    file->holder = peer;
+}
+
 /* The peer lists verified files in the order of the question, which is that of `files`. */
 static void take_answer(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
 {
     const struct rp_manifest *manifest = handover->node->manifest;
-    uint64_t holder = rp_table_hash(ack->node_id) | 1;
+    uint64_t peer = hash_peer(ack->node_id);
     bool is_usable = is_conclusive(manifest, ack);
-    bool cannot_verify =
-        handover->question.verify_count > 0 && !ack->is_verifying; /* an older build */
     size_t verified = 0;
+    handover->has_found_damage = handover->has_found_damage || ack->has_found_damage;
     for (size_t row = 0; row < handover->file_count; row += 1) {
         struct local_file *file = &handover->files[row];
         if (verified < ack->verified_count &&
@@ -192,13 +232,12 @@ static void take_answer(struct node_handover *handover, const struct rp_heartbea
             verified += 1;
             mark_safe(handover, file);
         } else if (is_usable && !file->is_safe && !lacks_rows(manifest, ack, file->entry->path)) {
-            if (cannot_verify || (file->holder != 0 && file->holder != holder)) {
-                mark_safe(handover, file);
-            }
-            file->holder = holder;
+            add_holder(handover, file, peer, ack->is_verifying);
+        } else if (file->verifier == peer) {
+            file->verifier = 0;
         }
     }
-    if (verified > 0 && verified == handover->question.verify_count) {
+    if (verified > 0 && verified >= handover->question.verify_count) {
         handover->pause_ns = PAUSE_FIRST_NS;
     }
 }
@@ -252,6 +291,27 @@ static const struct rp_peer *next_peer(struct node_handover *handover, size_t *c
     return NULL;
 }
 
+/* Names the files that the peer is to verify, and those without a known holder. The latter include merged
+ * sources, which peers do not fetch unasked. */
+static void name_files(struct node_handover *handover, uint64_t peer)
+{
+    struct rp_heartbeat *question = &handover->question;
+    size_t paths_bytes = 0;
+    question->verify_count = 0;
+    for (size_t row = 0; row < handover->file_count && question->verify_count < RP_LACKING_MAX;
+         row += 1) {
+        const struct local_file *file = &handover->files[row];
+        struct rp_view path = file->entry->path;
+        if (!file->is_safe && (file->verifier == 0 || file->verifier == peer) &&
+            paths_bytes + path.length_bytes <= HANDOVER_PATHS_BYTES_MAX &&
+            (row < handover->stated_count ||
+             rp_presence_holds(handover->node->presence, file->entry))) {
+            question->verify[question->verify_count++].path = path;
+            paths_bytes += path.length_bytes;
+        }
+    }
+}
+
 static void ask(struct node_handover *handover, const struct rp_peer *peer)
 {
     struct node_exchange_spec spec = {
@@ -263,6 +323,7 @@ static void ask(struct node_handover *handover, const struct rp_peer *peer)
         .owner = handover,
     };
     handover->asked_count += 1;
+    name_files(handover, hash_peer(peer->id));
     handover->question.stopping_ns = node_now(handover->node) - handover->began_ns;
     if (node_heartbeat_encode(handover->node, &handover->question, &spec.frame) == 0 &&
         node_exchange_begin(handover->node, &spec) == 0) {
@@ -297,48 +358,31 @@ static void end_round(struct node_handover *handover)
                                                                         : HANDOVER_PAUSE_MAX_NS;
 }
 
+/* Once more than two peers have answered, all are asked in each round: fewer answers would look like a loss. */
+static bool needs_all_peers(const struct node_handover *handover)
+{
+    size_t row = 0;
+    while (row < handover->file_count &&
+           (handover->files[row].is_safe || handover->files[row].trusted_ns != 0)) {
+        row += 1;
+    }
+    return row < handover->file_count || handover->taker_count < 2 ||
+           handover->former_taker_count > 2;
+}
+
 static void ask_more(struct node_handover *handover)
 {
     if (node_handover_is_over(handover->node) || handover->open_count > 0) {
         return;
     }
-    size_t asked_max = handover->asked_count == 0 ? 2 : SIZE_MAX, cursor = 0;
+    size_t asked_max = handover->asked_count > 0 && needs_all_peers(handover) ? SIZE_MAX : 2,
+           cursor = 0;
     const struct rp_peer *peer;
     while (handover->asked_count < asked_max && (peer = next_peer(handover, &cursor)) != NULL) {
         ask(handover, peer);
     }
     if (handover->open_count == 0) {
         end_round(handover);
-    }
-}
-
-/* Names the files that a single peer held in the previous round, and merged sources, which peers do not
- * fetch unasked. Where a second peer may only be late, the first rounds wait for it and save the reading. */
-static void name_files(struct node_handover *handover)
-{
-    struct rp_node *node = handover->node;
-    struct rp_heartbeat *question = &handover->question;
-    size_t paths_bytes = 0;
-    question->verify_count = 0;
-    question->has_verify = handover->former_taker_count == 1 ||
-                           (handover->former_taker_count > 1 &&
-                            node_now(node) - handover->began_ns >= HANDOVER_PAUSE_MAX_NS);
-    if (question->has_verify && question->verify == NULL) {
-        question->verify =
-            rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof *question->verify);
-        question->has_verify = question->verify != NULL;
-    }
-    for (size_t row = 0; row < handover->file_count; row += 1) {
-        struct local_file *file = &handover->files[row];
-        struct rp_view path = file->entry->path;
-        if (question->has_verify && !file->is_safe && question->verify_count < RP_LACKING_MAX &&
-            paths_bytes + path.length_bytes <= HANDOVER_PATHS_BYTES_MAX &&
-            (row < handover->stated_count || rp_presence_holds(node->presence, file->entry)) &&
-            (file->holder != 0 || rp_manifest_file(node->manifest, path) == NULL)) {
-            question->verify[question->verify_count++].path = path;
-            paths_bytes += path.length_bytes;
-        }
-        file->holder = 0;
     }
 }
 
@@ -386,7 +430,9 @@ static void begin_round(void *context)
     }
     handover->former_taker_count = handover->taker_count;
     handover->born_sequence = handover->asked_count = handover->taker_count = 0;
-    name_files(handover);
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        handover->files[row].holder = 0;
+    }
     ask_more(handover);
 }
 
@@ -409,7 +455,8 @@ void node_handover_begin(struct rp_node *node)
     struct node_handover *handover = node->handover;
     handover->began_ns = node_now(node);
     handover->pause_ns = PAUSE_FIRST_NS;
-    handover->question.is_leaving = true;
+    handover->question.is_leaving = handover->question.has_verify = true;
+    handover->question.verify = handover->named;
     handover->is_over = node->config.shutdown_timeout_ns == 0 ||
                         !node->config.is_replication_enabled || node->auth == NULL;
     if (handover->is_over) {
@@ -478,7 +525,6 @@ void node_handover_clear(struct rp_node *node)
     struct node_handover *handover = node->handover;
     if (handover != NULL) {
         drop_files(handover);
-        rp_release(node->ports.alloc, handover->question.verify);
         rp_release(node->ports.alloc, handover);
     }
 }

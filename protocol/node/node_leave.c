@@ -105,6 +105,7 @@ static void mark(struct rp_node *node, const struct rp_leave_notify *leave)
     }
     (void)rp_peers_heartbeat(node->peers, leave->node_id, rp_view_text("leaving"), node_now(node));
     rp_peers_left(node->peers, leave->node_id, leave->auth_timestamp);
+    node_vouch_peer_left(node);
 }
 
 /* ---- Heard: the end of a membership ------------------------------------------------------------ */

@@ -147,6 +147,8 @@ void node_health_greet(struct rp_node *node);
 /* Checks the MAC of a peer's answer. Uses node->command. */
 bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack);
 void node_vouch_stop(struct rp_node *node); /* cancels the verification that is under way */
+/* Drops the files that wait for verification. Another stopping peer names its files again. */
+void node_vouch_peer_left(struct rp_node *node);
 /* Fills the answer to a stopping peer, in memory of node->scratch. */
 void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
                        struct rp_heartbeat_ack *ack);

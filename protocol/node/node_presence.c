@@ -268,6 +268,10 @@ static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
     if (is_present) {
         node_delete_arrived(check->node, check->entry->path);
     }
+    if (!is_present && !check->is_cancelled && check->was_held &&
+        node_file_wanted(check->node, check->entry->path) == check->entry) {
+        check->node->damage_found_ns = node_now(check->node);
+    }
     if (!check->is_cancelled) {
         see(check, is_present, verdict == RP_PRESENCE_DAMAGED);
     }
@@ -465,6 +469,7 @@ static void begin(struct node_check *check, const struct rp_file_entry *entry, b
     check->offset_bytes = 0;
     check->is_part = false;
     check->is_again = is_again;
+    check->was_held = rp_presence_holds(check->node->presence, entry);
     stat_name(check);
 }
 

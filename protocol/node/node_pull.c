@@ -418,6 +418,7 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
         return false;
     }
     rp_presence_forget(node->presence, entry->path);
+    node->damage_found_ns = node_now(node);
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {
         node_pull_stand_in(node, entry);
     } else {

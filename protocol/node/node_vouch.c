@@ -37,6 +37,7 @@ static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat
     rp_buffer_reset(text_out);
     int error = rp_json_append_uint(text_out, ack->applied_index);
     error = error == 0 ? rp_buffer_append_byte(text_out, ack->is_lacking_more ? '+' : '.') : error;
+    error = error == 0 && ack->has_found_damage ? rp_buffer_append_byte(text_out, '!') : error;
     error = error == 0 ? write_paths(text_out, ack->lacking, ack->lacking_count) : error;
     if (error == 0 && (ack->is_verifying || ack->verified_count > 0)) {
         error = rp_buffer_append_byte(text_out, 0);
@@ -146,13 +147,16 @@ static void list_verified(struct rp_node *node, const struct rp_heartbeat *quest
     struct node_vouch *vouch = node->vouch;
     rp_time_ns now_ns = node_now(node);
     rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
-    drop_queue(vouch);
+    if (question->verify_count > 0) {
+        drop_queue(vouch);
+    }
     if (vouch->queue == NULL) {
         vouch->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
     }
     /* Reading ends soon after the questions do. */
     vouch->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * HANDOVER_PAUSE_MAX_NS;
     ack->is_verifying = ack->has_verified = true;
+    ack->has_found_damage = node->damage_found_ns > since_ns;
     ack->verified = question->verify; /* shortened in place */
     for (size_t row = 0; row < question->verify_count; row += 1) {
         const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
@@ -216,7 +220,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
-        if (question->verify_count > 0) {
+        if (question->has_verify) {
             list_verified(node, question, ack);
         }
         list_lacking(node, ack);
@@ -235,6 +239,11 @@ void node_vouch_stop(struct rp_node *node)
     if (node->vouch->verifying != NULL) {
         node_check_cancel(&node->vouch->check);
     }
+}
+
+void node_vouch_peer_left(struct rp_node *node)
+{
+    drop_queue(node->vouch);
 }
 
 bool node_vouch_is_idle(const struct rp_node *node)

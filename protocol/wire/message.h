@@ -106,6 +106,7 @@ struct rp_heartbeat_ack {
     bool is_verifying, has_verified;
     struct rp_lacking_file *verified;
     size_t verified_count;
+    bool has_found_damage; /* key "damaged": the sender has lost a copy since the stop began */
     int64_t auth_timestamp;
     struct rp_view auth_hmac; /* kind RP_AUTH_LACKING */
 };

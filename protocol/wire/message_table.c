@@ -116,6 +116,8 @@ static const struct rp_json_field HEARTBEAT_ACK_FIELDS[] = {
      .needs = RP_HAS_BINDING},
     {BOOL(struct rp_heartbeat_ack, is_verifying, "verifies"), .omit_zero = true,
      .needs = RP_HAS_BINDING},
+    {BOOL(struct rp_heartbeat_ack, has_found_damage, "damaged"), .omit_zero = true,
+     .needs = RP_HAS_BINDING},
     {RP_JSON_LIST_FIELD(struct rp_heartbeat_ack, verified, verified_count, has_verified,
                         "verified"),
      .omit_zero = true, .needs = RP_HAS_BINDING, .item_count_max = RP_LACKING_MAX,

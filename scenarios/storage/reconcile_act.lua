@@ -55,7 +55,7 @@ return {
     local doubt = reconcile_without_second()
     c:check(doubt.deleted == 0 and doubt.held == 2, "an entry went that reader-2 might hold")
     away:start()
-    c:sleep("1m")
+    c:sleep("75s") -- between two attempts to pull the lost file, since reconciliation skips a file that is being pulled
 
     local second = reconcile_without_second()
     c:check(second.deleted == 1 and second.held == 1, "not exactly the entry that nobody holds")

@@ -42,8 +42,10 @@ struct stop {
     rp_time_ns started_ns, began_ns; /* of the process, and of its stop */
     rp_time_ns deadline_ns;          /* of the handover, by check_clock */
     rp_time_ns busy_ns,
-        free_ns; /* when a handover was last seen held up or at work, and when not */
+        free_ns;            /* when a handover was last seen held up or at work, and when not */
+    rp_time_ns verified_ns; /* end of the time for verification, by check_clock */
     bool has_used_its_time;
+    bool has_given_time;  /* the handover lasted until verified_ns */
     bool was_stranded;    /* at its deadline; see is_stranded */
     bool had_taker;       /* when the stop began, a peer could take the files */
     bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
@@ -74,10 +76,11 @@ static void note_end_of_peer(const struct check_pod *ended)
     }
 }
 
-/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders do not verify at all. Only a
- * running process can have vouched: the volume of a peer that left before, or was wiped before its start, is no excuse. */
+/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders are believed once the time for
+ * verification is over. Only a running process can have vouched: the volume of a peer that left before, or was wiped
+ * before its start, is no excuse. */
 static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
-                             rp_time_ns began_ns)
+                             const struct stop *stop)
 {
     const struct stop *its = other->life_state[CHECK_COPIES];
     unsigned weight = 0;
@@ -85,7 +88,9 @@ static unsigned weigh_damage(const struct check_pod *other, const struct sim_row
         struct rp_view path = rows->holders[row]->path;
         const struct check_damage *damage = check_store_damage(other, path);
         if (damage != NULL && damage->at_ns >= its->started_ns) {
-            weight = damage->at_ns >= began_ns ? 2 : check_store_is_exempt(other, path);
+            weight = damage->at_ns > stop->began_ns
+                         ? 2
+                         : stop->has_given_time && check_store_is_exempt(other, path);
         }
     }
     return weight;
@@ -106,7 +111,7 @@ static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
         if (has_copy(other, rows)) {
             return true;
         }
-        damage_weight += weigh_damage(other, rows, stop->began_ns);
+        damage_weight += weigh_damage(other, rows, stop);
     }
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
@@ -159,7 +164,10 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
+    rp_time_ns half_ns = seen->value / 2;
     stop->deadline_ns = check_clock(pod) + seen->value;
+    stop->verified_ns =
+        check_clock(pod) + (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
 
 /* Whether all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
@@ -222,6 +230,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
 {
     struct stop *stop = pod->life_state[CHECK_COPIES];
     (void)seen;
+    stop->has_given_time = check_clock(pod) >= stop->verified_ns;
     stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
     stop->was_stranded = stop->has_used_its_time &&
                          pod->config->shutdown_timeout_ns >= IDLE_MAX_NS && is_stranded(pod);

@@ -147,6 +147,9 @@ static void hash_lacking(const struct work *work)
 {
     rp_sha256_update(work->hash, plain_field(work, "applied_index"));
     hash_byte(work, is_true(work, "lacking_more") ? '+' : '.');
+    if (is_true(work, "damaged")) {
+        hash_byte(work, '!');
+    }
     hash_paths(work, check_members_get(work->members, "lacking"));
     if (is_true(work, "verifies")) {
         hash_byte(work, 0);

@@ -154,11 +154,12 @@ static const struct {
      {RP_MSG_HEARTBEAT_ACK,
       {.heartbeat_ack = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0},
                          .is_verifying = true,
+                         .has_found_damage = true,
                          .has_verified = true,
                          .verified = LACKING,
                          .verified_count = 1}}},
      "{\"node_id\":\"\",\"timestamp\":\"0001-01-01T00:00:00Z\",\"verifies\":true,"
-     "\"verified\":[{\"path\":\"db/a\"}]}"},
+     "\"damaged\":true,\"verified\":[{\"path\":\"db/a\"}]}"},
     {"heartbeat ack, zone",
      {RP_MSG_HEARTBEAT_ACK,
       {.heartbeat_ack = {.timestamp = {RP_TIME_ZERO_UNIX_S, 0, 0}, .zone = TEXT("b")}}},
