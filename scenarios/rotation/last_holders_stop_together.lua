@@ -36,6 +36,6 @@ return {
     c:at(c:now() + 12, function() successor = c:add{ role = "writer" } end)
     local took = stop_together(c, { writer, reader }, "lost")
     c:check(successor and successor:has(path), "the last holders left before the new pod had the file")
-    c:check(took < 24, "the stop went on after the files were safe")
+    c:check(took < 20, "the stop went on after the files were safe")
   end,
 }
