@@ -334,7 +334,9 @@ static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, 
                             rp_time_ns merged_ns)
 {
     size_t peer_count = 0, holder_count = 0;
-    if (!hands_over(pod) || !sim_rows_are_owed(rows) || may_have_copy(pod, rows)) {
+    /* Arc's compactors delete their inputs without naming the output, so these are not stand-ins. */
+    if (!hands_over(pod) || rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
+        !sim_rows_are_owed(rows) || may_have_copy(pod, rows)) {
         return;
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
