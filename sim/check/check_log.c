@@ -63,10 +63,9 @@ static bool was_heard(const struct log *log, const struct vote *candidate)
 void check_log_called(struct check_pod *pod, uint64_t raft_id)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
-    struct vote *known = rp_table_get(&log->votes, rp_view_make(&raft_id, sizeof raft_id));
-    if (known != NULL) {
-        known->is_called = true;
-    }
+    struct vote *known = check_record(&log->votes, pod->checks->alloc,
+                                      rp_view_make(&raft_id, sizeof raft_id), sizeof *known);
+    known->is_called = true;
 }
 
 /* invariants.md, no-vain-election. A candidate that had a reason to stand may continue in the following terms without a

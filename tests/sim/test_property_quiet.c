@@ -484,8 +484,8 @@ static void consensus_messages_of_members(struct sim_world *world)
     close_down(world);
 }
 
-/* It asked whether others would vote for it; then all connections broke. */
-static void candidate_that_asked_first(struct sim_world *world)
+/* The node asked whether others would vote for it, before it had ever voted; then all connections broke. */
+static void new_candidate_that_asked_first(struct sim_world *world)
 {
     struct sim_check_consensus seen = {
         .kind = "RequestVote",
@@ -496,12 +496,17 @@ static void candidate_that_asked_first(struct sim_world *world)
         .is_addressed_here = true,
         .is_of_session = true,
     };
-    SIM_CHECK_PORT.voted(world->pods[READER].checked, 12, 3, 12);
     SIM_CHECK_PORT.consensus(world->pods[WRITER].checked, &seen);
     for (uint64_t term = 4; term <= 9; term += 1) {
         SIM_CHECK_PORT.voted(world->pods[READER].checked, 12, term, 12);
     }
     close_down(world);
+}
+
+static void candidate_that_asked_first(struct sim_world *world)
+{
+    SIM_CHECK_PORT.voted(world->pods[READER].checked, 12, 3, 12);
+    new_candidate_that_asked_first(world);
 }
 
 /* What a member asks for may have effects, in its call and in later ones of its connection. */
@@ -852,6 +857,7 @@ static const struct good_story good[] = {
     {"output taken back", output_taken_back},
     {"file that nobody has any more", file_that_nobody_has_any_more},
     {"candidate that asked first", candidate_that_asked_first},
+    {"new candidate that asked first", new_candidate_that_asked_first},
     {"flush lost by a crash", flush_lost_by_a_crash},
     {"rewritten before it is ready", rewritten_before_it_is_ready},
     {"flush left for the next life", flush_left_for_the_next_life},
