@@ -387,10 +387,12 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
                                       : source == RP_ANNOUNCE_SCRUB && !is_waiting) {
         rp_readiness_track(node->readiness, entry->path);
     }
-    /* The rows of one that waits are all in other files. */
-    if (!is_waiting && (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE)) {
+    /* The rows of a waiting output are all in other files. It may take the name of an awaited stand-in. */
+    if (is_waiting) {
+        rp_readiness_deleted(node->readiness, entry->path);
+    } else if (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE) {
         rp_readiness_lost(node->readiness, entry->path);
-    } else if (!is_waiting) {
+    } else {
         rp_readiness_announced(node->readiness, entry->path);
     }
     if (node_pull_offer(node, entry, source) == RP_ANNOUNCE_DROPPED) {
