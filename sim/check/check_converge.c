@@ -8,7 +8,7 @@
 /* To ask the others for what is lost. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
-/* What a node knows of damage to a copy. */
+/* A node's knowledge of damage to a copy. */
 enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
 
 /* State for one process. */

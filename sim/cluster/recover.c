@@ -64,7 +64,7 @@ static void find_voters(const struct sim_world *world, struct voters *voters)
     }
 }
 
-/* Of copies of one volume, a running one counts. */
+/* A running copy of a volume takes precedence. */
 static const struct sim_pod *pod_of_log(const struct sim_world *world, uint64_t raft_id)
 {
     const struct sim_pod *found = NULL;

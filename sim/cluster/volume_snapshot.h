@@ -1,7 +1,7 @@
 /* Snapshots of a pod's volume, as a Kubernetes VolumeSnapshot: its files and its raft folder at one moment. Of a pod
  * that runs, a snapshot has what a loss of power would leave.
  *
- * A pod may get the snapshot of another pod, also of another cluster. The log on such a foreign volume is no part of
+ * A pod may get the snapshot of another pod, also of another cluster. The log on such a foreign volume is not part of
  * its cluster's history, so the true state and most checkers ignore what its node makes of it.
  *
  * Not modelled: the time that taking and restoring take. */
