@@ -478,8 +478,8 @@ void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, 
         take_with_grace(node, entry);
     }
     struct node_delete *deletion = node->deletes->first;
-    if (deletion !=
-        latest) { /* like any removal, it is called back if a new version is published */
+    /* Like any removal, this one is cancelled if a new version is published. */
+    if (deletion != latest) {
         node_disarm(node, &deletion->timer);
         node_file_remove(&deletion->call, on_removed, entry->path, "no room");
     }

@@ -56,7 +56,7 @@ local function node_command(rng)
   }
 end
 
--- What chance seldom brings: a file moves while both orders of the manifest are still one; a file names a second output.
+-- Random commands seldom move a file while both orders of the manifest agree, or let a file name a second output.
 local function open(c, leader)
   leader:propose{ type = "RegisterFile", path = "m/moved", database = "m" }
   leader:propose{ type = "RegisterFile", path = "m/stays", database = "m" }

@@ -1,5 +1,5 @@
 -- Two writers rewrite the same file, one of them while it is cut off. That one stops before it can register its version.
--- Its next process finds the rewrite, learns that the version which it read has been replaced, and fetches the current one.
+-- After a restart the writer finds its rewrite, learns that the version it read was replaced, and fetches the current one.
 return {
   name = "two-rewrite-one-name",
   about = "A writer that restarts with an unregistered rewrite drops it if another writer has rewritten the file since.",

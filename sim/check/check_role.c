@@ -1,4 +1,4 @@
-/* What a command may do: roles-hold. A command that a leader proposes right after it has accepted a forwarded request,
+/* Checks roles-hold. A command that a leader proposes right after it has accepted a forwarded request,
  * before it answers anybody, belongs to the sender of that request. One that follows its own proposal belongs to itself.
  *
  * The sender is the node that the request names. Whether another member signed in that name no leader can know
