@@ -73,12 +73,15 @@ foreach(kind debug macro)
         -f${kind}-prefix-map=${CMAKE_BINARY_DIR}=build -f${kind}-prefix-map=${CMAKE_SOURCE_DIR}=.)
 endforeach()
 
-# replisim_room(NAME DEPENDS target... SOURCES file...): one static library a room.
-function(replisim_room name)
-    cmake_parse_arguments(ROOM "" "" "DEPENDS;PRIVATE;SOURCES" ${ARGN})
-    add_library(${name} STATIC ${ROOM_SOURCES})
+# replisim_library(NAME FOLDERS folder... DEPENDS target... PRIVATE target...): a static library of the C files in
+# these folders. "node/*" stands for the subfolders of node.
+function(replisim_library name)
+    cmake_parse_arguments(LIBRARY "" "" "FOLDERS;DEPENDS;PRIVATE" ${ARGN})
+    list(TRANSFORM LIBRARY_FOLDERS APPEND /*.c)
+    file(GLOB sources CONFIGURE_DEPENDS ${LIBRARY_FOLDERS})
+    add_library(${name} STATIC ${sources})
     target_compile_options(${name} PRIVATE ${replisim_path_options} ${replisim_guide_options})
-    target_link_libraries(${name} PUBLIC replisim_options ${ROOM_DEPENDS} PRIVATE ${ROOM_PRIVATE})
+    target_link_libraries(${name} PUBLIC replisim_options ${LIBRARY_DEPENDS} PRIVATE ${LIBRARY_PRIVATE})
 endfunction()
 
 enable_testing()

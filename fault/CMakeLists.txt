@@ -1,11 +1,1 @@
-replisim_room(replisim_fault
-    DEPENDS replisim_protocol
-    SOURCES
-        between.c
-        catalog.c
-        clock.c
-        disk.c
-        disk_port.c
-        hostile.c
-        hostile_answer.c
-        piece.c)
+replisim_library(replisim_fault FOLDERS . DEPENDS replisim_protocol)

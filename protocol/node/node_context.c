@@ -212,3 +212,12 @@ void node_crash(struct rp_node *node, const char *why)
     node_log(node, RP_LOG_ERROR, why);
     NODE_SEE(node, .kind = RP_SEE_CRASHED, .code = rp_view_text(why));
 }
+
+/* behaviour.md 11: a standalone node waits for no files. */
+bool rp_node_is_ready(const struct rp_node *node)
+{
+    if (node->phase == NODE_STANDALONE) {
+        return true;
+    }
+    return node->phase == NODE_RUNNING && rp_readiness_is_ready(node->readiness);
+}

@@ -1,19 +1,6 @@
-/* A node as all of its parts see it. Each part lies in files of its own and has a header with the
- * functions that others may call. A part calls only those before it in this order
- * (tests/rules/node_parts.sh):
- *
- *   context       node_context, node_call, node_connection, node_inbound
- *   local files   node_files, node_presence, node_staging, node_delete, node_note
- *   proposals     node_propose, node_forwarded
- *   flushes       node_flush, node_flush_note, node_registrar, node_recovery
- *   pulls         node_pull, node_pull_try, node_partial, node_fetch, node_ask
- *   catch-up      node_catchup, node_lost
- *   serving       node_serve
- *   maintenance   node_maintenance, node_scrub, node_leftovers, node_compact, node_reconcile
- *   membership    node_membership, node_join, node_admit, node_folder, node_leave, node_health,
- *                 node_registry, node_handover, node_vouch
- *   life          node, node_life, node_apply, node_stop
- */
+/* The state that all parts of a node share. Each subfolder is one part, and its headers declare what
+ * the other parts may call. tests/layering/folders.txt gives the order of the parts. A part reaches
+ * a later one only through a callback in struct rp_node. */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_CONTEXT_H
 #define REPLISIM_PROTOCOL_NODE_NODE_CONTEXT_H
 
@@ -110,6 +97,8 @@ struct rp_node {
     size_t freeing_count; /* partial downloads that are being removed */
     /* Catch-up: looks for missing files from an event of its own. */
     void (*rescan)(struct rp_node *node);
+    /* Maintenance: verifies every local file, starting now. */
+    void (*scrub_all)(struct rp_node *node);
 
     struct rp_timer work_timer; /* what machines want done, outside of apply */
     bool is_working;

@@ -1,6 +1,6 @@
 /* What libraft 0.22.1 gets wrong, and what keeps it from harm. Its newest source, of December 2025, has the same
  * defects. Each guard can go when the library that the build asks for has the defect mended; then its test in
- * tests/sim/test_libraft_guards.c passes without the guard.
+ * tests/sim/consensus/test_libraft_guards.c passes without the guard.
  *
  *  1 A write that failed is forgotten: the member says later that it has the entry.
  *    An io never reports a failed write. It tries again (sim/consensus/raft_disk.c), or the process ends.

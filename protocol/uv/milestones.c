@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
-#include "protocol/uv/log.h"
+#include "protocol/uv/ports/log.h"
 
 /* A leader that this node has no record of yet is told when there is one. */
 static void tell_leader(struct real_milestones *milestones)

@@ -4,7 +4,7 @@
 #define REPLISIM_PROTOCOL_UV_MILESTONES_H
 
 #include "protocol/node/node.h"
-#include "protocol/uv/address.h"
+#include "protocol/uv/ports/address.h"
 
 #define REAL_MILESTONES_PATIENCE_NS (5 * RP_NS_PER_S)  /* then it says why the node is no member */
 #define REAL_MILESTONES_PAUSE_NS    (60 * RP_NS_PER_S) /* until it says so again */

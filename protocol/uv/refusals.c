@@ -8,7 +8,7 @@
 #include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
-#include "protocol/uv/log.h"
+#include "protocol/uv/ports/log.h"
 
 /* ---- Requests of others ------------------------------------------------------------------------ */
 

@@ -11,64 +11,11 @@ if(EXISTS ${CMAKE_SOURCE_DIR}/.git/logs/HEAD)
 endif()
 configure_file(version.h.in version.h @ONLY)
 
-add_executable(replisim
-    atomic_file.c
-    calibrate/cmd_calibrate.c
-    calibrate/disk.c
-    calibrate/line.c
-    calibrate/node.c
-    calibrate/samples.c
-    cmd_conform.c
-    cmd_describe.c
-    cmd_diff.c
-    cmd_explain.c
-    cmd_fuzz.c
-    cmd_list.c
-    cmd_matrix.c
-    cmd_merge.c
-    cmd_node.c
-    cmd_report.c
-    cmd_run.c
-    cmd_shrink.c
-    cmd_status.c
-    cmd_sweep.c
-    completion/complete.c
-    conform_listen.c
-    conform_peer.c
-    conform_report.c
-    control/cmd_delete.c
-    control/cmd_flush.c
-    control/signed.c
-    control_client.c
-    data.c
-    decision_file.c
-    describe_codes.c
-    describe_config.c
-    describe_converges.c
-    describe_docs.c
-    first_difference.c
-    import/cmd_import_k8s.c
-    import/directory.c
-    interrupt.c
-    main.c
-    matrix_release.c
-    node_drill.c
-    node_trace.c
-    options.c
-    run_progress.c
-    real_config.c
-    report_again.c
-    scenario_index.c
-    scenarios.c
-    sets.c
-    shrink_common.c
-    summary.c
-    summary_lag.c
-    sweep_lag.c
-    sweep_view.c)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.c)
+add_executable(replisim ${sources})
 target_include_directories(replisim PRIVATE ${CMAKE_BINARY_DIR})
 target_compile_options(replisim PRIVATE ${replisim_path_options})
-target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_sweep replisim_many replisim_reports
+target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_sweep replisim_lag_reports replisim_reports
     replisim_import replisim_uv replisim_options PkgConfig::JANSSON)
 install(TARGETS replisim RUNTIME DESTINATION bin)
 

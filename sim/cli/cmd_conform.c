@@ -7,7 +7,7 @@
 #include "sim/cli/conform_peer.h"
 #include "sim/cli/conform_report.h"
 #include "sim/cli/real_config.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 const char cli_help_conform[] =
     "usage: replisim conform HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"

@@ -3,16 +3,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/explanation.h"
+#include "reports/run/explanation.h"
 #include "sim/cli/shrink_common.h"
 #include "sim/result/expect.h"
 #include "sim/result/failure_message.h"
 #include "sim/result/property.h"
 #include "sim/script/script.h"
-#include "sim/shrink/retell.h"
-#include "sim/shrink/text.h"
-#include "sim/shrink/weaken.h"
-#include "sim/shrink/witness.h"
+#include "sim/search/shrink/retell.h"
+#include "sim/search/shrink/text.h"
+#include "sim/search/shrink/weaken.h"
+#include "sim/search/shrink/witness.h"
 
 const char cli_help_explain[] =
     "usage: replisim explain FILE.lua --seed N [OPTION...]\n"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/process/pool.h"
+#include "sim/base/process/pool.h"
 #include "sim/result/result.h"
 
 const char cli_help_matrix[] =

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "sim/sweep/db.h"
+#include "sim/search/sweep/db.h"
 
 const char cli_help_merge[] =
     "usage: replisim merge OUT.db IN.db... [--force]\n"

@@ -4,12 +4,12 @@
 #include "protocol/base/error.h"
 #include "protocol/raft/generation.h"
 #include "protocol/uv/host.h"
-#include "protocol/uv/random.h"
+#include "protocol/uv/ports/random.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/node_drill.h"
 #include "sim/cli/node_trace.h"
 #include "sim/cli/real_config.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 const char cli_help_node[] =
     "usage: replisim node [OPTION...]\n"

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/many/pages.h"
-#include "reports/many/report.h"
+#include "reports/lag/pages.h"
+#include "reports/lag/report.h"
 #include "sim/cli/report_again.h"
-#include "sim/lag/traces.h"
+#include "sim/live/traces/traces.h"
 
 #define GATES_MAX 32
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "reports/report.h"
+#include "reports/run/report.h"
 #include "sim/cli/decision_file.h"
 #include "sim/cli/first_difference.h"
 #include "sim/cluster/world.h"

@@ -11,7 +11,7 @@
 
 #include "sim/cli/shrink_common.h"
 #include "sim/result/failure_message.h"
-#include "sim/shrink/text.h"
+#include "sim/search/shrink/text.h"
 
 const char cli_help_shrink[] =
     "usage: replisim shrink FILE.lua --seed N [OPTION...]\n"

@@ -1,5 +1,5 @@
 /* replisim sweep: scenarios x seeds. Reads the command line and the files, opens what is to be written,
- * and leaves the runs to sim/sweep. */
+ * and leaves the runs to sim/search/sweep. */
 #include "sim/cli/cli.h"
 
 #include <errno.h>
@@ -15,8 +15,8 @@
 #include "sim/cli/sweep_view.h"
 #include "sim/cli/version.h"
 #include "sim/cluster/world.h"
-#include "sim/engine/csv.h"
-#include "sim/process/pool.h"
+#include "sim/base/csv.h"
+#include "sim/base/process/pool.h"
 
 const char cli_help_sweep[] =
     "usage: replisim sweep PATH... [OPTION...]\n"

@@ -4,14 +4,14 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
-#include "protocol/uv/address.h"
-#include "protocol/uv/clock.h"
-#include "protocol/uv/net.h"
-#include "protocol/uv/random.h"
+#include "protocol/uv/ports/address.h"
+#include "protocol/uv/ports/clock.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/uv/ports/random.h"
 #include "protocol/wire/hasher.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/conform_peer.h"
-#include "sim/conform/listen.h"
+#include "sim/live/conform/listen.h"
 
 #define ADDRESS_BYTES   (REAL_HOST_BYTES + 16)
 #define VOTER_COUNT_MAX 64

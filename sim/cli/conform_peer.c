@@ -10,9 +10,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "protocol/uv/address.h"
-#include "protocol/uv/random.h"
-#include "protocol/uv/tls.h"
+#include "protocol/uv/ports/address.h"
+#include "protocol/uv/ports/random.h"
+#include "protocol/uv/ports/tls.h"
 
 #define DIAL_PATIENCE_S 5
 

@@ -7,7 +7,7 @@
 
 #include <netdb.h>
 
-#include "sim/conform/conform.h"
+#include "sim/live/conform/conform.h"
 
 /* As getaddrinfo, whose result freeaddrinfo takes. */
 typedef int (*cli_resolve)(const char *host, const char *port, const struct addrinfo *hints,

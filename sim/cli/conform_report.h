@@ -2,7 +2,7 @@
 #ifndef REPLISIM_CLI_CONFORM_REPORT_H
 #define REPLISIM_CLI_CONFORM_REPORT_H
 
-#include "sim/conform/conform.h"
+#include "sim/live/conform/conform.h"
 
 /* The items of one side: those of a node that serves, or of one that fetches. */
 struct conform_suite {

@@ -1,4 +1,4 @@
-/* One request to the control address of a node (protocol/uv/control.h), and its answer.
+/* One request to the control address of a node (protocol/uv/control/control.h), and its answer.
  *
  * The server ends the connection after each answer, so a request is a connection: nothing is kept open, no redirect is
  * followed and no proxy asked. */
@@ -15,7 +15,7 @@ struct cli_request {
     const char *node; /* "host:port" */
     const char *method, *target;
     const char *authorization; /* NULL: not signed */
-    bool skips_barrier;        /* protocol/uv/request.h */
+    bool skips_barrier;        /* protocol/uv/control/request.h */
     int body_fd;               /* -1: none */
     uint64_t body_bytes;
     unsigned patience_s; /* for each step */

@@ -10,7 +10,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/cli/cli.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 #define FILE_BYTES_MAX ((size_t)1 << 30)
 #define TIME_MAX_NS    (INT64_C(100) * 365 * 86400 * INT64_C(1000000000))

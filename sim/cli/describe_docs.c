@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "reports/many/many.h"
+#include "reports/lag/many.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/describe.h"
 

@@ -8,7 +8,7 @@
 
 #include "sim/cli/version.h"
 #include "protocol/base/nearest.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 #include "sim/run/process.h"
 
 static const struct cli_command commands[] = {

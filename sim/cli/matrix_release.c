@@ -6,7 +6,7 @@
 
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
-#include "sim/sweep/run.h"
+#include "sim/search/sweep/run.h"
 
 /* ---- Judging ------------------------------------------------------------------------------------ */
 

@@ -6,7 +6,7 @@
 
 #include "fault/clock.h"
 #include "protocol/base/error.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/engine/rng.h"
 
 struct node_drill {

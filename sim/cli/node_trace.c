@@ -12,7 +12,7 @@
 #include "protocol/base/buffer.h"
 #include "protocol/base/panic.h"
 #include "sim/cli/cli.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/engine/trace.h"
 
 #define WAITING_BYTES_MAX (UINT32_C(1) << 20)

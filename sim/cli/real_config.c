@@ -9,7 +9,7 @@
 #include "protocol/base/error.h"
 #include "protocol/config_file.h"
 #include "sim/cli/cli.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)
 

@@ -8,11 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "reports/many/traces.h"
-#include "reports/many/words.h"
-#include "reports/read.h"
+#include "reports/lag/traces.h"
+#include "reports/lag/words.h"
+#include "reports/run/read.h"
 #include "sim/cli/cli.h"
-#include "sim/process/pool.h"
+#include "sim/base/process/pool.h"
 
 /* One run that is repeated. */
 struct job {

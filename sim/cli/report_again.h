@@ -2,7 +2,7 @@
 #ifndef REPLISIM_CLI_REPORT_AGAIN_H
 #define REPLISIM_CLI_REPORT_AGAIN_H
 
-#include "reports/many/pages.h"
+#include "reports/lag/pages.h"
 
 struct cli_again {
     char folder[200];        /* with a folder a run in it; "": none */

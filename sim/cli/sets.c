@@ -10,9 +10,9 @@
 #include "protocol/config_arc.h"
 #include "sim/cli/cli.h"
 #include "sim/cluster/world.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/script/script.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)
 #define PAIR_BYTES_MAX 4096

@@ -6,7 +6,7 @@
 
 #include "sim/result/property.h"
 #include "sim/script/script.h"
-#include "sim/shrink/text.h"
+#include "sim/search/shrink/text.h"
 
 #define TRIES_DEFAULT 3000
 

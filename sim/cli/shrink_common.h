@@ -2,9 +2,9 @@
 #ifndef REPLISIM_SIM_CLI_SHRINK_COMMON_H
 #define REPLISIM_SIM_CLI_SHRINK_COMMON_H
 
-#include "reports/remarks.h"
+#include "reports/run/remarks.h"
 #include "sim/cli/cli.h"
-#include "sim/shrink/shrink.h"
+#include "sim/search/shrink/shrink.h"
 
 struct cli_small {
     const char *command;

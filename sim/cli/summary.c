@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "protocol/base/panic.h"
-#include "reports/format.h"
-#include "reports/remarks.h"
-#include "sim/engine/printable.h"
+#include "reports/run/format.h"
+#include "reports/run/remarks.h"
+#include "sim/base/printable.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/cut_off.h"
 #include "sim/result/expect.h"

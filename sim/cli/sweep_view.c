@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "sim/cli/cli.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 
 /* Beyond these there is --json. */
 #define GROUPS_SHOWN 20

@@ -3,7 +3,7 @@
 #include "protocol/base/error.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/truth.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 struct sim_port_watch {
     struct sim_alloc_watch *memory;     /* borrowed */

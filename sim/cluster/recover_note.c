@@ -8,7 +8,7 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 
 /* Files told by name; more are counted. */
 #define FILES_TOLD 50

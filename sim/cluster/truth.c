@@ -5,7 +5,7 @@
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/engine/dense.h"
+#include "sim/base/dense.h"
 
 /* A path and its present, and the set of pods whose disk shows that, as bits by pod number. */
 struct file_record {

@@ -7,7 +7,7 @@
 #include "sim/cluster/history.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 /* A world's birth and death, its pods, and what it says of itself. The run is in run_phases.c. */
 

@@ -2,7 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 /* The defaults of a world, and copies of what a scenario declared. */
 

@@ -16,7 +16,7 @@
 #include "sim/cluster/truth.h"
 #include "sim/consensus/consensus_ideal.h"
 #include "sim/consensus/consensus_raft.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/engine/clock.h"
 #include "sim/lag/copies.h"
 #include "sim/lag/faults.h"

@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 
 #include "protocol/base/panic.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #define IS_SANITIZED 1

@@ -7,7 +7,7 @@
 #define REPLISIM_SIM_ENGINE_PATHS_H
 
 #include "protocol/base/table.h"
-#include "sim/engine/dense.h"
+#include "sim/base/dense.h"
 
 /* Lives as long as all paths. */
 struct sim_path {

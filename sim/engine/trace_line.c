@@ -8,7 +8,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 #include "sim/engine/trace_internal.h"
 
 #define NOTE_BYTES_MAX 512u /* of a note in full; beyond, a digest stands for the rest */

@@ -1,7 +1,7 @@
 #include "sim/import/incident.h"
 
 #include "protocol/base/panic.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 bool incident_is_of_node(const struct incident_object *pod, const struct incident_record *record)
 {

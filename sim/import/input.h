@@ -4,7 +4,7 @@
 #ifndef REPLISIM_SIM_IMPORT_INPUT_H
 #define REPLISIM_SIM_IMPORT_INPUT_H
 
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 #include "sim/import/job.h"
 
 #define IMPORT_CHUNK_BYTES 16384

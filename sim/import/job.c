@@ -4,8 +4,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/panic.h"
-#include "sim/engine/alloc.h"
-#include "sim/engine/printable.h"
+#include "sim/base/alloc.h"
+#include "sim/base/printable.h"
 
 #define NAME_BYTES_MAX     253
 #define TABLE_PAIR_BYTES   64 /* with its slots, and room to grow */

@@ -1,7 +1,7 @@
 /* Reads the documents, chooses the controllers, and takes the fields that they have themselves. */
 #include "sim/import/manifest.h"
 
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define NAME_BYTES_MAX 63
 #define START_S        60 /* for a pod to start and catch up, beside what its fields say */

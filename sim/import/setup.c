@@ -6,7 +6,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/config_arc.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define ARC_DIRECTORY   "/app" /* the working directory of Arc's image, which holds an arc.toml */
 #define ARC_HOME        "/home/arc"

@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
-#include "sim/engine/dense.h"
+#include "sim/base/dense.h"
 #include "sim/lag/copies.h"
 
 struct sim_lag_version {

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/engine/csv.h"
+#include "sim/base/csv.h"
 #include "sim/lag/copies_internal.h"
 
 /* ---- The report ------------------------------------------------------------------------------- */

@@ -2,7 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "sim/engine/csv.h"
+#include "sim/base/csv.h"
 
 /* By the names of their marks. `cure`: what ends it too, on all nodes when that names none. */
 static const struct kind {

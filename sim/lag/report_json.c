@@ -1,4 +1,4 @@
-#include "sim/engine/json_value.h"
+#include "sim/base/json_value.h"
 #include "sim/lag/lag.h"
 
 /* Takes the row; false: no memory. */

@@ -5,8 +5,8 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "sim/engine/csv.h"
-#include "sim/engine/dense.h"
+#include "sim/base/csv.h"
+#include "sim/base/dense.h"
 
 /* Files that a node has lacked since the same moment. */
 struct batch {

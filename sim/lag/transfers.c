@@ -6,7 +6,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/engine/dense.h"
+#include "sim/base/dense.h"
 
 struct pair {
     struct sim_lag_transfer sums; /* without names */

@@ -7,7 +7,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/panic.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/result/decision.h"
 
 struct text {

@@ -8,8 +8,8 @@
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
-#include "sim/engine/json_value.h"
-#include "sim/engine/printable.h"
+#include "sim/base/json_value.h"
+#include "sim/base/printable.h"
 #include "sim/result/reason.h"
 
 /* ---- Texts ----------------------------------------------------------------------------------- */

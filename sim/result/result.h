@@ -150,7 +150,7 @@ struct sim_result *sim_world_result(struct sim_world *world);
 #define SIM_RESULT_VERSION 1
 /* "pass", "fail", "error". */
 const char *sim_verdict_name(enum sim_verdict verdict);
-/* Escapes what the texts of an ended run took from its scenario and paths (sim/engine/printable.h); once, before
+/* Escapes what the texts of an ended run took from its scenario and paths (sim/base/printable.h); once, before
  * anybody shows them. Decisions keep their paths, by which they are repeated. Out of memory is a panic. */
 void sim_result_make_printable(struct sim_result *result);
 /* Returns an object with the keys `releases`, `warnings` and `warnings_first` of result.json, which the caller

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/panic.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 
 /* Line breaks become spaces, so that a long string in a scenario reads as one sentence. */
 static char *make_line(const char *text)

@@ -5,7 +5,7 @@
 #include "sim/check/check.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/engine/heap.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"

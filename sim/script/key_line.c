@@ -1,6 +1,6 @@
 #include "sim/script/key_line.h"
 
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 /* A reader of Lua's tokens, as far as keys need it: NAME = and ["NAME"] = . What is no Lua gives odd
  * tokens, and at worst no line. */

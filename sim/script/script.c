@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 #include "sim/net/net.h"
 #include "sim/script/script_declare.h"
 #include "sim/script/script_record.h"

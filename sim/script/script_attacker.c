@@ -1,7 +1,7 @@
 /* c:attacker: somebody at a place of its own in the network, who may dial, speak any bytes, repeat what it
  * saw pass and, as a member, sign (docs/scenario-api.md, attackers). */
 #include "sim/script/script_attacker.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #include <stdlib.h>
 

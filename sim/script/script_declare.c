@@ -8,7 +8,7 @@
 #include "sim/script/key_line.h"
 #include "sim/script/script_record.h"
 #include "sim/script/script_story.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 /* What one protected reading is about; passed as light userdata. */
 struct reading {

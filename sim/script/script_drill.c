@@ -6,7 +6,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 #include "sim/script/script_declare.h"
 #include "sim/script/script_record_text.h"
 #include "sim/script/script_story.h"

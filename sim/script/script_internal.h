@@ -10,7 +10,7 @@
 #include "sim/cluster/world.h"
 #include "sim/engine/rng.h"
 #include "sim/script/script.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 struct script_attacker;
 struct script_record;
@@ -109,7 +109,7 @@ bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern)
 /* As luaL_tolstring, but without addresses: tables and functions are numbered by first use. */
 const char *script_tostring(lua_State *lua, int index, size_t *length_out);
 /* The text on top may hold zero bytes, which would end it elsewhere: each becomes C0 80, which is shown as \x00
- * (sim/engine/printable.h). Gives the text, which stays on top. */
+ * (sim/base/printable.h). Gives the text, which stays on top. */
 const char *script_keep_zeros(lua_State *lua);
 /* "reader-2" before "reader-10": the text before the last digits, then the number, then all. */
 int script_compare_ids(const char *left, const char *right);

@@ -4,7 +4,7 @@
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
 #define BUFFER_TYPE     "script.buffer"

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 
 #define NAMES_KEY "script.names" /* object to number, by first use; keys are weak */
 

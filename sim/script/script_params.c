@@ -4,7 +4,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
-#include "sim/engine/printable.h"
+#include "sim/base/printable.h"
 #include "sim/script/script_declare.h"
 #include "sim/script/script_fields.h"
 #include "sim/script/script_story.h"

@@ -1,7 +1,7 @@
 #include "sim/script/script_raft.h"
 
 #include "protocol/base/error.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/script/script_message.h"
 
 #define SLOT_TYPE   "attacker.message"

@@ -2,7 +2,7 @@
  * it is, a frame or a consensus message, its own file knows. */
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/script/script_attacker.h"
 #include "sim/script/script_message.h"
 #include "sim/script/script_raft.h"

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/engine/text.h"
+#include "sim/base/text.h"
 
 #define HOOK_INSTRUCTIONS 1000
 /* Of all blocks made without sleeping: loops of concatenations end here, in a few seconds. */

@@ -10,7 +10,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/script/script_attacker.h"
 #include "sim/script/script_message.h"
 #include "sim/script/script_raft.h"

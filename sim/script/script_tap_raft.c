@@ -2,7 +2,7 @@
  * it makes of them keeps the MAC that they came with, and what it makes up has one of no member. */
 #include "protocol/base/error.h"
 #include "sim/consensus/raft_wire.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/script/script_attacker.h"
 #include "sim/script/script_message.h"
 #include "sim/script/script_raft.h"

@@ -8,7 +8,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "tests/bench/bench.h"
 
 #define BATCH       500u

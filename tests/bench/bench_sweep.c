@@ -13,10 +13,10 @@
 
 #include "protocol/base/panic.h"
 #include "sim/cluster/world.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 #include "sim/result/novelty.h"
-#include "sim/sweep/runner.h"
-#include "sim/sweep/worker_report.h"
+#include "sim/search/sweep/runner.h"
+#include "sim/search/sweep/worker_report.h"
 #include "tests/bench/bench.h"
 
 #define RUNS             (BENCH_IS_JUDGED ? 60 : 4)

@@ -42,7 +42,7 @@ modules()
         protocol/manifest/manifest.c protocol/manifest/manifest_state.c protocol/manifest/manifest_tree.c \
         protocol/manifest/entry_pool.c ;;
     config) echo protocol/config_file.c ;;
-    http) echo protocol/uv/http.c ;;
+    http) echo protocol/uv/control/http.c ;;
     fetch_client) echo protocol/replication/fetch_client.c ;;
     fetch_server) echo protocol/replication/fetch_server.c ;;
     forward) echo protocol/registration/forward_client.c protocol/registration/forward_server.c ;;

@@ -1,7 +1,7 @@
 /* What strangers can send to the control address (http.h, control_auth.h): a head is judged the same way however it
  * arrives, and no order is taken that was not signed. */
-#include "protocol/uv/control_auth.h"
-#include "protocol/uv/http.h"
+#include "protocol/uv/control/control_auth.h"
+#include "protocol/uv/control/http.h"
 #include "tests/fuzz/input.h"
 
 /* Whoever waits for more gets an answer in the end; what is complete stays as it is. */

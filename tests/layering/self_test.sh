@@ -53,13 +53,16 @@ fault/a.c|#include "sim/cluster/world.h"|sim/cluster/world.h
 sim/cluster/a.c|#include "fault/link.h"|-
 sim/cluster/a.c|#include "sim/check/check.h"|check.h
 sim/cluster/a.c|#include "sim/cli/cli.h"|sim/cli/cli.h
-sim/run/a.c|#include "reports/report.h"|reports/report.h
+sim/run/a.c|#include "reports/lag/many.h"|reports/lag/many.h
 sim/engine/a.c|#include <pthread.h>|pthread.h
 sim/engine/a.c|#include <lua.h>|lua.h
 sim/script/a.c|#include <lua.h>|-
-sim/cli/a.c|#include "reports/report.h"|-
-reports/a.c|#include "reports/read.h"|-
-reports/a.c|#include "sim/result/result.h"|sim/result/result.h
+sim/cli/a.c|#include "reports/run/report.h"|-
+reports/run/a.c|#include "sim/base/csv.h"|-
+reports/run/a.c|#include "sim/result/result.h"|sim/result/result.h
+reports/run/a.lua|local format = require "sim.base.lua.format"|-
+reports/run/a.lua|local view = require("sim.cli.view")|may not require "sim.cli.view"
+protocol/node/files/a.c|#include "protocol/node/flush/node_flush.h"|node_flush.h
 tests/sim/a.c|#include "sim/net/net_internal.h"|-
 ROWS
 
@@ -72,6 +75,22 @@ sh "$layering" arrows "$scratch/tree" | grep -q '^sim/cli: 61 C files' || {
     failures=$((failures + 1))
 }
 rm "$scratch"/tree/sim/cli/*.c
+
+# A call to a higher folder is found without any include, unless the caller's source has moved away.
+objects=$scratch/calls/sim/CMakeFiles/replisim_sim.dir
+mkdir -p "$scratch/calls/protocol" "$scratch/calls/fault" "$scratch/calls/reports" "$objects/engine" "$objects/cli"
+echo 'int high(void); int low(void) { return high(); }' >"$scratch/tree/sim/engine/low.c"
+echo 'int low(void); int high(void) { return low(); }' >"$scratch/tree/sim/cli/high.c"
+for name in engine/low cli/high; do
+    "$cc" -c -o "$objects/$name.c.o" "$scratch/tree/sim/$name.c"
+done
+said=$(sh "$layering" calls "$scratch/tree" "$scratch/calls") || true
+[ "$said" = 'sim/engine/low.c: sim/engine may not call high in sim/cli/high.c' ] || {
+    echo "a call to a higher folder should fail, said: $said"
+    failures=$((failures + 1))
+}
+rm "$scratch/tree/sim/engine/low.c"
+sh "$layering" calls "$scratch/tree" "$scratch/calls" || failures=$((failures + 1))
 
 # expect_symbol ROOM SOURCE PART: a library of ROOM with SOURCE in it.
 expect_symbol()

@@ -10,7 +10,7 @@
 #ifndef REPLISIM_TESTS_LIB_PULL_BENCH_H
 #define REPLISIM_TESTS_LIB_PULL_BENCH_H
 
-#include "protocol/node/node_pull_internal.h"
+#include "protocol/node/transfer/node_pull_internal.h"
 #include "protocol/wire/hasher.h"
 #include "sim/engine/clock.h"
 #include "sim/store/store.h"

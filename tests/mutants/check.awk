@@ -25,7 +25,7 @@ FILENAME == "docs/defects.md" {
     next
 }
 FILENAME == "docs/testing.md" { manual[$0] = 1; next }
-FILENAME ~ /^sim\/conform/ {
+FILENAME ~ /^sim\/live\/conform/ {
     if (match($0, /\.name = "[^"]+"/)) {
         needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 9, RLENGTH - 10)] = 1
     }

@@ -5,10 +5,10 @@ set -eu
 check=$1
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
-mkdir -p "$scratch/docs" "$scratch/sim/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
+mkdir -p "$scratch/docs" "$scratch/sim/live/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
 patch=tests/mutants/a-b.patch
-catalogue=sim/conform/catalogue.c
-puller=sim/conform/listen_items.c
+catalogue=sim/live/conform/catalogue.c
+puller=sim/live/conform/listen_items.c
 score=tests/mutants/score.tsv
 
 # expect TEXT FILE CHANGE: the check says so after sed has made the change; "": it passes.

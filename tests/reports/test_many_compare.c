@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/many/limits.h"
+#include "reports/lag/limits.h"
 
 #define RUNS_MAX 200
 

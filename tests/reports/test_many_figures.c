@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "reports/many/report.h"
-#include "tests/sim/sweep_files.h"
+#include "reports/lag/report.h"
+#include "tests/sim/search/sweep_files.h"
 
 static const struct many_query whole_story = {.fresh_s = 1};
 

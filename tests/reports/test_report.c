@@ -1,4 +1,4 @@
-#include "reports/report.h"
+#include "reports/run/report.h"
 
 #include <check.h>
 #include <stdbool.h>
@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "reports/format.h"
-#include "reports/read.h"
+#include "reports/run/format.h"
+#include "reports/run/read.h"
 
 #define PLOTS REPLISIM_SOURCE_DIR "/reports/plots"
 

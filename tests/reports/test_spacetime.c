@@ -1,6 +1,6 @@
 /* Tests of the space-time diagram: what is drawn is there, in its place and order, and no text of a user acts
  * in the page. */
-#include "reports/spacetime.h"
+#include "reports/run/spacetime.h"
 
 #include <check.h>
 #include <math.h>

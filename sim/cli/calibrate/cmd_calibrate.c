@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "protocol/uv/raft_transport.h"
+#include "protocol/uv/raft/raft_transport.h"
 #include "sim/cli/calibrate/measure.h"
 #include "sim/cli/cli.h"
 

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "protocol/uv/store.h"
+#include "protocol/uv/ports/store.h"
 #include "sim/cli/calibrate/measure.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define SMALL_BYTES     16384u
 #define SMALL_COUNT_MAX 40u

@@ -12,9 +12,9 @@
 #endif
 
 #include "protocol/base/error.h"
-#include "protocol/uv/net.h"
+#include "protocol/uv/ports/net.h"
 #include "sim/cli/calibrate/measure.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define QUESTION_BYTES                                                                             \
     256u /* as long as a request for a file; it begins with the length of its answer */

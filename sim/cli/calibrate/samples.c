@@ -6,7 +6,7 @@
 
 #include "protocol/wire/auth.h"
 #include "sim/cli/calibrate/measure.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 bool cli_calibrate_is_interrupted(void)
 {

@@ -11,7 +11,7 @@
 #include "fault/catalog.h"
 #include "protocol/config.h"
 #include "protocol/release.h"
-#include "reports/many/many.h"
+#include "reports/lag/many.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/describe.h"
 #include "sim/result/property.h"

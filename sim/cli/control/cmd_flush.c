@@ -8,11 +8,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "protocol/uv/request.h"
+#include "protocol/uv/control/request.h"
 #include "protocol/wire/auth.h"
 #include "sim/cli/cli.h"
 #include "sim/cli/control/signed.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 const char cli_help_flush[] =
     "usage: replisim flush [OPTION...] FILE...\n"

@@ -5,11 +5,11 @@
 #include <time.h>
 
 #include "protocol/limits.h"
-#include "protocol/uv/control_auth.h"
-#include "protocol/uv/http.h"
-#include "protocol/uv/random.h"
+#include "protocol/uv/control/control_auth.h"
+#include "protocol/uv/control/http.h"
+#include "protocol/uv/ports/random.h"
 #include "sim/cli/cli.h"
-#include "sim/engine/alloc.h"
+#include "sim/base/alloc.h"
 
 #define PATIENCE_S 600 /* a node stores a large file before it answers */
 #define STARTUP_S  3   /* a node that was just started may not listen yet */

@@ -1,5 +1,5 @@
 /* The common part of `flush` and `delete`: their options, and signed requests with retries
- * (protocol/uv/control_auth.h). */
+ * (protocol/uv/control/control_auth.h). */
 #ifndef REPLISIM_CLI_CONTROL_SIGNED_H
 #define REPLISIM_CLI_CONTROL_SIGNED_H
 
@@ -38,7 +38,7 @@ struct cli_signed_request {
     int body_fd; /* -1: none */
     uint64_t body_bytes;
     const char *sha256; /* of the body */
-    bool skips_barrier; /* protocol/uv/request.h */
+    bool skips_barrier; /* protocol/uv/control/request.h */
     unsigned retry_s;   /* how long to repeat the request while the node answers 503 */
 };
 

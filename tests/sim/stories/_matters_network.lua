@@ -134,7 +134,7 @@ local function streams(row)
     c.net:segment("writer-1", "reader-1", { coalesce = with })
     return events(c, 1000, 10) < 90
   end, one)
-  -- Nobody may notice whose number a connection had before: tests/sim/test_net.c looks at the numbers.
+  -- Nobody may notice whose number a connection had before: tests/sim/net/test_net.c looks at the numbers.
   row("c.net:reuse_handles", true, false, function(c, with)
     c.net:reuse_handles(with)
     seconds(c)

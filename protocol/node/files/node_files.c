@@ -1,0 +1,195 @@
+#include "protocol/node/files/node_files.h"
+
+#include "protocol/node/node_context.h"
+#include "protocol/wire/path.h"
+
+/* The first row that applies decides. */
+static const struct {
+    enum node_file_use use;
+    enum node_file_fact fact;
+    enum node_file_answer answer;
+} RULES[] = {
+    /* What is about to change needs no second look. */
+    {NODE_USE_SCRUB, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
+    {NODE_USE_SCRUB, NODE_FILE_IS_PULLED, NODE_FILE_LATER},
+
+    /* An earlier life may have flushed the path anew, and died before it heard that the former
+     * version is registered. What lies there is the newer one then. */
+    {NODE_USE_FETCH, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
+
+    /* The store may finish two publications in any order. A rewrite that turns out to be stale must not overwrite the
+     * current version either, since this copy may be its last. */
+    {NODE_USE_FETCH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
+    {NODE_USE_PUBLISH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
+
+    /* Other bytes of our own are newer than the manifest's. The same bytes are welcome, since a
+     * crash may have damaged our copy. */
+    {NODE_USE_PUBLISH, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
+    {NODE_USE_PUBLISH, NODE_FILE_IS_NEWER, NODE_FILE_NEVER},
+
+    /* A new flush of the path may be nowhere else yet. One that fails leaves the deleted copy
+     * where it was, so its end is awaited. */
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
+
+    /* A merge has changed files, not rows: queries read the copy until the merged file is here. */
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
+
+    /* A file that is on its way into the manifest, or to this disk, is no orphan. */
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_PULLED, NODE_FILE_LATER},
+    /* What was never deleted may be the only copy of its rows. */
+    {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNHEARD_OF, NODE_FILE_NEVER},
+
+    /* Another file took the name of the output. */
+    {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
+    {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
+
+    /* Until manifest, list and completion files are known, the file may be explained by any of them.
+     * The rows of an output are those of its sources. */
+    {NODE_USE_REGISTER, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
+    {NODE_USE_REGISTER, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
+    {NODE_USE_REGISTER, NODE_FILE_IS_OUTPUT, NODE_FILE_LATER},
+    {NODE_USE_REGISTER, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
+};
+
+enum node_file_answer node_file_ask(const struct rp_node *node, enum node_file_use use,
+                                    struct rp_view path)
+{
+    for (size_t row = 0; row < sizeof RULES / sizeof RULES[0]; row += 1) {
+        if (RULES[row].use == use && node->file_facts[RULES[row].fact](node, path)) {
+            return RULES[row].answer;
+        }
+    }
+    return NODE_FILE_FREE;
+}
+
+static bool is_registered(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_file(node->manifest, path) != NULL;
+}
+
+static bool is_unheard_of(const struct rp_node *node, struct rp_view path)
+{
+    return node->traits->deletion_memory != RP_DELETIONS_FORGOTTEN && !is_registered(node, path) &&
+           rp_manifest_deletion(node->manifest, path) == 0;
+}
+
+bool node_file_is_here(const void *context, const struct rp_file_entry *version)
+{
+    const struct rp_node *node = context;
+    return rp_presence_holds(node->presence, version);
+}
+
+struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_view path)
+{
+    struct rp_view merged =
+        rp_manifest_stands_in_for(node->manifest, path, node_file_is_here, node);
+    return rp_readiness_is_evicting(node->readiness, merged) ? rp_view_make(NULL, 0) : merged;
+}
+
+static bool stands_in(const struct rp_node *node, struct rp_view path)
+{
+    return node_file_stands_in_for(node, path).length_bytes > 0;
+}
+
+const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+    return entry == NULL && stands_in(node, path) ? rp_manifest_replaced(node->manifest, path)
+                                                  : entry;
+}
+
+const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
+                                                    const struct rp_file_entry *source)
+{
+    do {
+        source = rp_manifest_next_replaced(node->manifest,
+                                           source == NULL ? rp_view_make(NULL, 0) : source->path);
+    } while (source != NULL && !stands_in(node, source->path));
+    return source;
+}
+
+bool node_is_manifest_current(const struct rp_node *node)
+{
+    return rp_readiness_has_barrier(node->readiness) || rp_readiness_has_caught_up(node->readiness);
+}
+
+static bool is_uncertain(const struct rp_node *node, struct rp_view path)
+{
+    (void)path;
+    return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_manifest_current(node);
+}
+
+void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
+                    const struct rp_file_entry *entry, uint64_t value, uint64_t value2, int error)
+{
+    struct rp_observation seen = {
+        .kind = kind,
+        .error = error,
+        .path = entry->path,
+        .sha256 = entry->sha256,
+        .size_bytes = entry->size_bytes,
+        .lsn = entry->lsn,
+        .value = value,
+        .value2 = value2,
+    };
+    node_see(node, &seen);
+}
+
+void node_file_remove(struct node_call *call, void (*done)(void *owner, int error),
+                      struct rp_view path, const char *why)
+{
+    struct rp_node *node = call->node;
+    const struct rp_store_port *store = &node->ports.store;
+    struct rp_observation seen = {.kind = RP_SEE_REMOVED, .path = path};
+    if (why != NULL) {
+        seen.code = rp_view_text(why);
+        node_see(node, &seen);
+    }
+    rp_presence_forget(node->presence, path);
+    store->remove(store->state, node_call_begin(call, done), path);
+}
+
+bool node_file_make_room(struct rp_node *node, int error)
+{
+    if (error != RP_ERR_NO_SPACE) {
+        return false;
+    }
+    node->drop_partials(node);
+    return node->freeing_count > 0;
+}
+
+struct rp_view node_part_name(struct rp_node *node, struct rp_view path)
+{
+    struct rp_view suffix = rp_path_part_suffix(node->traits);
+    rp_buffer_reset(&node->part_name);
+    bool is_made = suffix.length_bytes > 0 && rp_buffer_append(&node->part_name, path) == 0 &&
+                   rp_buffer_append(&node->part_name, suffix) == 0;
+    return is_made ? rp_buffer_view(&node->part_name) : rp_view_make(NULL, 0);
+}
+
+int node_files_init(struct rp_node *node)
+{
+    node->file_facts[NODE_FILE_IS_REGISTERED] = is_registered;
+    node->file_facts[NODE_FILE_IS_UNHEARD_OF] = is_unheard_of;
+    node->file_facts[NODE_FILE_STANDS_IN] = stands_in;
+    node->file_facts[NODE_FILE_IS_UNCERTAIN] = is_uncertain;
+    rp_buffer_init(&node->part_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    int error = node_delete_init(node);
+    if (error == 0) {
+        error = rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
+    }
+    return error != 0 ? error : rp_presence_new(node->traits, node->ports.alloc, &node->presence);
+}
+
+void node_files_clear(struct rp_node *node)
+{
+    node_delete_clear(node);
+    rp_presence_free(node->presence);
+    rp_readiness_free(node->readiness);
+    rp_buffer_clear(&node->part_name);
+}

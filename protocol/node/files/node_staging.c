@@ -1,0 +1,458 @@
+#include "protocol/node/files/node_staging.h"
+
+#include "protocol/node/node_context.h"
+#include "protocol/wire/path.h"
+
+/* How the bytes are staged; trait `staging` chooses. */
+struct node_sink_kind {
+    bool (*begin)(struct node_sink *sink);
+    void (*write)(struct node_sink *sink);
+    int (*publish)(struct node_sink *sink, bool is_whole);
+    bool (*drop)(struct node_sink *sink);
+};
+
+/* ---- For all kinds -------------------------------------------------------------------------- */
+
+/* Ends the outstanding operation. */
+static void answer(struct node_sink *sink, int error)
+{
+    void (*done)(void *owner, int error) = sink->done;
+    struct rp_chunk written = sink->pending;
+    sink->done = NULL;
+    sink->pending = (struct rp_chunk){0};
+    if (done != NULL) {
+        sink->written = written;
+        done(sink->owner, error);
+        sink->written = (struct rp_chunk){0};
+    }
+    rp_block_release(written.block);
+}
+
+static void on_written(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->taken_bytes = error == 0 ? sink->call.request.taken_bytes : 0;
+    sink->size_bytes += sink->taken_bytes;
+    answer(sink, error);
+}
+
+/* Writes the given chunk into the open writer; its completion answers. */
+static void write_pending(struct node_sink *sink)
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    store->stage_write(store->state, node_call_begin(&sink->call, on_written), sink->writer,
+                       sink->pending);
+}
+
+/* behaviour.md 8: the older releases stage in plain files. */
+
+#define TEMP_PREFIX ".arc-"
+#define TEMP_SUFFIX ".tmp"
+
+/* ---- What files have in common ------------------------------------------------------------------- */
+
+static void on_file_opened(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->open_error = error;
+    if (error == 0) {
+        sink->writer = sink->call.request.handle;
+        sink->has_file = true;
+        sink->size_bytes = sink->call.request.size_bytes;
+    }
+    answer(sink, 0);
+}
+
+/* What goes wrong is kept in open_error, and the answer is 0. */
+static bool open_file(struct node_sink *sink, int name_error, enum rp_stage_mode mode)
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    sink->open_error = name_error;
+    if (name_error == 0) {
+        store->file_open(store->state, node_call_begin(&sink->call, on_file_opened),
+                         rp_buffer_view(&sink->name), mode);
+    }
+    return name_error == 0;
+}
+
+static void close_file(struct node_sink *sink)
+{
+    rp_store_handle writer = sink->writer;
+    sink->writer = 0;
+    sink->size_bytes = 0;
+    if (writer != 0 && !sink->node->is_dead) {
+        sink->node->ports.store.file_close(sink->node->ports.store.state, writer);
+    }
+}
+
+static void on_renamed(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->published = sink->call.request.stat;
+    sink->has_file = error != 0;
+    answer(sink, error);
+}
+
+static int rename_file(struct node_sink *sink)
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    close_file(sink);
+    store->file_rename(store->state, node_call_begin(&sink->call, on_renamed),
+                       rp_buffer_view(&sink->name), sink->entry->path);
+    return 0;
+}
+
+/* ---- TEMP: a hidden name in the same folder ----------------------------------------------------- */
+
+static size_t folder_bytes(struct rp_view path)
+{
+    size_t length_bytes = path.length_bytes;
+    while (length_bytes > 0 && path.bytes[length_bytes - 1] != '/') {
+        length_bytes -= 1;
+    }
+    return length_bytes;
+}
+
+/* Drawn anew for each try, since two pulls of one path may run at once. */
+static int make_temp_name(struct node_sink *sink)
+{
+    static const char DIGITS[] = "0123456789abcdef";
+    char drawn[17] = {0};
+    uint64_t number = node_random_u64(sink->node, RP_RANDOM_STAGING);
+    for (size_t at = 0; at < 16; at += 1) {
+        drawn[at] = DIGITS[number >> (60 - 4 * at) & 15];
+    }
+    struct rp_view path = sink->entry->path;
+    rp_buffer_reset(&sink->name);
+    int error = rp_buffer_append(&sink->name, rp_view_make(path.bytes, folder_bytes(path)));
+    const char *const parts[] = {TEMP_PREFIX, drawn, TEMP_SUFFIX};
+    for (size_t part = 0; error == 0 && part < 3; part += 1) {
+        error = rp_buffer_append_text(&sink->name, parts[part]);
+    }
+    return error;
+}
+
+static bool begin_temp(struct node_sink *sink)
+{
+    return open_file(sink, make_temp_name(sink), RP_STAGE_TRUNCATE);
+}
+
+/* The number of bytes is compared once the file has its final name. */
+static int publish_temp(struct node_sink *sink, bool is_whole)
+{
+    (void)is_whole;
+    return rename_file(sink);
+}
+
+static void on_removed(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->is_removing = false;
+    answer(sink, error);
+}
+
+static bool drop_temp(struct node_sink *sink)
+{
+    close_file(sink);
+    if (!sink->has_file || sink->node->is_dead) {
+        return false;
+    }
+    sink->has_file = false;
+    const struct rp_store_port *store = &sink->node->ports.store;
+    sink->is_removing = true;
+    store->remove(store->state, node_call_begin(&sink->call, on_removed),
+                  rp_buffer_view(&sink->name));
+    return true;
+}
+
+static const struct node_sink_kind STAGING_TEMP = {
+    .begin = begin_temp,
+    .write = write_pending,
+    .publish = publish_temp,
+    .drop = drop_temp,
+};
+
+/* ---- PART_FILE: `<path>.part` ------------------------------------------------------------------- */
+
+static int make_part_name(struct node_sink *sink)
+{
+    rp_buffer_reset(&sink->name);
+    int error = rp_buffer_append(&sink->name, sink->entry->path);
+    return error != 0 ? error
+                      : rp_buffer_append(&sink->name, rp_path_part_suffix(sink->node->traits));
+}
+
+static bool begin_part(struct node_sink *sink)
+{
+    return open_file(sink, make_part_name(sink),
+                     sink->offset_bytes == 0 ? RP_STAGE_TRUNCATE : RP_STAGE_APPEND);
+}
+
+/* A streamed write renames whatever came before its end; only appending counts its bytes. */
+static int publish_part(struct node_sink *sink, bool is_whole)
+{
+    return sink->offset_bytes > 0 && !is_whole ? RP_ERR_IO : rename_file(sink);
+}
+
+static bool drop_part(struct node_sink *sink)
+{
+    close_file(sink);
+    return false;
+}
+
+static const struct node_sink_kind STAGING_PART = {
+    .begin = begin_part,
+    .write = write_pending,
+    .publish = publish_part,
+    .drop = drop_part,
+};
+
+/* ---- A private staging object ---------------------------------------------------------------- */
+
+/* A try that begins at 0 discards what an earlier one left open, but only when its first byte
+ * comes. So a peer that does not have the file costs no progress. */
+
+static void advance(struct node_sink *sink);
+
+static void on_published(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->published = sink->call.request.stat;
+    answer(sink, error);
+}
+
+static void on_opened(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    if (error == 0) {
+        sink->writer = sink->call.request.handle;
+        sink->size_bytes = 0;
+        sink->is_stale = false;
+        advance(sink);
+    } else {
+        answer(sink, error);
+    }
+}
+
+static void on_stale_gone(void *owner, int error)
+{
+    (void)error; /* nobody sees it; opening the next one shows whether the store works */
+    struct node_sink *sink = owner;
+    sink->is_removing = false;
+    advance(sink);
+}
+
+static void discard(struct node_sink *sink, void (*done)(void *owner, int error))
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    rp_store_handle writer = sink->writer;
+    sink->writer = 0;
+    sink->size_bytes = 0;
+    sink->is_removing = true;
+    store->stage_discard(store->state, node_call_begin(&sink->call, done), writer);
+}
+
+static void open_writer(struct node_sink *sink)
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    store->stage_open(store->state, node_call_begin(&sink->call, on_opened), sink->entry->path,
+                      sink->entry->sha256, RP_STAGE_TRUNCATE);
+}
+
+static void publish_now(struct node_sink *sink)
+{
+    const struct rp_store_port *store = &sink->node->ports.store;
+    rp_store_handle writer = sink->writer;
+    sink->writer = 0; /* gone afterwards, whatever the result */
+    sink->size_bytes = 0;
+    store->stage_publish(store->state, node_call_begin(&sink->call, on_published), writer);
+}
+
+/* The next call of an operation that needs a fresh writer. */
+static void advance(struct node_sink *sink)
+{
+    if (sink->node->is_dead || sink->is_cancelled) {
+        answer(sink, RP_ERR_CANCELLED);
+    } else if (sink->writer != 0 && sink->is_stale) {
+        discard(sink, on_stale_gone);
+    } else if (sink->writer == 0) {
+        open_writer(sink);
+    } else if (sink->is_publishing) {
+        publish_now(sink);
+    } else {
+        write_pending(sink);
+    }
+}
+
+static bool begin(struct node_sink *sink)
+{
+    sink->is_stale = sink->offset_bytes == 0;
+    return false;
+}
+
+static int publish(struct node_sink *sink, bool is_whole)
+{
+    if (!is_whole) {
+        return RP_ERR_IO;
+    }
+    sink->is_publishing = true;
+    advance(sink);
+    return 0;
+}
+
+static void on_dropped(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    sink->is_removing = false;
+    answer(sink, error);
+}
+
+static bool drop(struct node_sink *sink)
+{
+    sink->is_publishing = false;
+    if (sink->writer == 0 || sink->node->is_dead) {
+        return false;
+    }
+    discard(sink, on_dropped);
+    return true;
+}
+
+static const struct node_sink_kind STAGING_PRIVATE = {
+    .begin = begin,
+    .write = advance,
+    .publish = publish,
+    .drop = drop,
+};
+
+/* ---- Any kind -------------------------------------------------------------------------------- */
+
+static const struct node_sink_kind *kind_of(const struct rp_traits *traits)
+{
+    switch (traits->staging) {
+    case RP_STAGING_TEMP: return &STAGING_TEMP;
+    case RP_STAGING_PART_FILE: return &STAGING_PART;
+    case RP_STAGING_PRIVATE: break;
+    }
+    return &STAGING_PRIVATE;
+}
+
+static void on_done(void *owner, int error)
+{
+    struct node_sink *sink = owner;
+    answer(sink, error);
+}
+
+void node_sink_init(struct node_sink *sink, struct rp_node *node, void *owner)
+{
+    memset(sink, 0, sizeof *sink);
+    sink->kind = kind_of(node->traits);
+    sink->node = node;
+    sink->owner = owner;
+    node_call_init(&sink->call, node, on_done, sink);
+    rp_buffer_init(&sink->name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+}
+
+void node_sink_clear(struct node_sink *sink)
+{
+    rp_block_release(sink->pending.block);
+    sink->pending = (struct rp_chunk){0};
+    rp_buffer_clear(&sink->name);
+}
+
+bool node_sink_begin(struct node_sink *sink, const struct rp_file_entry *entry,
+                     uint64_t offset_bytes, void (*done)(void *owner, int error))
+{
+    sink->entry = entry;
+    sink->offset_bytes = offset_bytes;
+    sink->open_error = 0;
+    sink->is_publishing = false;
+    sink->is_cancelled = false;
+    sink->done = done;
+    bool is_pending = sink->kind->begin(sink);
+    if (!is_pending) {
+        sink->done = NULL;
+    }
+    return is_pending;
+}
+
+int node_sink_error(const struct node_sink *sink)
+{
+    return sink->open_error;
+}
+
+int node_sink_write(struct node_sink *sink, struct rp_chunk chunk,
+                    void (*done)(void *owner, int error))
+{
+    if (sink->open_error != 0) {
+        return sink->open_error;
+    }
+    RP_ASSERT(sink->pending.block == NULL);
+    sink->pending = chunk;
+    (void)rp_block_retain(chunk.block);
+    sink->done = done;
+    sink->is_cancelled = false;
+    sink->taken_bytes = 0;
+    sink->kind->write(sink);
+    return 0;
+}
+
+int node_sink_publish(struct node_sink *sink, bool is_whole, void (*done)(void *owner, int error))
+{
+    if (sink->open_error != 0) {
+        return sink->open_error;
+    }
+    sink->done = done;
+    sink->is_cancelled = false;
+    int error = sink->kind->publish(sink, is_whole);
+    if (error != 0) {
+        sink->done = NULL;
+    }
+    return error;
+}
+
+bool node_sink_drop(struct node_sink *sink, void (*done)(void *owner, int error))
+{
+    RP_ASSERT(!node_sink_is_busy(sink));
+    sink->is_cancelled = false;
+    sink->done = done;
+    bool is_pending = sink->kind->drop(sink);
+    if (!is_pending) {
+        sink->done = NULL;
+    }
+    return is_pending;
+}
+
+bool node_sink_is_busy(const struct node_sink *sink)
+{
+    return sink->done != NULL;
+}
+
+bool node_sink_holds(const struct node_sink *sink)
+{
+    return sink->writer != 0;
+}
+
+void node_sink_cancel(struct node_sink *sink)
+{
+    sink->is_cancelled = true;
+    if (!sink->is_removing) {
+        node_call_cancel(&sink->call);
+    }
+}
+
+rp_store_handle node_sink_detach(struct node_sink *sink, uint64_t *size_bytes_out)
+{
+    RP_ASSERT(!node_sink_is_busy(sink));
+    rp_store_handle writer = sink->writer;
+    *size_bytes_out = sink->size_bytes;
+    sink->writer = 0;
+    sink->size_bytes = 0;
+    return writer;
+}
+
+void node_sink_attach(struct node_sink *sink, rp_store_handle writer, uint64_t size_bytes)
+{
+    RP_ASSERT(sink->writer == 0 && !node_sink_is_busy(sink));
+    sink->writer = writer;
+    sink->size_bytes = size_bytes;
+}

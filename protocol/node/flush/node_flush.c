@@ -1,0 +1,579 @@
+#include "protocol/base/list.h"
+#include "protocol/manifest/command_decode.h"
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/node/files/node_presence.h"
+#include "protocol/wire/path.h"
+
+/* The flush path: hash the whole body, store it, queue its registration (behaviour.md 2). */
+
+/* A rewrite waits while this many earlier ones of its path are not registered. */
+#define LINEAGE_MAX 4096
+
+struct node_flush {
+    struct rp_node *node;
+    struct rp_flush_request *request;
+    struct node_call call;
+    rp_store_handle writer;
+    uint64_t offset_bytes;
+    bool needs_note; /* node_flush_note.c */
+    struct node_note note;
+    int error;            /* why it is being discarded */
+    bool is_unregistered; /* the caller registers it */
+    bool is_room_coming;  /* the disk was full: stored again when space has been freed */
+    bool has_asked_room;  /* at most once for each flush */
+    bool is_cancelled;
+    struct rp_lineage lineage; /* views into `texts` */
+    struct rp_chunk chunk;     /* being written; holds a reference */
+    struct node_flush *previous, *next;
+    uint8_t texts[];
+};
+
+static void finish(struct node_flush *flush, int error)
+{
+    struct rp_flush_request *request = flush->request;
+    struct rp_node *node = flush->node;
+    RP_LIST_REMOVE(node->flushes->first, flush);
+    if (error == 0 || error == RP_ERR_NO_SPACE) {
+        node->refused_bytes = error == 0 ? 0 : request->size_bytes;
+    }
+    rp_block_release(flush->chunk.block);
+    node_note_clear(&flush->note);
+    rp_release(node->ports.alloc, flush);
+    request->done(request, error);
+    if (!node->is_flush_open && node->phase == NODE_RUNNING) {
+        node_kick(node); /* the stop may have waited for this flush */
+    }
+}
+
+/* behaviour.md 1.2 */
+static struct rp_view origin_of(const struct node_flush *flush)
+{
+    const struct rp_node *node = flush->node;
+    const struct rp_file_entry *former =
+        flush->request->is_update && node->traits->rewrite_origin == RP_REWRITE_ORIGIN_FIRST_WRITER
+            ? rp_manifest_file(node->manifest, flush->request->path)
+            : NULL;
+    return former == NULL ? node_id(node) : former->origin_node_id;
+}
+
+static struct rp_file_record record_of(const struct node_flush *flush)
+{
+    const struct rp_flush_request *request = flush->request;
+    struct rp_file_record record = {
+        .path = request->path,
+        .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
+        .size_bytes = (int64_t)request->size_bytes,
+        .database = request->database,
+        .measurement = request->measurement,
+        .partition_time = request->partition_time,
+        .origin_node_id = origin_of(flush),
+        .tier = rp_view_text("hot"),
+        .lineage = flush->lineage,
+        .request_id = request->request_id,
+    };
+    return record;
+}
+
+/* ---- Storing ---------------------------------------------------------------------------------- */
+
+static void on_staged(void *owner, int error);
+static void write_note(struct node_flush *flush);
+static void write_more(struct node_flush *flush);
+
+static void store_body(struct node_flush *flush)
+{
+    if (flush->needs_note) {
+        write_note(flush);
+        return;
+    }
+    struct rp_flush_request *request = flush->request;
+    if (request->staged != 0) {
+        flush->writer = request->staged;
+        flush->offset_bytes = request->size_bytes;
+        flush->has_asked_room = true; /* the body cannot be written a second time */
+        request->staged = 0;
+        write_more(flush);
+        return;
+    }
+    const struct rp_store_port *store = &flush->node->ports.store;
+    store->stage_open(store->state, node_call_begin(&flush->call, on_staged), request->path,
+                      rp_view_make(request->sha256, RP_SHA256_HEX), RP_STAGE_TRUNCATE);
+}
+
+static void end_try(struct node_flush *flush)
+{
+    if (!flush->is_room_coming || flush->is_cancelled || flush->node->is_dead) {
+        finish(flush, flush->error);
+        return;
+    }
+    if (flush->node->freeing_count == 0) { /* else node_flush_room_made comes */
+        flush->is_room_coming = false;
+        store_body(flush);
+    }
+}
+
+void node_flush_room_made(struct rp_node *node)
+{
+    for (struct node_flush *flush = node->flushes->first, *next; flush != NULL; flush = next) {
+        next = flush->next;
+        if (flush->is_room_coming && !flush->call.is_in_flight && !flush->note.call.is_in_flight) {
+            end_try(flush);
+        }
+    }
+}
+
+static void on_discarded(void *owner, int error)
+{
+    (void)error;
+    end_try(owner);
+}
+
+/* When the disk is full, partial downloads are removed, since peers have those files, and the note or the body
+ * is stored again. */
+static void ask_for_room(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    if (node_file_make_room(flush->node, error)) {
+        flush->is_room_coming = !flush->has_asked_room;
+        flush->has_asked_room = true;
+    }
+}
+
+static void give_up(struct node_flush *flush, int error)
+{
+    struct rp_node *node = flush->node;
+    rp_store_handle writer = flush->writer;
+    rp_block_release(flush->chunk.block);
+    flush->chunk = (struct rp_chunk){0};
+    flush->offset_bytes = 0;
+    flush->writer = 0;
+    flush->error = error;
+    ask_for_room(flush, error);
+    if (writer == 0 || node->is_dead) {
+        end_try(flush);
+        return;
+    }
+    node->ports.store.stage_discard(node->ports.store.state,
+                                    node_call_begin(&flush->call, on_discarded), writer);
+}
+
+static struct rp_flush_note note_of(const struct node_flush *flush)
+{
+    const struct rp_flush_request *request = flush->request;
+    struct rp_flush_note note = {
+        .path = request->path,
+        .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
+        .size_bytes = (int64_t)request->size_bytes,
+        .database = request->database,
+        .measurement = request->measurement,
+        .partition_time = request->partition_time,
+        .known_index = rp_manifest_applied_index(flush->node->manifest),
+        .lineage = flush->lineage,
+        .request_id = request->request_id,
+    };
+    return note;
+}
+
+static void on_noted(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    if (error != 0) {
+        give_up(flush, error);
+        return;
+    }
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    struct rp_flush_note note = note_of(flush);
+    rp_flush_note_name(&note, name);
+    node_flush_noted(flush->node, name);
+    flush->needs_note = false;
+    store_body(flush);
+}
+
+/* From within the flush call nothing may be told yet. */
+static void write_note(struct node_flush *flush)
+{
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+    struct rp_flush_note note = note_of(flush);
+    struct rp_buffer json;
+    rp_flush_note_name(&note, name);
+    rp_buffer_init(&json, flush->node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    int error = rp_flush_note_encode(&note, &json);
+    if (error == 0) {
+        error = node_note_write(&flush->note, rp_view_make(name, sizeof name),
+                                rp_buffer_view(&json), on_noted);
+    }
+    rp_buffer_clear(&json);
+    if (error != 0) {
+        finish(flush, error);
+    }
+}
+
+/* The body was hashed before it was stored. */
+static void note_presence(struct node_flush *flush)
+{
+    struct rp_node *node = flush->node;
+    struct rp_file_record record = record_of(flush);
+    node_presence_stored(node, &record, &flush->call.request.stat);
+}
+
+static void on_published(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    flush->writer = 0;
+    if (error != 0) {
+        give_up(flush, error);
+        return;
+    }
+    note_presence(flush);
+    node_flush_note_stored(flush->node, flush->request->path);
+    node_delete_replaced(flush->node, flush->request->path);
+    struct rp_observation seen = {
+        .kind = RP_SEE_PUBLISHED,
+        .path = flush->request->path,
+        .sha256 = rp_view_make(flush->request->sha256, RP_SHA256_HEX),
+        .size_bytes = (int64_t)flush->request->size_bytes,
+        .value = 1, /* an own flush */
+    };
+    node_see(flush->node, &seen);
+    if (flush->is_unregistered) {
+        finish(flush, 0);
+        return;
+    }
+    struct rp_node *node = flush->node;
+    struct rp_file_record record = record_of(flush);
+    if (node->traits->registration == RP_REGISTER_UNTIL_SEEN) {
+        /* As a later life would tell it (node_recovery.c). */
+        record.created_at = node_wall_time_of(flush->call.request.stat.mtime_unix_ns);
+    }
+    finish(flush, node_registrar_queue(node, &record, flush->request->is_update));
+    node_registrar_run(node);
+}
+
+static void on_written(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    if (error != 0) {
+        give_up(flush, error);
+        return;
+    }
+    size_t taken = flush->call.request.taken_bytes;
+    flush->offset_bytes += taken;
+    flush->chunk = rp_chunk_slice(flush->chunk, taken, flush->chunk.length_bytes - taken);
+    if (flush->chunk.length_bytes == 0) {
+        rp_block_release(flush->chunk.block);
+        flush->chunk = (struct rp_chunk){0};
+    }
+    write_more(flush);
+}
+
+static void write_more(struct node_flush *flush)
+{
+    struct rp_node *node = flush->node;
+    struct rp_flush_request *request = flush->request;
+    const struct rp_store_port *store = &node->ports.store;
+    if (flush->chunk.length_bytes == 0) {
+        if (flush->offset_bytes == request->size_bytes) {
+            node_delete_cancel(node, request->path);
+            store->stage_publish(store->state, node_call_begin(&flush->call, on_published),
+                                 flush->writer);
+            return;
+        }
+        if (!request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
+                           &flush->chunk)) {
+            give_up(flush, RP_ERR_IO);
+            return;
+        }
+    }
+    store->stage_write(store->state, node_call_begin(&flush->call, on_written), flush->writer,
+                       flush->chunk);
+}
+
+static void on_staged(void *owner, int error)
+{
+    struct node_flush *flush = owner;
+    if (error != 0) {
+        give_up(flush, error);
+        return;
+    }
+    flush->writer = flush->call.request.handle;
+    write_more(flush);
+}
+
+/* behaviour.md 2: the hash covers the whole file and is made before the first call of the store. */
+static int hash_body(struct rp_node *node, struct rp_flush_request *request)
+{
+    struct node_flushes *flushes = node->flushes;
+    rp_hash_begin(flushes->hash);
+    for (uint64_t offset = 0; offset < request->size_bytes;) {
+        struct rp_chunk chunk;
+        if (!request->read(request->context, offset, RP_BODY_CHUNK_BYTES, &chunk) ||
+            chunk.length_bytes == 0) {
+            return RP_ERR_IO;
+        }
+        rp_hash_update(flushes->hash, chunk);
+        offset += chunk.length_bytes;
+        rp_block_release(chunk.block);
+    }
+    rp_hash_finish(flushes->hash, request->sha256);
+    return 0;
+}
+
+int node_flush_check(struct rp_node *node, struct rp_flush_request *request)
+{
+    if (!node->is_flush_open) {
+        return RP_ERR_STOPPED;
+    }
+    if (rp_path_admit(node->traits, request->path) != RP_PATH_OK ||
+        (node->traits->store_names == RP_STORE_NAMES_CHECKED &&
+         rp_path_storable(request->path) != RP_PATH_OK) ||
+        (node->traits->admission == RP_ADMIT_STRICT && !rp_path_is_utf8(request->path)) ||
+        request->size_bytes > INT64_MAX) {
+        return RP_ERR_INVALID;
+    }
+    return request->has_sha256 ? 0 : hash_body(node, request);
+}
+
+/* ---- Rewrites (behaviour.md 1.9) -------------------------------------------------------------- */
+
+static bool names_version(const struct rp_node *node, const struct rp_flush_request *request)
+{
+    return request->is_update && rp_manifest_knows_merges(node->manifest);
+}
+
+/* A rewrite has to know which version it overwrites. So it waits for the notes of earlier processes, and never runs
+ * concurrently with another flush of its path. No flush begins while a pull publishes the path (node_files.c). */
+static bool must_wait(const struct rp_node *node, const struct rp_flush_request *request)
+{
+    bool is_rewrite = names_version(node, request);
+    if (rp_manifest_knows_merges(node->manifest) &&
+        node->file_facts[NODE_FILE_IS_ARRIVING](node, request->path)) {
+        return true;
+    }
+    for (const struct node_flush *flush = node->flushes->first; flush != NULL;
+         flush = flush->next) {
+        if ((is_rewrite || names_version(node, flush->request)) &&
+            rp_view_equal(flush->request->path, request->path)) {
+            return true;
+        }
+    }
+    const struct rp_file_record *parent =
+        is_rewrite ? rp_registrar_pending(node->flushes->registrar, request->path) : NULL;
+    return (is_rewrite && node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path)) ||
+           (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >= LINEAGE_MAX);
+}
+
+static struct rp_view join(uint8_t **at, struct rp_view first, struct rp_view second)
+{
+    const uint8_t *start = *at;
+    (void)rp_view_place(at, first);
+    (void)rp_view_place(at, second);
+    return rp_view_make(start, first.length_bytes + second.length_bytes);
+}
+
+/* `parent` was read, and is not registered yet as far as this node knows. The log may bring it or any of its own
+ * lineage, but none that is older than the version in the manifest. */
+static void inherit(struct node_flush *flush, const struct rp_file_record *parent)
+{
+    const struct rp_lineage *former = &parent->lineage;
+    struct rp_view since =
+        rp_lineage_since(former->hashes, rp_manifest_file(flush->node->manifest, parent->path));
+    uint8_t *at = flush->texts;
+    flush->lineage.hashes =
+        join(&at, since.length_bytes != 0 ? since : former->hashes, parent->sha256);
+    if (former->hashes.length_bytes == 0 ||
+        (former->identities.view.length_bytes != 0 && since.length_bytes == 0)) {
+        uint8_t identity[RP_STATE_IDENTITY_BYTES];
+        rp_file_record_identify(parent, identity);
+        flush->lineage.identities = (struct rp_bytes){
+            join(&at, former->identities.view, rp_view_make(identity, sizeof identity)), true};
+    }
+}
+
+/* Returns NULL when memory is short. */
+static struct node_flush *new_flush(struct rp_node *node, struct rp_flush_request *request)
+{
+    const struct rp_file_record *parent = NULL;
+    struct rp_view read = rp_view_make(NULL, 0);
+    if (names_version(node, request)) {
+        const struct rp_file_entry *entry = rp_manifest_file(node->manifest, request->path);
+        parent = rp_registrar_pending(node->flushes->registrar, request->path);
+        read = request->read_sha256.length_bytes != 0 || entry == NULL ? request->read_sha256
+                                                                       : entry->sha256;
+    }
+    size_t text_bytes =
+        parent == NULL ? read.length_bytes
+                       : parent->lineage.hashes.length_bytes + parent->sha256.length_bytes +
+                             parent->lineage.identities.view.length_bytes + RP_STATE_IDENTITY_BYTES;
+    struct node_flush *flush = rp_allocate_zeroed(node->ports.alloc, sizeof *flush + text_bytes);
+    if (flush == NULL) {
+        return NULL;
+    }
+    uint8_t *at = flush->texts;
+    flush->node = node;
+    flush->request = request;
+    if (parent != NULL) {
+        inherit(flush, parent);
+    } else {
+        flush->lineage.hashes = rp_view_place(&at, read);
+    }
+    return flush;
+}
+
+/* ---- Beginning -------------------------------------------------------------------------------- */
+
+static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
+                        bool is_unregistered)
+{
+    struct node_flush *flush = new_flush(node, request);
+    if (flush == NULL) {
+        request->done(request, RP_ERR_NOMEM);
+        return;
+    }
+    flush->is_unregistered = is_unregistered;
+    flush->needs_note = !is_unregistered && node_flush_needs_note(node, request);
+    RP_LIST_ADD(node->flushes->first, flush);
+    node_call_init(&flush->call, node, on_staged, flush);
+    node_note_init(&flush->note, node, 0, flush);
+    flush->note.refused = ask_for_room;
+    store_body(flush);
+}
+
+static bool has_room(const struct rp_node *node)
+{
+    size_t coming_count = 0;
+    for (const struct node_flush *flush = node->flushes->first; flush != NULL;
+         flush = flush->next) {
+        coming_count += !flush->is_unregistered;
+    }
+    return node_registrar_has_room(node, coming_count);
+}
+
+/* Nobody else has a file that cannot be registered. An operator may prefer to have it refused. */
+static bool is_left_alone(const struct rp_node *node)
+{
+    rp_time_ns limit_ns = node->config.flush_leader_timeout_ns;
+    return limit_ns != 0 && node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
+           !node_consensus_status(node).has_leader &&
+           node_now(node) - node->flushes->left_ns >= limit_ns;
+}
+
+static int judge(struct rp_node *node, struct rp_flush_request *request)
+{
+    if (node->is_flush_open && is_left_alone(node)) {
+        return RP_ERR_NO_LEADER;
+    }
+    return node->is_flush_open && (!has_room(node) || must_wait(node, request))
+               ? RP_ERR_FULL
+               : node_flush_check(node, request);
+}
+
+void node_flush_accept(struct rp_node *node, struct rp_flush_request *request)
+{
+    int error = judge(node, request);
+    if (error != 0) {
+        request->done(request, error);
+        return;
+    }
+    begin_flush(node, request, false);
+}
+
+void node_flush_store(struct rp_node *node, struct rp_flush_request *request)
+{
+    begin_flush(node, request, true);
+}
+
+void node_flush_cancel(struct rp_node *node)
+{
+    for (struct node_flush *flush = node->flushes->first; flush != NULL; flush = flush->next) {
+        flush->is_cancelled = true;
+        node_call_cancel(&flush->call);
+        node_call_cancel(&flush->note.call);
+    }
+}
+
+/* ---- Questions ------------------------------------------------------------------------------------ */
+
+bool node_flush_is_storing(const struct rp_node *node)
+{
+    return node->flushes->first != NULL;
+}
+
+bool node_flush_is_idle(const struct rp_node *node)
+{
+    return node->flushes->first == NULL && rp_registrar_is_idle(node->flushes->registrar) &&
+           node_flush_notes_are_idle(node) && node_recovery_is_idle(node);
+}
+
+static bool has_flush(const struct rp_node *node, struct rp_view path)
+{
+    const struct node_flush *flush = node->flushes->first;
+    while (flush != NULL && !rp_view_equal(flush->request->path, path)) {
+        flush = flush->next;
+    }
+    return flush != NULL;
+}
+
+/* Pulls of older releases pay no attention to flushes. */
+static bool is_stored(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_knows_merges(node->manifest) && has_flush(node, path);
+}
+
+static bool is_pending(const struct rp_node *node, struct rp_view path)
+{
+    return has_flush(node, path) || rp_registrar_is_pending(node->flushes->registrar, path);
+}
+
+bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path)
+{
+    return is_pending(node, path) || node->file_facts[NODE_FILE_IS_ARRIVING](node, path) ||
+           node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
+}
+
+bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes)
+{
+    node->has_store_error = true;
+    node->refused_bytes = error == RP_ERR_NO_SPACE ? size_bytes : 0;
+    return node_file_make_room(node, error);
+}
+
+static bool is_newer(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_record *file = rp_registrar_pending(node->flushes->registrar, path);
+    const struct rp_file_entry *entry = file == NULL ? NULL : node_file_wanted(node, path);
+    return entry != NULL && !rp_view_equal(file->sha256, entry->sha256);
+}
+
+/* ---- Making and freeing -------------------------------------------------------------------- */
+
+int node_flush_init(struct rp_node *node)
+{
+    node->flushes = rp_allocate_zeroed(node->ports.alloc, sizeof *node->flushes);
+    if (node->flushes == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    node->flushes->left_ns = node_now(node);
+    node->file_facts[NODE_FILE_IS_STORED] = is_stored;
+    node->file_facts[NODE_FILE_IS_FLUSHED] = is_pending;
+    node->file_facts[NODE_FILE_IS_NEWER] = is_newer;
+    int error = node_hash_open(node, &node->flushes->hash);
+    if (error == 0) {
+        error = node_registrar_init(node);
+    }
+    if (error == 0) {
+        error = node_flush_notes_init(node);
+    }
+    return error != 0 ? error : node_recovery_init(node);
+}
+
+void node_flush_clear(struct rp_node *node)
+{
+    if (node->flushes != NULL) {
+        node_recovery_clear(node);
+        node_flush_notes_clear(node);
+        node_registrar_clear(node);
+        rp_hash_close(node->flushes->hash);
+        rp_release(node->ports.alloc, node->flushes);
+    }
+}

@@ -1,0 +1,417 @@
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/node/files/node_presence.h"
+#include "protocol/registration/partition.h"
+#include "protocol/wire/path.h"
+
+/* Notes of flushes (behaviour.md 2).
+ *
+ * Whatever ends a life, the next one has to register what was flushed. It finds new files by looking at its disk
+ * (node_recovery.c). But of a path that has a history, it could not tell an unregistered version from an old
+ * copy. So before such a version gets its name, a note says what it is. The next life compares it with the
+ * disk, and hands what is there to the registrar.
+ *
+ *   flush -> note -> file -> registrar: registered, or overtaken -> remove the note
+ *   start -> read a note -> is that version on the disk? -> registrar, or remove the note -> the next one */
+
+#define RETRY_NS       RP_NS_PER_S
+#define READ_PAUSE_NS  (250 * RP_NS_PER_MS)
+#define READ_COUNT_MAX 2400
+
+/* A note that is on the disk. */
+struct noted_flush {
+    struct noted_flush *next;
+    bool is_over; /* nobody needs it any more */
+    bool is_own;  /* of a flush of this life, whose file may still be to come */
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
+};
+
+struct node_flush_notes {
+    struct rp_node *node;
+    struct noted_flush *noted;  /* owned list */
+    struct noted_flush *tidied; /* the one that is being removed */
+    struct node_call tidy_call;
+    struct rp_timer tidy_timer;
+
+    /* Those of an earlier life. */
+    bool is_unread;
+    unsigned failed_count; /* of readings */
+    struct rp_timer retry_timer;
+    struct node_call call;
+    struct rp_buffer cursor; /* name of the present one */
+    struct node_note note;
+    struct rp_arena arena; /* of `left` */
+    struct rp_flush_note left;
+    const struct rp_file_entry *checked; /* owned reference */
+    bool is_written_over;                /* a flush has replaced `checked` since its check began */
+    struct node_check check;
+};
+
+/* ---- Notes of this life --------------------------------------------------------------------------- */
+
+/* What the manifest knows of a path, or may still come to know, does not tell which version lies on the disk.
+ * Nor does the path of such a file tell whose rows it has, if it is not one that the database makes,
+ * or which signed request brought it. */
+bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
+{
+    struct rp_partition partition;
+    return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
+           (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
+            !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
+            node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
+            !rp_partition_of(request->path, &partition) ||
+            !rp_view_equal(partition.database, request->database) ||
+            !rp_view_equal(partition.measurement, request->measurement) ||
+            partition.time.unix_s != request->partition_time.unix_s);
+}
+
+static struct noted_flush *find_noted(struct node_flush_notes *notes,
+                                      const char name[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct noted_flush *noted = notes->noted;
+    while (noted != NULL && memcmp(noted->name, name, sizeof noted->name) != 0) {
+        noted = noted->next;
+    }
+    return noted;
+}
+
+/* NULL: out of memory, and the next life removes the note. */
+static struct noted_flush *open_noted(struct node_flush_notes *notes,
+                                      const char name[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct noted_flush *noted = find_noted(notes, name);
+    if (noted == NULL) {
+        noted = rp_allocate_zeroed(notes->node->ports.alloc, sizeof *noted);
+        if (noted == NULL) {
+            return NULL;
+        }
+        memcpy(noted->name, name, sizeof noted->name);
+        noted->next = notes->noted;
+        notes->noted = noted;
+    }
+    return noted;
+}
+
+void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct noted_flush *noted = open_noted(node->flushes->notes, name);
+    if (noted != NULL) {
+        noted->is_over = false;
+        noted->is_own = true;
+    }
+}
+
+static void forget_noted(struct node_flush_notes *notes, struct noted_flush *noted)
+{
+    struct noted_flush **place = &notes->noted;
+    while (*place != noted) {
+        place = &(*place)->next;
+    }
+    *place = noted->next;
+    rp_release(notes->node->ports.alloc, noted);
+}
+
+static void tidy(struct node_flush_notes *notes);
+
+/* One that is needed again has been written anew meanwhile. */
+static void on_tidied(void *owner, int error)
+{
+    struct node_flush_notes *notes = owner;
+    struct rp_node *node = notes->node;
+    struct noted_flush *noted = notes->tidied;
+    notes->tidied = NULL;
+    if (node->phase != NODE_RUNNING) {
+        return;
+    }
+    if (error != 0 && error != RP_ERR_NOT_FOUND) {
+        node_arm_after(node, &notes->tidy_timer, RETRY_NS);
+        return;
+    }
+    if (noted->is_over) {
+        forget_noted(notes, noted);
+    }
+    tidy(notes);
+}
+
+/* Removes notes that are over, one after another. */
+static void tidy(struct node_flush_notes *notes)
+{
+    const struct rp_store_port *store = &notes->node->ports.store;
+    struct noted_flush *noted = notes->noted;
+    while (noted != NULL && !noted->is_over) {
+        noted = noted->next;
+    }
+    if (noted != NULL && notes->tidied == NULL && !rp_timer_is_armed(&notes->tidy_timer) &&
+        notes->node->phase == NODE_RUNNING) {
+        notes->tidied = noted;
+        store->remove(store->state, node_call_begin(&notes->tidy_call, on_tidied),
+                      rp_view_make(noted->name, sizeof noted->name));
+    }
+}
+
+static void on_tidy_timer(void *context)
+{
+    tidy(context);
+}
+
+void node_flush_note_over(struct rp_node *node, const struct rp_file_record *record)
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    if (notes->noted != NULL) {
+        char name[RP_FLUSH_NOTE_NAME_BYTES];
+        struct rp_flush_note note = {.path = record->path, .sha256 = record->sha256};
+        rp_flush_note_name(&note, name);
+        struct noted_flush *noted = find_noted(notes, name);
+        if (noted != NULL) {
+            noted->is_over = true;
+            tidy(notes);
+        }
+    }
+}
+
+/* ---- Notes of an earlier life --------------------------------------------------------------------- */
+
+/* Until all are read, no file that they may name is removed or overwritten (node_files.c). After ten minutes
+ * of failed reading the node goes on without them. */
+
+static void read_next_note(struct node_flush_notes *notes);
+
+static void end_notes(struct node_flush_notes *notes)
+{
+    rp_buffer_reset(&notes->cursor);
+    rp_arena_reset(&notes->arena);
+    rp_buffer_clear(&notes->note.text);
+    notes->is_unread = false;
+    node_kick(notes->node);
+}
+
+/* All of them again: what is with the registrar already changes nothing there. */
+static void note_failed(struct node_flush_notes *notes)
+{
+    rp_buffer_reset(&notes->cursor);
+    notes->failed_count += 1;
+    if (notes->failed_count < READ_COUNT_MAX) {
+        node_arm_after(notes->node, &notes->retry_timer, READ_PAUSE_NS);
+    } else {
+        node_log(notes->node, RP_LOG_WARN,
+                 "cannot recover unregistered files: reading their notes failed repeatedly");
+        end_notes(notes);
+    }
+}
+
+/* The one at the cursor. The end of a note of this life is told by the registrar. */
+static void drop_note(struct node_flush_notes *notes)
+{
+    struct noted_flush *noted =
+        find_noted(notes, (const char *)rp_buffer_view(&notes->cursor).bytes);
+    if (noted != NULL && !noted->is_own) {
+        noted->is_over = true;
+        tidy(notes);
+    }
+}
+
+static void recover(struct node_flush_notes *notes)
+{
+    const struct rp_flush_note *left = &notes->left;
+    struct rp_file_record record = {
+        .path = left->path,
+        .sha256 = left->sha256,
+        .size_bytes = left->size_bytes,
+        .database = left->database,
+        .measurement = left->measurement,
+        .partition_time = left->partition_time,
+        .origin_node_id = node_id(notes->node),
+        .tier = rp_view_text("hot"),
+        .created_at = node_wall_time_of(notes->check.stat.mtime_unix_ns),
+        .lineage = left->lineage,
+        .request_id = left->request_id,
+    };
+    if (node_registrar_recover(notes->node, &record, left->known_index) != 0) {
+        node_log(notes->node, RP_LOG_WARN,
+                 "postponed the registration of a file to the next start: the queue is full or the "
+                 "node is stopping");
+    }
+}
+
+/* A check would read on in the file that it has opened, and find the former version there. */
+void node_flush_note_stored(struct rp_node *node, struct rp_view path)
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    if (notes->checked != NULL && rp_view_equal(notes->checked->path, path)) {
+        notes->is_written_over = true;
+        node_check_cancel(&notes->check);
+    }
+}
+
+/* What was written over since, or never got its name, is nowhere any more. */
+static void on_checked(void *owner, bool is_present)
+{
+    struct node_flush_notes *notes = owner;
+    rp_file_entry_release(notes->checked);
+    notes->checked = NULL;
+    if (notes->node->phase != NODE_RUNNING) {
+        return;
+    }
+    if (!is_present && notes->check.has_failed && !notes->is_written_over) {
+        note_failed(notes);
+        return;
+    }
+    if (is_present) {
+        recover(notes);
+    } else {
+        drop_note(notes);
+    }
+    read_next_note(notes);
+}
+
+static int begin_check(struct node_flush_notes *notes)
+{
+    struct rp_node *node = notes->node;
+    struct rp_flush_note *left = &notes->left;
+    rp_arena_reset(&notes->arena);
+    int error = rp_flush_note_decode(rp_buffer_view(&notes->note.text), &notes->arena, left);
+    if (error == 0 && rp_path_admit(node->traits, left->path) != RP_PATH_OK) {
+        error = RP_ERR_INVALID;
+    }
+    struct rp_file_record record = {
+        .path = left->path, .sha256 = left->sha256, .size_bytes = left->size_bytes};
+    if (error == 0) {
+        error = rp_file_entry_new(node->ports.alloc, &record, 0, &notes->checked);
+    }
+    if (error == 0) {
+        notes->is_written_over = false;
+        node_check_begin(&notes->check, notes->checked);
+    }
+    return error;
+}
+
+static void on_flush_note(void *owner, int error)
+{
+    struct node_flush_notes *notes = owner;
+    if (notes->node->phase != NODE_RUNNING) {
+        return;
+    }
+    bool is_read = error == 0;
+    error = is_read ? begin_check(notes) : error;
+    if (error == RP_ERR_NOMEM || (!is_read && error != RP_ERR_TOO_LARGE)) {
+        note_failed(notes);
+    } else if (error != 0) {
+        node_log(notes->node, RP_LOG_WARN,
+                 "removed the note of an unregistered file: it is malformed");
+        drop_note(notes);
+        read_next_note(notes);
+    }
+}
+
+static void on_note_listed(void *owner, int error)
+{
+    struct node_flush_notes *notes = owner;
+    const struct rp_store_request *page = &notes->call.request;
+    if (notes->node->phase != NODE_RUNNING) {
+        return;
+    }
+    if (error == 0 && page->item_count == 0) {
+        end_notes(notes);
+        return;
+    }
+    struct rp_view name = error == 0 ? page->items[0].path : rp_view_make(NULL, 0);
+    rp_buffer_reset(&notes->cursor);
+    if (error != 0 || rp_buffer_append(&notes->cursor, name) != 0) {
+        note_failed(notes);
+    } else if (name.length_bytes != RP_FLUSH_NOTE_NAME_BYTES) {
+        read_next_note(notes); /* somebody else's */
+    } else {
+        (void)open_noted(notes, (const char *)name.bytes);
+        node_note_read(&notes->note, rp_buffer_view(&notes->cursor), on_flush_note);
+    }
+}
+
+static void read_next_note(struct node_flush_notes *notes)
+{
+    const struct rp_store_port *store = &notes->node->ports.store;
+    store->list(store->state, node_call_begin(&notes->call, on_note_listed),
+                rp_view_text(RP_FLUSH_NOTE_PREFIX), rp_buffer_view(&notes->cursor), 1);
+}
+
+static bool is_unlisted(const struct rp_node *node, struct rp_view path)
+{
+    (void)path;
+    return node->flushes->notes->is_unread;
+}
+
+static void on_retry(void *context)
+{
+    read_next_note(context);
+}
+
+/* ---- Life ----------------------------------------------------------------------------------------- */
+
+/* Readers may not register, and have flushed nothing. */
+bool node_flush_is_registered_later(const struct rp_node *node)
+{
+    return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
+           !rp_view_equal(rp_view_text(node->config.role), rp_view_text("reader"));
+}
+
+void node_flush_notes_start(struct rp_node *node)
+{
+    if (node_flush_is_registered_later(node)) {
+        node->flushes->notes->is_unread = true;
+        read_next_note(node->flushes->notes);
+    }
+}
+
+void node_flush_notes_stop(struct rp_node *node)
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    node_disarm(node, &notes->retry_timer);
+    node_disarm(node, &notes->tidy_timer);
+    node_call_cancel(&notes->call);
+    node_call_cancel(&notes->note.call);
+    if (notes->checked != NULL) {
+        node_check_cancel(&notes->check);
+    }
+}
+
+bool node_flush_notes_are_idle(const struct rp_node *node)
+{
+    const struct node_flush_notes *notes = node->flushes->notes;
+    return !notes->is_unread && notes->tidied == NULL && !rp_timer_is_armed(&notes->tidy_timer);
+}
+
+int node_flush_notes_init(struct rp_node *node)
+{
+    struct node_flush_notes *notes = rp_allocate_zeroed(node->ports.alloc, sizeof *notes);
+    if (notes == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    notes->node = node;
+    node_call_init(&notes->tidy_call, node, on_tidied, notes);
+    node_timer_init(&notes->tidy_timer, on_tidy_timer, notes);
+    node_call_init(&notes->call, node, on_note_listed, notes);
+    node_timer_init(&notes->retry_timer, on_retry, notes);
+    node_note_init(&notes->note, node, RP_FRAME_LENGTH_MAX, notes);
+    rp_buffer_init(&notes->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    rp_arena_init(&notes->arena, node->ports.alloc);
+    node_check_init(&notes->check, node, on_checked, notes);
+    node->file_facts[NODE_FILE_IS_UNLISTED] = is_unlisted;
+    node->flushes->notes = notes;
+    return 0;
+}
+
+void node_flush_notes_clear(struct rp_node *node)
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    if (notes == NULL) {
+        return;
+    }
+    while (notes->noted != NULL) {
+        forget_noted(notes, notes->noted);
+    }
+    rp_buffer_clear(&notes->cursor);
+    rp_arena_clear(&notes->arena);
+    node_note_clear(&notes->note);
+    node_check_clear(&notes->check);
+    rp_file_entry_release(notes->checked);
+    rp_release(node->ports.alloc, notes);
+}

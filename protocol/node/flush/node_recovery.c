@@ -1,0 +1,510 @@
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/node/files/node_presence.h"
+#include "protocol/registration/partition.h"
+#include "protocol/wire/json.h"
+#include "protocol/wire/path.h"
+
+/* Files that an earlier life flushed and never got registered (behaviour.md 2).
+ *
+ * A flush becomes visible in one step, so whatever ended that life, a visible file is whole.
+ *
+ * Most of them are told by the disk alone. Once in each life, as soon as the manifest is current, it is
+ * listed. A file in a folder of the database that the manifest neither names nor remembers as deleted was
+ * never in it, and is registered like a new one.
+ *
+ *   wait -> list -> for each such file: open, hash, register -> done
+ *
+ * This is sure only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
+ * deleted before that are gone. Where one was, or an older release kept the log, an unknown file may be
+ * the copy of a deleted one. It stays as it is, and a note says up to which stamp files are left alone in
+ * later lives, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from
+ * being registered. */
+
+#define NOTE_NAME      "recovery:unknown"
+#define NOTE_BYTES_MAX 64
+#define RETRY_NS       RP_NS_PER_S
+
+enum phase { WAITING, ASKING, LISTING, NOTING, READING, DONE };
+
+struct left_file {
+    struct left_file *next;
+    struct rp_view path;
+    int64_t mtime_unix_ns;
+};
+
+struct node_recovery {
+    struct rp_node *node;
+    enum phase phase;
+    bool is_again;  /* the manifest has lost files since the list began */
+    bool knows_log; /* the manifest has reached barrier_index */
+    struct node_call call;
+    struct node_note note;
+    struct rp_timer retry_timer;
+    struct node_consensus_call index_call;
+    uint64_t known_index;   /* of the snapshot with which this life began; 0: none */
+    uint64_t barrier_index; /* what the manifest must have, where catch-up does not see to it */
+    int64_t left_unix_ns;   /* files up to this stamp stay as they are */
+    struct rp_buffer cursor;
+    struct rp_arena arena; /* of the files */
+    struct left_file *first, **end;
+    struct rp_hash *hash;
+    struct rp_store_stat stat;
+    rp_store_handle reader;
+    uint64_t offset_bytes;
+};
+
+struct note {
+    int64_t left_unix_ns;
+};
+static const struct rp_json_field NOTE_FIELDS[] = {
+    {RP_JSON_FIELD(struct note, left_unix_ns, "left_unix_ns", RP_JSON_INT)},
+};
+static const struct rp_json_shape NOTE_SHAPE = RP_JSON_SHAPE(struct note, NOTE_FIELDS);
+
+static bool is_over(const struct node_recovery *recovery)
+{
+    return recovery->phase == DONE || recovery->node->phase != NODE_RUNNING;
+}
+
+static void finish(struct node_recovery *recovery)
+{
+    recovery->phase = DONE;
+    recovery->first = NULL;
+    rp_arena_clear(&recovery->arena);
+    rp_buffer_clear(&recovery->cursor);
+    rp_hash_close(recovery->hash);
+    recovery->hash = NULL;
+    if (recovery->is_again && recovery->node->phase == NODE_RUNNING) {
+        node_recovery_again(recovery->node);
+    }
+}
+
+/* The disk refused, or there is no room: goes on soon where it was. */
+static void try_again(struct node_recovery *recovery)
+{
+    node_arm_after(recovery->node, &recovery->retry_timer, RETRY_NS);
+}
+
+/* ---- Registering ---------------------------------------------------------------------------------- */
+
+static bool is_unregistered(const struct rp_node *node, struct rp_view path)
+{
+    struct rp_partition partition;
+    return node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path) &&
+           node_file_ask(node, NODE_USE_REGISTER, path) == NODE_FILE_FREE &&
+           rp_partition_of(path, &partition) && rp_path_admit(node->traits, path) == RP_PATH_OK &&
+           rp_path_is_utf8(path);
+}
+
+static void read_next(struct node_recovery *recovery);
+
+static void close_reader(struct node_recovery *recovery)
+{
+    node_read_close(recovery->node, recovery->reader);
+    recovery->reader = 0;
+}
+
+/* The stamp is the time of the flush, so that all lives make the same registration of it. */
+static int register_file(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    struct rp_partition partition;
+    char sha256[RP_SHA256_HEX];
+    rp_hash_finish(recovery->hash, sha256);
+    if (!is_unregistered(node, recovery->first->path) ||
+        !rp_partition_of(recovery->first->path, &partition)) {
+        return 0; /* somebody was faster */
+    }
+    struct rp_file_record record = {
+        .path = recovery->first->path,
+        .sha256 = rp_view_make(sha256, sizeof sha256),
+        .size_bytes = (int64_t)recovery->stat.size_bytes,
+        .database = partition.database,
+        .measurement = partition.measurement,
+        .partition_time = partition.time,
+        .origin_node_id = node_id(node),
+        .tier = rp_view_text("hot"),
+        .created_at = node_wall_time_of(recovery->stat.mtime_unix_ns),
+    };
+    node_presence_stored(node, &record, &recovery->stat);
+    return node_registrar_queue(node, &record, false);
+}
+
+static void end_file(struct node_recovery *recovery, int error)
+{
+    close_reader(recovery);
+    if (is_over(recovery)) {
+        return;
+    }
+    if (error != 0 && error != RP_ERR_NOT_FOUND) {
+        try_again(recovery);
+        return;
+    }
+    recovery->first = recovery->first->next;
+    node_registrar_run(recovery->node);
+    read_next(recovery);
+}
+
+static void read_more(struct node_recovery *recovery);
+
+static void on_read(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    struct rp_chunk chunk = recovery->call.request.chunk;
+    if (error != 0 || is_over(recovery) || chunk.length_bytes == 0) {
+        end_file(recovery, error); /* one that is shorter than it was is another file */
+        return;
+    }
+    rp_hash_update(recovery->hash, chunk);
+    recovery->offset_bytes += chunk.length_bytes;
+    read_more(recovery);
+}
+
+static void read_more(struct node_recovery *recovery)
+{
+    const struct rp_store_port *store = &recovery->node->ports.store;
+    uint64_t left_bytes = recovery->stat.size_bytes - recovery->offset_bytes;
+    if (left_bytes == 0) {
+        end_file(recovery, register_file(recovery));
+        return;
+    }
+    store->read(store->state, node_call_begin(&recovery->call, on_read), recovery->reader,
+                recovery->offset_bytes,
+                left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
+}
+
+/* After the opening, so that what is read has this stamp or is gone. */
+static void on_stated(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    recovery->stat = recovery->call.request.stat;
+    if (error != 0 || is_over(recovery)) {
+        end_file(recovery, error);
+        return;
+    }
+    rp_hash_begin(recovery->hash);
+    recovery->offset_bytes = 0;
+    read_more(recovery);
+}
+
+static void on_opened(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    const struct rp_store_port *store = &recovery->node->ports.store;
+    recovery->reader = error == 0 ? recovery->call.request.handle : 0;
+    if (error != 0 || is_over(recovery)) {
+        end_file(recovery, error);
+        return;
+    }
+    store->stat(store->state, node_call_begin(&recovery->call, on_stated), recovery->first->path);
+}
+
+static bool is_hash_made(struct node_recovery *recovery)
+{
+    return recovery->hash != NULL || node_hash_open(recovery->node, &recovery->hash) == 0;
+}
+
+static void read_next(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    const struct rp_store_port *store = &node->ports.store;
+    while (recovery->first != NULL && (recovery->first->mtime_unix_ns <= recovery->left_unix_ns ||
+                                       !is_unregistered(node, recovery->first->path))) {
+        recovery->first = recovery->first->next;
+    }
+    if (recovery->first == NULL) {
+        finish(recovery);
+    } else if (!node_registrar_has_room(node, 1) || !is_hash_made(recovery)) {
+        try_again(recovery);
+    } else {
+        store->read_open(store->state, node_call_begin(&recovery->call, on_opened),
+                         recovery->first->path);
+    }
+}
+
+/* ---- The note ------------------------------------------------------------------------------------- */
+
+/* A copy of a file that was deleted before `known_index` had been removed when that was written. */
+static bool is_memory_long_enough(const struct node_recovery *recovery)
+{
+    uint64_t forgotten_index = rp_manifest_forgotten_index(recovery->node->manifest);
+    return forgotten_index == 0 || forgotten_index < recovery->known_index;
+}
+
+static void on_noted(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    if (!is_over(recovery)) {
+        if (error != 0) {
+            try_again(recovery);
+        } else {
+            finish(recovery);
+        }
+    }
+}
+
+static int encode_note(struct node_recovery *recovery, struct rp_buffer *json)
+{
+    struct note note = {recovery->left_unix_ns};
+    return rp_json_encode_object(&NOTE_SHAPE, 0, &note, json);
+}
+
+static void leave_all(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    struct rp_buffer json;
+    for (const struct left_file *file = recovery->first; file != NULL; file = file->next) {
+        if (file->mtime_unix_ns > recovery->left_unix_ns) {
+            recovery->left_unix_ns = file->mtime_unix_ns;
+        }
+    }
+    node_log(node, RP_LOG_WARN,
+             "files stay unregistered: the manifest no longer records whether they were deleted");
+    rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
+    int error = encode_note(recovery, &json);
+    if (error == 0) {
+        error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
+                                on_noted);
+    }
+    rp_buffer_clear(&json);
+    if (error != 0) {
+        try_again(recovery);
+    }
+}
+
+/* A note that makes no sense counts as none. */
+static int64_t decode_note(struct node_recovery *recovery)
+{
+    struct note note = {INT64_MIN};
+    struct rp_arena arena;
+    rp_arena_init(&arena, recovery->node->ports.alloc);
+    int error =
+        rp_json_decode_object(&NOTE_SHAPE, 0, rp_buffer_view(&recovery->note.text), &arena, &note);
+    rp_arena_clear(&arena);
+    return error == 0 ? note.left_unix_ns : INT64_MIN;
+}
+
+static void on_note_read(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    if (is_over(recovery)) {
+        return;
+    }
+    if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
+        try_again(recovery);
+        return;
+    }
+    recovery->left_unix_ns = error == 0 ? decode_note(recovery) : INT64_MIN;
+    if (is_memory_long_enough(recovery)) {
+        recovery->phase = READING;
+        read_next(recovery);
+    } else {
+        recovery->phase = NOTING;
+        leave_all(recovery);
+    }
+}
+
+/* ---- Listing -------------------------------------------------------------------------------------- */
+
+static int take_file(struct node_recovery *recovery, const struct rp_store_list_item *item)
+{
+    struct left_file *file = rp_arena_allocate(&recovery->arena, sizeof *file);
+    if (file == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    *file = (struct left_file){.mtime_unix_ns = item->mtime_unix_ns};
+    int error = rp_arena_copy(&recovery->arena, item->path, &file->path);
+    if (error == 0) {
+        *recovery->end = file;
+        recovery->end = &file->next;
+    }
+    return error;
+}
+
+static int take_page(struct node_recovery *recovery, const struct rp_store_request *page)
+{
+    int error = 0;
+    for (size_t i = 0; error == 0 && i < page->item_count; i += 1) {
+        if (is_unregistered(recovery->node, page->items[i].path)) {
+            error = take_file(recovery, &page->items[i]);
+        }
+    }
+    rp_buffer_reset(&recovery->cursor);
+    if (error == 0 && page->item_count > 0) {
+        error = rp_buffer_append(&recovery->cursor, page->items[page->item_count - 1].path);
+    }
+    return error;
+}
+
+static void list_more(struct node_recovery *recovery);
+
+static void begin_list(struct node_recovery *recovery)
+{
+    recovery->phase = LISTING;
+    recovery->knows_log = true;
+    recovery->is_again = false;
+    recovery->first = NULL;
+    recovery->end = &recovery->first;
+    rp_arena_reset(&recovery->arena);
+    rp_buffer_reset(&recovery->cursor);
+    list_more(recovery);
+}
+
+static void on_listed(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    const struct rp_store_request *page = &recovery->call.request;
+    if (is_over(recovery)) {
+        return;
+    }
+    error = error == 0 ? take_page(recovery, page) : error;
+    if (error != 0) { /* the disk may be better soon: all of it again */
+        try_again(recovery);
+    } else if (page->has_more && page->item_count > 0) {
+        list_more(recovery);
+    } else if (recovery->first == NULL) {
+        finish(recovery);
+    } else {
+        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_note_read);
+    }
+}
+
+static void list_more(struct node_recovery *recovery)
+{
+    const struct rp_store_port *store = &recovery->node->ports.store;
+    store->list(store->state, node_call_begin(&recovery->call, on_listed), rp_view_make(NULL, 0),
+                rp_buffer_view(&recovery->cursor), RP_WALK_PAGE_MAX);
+}
+
+/* ---- Waiting -------------------------------------------------------------------------------------- */
+
+static void on_index(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    if (is_over(recovery)) {
+        return;
+    }
+    recovery->phase = WAITING;
+    recovery->barrier_index = error == 0 ? recovery->index_call.request.index : 0;
+    if (error != 0) {
+        try_again(recovery);
+    } else {
+        node_recovery_run(recovery->node);
+    }
+}
+
+static void ask_index(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    recovery->phase = ASKING;
+    node->ports.consensus.read_index(node->ports.consensus.state,
+                                     node_consensus_call_begin(&recovery->index_call),
+                                     node_now(node) + RP_PROPOSE_TIMEOUT_NS);
+}
+
+void node_recovery_run(struct rp_node *node)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    if (recovery->phase != WAITING || is_over(recovery) ||
+        rp_timer_is_armed(&recovery->retry_timer) ||
+        node_file_ask(node, NODE_USE_REGISTER, rp_view_make(NULL, 0)) != NODE_FILE_FREE) {
+        return;
+    }
+    /* Where catch-up is off, nobody else asks whether the manifest is current. */
+    bool is_told = rp_readiness_has_barrier(node->readiness) || recovery->barrier_index != 0;
+    if (!is_told) {
+        ask_index(recovery);
+    } else if (rp_manifest_applied_index(node->manifest) >= recovery->barrier_index) {
+        begin_list(recovery);
+    }
+}
+
+static void on_retry(void *context)
+{
+    struct node_recovery *recovery = context;
+    switch (recovery->phase) {
+    case WAITING: node_recovery_run(recovery->node); break;
+    case LISTING: begin_list(recovery); break;
+    case NOTING: leave_all(recovery); break;
+    case READING: read_next(recovery); break;
+    case ASKING:
+    case DONE: break;
+    }
+}
+
+/* ---- Life ----------------------------------------------------------------------------------------- */
+
+void node_recovery_start(struct rp_node *node)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    if (node_flush_is_registered_later(node)) {
+        recovery->phase = WAITING;
+    }
+}
+
+void node_recovery_again(struct rp_node *node)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    recovery->is_again = true;
+    if (recovery->phase == DONE && node->phase == NODE_RUNNING) {
+        node_recovery_start(node);
+        node_kick(node);
+    }
+}
+
+void node_recovery_stop(struct rp_node *node)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    recovery->phase = DONE;
+    node_disarm(node, &recovery->retry_timer);
+    node_call_cancel(&recovery->call);
+    node_call_cancel(&recovery->note.call);
+}
+
+/* What comes before anybody leads is the snapshot on this disk. */
+void node_recovery_restored(struct rp_node *node)
+{
+    if (!node_consensus_status(node).has_leader) {
+        node->flushes->recovery->known_index = rp_manifest_applied_index(node->manifest);
+    }
+}
+
+bool node_recovery_knows_log(const struct rp_node *node)
+{
+    return rp_readiness_has_barrier(node->readiness) || node->flushes->recovery->knows_log;
+}
+
+bool node_recovery_is_idle(const struct rp_node *node)
+{
+    return node->flushes->recovery->phase == DONE;
+}
+
+int node_recovery_init(struct rp_node *node)
+{
+    struct node_recovery *recovery = rp_allocate_zeroed(node->ports.alloc, sizeof *recovery);
+    if (recovery == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    recovery->node = node;
+    recovery->phase = DONE;
+    node_call_init(&recovery->call, node, on_listed, recovery);
+    node_consensus_call_init(&recovery->index_call, node, on_index, recovery);
+    node_note_init(&recovery->note, node, NOTE_BYTES_MAX, recovery);
+    node_timer_init(&recovery->retry_timer, on_retry, recovery);
+    rp_buffer_init(&recovery->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    rp_arena_init(&recovery->arena, node->ports.alloc);
+    node->flushes->recovery = recovery;
+    return 0;
+}
+
+void node_recovery_clear(struct rp_node *node)
+{
+    struct node_recovery *recovery = node->flushes->recovery;
+    if (recovery != NULL) {
+        recovery->is_again = false;
+        finish(recovery);
+        node_note_clear(&recovery->note);
+        rp_release(node->ports.alloc, recovery);
+    }
+}

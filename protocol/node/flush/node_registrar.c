@@ -1,0 +1,330 @@
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush_internal.h"
+
+/* The ports of the registrar, which gets what was stored into the manifest (behaviour.md 2). */
+
+/* ---- What is to be registered ----------------------------------------------------------------- */
+
+static struct rp_registrar_event event_of(const struct rp_node *node,
+                                          enum rp_registrar_event_kind kind)
+{
+    struct rp_registrar_event event = {
+        .kind = kind,
+        .now_ns = node_now(node),
+        .wall_unix_ns = node_wall_ns(node),
+        .applied_index = rp_manifest_applied_index(node->manifest),
+    };
+    return event;
+}
+
+static void see_queued(struct rp_node *node, const struct rp_file_record *record, int error)
+{
+    NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,
+             .sha256 = record->sha256, .size_bytes = record->size_bytes,
+             .value = rp_registrar_counters(node->flushes->registrar).queue_depth);
+}
+
+static bool is_kept_until_seen(const struct rp_node *node)
+{
+    return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
+}
+
+/* Until this life has passed its barrier, the log may still bring an older version of the path and its
+ * deletion. That deletion does not concern the new version. */
+static bool may_have_versions(const struct rp_node *node, struct rp_view path)
+{
+    return !rp_readiness_has_barrier(node->readiness) ||
+           rp_manifest_file(node->manifest, path) != NULL;
+}
+
+int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update)
+{
+    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_FLUSHED);
+    event.command_type = is_update ? RP_CMD_UPDATE_FILE : RP_CMD_REGISTER_FILE;
+    event.file = record;
+    event.is_rewrite = may_have_versions(node, record->path);
+    int error = rp_registrar_step(node->flushes->registrar, &event);
+    if (error == RP_ERR_STOPPED && is_kept_until_seen(node)) {
+        error = 0; /* the next life registers it */
+    }
+    see_queued(node, record, error);
+    return error;
+}
+
+bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
+{
+    return !is_kept_until_seen(node) ||
+           rp_registrar_has_room(node->flushes->registrar, coming_count);
+}
+
+/* ---- What the registrar wants ------------------------------------------------------------------- */
+
+/* What has waited for longer than this may have vanished from the disk meanwhile, by somebody else's hand.
+ * Registered, it would be a file that nobody has. */
+#define LOOK_AFTER_NS RP_NS_PER_S
+
+struct registration {
+    struct rp_node_proposal proposal;
+    struct rp_node *node;
+    uint64_t ticket;
+    struct node_call call;             /* the look at the disk */
+    const struct rp_file_entry *entry; /* owned reference; NULL: no look */
+    size_t command_bytes;
+    uint8_t command[];
+};
+
+static void end_registration(struct registration *registration)
+{
+    rp_file_entry_release(registration->entry);
+    rp_release(registration->node->ports.alloc, registration);
+}
+
+static void on_answered(struct rp_node_proposal *proposal, int error)
+{
+    struct registration *registration = proposal->context;
+    struct rp_node *node = registration->node;
+    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
+    event.ticket = registration->ticket;
+    event.error = error;
+    event.is_proven = proposal->is_local && error != RP_ERR_OVERTAKEN; /* see is_overtaken */
+    event.is_unknown_command = strcmp(proposal->code, "invalid_command") == 0;
+    end_registration(registration);
+    if (node->is_dead) {
+        return;
+    }
+    rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
+    node_registrar_run(node);
+}
+
+static void propose(struct registration *registration)
+{
+    rp_node_propose(registration->node, &registration->proposal,
+                    rp_view_make(registration->command, registration->command_bytes));
+}
+
+/* Only a disk that says so makes a file absent. */
+static void on_looked(void *owner, int error)
+{
+    struct registration *registration = owner;
+    struct rp_node *node = registration->node;
+    const struct rp_store_stat *stat = &registration->call.request.stat;
+    bool is_gone = error == 0 && rp_presence_judge(node->presence, registration->entry, stat) ==
+                                     RP_PRESENCE_ABSENT;
+    if (node_is_ended(node)) {
+        end_registration(registration);
+    } else if (is_gone) {
+        registration->proposal.is_local = true;
+        registration->proposal.code = "";
+        on_answered(&registration->proposal, RP_ERR_NOT_FOUND);
+    } else {
+        propose(registration);
+    }
+}
+
+static void look(struct registration *registration)
+{
+    const struct rp_store_port *store = &registration->node->ports.store;
+    node_call_init(&registration->call, registration->node, on_looked, registration);
+    store->stat(store->state, node_call_begin(&registration->call, on_looked),
+                registration->entry->path);
+}
+
+/* Only the node's own manifest makes a refusal final, because answers are not authenticated. A signed request that has
+ * taken effect through another registration is dropped like a stale rewrite. */
+static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action *action)
+{
+    /* After a start the disk may hold a newer version than the manifest has replayed so far. */
+    bool is_stale =
+        rp_manifest_is_overtaken(node->manifest, action->record) && node_recovery_knows_log(node);
+    if (!is_stale && !rp_manifest_has_request(node->manifest, action->record->request_id)) {
+        return false;
+    }
+    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
+    event.ticket = action->ticket;
+    event.error = RP_ERR_OVERTAKEN;
+    event.is_proven = true;
+    rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
+    return true;
+}
+
+static void propose_registration(struct rp_node *node, const struct rp_registrar_action *action)
+{
+    struct registration *registration =
+        rp_allocate_zeroed(node->ports.alloc, sizeof *registration + action->command.length_bytes);
+    if (registration == NULL) {
+        return; /* the registrar tries again when no answer comes */
+    }
+    registration->node = node;
+    registration->ticket = action->ticket;
+    registration->proposal.done = on_answered;
+    registration->proposal.context = registration;
+    registration->command_bytes = action->command.length_bytes;
+    memcpy(registration->command, action->command.bytes, action->command.length_bytes);
+    bool is_old = is_kept_until_seen(node) && action->waited_ns >= LOOK_AFTER_NS;
+    if (is_old &&
+        rp_file_entry_new(node->ports.alloc, action->record, 0, &registration->entry) == 0) {
+        look(registration);
+    } else {
+        propose(registration);
+    }
+}
+
+/* The current version replaces the refused one on the disk. Without one, the file is removed, unless a forced cluster
+ * has never known the path: then it holds the only copy of its rows. If memory is short, the next start removes it. */
+static void drop_refused(struct rp_node *node, const struct rp_file_record *record)
+{
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
+    node_log(node, RP_LOG_WARN,
+             "a rewrite or repeated request is dropped: its file was replaced, merged or deleted");
+    if (entry != NULL) {
+        node->pull_again(node, entry);
+    } else if (node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, record->path)) {
+        node_recovery_again(node);
+    } else if (rp_file_entry_new(node->ports.alloc, record, 0, &entry) == 0) {
+        node_delete_take(node, entry);
+        rp_file_entry_release(entry);
+    }
+}
+
+static void see_register_done(struct rp_node *node, const struct rp_registrar_action *action)
+{
+    NODE_SEE(node, .kind = RP_SEE_REGISTER_DONE,
+             .error = action->outcome == RP_REGISTER_DONE ? 0 : action->error,
+             .path = action->record->path, .sha256 = action->record->sha256,
+             .size_bytes = action->record->size_bytes, .value = (uint64_t)action->outcome);
+    if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
+        drop_refused(node, action->record);
+    }
+    if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next life takes it up */
+        node_flush_note_over(node, action->record);
+    }
+}
+
+/* Files of an earlier life may be proposed once the manifest is known to be current. */
+static void compare_recovered(struct rp_node *node)
+{
+    if (node_is_manifest_current(node) &&
+        rp_registrar_counters(node->flushes->registrar).held_count > 0) {
+        rp_registrar_compare(node->flushes->registrar, node->manifest, true);
+    }
+}
+
+void node_registrar_run(struct rp_node *node)
+{
+    struct node_flushes *flushes = node->flushes;
+    struct rp_registrar_action action;
+    compare_recovered(node);
+    while (rp_registrar_next(flushes->registrar, &action)) {
+        switch (action.kind) {
+        case RP_REGISTRAR_DO_PROPOSE:
+            if (!is_overtaken(node, &action)) {
+                propose_registration(node, &action);
+            }
+            break;
+        case RP_REGISTRAR_DO_FINISH: see_register_done(node, &action); break;
+        case RP_REGISTRAR_DO_STOPPED: flushes->is_registrar_stopped = true; break;
+        }
+    }
+    node_arm_at(node, &flushes->registrar_timer, rp_registrar_deadline(flushes->registrar));
+    node_recovery_run(node);
+    if (flushes->is_registrar_stopped) {
+        node_stop_advance(node);
+    }
+}
+
+static void step(struct rp_node *node, enum rp_registrar_event_kind kind)
+{
+    struct rp_registrar_event event = event_of(node, kind);
+    rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
+    node_registrar_run(node);
+}
+
+static void on_timer(void *context)
+{
+    step(context, RP_REGISTRAR_EV_TIMER);
+}
+
+void node_registrar_leader_changed(struct rp_node *node)
+{
+    node->flushes->left_ns = node_now(node);
+    step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
+}
+
+/* From within apply: the actions wait for node_work. */
+void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_SEEN);
+    event.entry = entry;
+    rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
+}
+
+void node_registrar_restored(struct rp_node *node)
+{
+    node_recovery_restored(node);
+    rp_registrar_compare(node->flushes->registrar, node->manifest, false);
+}
+
+int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
+                           uint64_t known_index)
+{
+    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_RECOVERED);
+    event.file = record;
+    event.known_index = known_index;
+    return rp_registrar_step(node->flushes->registrar, &event);
+}
+
+void node_registrar_stop(struct rp_node *node)
+{
+    node_flush_notes_stop(node);
+    node_recovery_stop(node);
+    step(node, RP_REGISTRAR_EV_STOP);
+}
+
+void node_registrar_stop_batched(struct rp_node *node)
+{
+    step(node, RP_REGISTRAR_EV_STOP_BATCHED);
+}
+
+void node_registrar_retry(struct rp_node *node)
+{
+    step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
+}
+
+bool node_flush_is_registered(const struct rp_node *node)
+{
+    return node->flushes->first == NULL && rp_registrar_is_idle(node->flushes->registrar) &&
+           !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0)) &&
+           node_recovery_is_idle(node);
+}
+
+void node_registrar_stop_now(struct rp_node *node)
+{
+    if (!node->flushes->is_registrar_stopped) {
+        step(node, RP_REGISTRAR_EV_STOP_NOW);
+    }
+    node_flush_notes_stop(node);
+    node_recovery_stop(node);
+}
+
+bool node_registrar_is_stopped(const struct rp_node *node)
+{
+    return node->flushes->is_registrar_stopped;
+}
+
+struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
+{
+    return rp_registrar_counters(node->flushes->registrar);
+}
+
+/* ---- Making and freeing -------------------------------------------------------------------- */
+
+int node_registrar_init(struct rp_node *node)
+{
+    node_timer_init(&node->flushes->registrar_timer, on_timer, node);
+    return rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
+}
+
+void node_registrar_clear(struct rp_node *node)
+{
+    rp_registrar_free(node->flushes->registrar);
+}

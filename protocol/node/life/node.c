@@ -1,0 +1,425 @@
+#include "protocol/node/node.h"
+
+#include "protocol/node/transfer/node_catchup.h"
+#include "protocol/node/node_context.h"
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush.h"
+#include "protocol/node/life/node_life.h"
+#include "protocol/node/maintenance/node_maintenance.h"
+#include "protocol/node/membership/node_membership.h"
+#include "protocol/node/files/node_presence.h"
+#include "protocol/node/propose/node_propose.h"
+#include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_serve.h"
+#include "protocol/role.h"
+
+/* ---- Work ---------------------------------------------------------------------------------------- */
+
+static void work_once(struct rp_node *node)
+{
+    node_registry_run(node);
+    node_propose_leader_changed(node); /* cheap when nothing changed */
+    if (node->has_leader_changed) {
+        node->has_leader_changed = false;
+        node_commits_leader_changed(node);
+        node_registrar_leader_changed(node);
+    }
+    node_membership_run(node);
+    node_serve_check_stream(node);
+    node_serve_registered(node);
+    node_registrar_run(node);
+    node_pull_run(node);
+    if (node->phase == NODE_RUNNING) {
+        node_walk_run(node);
+        node_pull_run(node);
+        node_vote_check(node);
+        node_lost_run(node);
+        node_ready_check(node);
+        node_progress_run(node);
+        node_reconcile_run(node);
+    }
+    node_stop_advance(node);
+}
+
+/* ---- Making and freeing -------------------------------------------------------------------- */
+
+/* wire.md 8.6: without a secret there are no MACs. rp_config_judge decides whether that is allowed. */
+static int init_auth(struct rp_node *node)
+{
+    const struct rp_alloc *alloc = node->ports.alloc;
+    struct rp_view secret = rp_view_text(node->config.shared_secret);
+    int error =
+        secret.length_bytes == 0 ? 0 : rp_auth_new(node->traits, secret, alloc, &node->auth);
+    if (node->auth != NULL) {
+        error =
+            rp_auth_accept_second(node->auth, rp_config_second_secret(&node->config, node->traits));
+    }
+    return error != 0 ? error
+                      : rp_nonce_cache_new(node->traits, alloc, node->config.nonce_count_max,
+                                           &node->nonces);
+}
+
+static void clear_auth(struct rp_node *node)
+{
+    rp_nonce_cache_free(node->nonces);
+    rp_auth_free(node->auth);
+}
+
+/* Made in this order and freed in the opposite one. A part may be freed that was not made. Proposals are
+ * freed first: those that are open are answered, and their owners must still be there. The node is dead by then
+ * and calls no port, so the parts leave their timers armed. */
+static const struct {
+    int (*init)(struct rp_node *node);
+    void (*clear)(struct rp_node *node);
+} PARTS[] = {
+    {init_auth, clear_auth},
+    {node_membership_init, node_membership_clear},
+    {node_apply_init, node_apply_clear},
+    {node_files_init, node_files_clear},
+    {node_progress_init, node_progress_clear},
+    {node_flush_init, node_flush_clear},
+    {node_pull_init, node_pull_clear},
+    {node_walk_init, node_walk_clear},
+    {node_lost_init, node_lost_clear},
+    {node_serve_init, node_serve_clear},
+    {node_reconcile_init, node_reconcile_clear},
+    {node_scrub_init, node_scrub_clear},
+    {node_leftovers_init, node_leftovers_clear},
+    {node_compact_init, node_compact_clear},
+    {node_vouch_init, node_vouch_clear},
+    {node_handover_init, node_handover_clear},
+    {node_propose_init, node_propose_clear},
+};
+#define PART_COUNT (sizeof PARTS / sizeof *PARTS)
+
+/* behaviour.md 11: without a walk the gate would never open. */
+static void open_useless_gate(struct rp_node *node)
+{
+    if (node->config.is_query_gate_on_catchup && !node->config.is_replication_catchup_enabled) {
+        node->config.is_query_gate_on_catchup = false;
+        node_log(node, RP_LOG_WARN,
+                 "query gate switched off: it needs catch-up, which is disabled");
+    }
+}
+
+static void on_work(void *context)
+{
+    node_work(context);
+}
+
+/* behaviour.md 4: what its configuration says is what it may tell others. */
+static int take_role(struct rp_node *node)
+{
+    char note[160];
+    struct rp_view role = rp_role_of(node->traits, rp_view_text(node->config.role));
+    return rp_config_set_text(&node->config, rp_view_text("role"), role, note);
+}
+
+static int init_node(struct rp_node *node, const struct rp_node_options *options)
+{
+    node->release = options->release;
+    node->traits = rp_release_traits(options->release);
+    node->ports = *options->ports;
+    node->observer = options->observer;
+    node->pool = options->pool;
+    rp_handles_init(&node->links, node->ports.alloc);
+    rp_arena_init(&node->scratch, node->ports.alloc);
+    rp_buffer_init(&node->frame, node->ports.alloc, RP_FRAME_LENGTH_MAX + 4);
+    rp_buffer_init(&node->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    node->work = work_once;
+    node_timer_init(&node->work_timer, on_work, node);
+    node_link_events(node, &node->net_events);
+    int error = rp_config_copy(options->config, &node->config);
+    if (error == 0) {
+        node->name = rp_view_text(node->config.node_id);
+        node->cluster = rp_view_text(node->config.cluster_name);
+        node->zone = rp_view_text(node->config.zone);
+        error = take_role(node);
+    }
+    if (error == 0) {
+        error = node_stop_init(node);
+    }
+    if (error != 0 || node->phase == NODE_STANDALONE) {
+        return error;
+    }
+    open_useless_gate(node);
+    for (size_t part = 0; error == 0 && part < PART_COUNT; part += 1) {
+        error = PARTS[part].init(node);
+    }
+    return error;
+}
+
+static void write_note(char note_out[160], const char *text)
+{
+    size_t length = strlen(text);
+    length = length < 159 ? length : 159;
+    memcpy(note_out, text, length);
+    note_out[length] = '\0';
+}
+
+int rp_node_new(const struct rp_node_options *options, struct rp_node **node_out,
+                char note_out[160])
+{
+    note_out[0] = '\0';
+    enum rp_config_judgement judgement =
+        rp_config_judge(options->config, rp_release_traits(options->release),
+                        options->has_clustering_license, note_out);
+    if (judgement == RP_CONFIG_FATAL) {
+        return RP_ERR_INVALID;
+    }
+    struct rp_node *node = rp_allocate_zeroed(options->ports->alloc, sizeof *node);
+    if (node == NULL) {
+        write_note(note_out, rp_strerror(RP_ERR_NOMEM));
+        return RP_ERR_NOMEM;
+    }
+    node->phase = judgement == RP_CONFIG_STANDALONE ? NODE_STANDALONE : NODE_NEW;
+    int error = init_node(node, options);
+    if (error != 0) {
+        write_note(note_out, rp_strerror(error));
+        rp_node_free(node);
+        return error;
+    }
+    *node_out = node;
+    return 0;
+}
+
+void rp_node_free(struct rp_node *node)
+{
+    if (node == NULL) {
+        return;
+    }
+    const struct rp_alloc *alloc = node->ports.alloc;
+    node->is_dead = true;
+    node->phase = NODE_STOPPED;
+    node_exchange_cancel_all(node);
+    node_inbound_end_all(node, false);
+    node_call_abort_all(node);
+    for (size_t part = PART_COUNT; part > 0; part -= 1) {
+        PARTS[part - 1].clear(node);
+    }
+    node_stop_clear(node);
+    rp_handles_clear(&node->links);
+    rp_arena_clear(&node->scratch);
+    rp_buffer_clear(&node->frame);
+    rp_buffer_clear(&node->command);
+    rp_config_clear(&node->config);
+    rp_release(alloc, node);
+}
+
+const struct rp_net_events *rp_node_net_events(struct rp_node *node)
+{
+    return &node->net_events;
+}
+
+const struct rp_consensus_events *rp_node_consensus_events(struct rp_node *node)
+{
+    return &node->consensus_events;
+}
+
+/* ---- Start ------------------------------------------------------------------------------------------ */
+
+/* behaviour.md 13.3: consensus, puller and walk, listener, health, discovery; or the listener first. */
+
+/* Do pulls and deletions hear of the files that consensus restores and applies while it starts? */
+static bool hears_from_birth(const struct rp_node *node)
+{
+    return node->traits->callbacks == RP_CALLBACKS_FROM_BIRTH;
+}
+
+static int start_consensus(struct rp_node *node)
+{
+    node->are_callbacks_attached = hears_from_birth(node);
+    int error =
+        node->ports.consensus.start(node->ports.consensus.state, node->config.is_raft_bootstrap);
+    node->are_callbacks_attached = true;
+    return error;
+}
+
+static void start_pulling(struct rp_node *node)
+{
+    NODE_SEE(node, .kind = RP_SEE_STARTED);
+    if (node->config.is_replication_enabled) {
+        rp_puller_start(node_puller(node), node_now(node));
+    }
+    node_walk_start(node);
+    node_reconcile_start(node);
+    node_scrub_start(node);
+}
+
+/* behaviour.md 14: no address, no listener. */
+static int listen(struct rp_node *node)
+{
+    if (node->config.coordinator_addr[0] == '\0') {
+        return 0;
+    }
+    return node->ports.net.listen(node->ports.net.state);
+}
+
+/* When consensus fails to start, the listener is closed again and nothing runs. No peer is accepted before
+ * the start returns. */
+static int start_listening_first(struct rp_node *node)
+{
+    int error = listen(node);
+    if (error != 0) {
+        return error;
+    }
+    error = start_consensus(node);
+    if (error != 0) {
+        node->ports.net.listen_stop(node->ports.net.state);
+        return error;
+    }
+    start_pulling(node);
+    return 0;
+}
+
+/* behaviour.md 13.3: consensus and catch-up run before peers can connect. They go on when the listener
+ * fails; then no peer can connect at all. */
+static int start_walking_first(struct rp_node *node)
+{
+    int error = start_consensus(node);
+    if (error != 0) {
+        return error;
+    }
+    start_pulling(node);
+    if (listen(node) != 0) {
+        node_log(node, RP_LOG_ERROR,
+                 "cannot listen at coordinator_addr: peers cannot fetch files from this node");
+    }
+    return 0;
+}
+
+static int start_parts(struct rp_node *node)
+{
+    return node->traits->start_order == RP_START_LISTENER_FIRST ? start_listening_first(node)
+                                                                : start_walking_first(node);
+}
+
+int rp_node_start(struct rp_node *node)
+{
+    RP_ASSERT(node->phase == NODE_NEW || node->phase == NODE_STANDALONE);
+    if (node->phase == NODE_STANDALONE) {
+        return 0; /* behaviour.md 13.1: no listener, no puller */
+    }
+    node->phase = NODE_RUNNING;
+    node->is_accepting = node->is_flush_open = true;
+    int error = start_parts(node);
+    if (error != 0) {
+        node->phase = NODE_STOPPED;
+        return error;
+    }
+    node_progress_start(node);
+    node_flush_notes_start(node);
+    node_recovery_start(node);
+    node_leftovers_begin(node);
+    node_health_start(node);
+    node_compact_start(node);
+    node_discovery_start(node);
+    node_kick(node);
+    return 0;
+}
+
+/* ---- Inspection ------------------------------------------------------------------------------------ */
+
+bool rp_node_is_idle(const struct rp_node *node)
+{
+    if (node->manifest == NULL) {
+        return true;
+    }
+    return node_pull_is_idle(node) && node_walk_is_idle(node) && node_lost_is_idle(node) &&
+           node_flush_is_idle(node) && node_propose_is_idle(node) && node_delete_is_idle(node) &&
+           node_leftovers_is_idle(node) && node_scrub_is_idle(node) && node_vouch_is_idle(node) &&
+           node_compact_is_idle(node) && node_reconcile_is_idle(node) &&
+           !rp_timer_is_armed(&node->work_timer) && node_membership_is_idle(node) &&
+           node_progress_is_idle(node);
+}
+
+void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)
+{
+    if (node->is_flush_open && node_folder_is_in_doubt(node)) {
+        request->done(request, RP_ERR_FULL);
+    } else {
+        node_flush_accept(node, request);
+    }
+}
+
+void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection_out)
+{
+    memset(inspection_out, 0, sizeof *inspection_out);
+    if (node->manifest == NULL) {
+        inspection_out->is_idle = true;
+        return;
+    }
+    struct rp_consensus_status status = node_consensus_status(node);
+    inspection_out->manifest = node->manifest;
+    inspection_out->puller = *rp_puller_counters(node_puller(node));
+    inspection_out->registrar = node_registrar_counters(node);
+    rp_readiness_status(node->readiness, rp_puller_counters(node_puller(node)),
+                        &inspection_out->catchup);
+    inspection_out->is_ready = rp_node_is_ready(node);
+    inspection_out->is_degraded = rp_readiness_is_degraded(node->readiness);
+    inspection_out->is_leader = status.is_leader;
+    inspection_out->has_leader = status.has_leader;
+    inspection_out->is_joined = node->is_joined;
+    inspection_out->cluster_id = node_folder_cluster_id(node);
+    inspection_out->is_idle = rp_node_is_idle(node);
+    inspection_out->query_refused_count = node_query_refused_count(node);
+    inspection_out->is_missing_any = rp_puller_is_missing_any(node_puller(node));
+    inspection_out->is_rescan_due = rp_puller_is_rescan_due(node_puller(node));
+    inspection_out->connection_count = node->links.count;
+    inspection_out->serve_count = node_serve_count(node);
+    inspection_out->request_count = node->call_count;
+    inspection_out->kept_count = node_partial_count(node);
+    inspection_out->peer_count = rp_peers_count(node->peers);
+    inspection_out->nonce_count = rp_nonce_cache_count(node->nonces);
+}
+
+bool rp_node_tally(const struct rp_node *node, struct rp_node_tally *tally_out)
+{
+    if (node->manifest == NULL) {
+        return false;
+    }
+    *tally_out = (struct rp_node_tally){
+        .connection_count = node->links.count,
+        .inbound_count = node->inbound_count,
+        .serve_count = node_serve_count(node),
+        .exchange_count = node->exchange_count,
+        .greeting_count = node_greeting_count(node),
+        .request_count = node->call_count,
+        .kept_count = node_partial_count(node),
+        .freeing_count = node->freeing_count,
+    };
+    return true;
+}
+
+const struct rp_manifest *rp_node_manifest(const struct rp_node *node)
+{
+    return node->manifest;
+}
+
+size_t rp_node_nonce_count(const struct rp_node *node)
+{
+    return node->nonces == NULL ? 0 : rp_nonce_cache_count(node->nonces);
+}
+
+void rp_node_catchup_status(const struct rp_node *node, struct rp_catchup_status *status_out)
+{
+    memset(status_out, 0, sizeof *status_out);
+    if (node->manifest != NULL) {
+        rp_readiness_status(node->readiness, rp_puller_counters(node_puller(node)), status_out);
+    }
+}
+
+uint64_t rp_node_heard_count(const struct rp_node *node)
+{
+    return node->peers == NULL ? 0 : rp_peers_heard_count(node->peers);
+}
+
+size_t rp_node_connection_count(const struct rp_node *node)
+{
+    return node->links.count;
+}
+
+size_t rp_node_exchange_count(const struct rp_node *node)
+{
+    return node->exchange_count;
+}

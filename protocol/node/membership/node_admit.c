@@ -1,0 +1,387 @@
+#include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/role.h"
+#include "protocol/wire/probe.h"
+
+/* Answers join requests. A leader records the joining node and admits it to consensus; other nodes name the leader
+ * (wire.md 5.1, behaviour.md 15.1). */
+
+struct node_join {
+    struct rp_node *node;
+    struct node_inbound *inbound; /* NULL: gone, the answer is not wanted any more */
+    struct rp_arena texts;        /* the request's, which outlive its frame */
+    struct rp_view nonce;
+    bool skips_consensus;
+    struct rp_node_record record;
+    struct rp_node_proposal proposal;
+    struct node_consensus_call call;
+};
+
+static void destroy(struct node_join *join)
+{
+    rp_arena_clear(&join->texts);
+    rp_release(join->node->ports.alloc, join);
+}
+
+/* Sends the one answer to the join with that nonce. */
+static void answer(struct node_inbound *inbound, struct rp_view nonce, struct rp_message *message)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    char mac[RP_SHA256_HEX];
+    if (rp_auth_sign_answer(node->auth, nonce, node_wall_s(node), message, mac) == 0) {
+        node_inbound_answer(inbound, message);
+    }
+    node_inbound_end(inbound);
+}
+
+static void refuse(struct node_inbound *inbound, struct rp_view nonce, struct rp_view text)
+{
+    struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
+    message.as.join_response.error = text;
+    answer(inbound, nonce, &message);
+}
+
+static void end_join(struct node_join *join, const char *refusal)
+{
+    if (join->inbound != NULL && !join->node->is_dead) {
+        refuse(join->inbound, join->nonce, rp_view_text(refusal));
+    }
+    destroy(join);
+}
+
+/* Lists the nodes of the manifest for the answer, in the scratch arena. */
+static int list_nodes(struct rp_node *node, struct rp_join_response *response)
+{
+    const struct rp_node_record **records =
+        rp_arena_allocate(&node->scratch, RP_PEER_COUNT_MAX * sizeof(void *));
+    struct rp_node_info *infos =
+        rp_arena_allocate(&node->scratch, RP_PEER_COUNT_MAX * sizeof *infos);
+    if (records == NULL || infos == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    size_t count =
+        rp_manifest_node_page(node->manifest, rp_view_make(NULL, 0), records, RP_PEER_COUNT_MAX);
+    for (size_t row = 0; row < count; row += 1) {
+        infos[row] = (struct rp_node_info){
+            .id = records[row]->id,
+            .name = records[row]->name,
+            .role = records[row]->role,
+            .state = records[row]->state,
+            .coord_addr = records[row]->address,
+            .raft_addr = records[row]->raft_address,
+            .raft_id = records[row]->raft_id,
+            .is_bound_fetch = records[row]->is_bound_fetch,
+        };
+        rp_node_record_release(records[row]); /* the manifest keeps it through this call */
+    }
+    response->has_nodes = true;
+    response->nodes = infos;
+    response->node_count = count;
+    return 0;
+}
+
+static void answer_success(struct node_join *join)
+{
+    struct rp_node *node = join->node;
+    struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
+    struct rp_join_response *response = &message.as.join_response;
+    response->is_success = true;
+    response->leader_id = node_id(node);
+    response->leader_addr = rp_view_text(node->config.advertise_addr);
+    response->raft_leader = rp_view_text(node->config.raft_advertise_addr);
+    rp_arena_reset(&node->scratch);
+    if (list_nodes(node, response) != 0) {
+        end_join(join, "out of memory");
+        return;
+    }
+    answer(join->inbound, join->nonce, &message);
+    destroy(join);
+}
+
+static void on_admitted(void *owner, int error)
+{
+    struct node_join *join = owner;
+    if (join->inbound == NULL || error != 0) {
+        end_join(join, "failed to add to Raft cluster");
+        return;
+    }
+    answer_success(join);
+}
+
+static void on_recorded(struct rp_node_proposal *proposal, int error)
+{
+    struct node_join *join = proposal->context;
+    struct rp_node *node = join->node;
+    if (join->inbound == NULL || error != 0 || node->phase != NODE_RUNNING) {
+        end_join(join, "failed to add to Raft cluster");
+        return;
+    }
+    if (join->skips_consensus) {
+        answer_success(join);
+        return;
+    }
+    struct rp_member member = {
+        .node_id = join->record.id,
+        .raft_address = join->record.raft_address,
+        .role = join->record.role,
+        .raft_id = join->record.raft_id,
+    };
+    node->ports.consensus.admit(node->ports.consensus.state, node_consensus_call_begin(&join->call),
+                                &member, node_now(node) + RP_JOIN_MEMBER_TIMEOUT_NS);
+}
+
+/* behaviour.md 15.1: a peer that sends no raft id gets one derived from its id and address. */
+static uint64_t derived_raft_id(const struct rp_join_request *request)
+{
+    uint64_t hash = UINT64_C(14695981039346656037);
+    struct rp_view parts[2] = {request->node_id, request->raft_addr};
+    for (size_t part = 0; part < 2; part += 1) {
+        for (size_t at = 0; at < parts[part].length_bytes; at += 1) {
+            hash = (hash ^ parts[part].bytes[at]) * UINT64_C(1099511628211);
+        }
+        hash = (hash ^ 0xffu) * UINT64_C(1099511628211);
+    }
+    return hash == 0 ? 1 : hash;
+}
+
+static int copy_record(struct node_join *join, const struct rp_join_request *request,
+                       struct rp_view id)
+{
+    struct rp_node_record *record = &join->record;
+    char version[RP_FOLDER_VERSION_BYTES];
+    const bool takes_id = node_folder_is_checked(join->node) && request->is_bound_fetch;
+    const struct {
+        struct rp_view from;
+        struct rp_view *to;
+    } texts[] = {
+        {id, &record->id},
+        {request->node_name, &record->name},
+        {request->role, &record->role},
+        {request->cluster_name, &record->cluster_name},
+        {request->coord_addr, &record->address},
+        {request->api_addr, &record->api_address},
+        {takes_id ? node_folder_version(join->node, version) : request->version, &record->version},
+        {request->raft_addr, &record->raft_address},
+        {request->auth_nonce, &join->nonce},
+    };
+    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
+        int error = rp_arena_copy(&join->texts, texts[row].from, texts[row].to);
+        if (error != 0) {
+            return error;
+        }
+    }
+    record->state = rp_view_text("healthy");
+    record->core_count = request->core_count;
+    record->raft_id = request->raft_id != 0 ? request->raft_id : derived_raft_id(request);
+    record->joined_unix_s = request->auth_timestamp;
+    record->is_bound_fetch = request->is_bound_fetch;
+    return 0;
+}
+
+/* The asker is gone. The call under way returns to the session and frees it. */
+static void cancel(void *session)
+{
+    struct node_join *join = session;
+    join->inbound = NULL;
+}
+
+static void on_ended(void *session, int error)
+{
+    struct node_join *join = session;
+    if (error != 0) { /* a half-close of the asker still wants its answer */
+        node_inbound_end(join->inbound);
+        join->inbound = NULL;
+    }
+}
+
+static const struct node_session_type SESSION = {.events = {.ended = on_ended}, .cancel = cancel};
+
+/* The record is proposed before the membership changes. Then the node table has the new raft id, and
+ * the former one, of a disk that was emptied, is removed from consensus first. */
+static void record_and_admit(struct node_inbound *inbound, const struct rp_join_request *request)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    char alias[RP_ALIAS_BYTES_MAX];
+    struct node_join *join = rp_allocate_zeroed(node->ports.alloc, sizeof *join);
+    if (join == NULL) {
+        refuse(inbound, request->auth_nonce, rp_view_text("out of memory"));
+        return;
+    }
+    join->node = node;
+    join->inbound = inbound;
+    /* wire.md 5.6: only replisim sends a raft id. Another program would never cast its vote. */
+    join->skips_consensus = node->membership->guards_joins && request->raft_id == 0 &&
+                            !rp_release_manages_votes(node->traits);
+    rp_arena_init(&join->texts, node->ports.alloc);
+    node_consensus_call_init(&join->call, node, on_admitted, join);
+    int error = copy_record(join, request, node_alias_settle(node, request, alias));
+    rp_buffer_reset(&node->command);
+    if (error != 0 || rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &join->record) != 0) {
+        end_join(join, "out of memory");
+        return;
+    }
+    node_inbound_attach(inbound, &SESSION, join);
+    join->proposal.done = on_recorded;
+    join->proposal.context = join;
+    rp_node_propose(node, &join->proposal, rp_buffer_view(&node->command));
+}
+
+/* Names the leader. A leader names itself, so that the next join can be signed for it. */
+static void redirect(struct node_inbound *inbound, struct rp_view nonce,
+                     const struct rp_consensus_status *status)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    const struct rp_peer *leader =
+        status->leader_raft_id == 0 ? NULL
+                                    : rp_peers_get_by_raft_id(node->peers, status->leader_raft_id);
+    struct rp_message message = {.type = RP_MSG_LEADER_INFO};
+    /* A leader that is leaving will soon have a successor, which is not known yet. */
+    if (status->is_leader) {
+        message.as.leader_info.leader_id = node_id(node);
+        message.as.leader_info.leader_coord_addr = rp_view_text(node->config.advertise_addr);
+    } else if (leader != NULL && !leader->is_self && leader->state != RP_PEER_LEAVING) {
+        message.as.leader_info.leader_id = leader->id;
+        message.as.leader_info.leader_coord_addr = leader->address;
+    }
+    answer(inbound, nonce, &message);
+}
+
+/* Returns true after answering with a verdict against the asker's data folder. */
+static bool refuse_folder(struct node_inbound *inbound, const struct rp_join_request *request,
+                          const struct rp_consensus_status *status)
+{
+    char mac[RP_SHA256_HEX];
+    struct rp_message message = {.type = RP_MSG_LEADER_INFO};
+    if (!node_folder_refuses(node_inbound_node(inbound), request, status, &message.as.leader_info,
+                             mac)) {
+        return false;
+    }
+    answer(inbound, request->auth_nonce, &message);
+    return true;
+}
+
+static bool has_our_name(const struct rp_node *node, const struct rp_join_request *request)
+{
+    return rp_view_equal(request->cluster_name, node_cluster(node));
+}
+
+static void refuse_with_names(struct node_inbound *inbound, struct rp_view theirs)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    const struct rp_view parts[] = {rp_view_text("cluster name mismatch: expected "),
+                                    node_cluster(node), rp_view_text(", got "), theirs};
+    struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
+    struct rp_buffer text;
+    rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    for (size_t row = 0; row < sizeof parts / sizeof parts[0]; row += 1) {
+        rp_ignore(rp_buffer_append(&text, parts[row])); /* out of memory: a shorter text */
+    }
+    message.as.join_response.error = rp_buffer_view(&text);
+    node_inbound_answer(inbound, &message);
+    node_inbound_end(inbound);
+    rp_buffer_clear(&text);
+}
+
+/* wire.md 5.6: a probe is expected, so it is not reported as a refused request. */
+static bool refuse_probe(struct node_inbound *inbound, const struct rp_join_request *request)
+{
+    bool is_probe = rp_probe_is_request(request);
+    if (is_probe) {
+        refuse(inbound, request->auth_nonce, rp_view_text(RP_PROBE_MARKER));
+    }
+    return is_probe;
+}
+
+/* wire.md 5: seeds of older releases reveal a wrong cluster name before authentication. */
+static bool refuse_name(struct node_inbound *inbound, const struct rp_join_request *request)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE || has_our_name(node, request)) {
+        return false;
+    }
+    NODE_SEE(node, .kind = RP_SEE_REQUEST_REFUSED, .code = rp_view_text("join"),
+             .peer_id = request->node_id, .error = RP_ERR_AUTH,
+             .lsn = (uint64_t)request->auth_timestamp);
+    refuse_with_names(inbound, request->cluster_name);
+    return true;
+}
+
+/* behaviour.md 4. Any node refuses an unknown role, even without a leader. */
+static bool refuse_role(struct node_inbound *inbound, const struct rp_join_request *request)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    bool is_known = rp_role_of(node->traits, request->role).length_bytes > 0;
+    if (!is_known) {
+        struct rp_buffer text;
+        rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+        rp_ignore(rp_buffer_append_text(&text, "unrecognised node role \""));
+        rp_ignore(rp_buffer_append(&text, request->role));
+        rp_ignore(rp_buffer_append_text(&text, "\" (valid roles: " RP_ROLE_NAMES ")"));
+        refuse(inbound, request->auth_nonce, rp_buffer_view(&text));
+        rp_buffer_clear(&text);
+    }
+    return !is_known;
+}
+
+static const char *refusal_of(const struct rp_node *node, const struct rp_join_request *request)
+{
+    if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE) {
+        return "authentication failed";
+    }
+    return request->auth_hmac.length_bytes > 0 ? "authentication failed: invalid shared secret"
+                                               : "shared secret authentication required";
+}
+
+/* Learns the consensus address of the asker, which is needed if it moved while no leader can record that. A
+ * join that is not signed for this node may be a recording of one made to another node. It is believed
+ * only without a leader; with one the address comes by the log. */
+static void learn_route(struct rp_node *node, const struct rp_join_request *request,
+                        enum node_join_proof proof, const struct rp_consensus_status *status)
+{
+    bool is_believed =
+        proof == NODE_JOIN_FOR_US || (proof == NODE_JOIN_FOR_ANYBODY && !status->has_leader);
+    if (is_believed) {
+        node_join_see(node, RP_SEE_JOIN_BELIEVED, request, request->node_id,
+                      proof == NODE_JOIN_FOR_US);
+    }
+    if (is_believed && request->raft_id != 0 && request->raft_addr.length_bytes != 0) {
+        node->ports.consensus.route(node->ports.consensus.state, request->raft_id,
+                                    request->raft_addr);
+    }
+}
+
+void node_join_begin(struct node_inbound *inbound, const struct rp_message *message)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    const struct rp_join_request *request = &message->as.join_request;
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_JOIN,
+        .nonce = request->auth_nonce,
+        .node_id = request->node_id,
+        .cluster = node_cluster(node),
+        .timestamp = request->auth_timestamp,
+        .message = message,
+    };
+    if (refuse_probe(inbound, request) || refuse_name(inbound, request)) {
+        return;
+    }
+    struct rp_consensus_status status = node_consensus_status(node);
+    enum node_join_proof proof = node_join_prove(node, request);
+    bool is_proven = proof != NODE_JOIN_UNPROVEN || !status.is_leader;
+    /* The MAC covers this cluster's name, so it is wrong for any other. */
+    if (!node_authenticate(node, &tuple, request->auth_hmac, is_proven) ||
+        !has_our_name(node, request)) {
+        refuse(inbound, request->auth_nonce, rp_view_text(refusal_of(node, request)));
+        return;
+    }
+    const bool has_claim =
+        node_folder_is_checked(node) && request->is_bound_fetch && proof != NODE_JOIN_UNPROVEN;
+    if (refuse_role(inbound, request) || (has_claim && refuse_folder(inbound, request, &status))) {
+        return;
+    }
+    learn_route(node, request, proof, &status);
+    if (!status.is_leader || proof != NODE_JOIN_FOR_US) {
+        redirect(inbound, request->auth_nonce, &status);
+        return;
+    }
+    record_and_admit(inbound, request);
+}

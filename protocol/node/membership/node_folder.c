@@ -1,0 +1,207 @@
+#include <stdio.h>
+
+#include "protocol/manifest/command_decode.h"
+#include "protocol/node/membership/node_membership_internal.h"
+
+/* Checks that a data folder belongs to this cluster and to one running node (behaviour.md 17). A join carries the
+ * folder's claim, and the answer a signed verdict. protocol/membership/folder_check.h keeps the state. */
+
+/* A verdict must last this many election timeouts, in which the folder's own cluster would make contact. */
+#define VERDICT_PATIENCE_COUNT 3u
+
+bool node_folder_is_checked(const struct rp_node *node)
+{
+    return node->traits->data_folder == RP_DATA_FOLDER_CHECKED && node->auth != NULL;
+}
+
+void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied)
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    if (node_folder_is_checked(node) && status.session != 0) {
+        const struct rp_folder_record seen = {record->index,
+                                              record->raft_id,
+                                              record->address,
+                                              record->version,
+                                              record->raft_id == status.raft_id,
+                                              is_applied};
+        rp_folder_check_record(&node->membership->folder, &seen);
+    }
+}
+
+/* Only a leader writes node records, so they have exactly the form that the encoder gives them. */
+void node_folder_preview(void *context, uint64_t index, struct rp_view command)
+{
+    static const char ADD_NODE[] = "{\"type\":1,";
+    struct rp_node *node = context;
+    const struct rp_command *decoded = NULL;
+    if (node_folder_is_checked(node) && command.length_bytes >= sizeof ADD_NODE &&
+        memcmp(command.bytes, ADD_NODE, sizeof ADD_NODE - 1) == 0 &&
+        rp_command_decode(node->ports.alloc, index, command, &decoded) == 0) {
+        if (decoded->node != NULL) {
+            node_folder_take(node, decoded->node, false);
+        }
+        rp_command_release(decoded);
+    }
+}
+
+/* A folder at a new address may be a copy, whose first message would make peers ignore the original. */
+enum rp_hold node_folder_hold(void *context)
+{
+    const struct rp_node *node = context;
+    const char *recorded = node->membership->folder.members[0].address;
+    if (node->membership->folder.is_cleared || !node->membership->folder.has_records) {
+        return RP_HOLD_NONE;
+    }
+    return strcmp(recorded, node->config.advertise_addr) == 0 || recorded[0] == '\0'
+               ? RP_HOLD_LEADERSHIP
+               : RP_HOLD_MESSAGES;
+}
+
+bool node_folder_is_on_hold(struct rp_node *node)
+{
+    return node_folder_hold(node) != RP_HOLD_NONE && !node_consensus_status(node).has_contact;
+}
+
+/* A final verdict counts until its repetition is overdue, since a node that has become the leader asks no more. */
+bool node_folder_is_in_doubt(struct rp_node *node)
+{
+    if (!node_folder_is_checked(node) || node->phase == NODE_STANDALONE) {
+        return false;
+    }
+    const struct rp_consensus_status status = node_consensus_status(node);
+    const rp_time_ns refusal_ns = node->membership->folder.refusal_ns;
+    return status.is_loading || status.is_contradicted || node_folder_is_on_hold(node) ||
+           (refusal_ns != 0 && node_now(node) < refusal_ns + 2 * RP_DISCOVERY_INTERVAL_NS);
+}
+
+uint64_t node_folder_cluster_id(const struct rp_node *node)
+{
+    return node->membership->folder.applied_id;
+}
+
+static bool knows_member(const struct rp_node *node, uint64_t raft_id)
+{
+    bool is_known = rp_manifest_node_by_raft_id(node->manifest, raft_id) != NULL ||
+                    node->ports.consensus.is_member(node->ports.consensus.state, raft_id);
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX; row += 1) {
+        is_known =
+            is_known || (raft_id != 0 && node->membership->folder.members[row].raft_id == raft_id);
+    }
+    return is_known;
+}
+
+/* A common member counts too, since the folder may be older than the cluster id. */
+static bool shares_history(const struct rp_node *node, uint64_t raft_id,
+                           const struct rp_folder_claim *claim)
+{
+    bool is_shared = knows_member(node, raft_id) ||
+                     (claim->cluster_id != 0 &&
+                      claim->cluster_id == rp_folder_check_id(&node->membership->folder));
+    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
+        is_shared = is_shared || knows_member(node, claim->raft_ids[row]);
+    }
+    return is_shared;
+}
+
+static enum rp_folder_verdict judge_folder(struct rp_node *node,
+                                           const struct rp_join_request *request,
+                                           const struct rp_consensus_status *status)
+{
+    struct rp_folder_check *folder = &node->membership->folder;
+    const struct rp_folder_claim claim = rp_folder_claim_parse(request->version);
+    if (claim.session == 0 || status->session == 0 || !(folder->has_records || status->is_leader)) {
+        return RP_FOLDER_ACCEPTED;
+    }
+    if (request->raft_id == status->raft_id) {
+        return claim.session > status->session                         ? RP_FOLDER_IN_USE
+               : claim.session < status->session && status->has_leader ? RP_FOLDER_REPLACED
+                                                                       : RP_FOLDER_ACCEPTED;
+    }
+    if (!shares_history(node, request->raft_id, &claim)) {
+        /* A lone node may be a seed that has lost its volume, so it prevails only over another lone node. */
+        const bool prevails =
+            status->has_contact ||
+            (claim.raft_ids[0] == 0 && rp_folder_check_id(folder) > claim.cluster_id);
+        return status->has_leader && prevails ? RP_FOLDER_FOREIGN : RP_FOLDER_UNRELATED;
+    }
+    bool is_active = false;
+    const uint64_t heard = node->ports.consensus.peer_session(node->ports.consensus.state,
+                                                              request->raft_id, &is_active);
+    const struct rp_node_record *record =
+        rp_manifest_node_by_raft_id(node->manifest, request->raft_id);
+    if (heard > claim.session) {
+        return RP_FOLDER_REPLACED;
+    }
+    if (folder->refusal_ns == 0) {
+        rp_folder_check_clear(folder); /* the asker is of this node's own cluster */
+    }
+    return heard < claim.session && is_active && record != NULL &&
+                   !rp_view_equal(record->address, request->coord_addr)
+               ? RP_FOLDER_IN_USE
+               : RP_FOLDER_ACCEPTED;
+}
+
+/* wire.md 8.12: the nonce of the join makes a verdict fresh, so it has no time. */
+static struct rp_auth_tuple verdict_tuple(const struct rp_node *node, struct rp_view nonce,
+                                          struct rp_view verdict)
+{
+    return (struct rp_auth_tuple){
+        .kind = RP_AUTH_FOLDER, .nonce = nonce, .cluster = node_cluster(node), .command = verdict};
+}
+
+bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
+                         const struct rp_consensus_status *status, struct rp_leader_info *info,
+                         char mac[RP_SHA256_HEX])
+{
+    const enum rp_folder_verdict verdict = judge_folder(node, request, status);
+    if (verdict == RP_FOLDER_ACCEPTED) {
+        return false;
+    }
+    info->folder_verdict = rp_view_text(rp_folder_verdict_name(verdict));
+    const struct rp_auth_tuple tuple =
+        verdict_tuple(node, request->auth_nonce, info->folder_verdict);
+    if (rp_auth_sign(node->auth, &tuple, mac) == 0) {
+        info->folder_hmac = rp_view_make(mac, RP_SHA256_HEX);
+    }
+    return true;
+}
+
+bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
+                              const struct rp_leader_info *info)
+{
+    const struct rp_auth_tuple tuple = verdict_tuple(node, nonce, info->folder_verdict);
+    enum rp_folder_verdict verdict = RP_FOLDER_VERDICT_COUNT - 1;
+    while (verdict != RP_FOLDER_ACCEPTED &&
+           !rp_view_equal(info->folder_verdict, rp_view_text(rp_folder_verdict_name(verdict)))) {
+        verdict -= 1;
+    }
+    if (verdict == RP_FOLDER_ACCEPTED || !node_folder_is_checked(node) ||
+        rp_auth_check(node->auth, &tuple, info->folder_hmac, 0, 0) != RP_AUTH_OK) {
+        return false;
+    }
+    const bool is_related = verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED;
+    const struct rp_consensus_status status = node_consensus_status(node);
+    const struct rp_view peer = rp_buffer_view(&node->membership->asked_address);
+    if (node->membership->folder.rounds_due == 0 && !is_related) {
+        char text[RP_FOLDER_ADDRESS_BYTES_MAX + RP_FOLDER_ADVICE_BYTES_MAX];
+        (void)snprintf(text, sizeof text, "peer %.*s: %s", (int)peer.length_bytes,
+                       (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
+        node_log(node, RP_LOG_WARN, text);
+    }
+    if (rp_folder_check_verdict(&node->membership->folder, verdict,
+                                status.has_contact || status.is_leader, node_now(node),
+                                VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
+        NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED, .peer_address = peer,
+                 .code = rp_view_text(rp_folder_verdict_advice(verdict)));
+    }
+    return true;
+}
+
+struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES])
+{
+    const struct rp_consensus_status status = node_consensus_status(node);
+    if (node_folder_is_checked(node) && status.session != 0) {
+        rp_folder_check_draw_id(&node->membership->folder, node_wall_ns(node), status.raft_id);
+    }
+    return rp_folder_check_version(&node->membership->folder, 0, text);
+}

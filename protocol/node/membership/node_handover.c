@@ -1,0 +1,530 @@
+#include <stdlib.h>
+
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush.h"
+#include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/node/transfer/node_pull.h"
+
+/* A stopping node serves its files until all of them are safe, or until its deadline (behaviour.md 13.4).
+ *
+ * A file is safe once it is registered and one peer has verified its copy since the stop began. Two
+ * unverified copies suffice after a short time, unless a peer has found a damaged file. Only peers that
+ * keep running count. The node does not guess whether such a peer may still appear: it keeps asking.
+ *
+ * The question is a heartbeat that names files to verify. The answer also lists the files that the peer
+ * lacks, so one short answer covers any number of files. In each round the node asks two peers, and then
+ * all others if some file does not have two holders.
+ * node_vouch.c answers. */
+
+#define PAUSE_FIRST_NS (10 * RP_NS_PER_MS)
+#define PAGE_MAX       128
+#define GOLDEN_RATIO   UINT64_C(0x9e3779b97f4a7c15) /* spreads the bits of a hash */
+
+/* A file that may be on this disk. */
+struct local_file {
+    const struct rp_file_entry *entry; /* owned reference */
+    /* Peers are named by a hash of their id; 0 is none. */
+    uint64_t holder;       /* holds it in this round */
+    uint64_t verifier;     /* the holder that is asked to verify it */
+    rp_time_ns trusted_ns; /* from then on two unverified copies suffice; 0: two were never seen */
+    bool is_safe;
+};
+
+struct node_handover {
+    struct rp_node *node;
+    rp_time_ns began_ns, pause_ns;
+    struct local_file *files; /* owned */
+    size_t file_count, unsafe_count;
+    size_t stated_count;    /* files that were compared with the disk */
+    uint64_t listed_index;  /* of the manifest when `files` was made */
+    uint64_t barrier_index; /* 0: the leader has not named one */
+    bool is_list_final;     /* nothing was left to register by then */
+    bool is_stating;        /* the result of `disk_call` belongs to this list */
+    bool has_found_damage;  /* a peer has, so only verified copies count */
+    bool is_over;
+    const char *logged_reason;
+    struct rp_timer timer;
+    struct node_consensus_call index_call;
+    struct node_call disk_call;
+
+    /* The current round. */
+    struct rp_heartbeat question;                 /* its `verify` is `named` */
+    struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
+    uint64_t born_sequence;                       /* peers before this one were asked */
+    size_t asked_count, open_count;
+    size_t taker_count, former_taker_count; /* peers that take files over; in the previous round */
+};
+
+/* ---- The local files ------------------------------------------------------------------------------ */
+
+static void mark_safe(struct node_handover *handover, struct local_file *file)
+{
+    handover->unsafe_count -= !file->is_safe;
+    file->is_safe = true;
+}
+
+static void drop_files(struct node_handover *handover)
+{
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        rp_file_entry_release(handover->files[row].entry);
+    }
+    rp_release(handover->node->ports.alloc, handover->files);
+    handover->files = NULL;
+    handover->file_count = handover->unsafe_count = handover->stated_count = 0;
+    handover->is_list_final = handover->is_stating = false;
+}
+
+/* Lists the manifest and the sources that may stand in for a merge. Out of memory: the next round does. */
+static void list_files(struct node_handover *handover)
+{
+    struct rp_node *node = handover->node;
+    const struct rp_file_entry *page[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0);
+    size_t max =
+        rp_manifest_file_count(node->manifest) + rp_manifest_deletion_count(node->manifest);
+    drop_files(handover);
+    handover->files = rp_allocate_zeroed(node->ports.alloc, (max + 1) * sizeof *handover->files);
+    if (handover->files == NULL) {
+        return;
+    }
+    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
+        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            handover->files[handover->file_count++].entry = page[row];
+            cursor = page[row]->path;
+        }
+    }
+    for (const struct rp_file_entry *source = NULL;
+         (source = node_file_next_stand_in(node, source)) != NULL;) {
+        handover->files[handover->file_count++].entry = rp_file_entry_retain(source);
+    }
+    handover->unsafe_count = handover->file_count;
+    handover->listed_index = rp_manifest_applied_index(node->manifest);
+    handover->is_list_final = node_is_manifest_current(node) && node_flush_is_registered(node);
+}
+
+static void on_stated(void *owner, int error);
+
+/* Finds the files that are not on this disk: the node cannot hand them over. */
+static void stat_next(struct node_handover *handover)
+{
+    const struct rp_store_port *store = &handover->node->ports.store;
+    while (handover->stated_count < handover->file_count &&
+           handover->files[handover->stated_count].is_safe) {
+        handover->stated_count += 1;
+    }
+    if (handover->stated_count < handover->file_count) {
+        handover->is_stating = true;
+        store->stat(store->state, node_call_begin(&handover->disk_call, on_stated),
+                    handover->files[handover->stated_count].entry->path);
+    }
+}
+
+static void on_stated(void *owner, int error)
+{
+    struct node_handover *handover = owner;
+    struct rp_node *node = handover->node;
+    if (!handover->is_stating || node_is_ended(node)) {
+        return;
+    }
+    struct local_file *file = &handover->files[handover->stated_count++];
+    if (error == 0 && rp_presence_judge(node->presence, file->entry,
+                                        &handover->disk_call.request.stat) == RP_PRESENCE_ABSENT) {
+        mark_safe(handover, file);
+    }
+    stat_next(handover);
+    node_stop_advance(node);
+}
+
+/* A node with an empty disk needs neither a leader nor a peer. */
+static void on_listed(void *owner, int error)
+{
+    struct node_handover *handover = owner;
+    if (error == 0 && handover->disk_call.request.item_count == 0 &&
+        !node_is_ended(handover->node)) {
+        handover->is_over = true;
+        node_stop_advance(handover->node);
+    }
+}
+
+/* ---- Answers -------------------------------------------------------------------------------------- */
+
+static int compare_lacking(const void *path, const void *file)
+{
+    return rp_view_compare(*(const struct rp_view *)path,
+                           ((const struct rp_lacking_file *)file)->path);
+}
+
+/* Whether the peer lacks the file, or a file that it was merged into. */
+static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack,
+                       struct rp_view path)
+{
+    while (ack->lacking_count > 0 && path.length_bytes > 0) {
+        if (bsearch(&path, ack->lacking, ack->lacking_count, sizeof *ack->lacking,
+                    compare_lacking) != NULL) {
+            return true;
+        }
+        path = rp_manifest_successor(manifest, path);
+    }
+    return false;
+}
+
+/* A peer that is ahead in the log may lack the output of a merge whose sources this node does not know. */
+static bool is_conclusive(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack)
+{
+    bool is_ahead = ack->applied_index > rp_manifest_applied_index(manifest);
+    for (size_t row = 0; is_ahead && row < ack->lacking_count; row += 1) {
+        struct rp_view path = ack->lacking[row].path;
+        if (rp_manifest_file(manifest, path) == NULL || rp_manifest_is_waiting(manifest, path)) {
+            return false;
+        }
+    }
+    return !ack->is_lacking_more;
+}
+
+static uint64_t hash_peer(struct rp_view node_id)
+{
+    return rp_table_hash(node_id) | 1;
+}
+
+/* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
+ * from time to time, because one holder may have a slow disk. */
+static uint64_t rank_holder(const struct node_handover *handover, const struct local_file *file,
+                            uint64_t peer)
+{
+    uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
+    return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
+}
+
+/* An older build cannot verify, so its copy counts as much as two unverified ones. */
+static void add_holder(struct node_handover *handover, struct local_file *file, uint64_t peer,
+                       bool can_verify)
+{
+    struct rp_node *node = handover->node;
+    if (can_verify && (file->verifier == 0 || rank_holder(handover, file, peer) >
+                                                  rank_holder(handover, file, file->verifier))) {
+        file->verifier = peer;
+    }
+    if (!can_verify || (file->holder != 0 && file->holder != peer)) {
+        if (file->trusted_ns == 0) {
+            rp_time_ns half_ns = node->config.shutdown_timeout_ns / 2;
+            file->trusted_ns = node_now(node) +
+                               (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
+        } else if (node_now(node) >= file->trusted_ns && !handover->has_found_damage) {
+            mark_safe(handover, file);
+        }
+    }
+    file->holder = peer;
+}
+
+/* The peer lists verified files in the order of the question, which is that of `files`. */
+static void take_answer(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+{
+    const struct rp_manifest *manifest = handover->node->manifest;
+    uint64_t peer = hash_peer(ack->node_id);
+    bool is_usable = is_conclusive(manifest, ack);
+    size_t verified = 0;
+    handover->has_found_damage = handover->has_found_damage || ack->has_found_damage;
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        struct local_file *file = &handover->files[row];
+        if (verified < ack->verified_count &&
+            rp_view_equal(ack->verified[verified].path, file->entry->path)) {
+            verified += 1;
+            mark_safe(handover, file);
+        } else if (is_usable && !file->is_safe && !lacks_rows(manifest, ack, file->entry->path)) {
+            add_holder(handover, file, peer, ack->is_verifying);
+        } else if (file->verifier == peer) {
+            file->verifier = 0;
+        }
+    }
+    if (verified > 0 && verified >= handover->question.verify_count) {
+        handover->pause_ns = PAUSE_FIRST_NS;
+    }
+}
+
+static void ask_more(struct node_handover *handover);
+
+static void on_answered(void *owner, int error, const struct rp_frame *reply)
+{
+    struct node_handover *handover = owner;
+    struct rp_node *node = handover->node;
+    struct rp_message message;
+    const struct rp_heartbeat_ack *ack = &message.as.heartbeat_ack;
+    handover->open_count -= 1;
+    rp_arena_reset(&node->scratch);
+    if (error == 0 &&
+        rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
+            0 &&
+        message.type == RP_MSG_HEARTBEAT_ACK && node_vouch_is_authentic(node, ack) &&
+        ack->applied_index != 0) {
+        handover->taker_count += 1;
+        if (ack->applied_index >= handover->listed_index) {
+            take_answer(handover, ack);
+        }
+    }
+    ask_more(handover);
+}
+
+static void on_let_go(void *owner)
+{
+    struct node_handover *handover = owner;
+    handover->open_count -= 1;
+}
+
+/* ---- Rounds --------------------------------------------------------------------------------------- */
+
+/* Arc's releases do not report what they lack. A peer that has gone looks healthy for a while, so one that
+ * answered no dial is skipped as long as others take files over. */
+static const struct rp_peer *next_peer(struct node_handover *handover, size_t *cursor)
+{
+    const struct rp_peer *peer;
+    while ((peer = rp_peers_next(handover->node->peers, cursor)) != NULL) {
+        bool is_worth_a_dial = peer->is_reached || (handover->former_taker_count == 0 &&
+                                                    handover->pause_ns > PAUSE_FIRST_NS);
+        if (!peer->is_self && peer->is_bound_fetch && peer->state == RP_PEER_HEALTHY &&
+            peer->address.length_bytes != 0 && peer->born_sequence >= handover->born_sequence &&
+            is_worth_a_dial) {
+            handover->born_sequence = peer->born_sequence + 1;
+            return peer;
+        }
+    }
+    return NULL;
+}
+
+/* Names the files that the peer is to verify, and those without a known holder. The latter include merged
+ * sources, which peers do not fetch unasked. */
+static void name_files(struct node_handover *handover, uint64_t peer)
+{
+    struct rp_heartbeat *question = &handover->question;
+    size_t paths_bytes = 0;
+    question->verify_count = 0;
+    for (size_t row = 0; row < handover->file_count && question->verify_count < RP_LACKING_MAX;
+         row += 1) {
+        const struct local_file *file = &handover->files[row];
+        struct rp_view path = file->entry->path;
+        if (!file->is_safe && (file->verifier == 0 || file->verifier == peer) &&
+            paths_bytes + path.length_bytes <= HANDOVER_PATHS_BYTES_MAX &&
+            (row < handover->stated_count ||
+             rp_presence_holds(handover->node->presence, file->entry))) {
+            question->verify[question->verify_count++].path = path;
+            paths_bytes += path.length_bytes;
+        }
+    }
+}
+
+static void ask(struct node_handover *handover, const struct rp_peer *peer)
+{
+    struct node_exchange_spec spec = {
+        .address = peer->address,
+        .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
+        .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
+        .done = on_answered,
+        .let_go = on_let_go,
+        .owner = handover,
+    };
+    handover->asked_count += 1;
+    name_files(handover, hash_peer(peer->id));
+    handover->question.stopping_ns = node_now(handover->node) - handover->began_ns;
+    if (node_heartbeat_encode(handover->node, &handover->question, &spec.frame) == 0 &&
+        node_exchange_begin(handover->node, &spec) == 0) {
+        handover->open_count += 1;
+    }
+}
+
+static void log_reason(struct node_handover *handover)
+{
+#define WAITING(reason)                                                                            \
+    "the stop is waiting for " reason ", for shutdown_timeout at most; a second signal ends it"
+    const char *reason =
+        !handover->is_list_final ? WAITING("a leader, since this node may have unregistered files")
+        : handover->taker_count == 0
+            ? WAITING("a peer that keeps running, since this node may hold the last copy of a file")
+            : WAITING("peers to fetch or verify files of which this node may hold the last copy");
+    if (reason != handover->logged_reason &&
+        node_now(handover->node) - handover->began_ns >= RP_NS_PER_S) {
+        handover->logged_reason = reason;
+        node_log(handover->node, RP_LOG_WARN, reason);
+    }
+}
+
+static void end_round(struct node_handover *handover)
+{
+    log_reason(handover);
+    if (handover->is_list_final && !handover->disk_call.is_in_flight) {
+        stat_next(handover);
+    }
+    node_arm_after(handover->node, &handover->timer, handover->pause_ns);
+    handover->pause_ns = handover->pause_ns < HANDOVER_PAUSE_MAX_NS / 2 ? handover->pause_ns * 2
+                                                                        : HANDOVER_PAUSE_MAX_NS;
+}
+
+/* Once more than two peers have answered, all are asked in each round: fewer answers would look like a loss. */
+static bool needs_all_peers(const struct node_handover *handover)
+{
+    size_t row = 0;
+    while (row < handover->file_count &&
+           (handover->files[row].is_safe || handover->files[row].trusted_ns != 0)) {
+        row += 1;
+    }
+    return row < handover->file_count || handover->taker_count < 2 ||
+           handover->former_taker_count > 2;
+}
+
+static void ask_more(struct node_handover *handover)
+{
+    if (node_handover_is_over(handover->node) || handover->open_count > 0) {
+        return;
+    }
+    size_t asked_max = handover->asked_count > 0 && needs_all_peers(handover) ? SIZE_MAX : 2,
+           cursor = 0;
+    const struct rp_peer *peer;
+    while (handover->asked_count < asked_max && (peer = next_peer(handover, &cursor)) != NULL) {
+        ask(handover, peer);
+    }
+    if (handover->open_count == 0) {
+        end_round(handover);
+    }
+}
+
+static void on_index(void *owner, int error)
+{
+    struct node_handover *handover = owner;
+    handover->barrier_index = error == 0 ? handover->index_call.request.index : 0;
+}
+
+/* A node that has just started may know neither its peers nor what an earlier process registered. Catch-up
+ * has stopped, so the barrier is passed here. The recovery of unregistered files waits for it too. */
+static void pass_barrier(struct node_handover *handover)
+{
+    struct rp_node *node = handover->node;
+    const struct rp_store_port *store = &node->ports.store;
+    if (handover->barrier_index == 0 && !handover->index_call.is_in_flight) {
+        node->ports.consensus.read_index(node->ports.consensus.state,
+                                         node_consensus_call_begin(&handover->index_call),
+                                         node_now(node) + node->config.health_check_interval_ns);
+    } else if (handover->barrier_index != 0 &&
+               rp_manifest_applied_index(node->manifest) >= handover->barrier_index) {
+        rp_readiness_barrier_passed(node->readiness);
+        node_kick(node);
+    }
+    /* Without the manifest no peer would get the leave notice, so even an empty node waits a moment. */
+    if (node_now(node) - handover->began_ns >= node->config.health_check_interval_ns &&
+        !handover->disk_call.is_in_flight && !node_flush_is_storing(node)) {
+        store->list(store->state, node_call_begin(&handover->disk_call, on_listed),
+                    rp_view_make(NULL, 0), rp_view_make(NULL, 0), 1);
+    }
+}
+
+static void begin_round(void *context)
+{
+    struct node_handover *handover = context;
+    struct rp_node *node = handover->node;
+    bool has_lost_taker = handover->taker_count < handover->former_taker_count;
+    node_registry_record_departures(node); /* the next leader may have missed them */
+    if (!node_is_manifest_current(node)) {
+        pass_barrier(handover);
+    }
+    /* The copies of a peer that has gone, or has begun to stop, no longer count. */
+    if (!handover->is_list_final || has_lost_taker) {
+        list_files(handover);
+    }
+    handover->former_taker_count = handover->taker_count;
+    handover->born_sequence = handover->asked_count = handover->taker_count = 0;
+    for (size_t row = 0; row < handover->file_count; row += 1) {
+        handover->files[row].holder = 0;
+    }
+    ask_more(handover);
+}
+
+static void on_timer(void *context)
+{
+    struct node_handover *handover = context;
+    if (handover->taker_count > 0 && !handover->is_list_final) {
+        node_registrar_retry(handover->node);
+    }
+    if (!node_handover_is_over(handover->node)) {
+        begin_round(handover);
+    }
+    node_stop_advance(handover->node);
+}
+
+/* ---- Begin and end -------------------------------------------------------------------------------- */
+
+void node_handover_begin(struct rp_node *node)
+{
+    struct node_handover *handover = node->handover;
+    handover->began_ns = node_now(node);
+    handover->pause_ns = PAUSE_FIRST_NS;
+    handover->question.is_leaving = handover->question.has_verify = true;
+    handover->question.verify = handover->named;
+    handover->is_over = node->config.shutdown_timeout_ns == 0 ||
+                        !node->config.is_replication_enabled || node->auth == NULL;
+    if (handover->is_over) {
+        return;
+    }
+    if (!node_consensus_status(node).has_leader) {
+        node_discovery_again(node); /* the node may have been removed while it was cut off */
+    }
+    begin_round(handover);
+}
+
+bool node_handover_is_over(const struct rp_node *node)
+{
+    const struct node_handover *handover = node->handover;
+    /* The leave notice goes to peers that were reached, and a node without files has asked none. */
+    bool is_greeting = handover->file_count == 0 && node_greeting_count(node) > 0 &&
+                       node_now(node) - handover->began_ns < RP_GREETING_TIMEOUT_NS;
+    return handover->is_over ||
+           (handover->is_list_final && handover->unsafe_count == 0 && !is_greeting);
+}
+
+void node_handover_end(struct rp_node *node)
+{
+    struct node_handover *handover = node->handover;
+    bool is_late = !node_handover_is_over(node);
+    size_t alone_count = 0;
+    for (size_t row = 0; is_late && row < handover->file_count; row += 1) {
+        const struct local_file *file = &handover->files[row];
+        if (!file->is_safe && file->holder == 0) {
+            node_see_entry(node, RP_SEE_LEFT_ALONE, file->entry, 0, 0, 0);
+            alone_count += 1;
+        }
+    }
+    if (is_late) {
+        node_log(node, RP_LOG_WARN,
+                 "shutdown_timeout is over: this node may hold the last intact copy of files, so "
+                 "keep its volume");
+    }
+    NODE_SEE(node, .kind = RP_SEE_HANDOVER_END, .value = alone_count,
+             .value2 = handover->taker_count, .error = is_late ? RP_ERR_TIMEOUT : 0);
+    handover->is_over = true;
+    node_disarm(node, &handover->timer);
+    node_call_cancel(&handover->disk_call);
+    drop_files(handover);
+    node_vouch_stop(node);
+}
+
+/* ---- Making and freeing --------------------------------------------------------------------------- */
+
+int node_handover_init(struct rp_node *node)
+{
+    struct node_handover *handover = rp_allocate_zeroed(node->ports.alloc, sizeof *handover);
+    if (handover == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    handover->node = node;
+    node_timer_init(&handover->timer, on_timer, handover);
+    node_call_init(&handover->disk_call, node, on_stated, handover);
+    node_consensus_call_init(&handover->index_call, node, on_index, handover);
+    node->handover = handover;
+    return 0;
+}
+
+void node_handover_clear(struct rp_node *node)
+{
+    struct node_handover *handover = node->handover;
+    if (handover != NULL) {
+        drop_files(handover);
+        rp_release(node->ports.alloc, handover);
+    }
+}

@@ -1,0 +1,368 @@
+#include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/node/transfer/node_pull.h"
+
+/* Heartbeats to every peer, and health checks (behaviour.md 9.3 to 9.6). */
+
+#define PROBE_NAME "probe:write"
+/* Failed probes, or checks without progress of the log or the store, after which a node counts as unable to write. */
+#define UNWRITABLE_CHECKS 2u
+
+static bool is_unwritable(const struct rp_node *node)
+{
+    return node->membership->failed_probe_count >= UNWRITABLE_CHECKS ||
+           node->membership->stalled_check_count >= UNWRITABLE_CHECKS;
+}
+
+struct heartbeat_target {
+    struct rp_node *node;
+    size_t address_bytes;
+    size_t id_bytes;
+    bool is_greeting;
+    uint8_t bytes[]; /* id, then address */
+};
+
+/* wire.md 5.2: a peer that refuses a heartbeat closes without an answer. */
+static void note_refusal(struct rp_node *node, struct rp_view id)
+{
+    struct node_membership *membership = node->membership;
+    const struct rp_peer *peer = rp_peers_get(node->peers, id);
+    if (peer == NULL) {
+        return;
+    }
+    if (membership->first_refuser == 0) {
+        membership->first_refuser = peer->born_sequence;
+    }
+    membership->has_two_refusers =
+        membership->has_two_refusers || membership->first_refuser != peer->born_sequence;
+}
+
+/* No MAC covers the answer. A false zone changes the order in which peers are asked for files, and no
+ * more. */
+static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
+{
+    struct rp_message message;
+    if (node->zone.length_bytes == 0) {
+        return false;
+    }
+    rp_arena_reset(&node->scratch);
+    return rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
+               0 &&
+           message.type == RP_MSG_HEARTBEAT_ACK &&
+           rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
+}
+
+/* wire.md 5.2: any frame shows that the peer can be reached; only the zone is read from it. */
+static void on_heartbeat_done(void *owner, int error, const struct rp_frame *reply)
+{
+    struct heartbeat_target *target = owner;
+    struct rp_node *node = target->node;
+    struct rp_view id = rp_view_make(target->bytes, target->id_bytes);
+    node->membership->is_dial_answered = node->membership->is_dial_answered || error == 0;
+    if (error == RP_ERR_CLOSED) {
+        note_refusal(node, id);
+    }
+    struct rp_view address = rp_view_make(target->bytes + target->id_bytes, target->address_bytes);
+    rp_peers_reached(node->peers, id, address, error == 0);
+    if (error == 0) {
+        rp_peers_located(node->peers, id, address, is_of_own_zone(node, reply));
+    }
+    NODE_SEE(node, .kind = RP_SEE_HEARTBEAT, .error = error, .peer_id = id,
+             .peer_address = address);
+    if (target->is_greeting) {
+        node_greeting_answered(node);
+    }
+}
+
+static void fill_target(struct heartbeat_target *target, struct rp_node *node,
+                        const struct rp_peer *peer, bool is_greeting)
+{
+    target->node = node;
+    target->id_bytes = peer->id.length_bytes;
+    target->address_bytes = peer->address.length_bytes;
+    target->is_greeting = is_greeting;
+    memcpy(target->bytes, peer->id.bytes, peer->id.length_bytes);
+    memcpy(target->bytes + target->id_bytes, peer->address.bytes, target->address_bytes);
+}
+
+int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_view *frame_out)
+{
+    char nonce[RP_NONCE_HEX];
+    char mac[RP_SHA256_HEX];
+    struct rp_consensus_status status = node_consensus_status(node);
+    struct rp_message message = {.type = RP_MSG_HEARTBEAT, .as.heartbeat = *question};
+    message.as.heartbeat.node_id = node_id(node);
+    message.as.heartbeat.state = rp_view_text("healthy");
+    message.as.heartbeat.is_leader = status.is_leader;
+    message.as.heartbeat.is_unwritable = is_unwritable(node);
+    message.as.heartbeat.timestamp = node_wall_time(node);
+    if (node->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
+        int error = node_sign(node, RP_AUTH_HEARTBEAT, &message, nonce,
+                              &message.as.heartbeat.auth_timestamp, mac);
+        if (error != 0) {
+            return error;
+        }
+        message.as.heartbeat.auth_nonce = node_mac_view(node, nonce, RP_NONCE_HEX);
+        message.as.heartbeat.auth_hmac = node_mac_view(node, mac, RP_SHA256_HEX);
+    }
+    return node_encode(node, &message, frame_out);
+}
+
+static void send_heartbeat(struct rp_node *node, const struct rp_peer *peer, bool is_greeting)
+{
+    struct rp_view frame;
+    if (node_heartbeat_encode(node, &(struct rp_heartbeat){0}, &frame) != 0) {
+        return;
+    }
+    void *target;
+    struct node_exchange_spec spec = {
+        .address = peer->address,
+        .frame = frame,
+        .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
+        .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
+        .done = on_heartbeat_done,
+        .owner_bytes = offsetof(struct heartbeat_target, bytes) + peer->id.length_bytes +
+                       peer->address.length_bytes,
+        .owner_out = &target,
+    };
+    if (node_exchange_begin(node, &spec) != 0) {
+        return;
+    }
+    fill_target(target, node, peer, is_greeting);
+    if (is_greeting) {
+        node_greeting_sent(node);
+    }
+}
+
+static void send_heartbeats(struct rp_node *node)
+{
+    size_t cursor = 0;
+    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        if (!peer->is_self && peer->address.length_bytes != 0) {
+            send_heartbeat(node, peer, false);
+        }
+    }
+}
+
+/* Peers that were just learned of get a heartbeat at once: the answers show who can be asked for files.
+ * Pulls wait for them, but not for long (node_pull.c). Peers that do not answer are left to the health
+ * checks: after years of rotations there may be many. */
+void node_health_greet(struct rp_node *node)
+{
+    const struct rp_peer *strangers[RP_PEER_COUNT_MAX];
+    node_greetings_begin(node);
+    size_t count = rp_peers_strangers(node->peers, strangers);
+    for (size_t index = 0; index < count; index += 1) {
+        rp_peers_greeted(node->peers, strangers[index]->id);
+        send_heartbeat(node, strangers[index], true);
+    }
+}
+
+/* ---- A volume that refuses writes --------------------------------------------------------------- */
+
+static void end_probe(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    node->has_store_error = error != 0;
+    node->membership->failed_probe_count =
+        error != 0 ? node->membership->failed_probe_count + 1 : 0;
+    node->refused_bytes = error != 0 ? node->refused_bytes : 0;
+}
+
+static void on_probe_written(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    if (error != 0 || node_is_ended(node)) {
+        end_probe(node, error);
+        return;
+    }
+    node->ports.store.remove(node->ports.store.state,
+                             node_call_begin(&node->membership->probe_call, end_probe),
+                             rp_view_text(PROBE_NAME));
+}
+
+static void on_space(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    struct node_note *probe = &node->membership->probe;
+    if (error == 0 && node->membership->probe_call.request.free_bytes < node->refused_bytes) {
+        error = RP_ERR_NO_SPACE;
+    }
+    if (error != 0 || node_is_ended(node) ||
+        node_note_write(probe, rp_view_text(PROBE_NAME), rp_view_text("probe\n"),
+                        on_probe_written) != 0) {
+        end_probe(node, error);
+    }
+}
+
+/* behaviour.md 9.6: one failed call proves little, and a node without duties may write nothing that shows its
+ * recovery. So after an error the volume is probed at each check, until it accepts a file again. */
+static void check_volume(struct rp_node *node)
+{
+    struct node_membership *membership = node->membership;
+    uint64_t index = node_consensus_status(node).unstored_index;
+    bool is_stalled = (index != 0 && index == membership->unstored_index) || node->is_store_silent;
+    node->is_store_silent = node->calls != NULL;
+    membership->stalled_check_count = is_stalled ? membership->stalled_check_count + 1 : 0;
+    membership->unstored_index = index;
+    if (node->has_store_error && !node->is_stopping && !membership->probe_call.is_in_flight &&
+        !membership->probe.call.is_in_flight) {
+        node->ports.store.space(node->ports.store.state,
+                                node_call_begin(&membership->probe_call, on_space));
+    }
+    rp_peers_set_unwritable(node->peers, node_id(node), is_unwritable(node));
+    if (is_unwritable(node) != membership->was_unwritable) {
+        membership->was_unwritable = is_unwritable(node);
+        node_log(node, is_unwritable(node) ? RP_LOG_ERROR : RP_LOG_INFO,
+                 is_unwritable(node) ? "this node cannot write to its volume, and gives up "
+                                       "leadership and its role if another node can take them"
+                                     : "this node can write to its volume again");
+    }
+}
+
+/* ---- A leader that cannot serve ----------------------------------------------------------------- */
+
+static void on_handed_over(void *owner, int error)
+{
+    (void)owner;
+    (void)error; /* later checks try again */
+}
+
+/* No peer reaches this leader, though it reaches others; if it reached none, the fault could be
+ * anywhere. Or several peers refuse its heartbeats and none answers, which a wrong clock of its own
+ * would explain. A single one may have the wrong clock itself, and would hand leadership back. */
+static bool is_shut_out(const struct node_membership *membership)
+{
+    return membership->is_dial_answered ? !membership->is_dialled : membership->has_two_refusers;
+}
+
+/* Intervals are counted, not time: after a pause of the process the timers are overdue, and what came
+ * meanwhile is read before the next one. */
+static bool is_shut_out_for_long(struct rp_node *node)
+{
+    struct rp_consensus_status status = node_consensus_status(node);
+    struct node_membership *membership = node->membership;
+    bool counts = status.is_leader && is_shut_out(membership);
+    membership->shut_out_count = counts ? membership->shut_out_count + 1 : 0;
+    membership->is_dial_answered = membership->is_dialled = membership->has_two_refusers = false;
+    membership->first_refuser = 0;
+    return membership->shut_out_count >= RP_HEARTBEAT_INTERVALS;
+}
+
+/* behaviour.md 9.5, 9.6: no election begins while the leader sends the heartbeats of consensus, even if its peer
+ * channel is closed, so that no node can join, or if it cannot write. */
+static void check_leadership(struct rp_node *node)
+{
+    if (node->traits->undialled_leader == RP_UNDIALLED_LEADS_ON) {
+        return;
+    }
+    check_volume(node);
+    bool is_unreachable = is_shut_out_for_long(node);
+    if (!(is_unreachable || is_unwritable(node)) || node->membership->hand_over_call.is_in_flight) {
+        return;
+    }
+    if (is_unreachable) {
+        node->membership->shut_out_count = 0;
+        node_log(node, RP_LOG_WARN,
+                 "no peer reaches this leader, or all refuse it (is its clock right?): leadership "
+                 "is handed over");
+    }
+    node->ports.consensus.transfer(node->ports.consensus.state,
+                                   node_consensus_call_begin(&node->membership->hand_over_call),
+                                   node_now(node) + RP_TRANSFER_TIMEOUT_NS);
+}
+
+/* ---- The timer ---------------------------------------------------------------------------------- */
+
+static void on_health_timer(void *context)
+{
+    struct rp_node *node = context;
+    rp_peers_check(node->peers, node_now(node), node->config.health_check_interval_ns,
+                   node->config.unhealthy_threshold);
+    node_roles_check(node);
+    node_registry_check(node);
+    check_leadership(node);
+    send_heartbeats(node);
+    node_arm_after(node, &node->membership->health_timer, node->config.health_check_interval_ns);
+}
+
+void node_health_start(struct rp_node *node)
+{
+    node_timer_init(&node->membership->health_timer, on_health_timer, node);
+    node_consensus_call_init(&node->membership->hand_over_call, node, on_handed_over, node);
+    node_arm_after(node, &node->membership->health_timer, node->config.health_check_interval_ns);
+    send_heartbeats(node);
+}
+
+void node_health_stop(struct rp_node *node)
+{
+    node_disarm(node, &node->membership->health_timer);
+}
+
+/* ---- Received --------------------------------------------------------------------------------- */
+
+static bool heartbeat_is_authentic(struct rp_node *node, const struct rp_message *message)
+{
+    const struct rp_heartbeat *heartbeat = &message->as.heartbeat;
+    if (node->traits->heartbeat_auth == RP_HEARTBEAT_OPEN) {
+        return true;
+    }
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_HEARTBEAT,
+        .nonce = heartbeat->auth_nonce,
+        .node_id = heartbeat->node_id,
+        .cluster = node_cluster(node),
+        .timestamp = heartbeat->auth_timestamp,
+        .message = message,
+    };
+    return node_authenticate(node, &tuple, heartbeat->auth_hmac, true);
+}
+
+/* The MAC covers the sender, not its state: anybody on the way could write "leaving". */
+static struct rp_view reported_state(const struct rp_node *node,
+                                     const struct rp_heartbeat *heartbeat)
+{
+    return node->traits->heartbeat_state == RP_HEARTBEAT_STATE_BELIEVED ? heartbeat->state
+                                                                        : rp_view_text("healthy");
+}
+
+/* wire.md 5.2: an unauthenticated one gets no answer at all. */
+void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request)
+{
+    struct rp_node *node = node_inbound_node(inbound);
+    const struct rp_heartbeat *heartbeat = &request->as.heartbeat;
+    /* Even a heartbeat that is refused shows that this node can be reached. A forged one can keep a
+     * leader in place, as it would stay without the check. */
+    node->membership->is_dialled = true;
+    if (heartbeat_is_authentic(node, request)) {
+        /* The last question of a stopping node may arrive after its leave notice. */
+        if (!heartbeat->is_leaving || rp_node_lists(node, heartbeat->node_id) != RP_PEER_LEAVING) {
+            (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,
+                                     reported_state(node, heartbeat), node_now(node));
+        }
+        rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable);
+        struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
+        message.as.heartbeat_ack.node_id = node_id(node);
+        message.as.heartbeat_ack.timestamp = node_wall_time(node);
+        message.as.heartbeat_ack.zone = node->zone;
+        /* A node whose data folder may be another cluster's cannot vouch for files of this one. */
+        if (heartbeat->is_leaving && !node_folder_is_on_hold(node)) {
+            node_vouch_answer(node, heartbeat, &message.as.heartbeat_ack);
+        }
+        node_inbound_answer(inbound, &message);
+    }
+    node_inbound_end(inbound);
+}
+
+/* ---- For those who look at the node ---------------------------------------------------------------- */
+
+enum rp_peer_state rp_node_lists(const struct rp_node *node, struct rp_view node_id)
+{
+    const struct rp_peer *peer = node->peers == NULL ? NULL : rp_peers_get(node->peers, node_id);
+    return peer == NULL ? RP_PEER_UNKNOWN : peer->state;
+}
+
+const struct rp_peer *rp_node_next_listed(const struct rp_node *node, size_t *cursor)
+{
+    return node->peers == NULL ? NULL : rp_peers_next(node->peers, cursor);
+}

@@ -1,0 +1,214 @@
+#include "protocol/node/membership/node_membership.h"
+
+#include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/node/propose/node_propose.h"
+#include "protocol/node/transfer/node_pull.h"
+#include "protocol/node/transfer/node_serve.h"
+
+static void on_request(struct node_inbound *inbound, const struct rp_message *message,
+                       struct rp_view payload, struct rp_view rest)
+{
+    switch (message->type) {
+    case RP_MSG_JOIN_REQUEST: node_join_begin(inbound, message); return;
+    case RP_MSG_HEARTBEAT: node_heartbeat_received(inbound, message); return;
+    case RP_MSG_FETCH_FILE: node_serve_begin(inbound, &message->as.fetch_file); return;
+    case RP_MSG_FORWARD_APPLY: node_forwarded_begin(inbound, payload, rest); return;
+    case RP_MSG_LEAVE_NOTIFY: node_leave_received(node_inbound_node(inbound), message); break;
+    default: break; /* wire.md 1.3: no request */
+    }
+    node_inbound_end(inbound);
+}
+
+static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_peer_change change)
+{
+    struct rp_node *node = context;
+    NODE_SEE(node, .kind = RP_SEE_PEER, .peer_id = peer->id, .peer_address = peer->address,
+             .code = rp_view_text(rp_peer_state_name(peer->state)), .value = (uint64_t)change);
+    if (change == RP_PEER_RESTARTED || peer->state == RP_PEER_LEAVING) {
+        node_pull_peer_ended(node, peer->id);
+    }
+    if (!peer->is_self && peer->state != RP_PEER_LEAVING && rp_peer_change_is_hopeful(change)) {
+        node->membership->has_new_peer |= change != RP_PEER_RECOVERED;
+        node_pull_hope(node);
+    }
+}
+
+static void on_proposed(struct rp_node_proposal *proposal, int error)
+{
+    (void)error;
+    bool *is_pending = proposal->context;
+    *is_pending = false;
+}
+
+void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal)
+{
+    proposal->is_pending = true;
+    proposal->proposal.done = on_proposed;
+    proposal->proposal.context = &proposal->is_pending;
+    rp_node_propose(node, &proposal->proposal, rp_buffer_view(&node->command));
+}
+
+/* ---- Roles ------------------------------------------------------------------------------------- */
+
+/* The primary writer and the active compactor, as far as files are concerned. The leader gives a role
+ * that is vacant, or whose holder is down or cannot write, to the next healthy node of that kind, through the log.
+ * Every node warns when compactors are known and not exactly one is elected. A cluster without
+ * compactors, and one with a single writer, stay quiet. */
+
+static bool is_up(const struct rp_peer *peer)
+{
+    return peer != NULL && (peer->is_self || peer->state == RP_PEER_HEALTHY);
+}
+
+static bool has_role(const struct rp_peer *peer, const char *role)
+{
+    return rp_view_equal(peer->role, rp_view_text(role));
+}
+
+static bool is_able(const struct rp_peer *peer)
+{
+    return is_up(peer) && !peer->is_unwritable;
+}
+
+/* Returns the first node of that role, in the order in which they became known, that `is_fit` accepts. */
+static const struct rp_peer *find_heir(const struct rp_node *node, const char *role,
+                                       bool (*is_fit)(const struct rp_peer *peer))
+{
+    size_t cursor = 0;
+    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        if (has_role(peer, role) && is_fit(peer)) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
+static size_t count_up(const struct rp_node *node, const char *role)
+{
+    size_t count = 0;
+    size_t cursor = 0;
+    for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
+        count += has_role(peer, role) && is_up(peer);
+    }
+    return count;
+}
+
+static bool is_holder_up(const struct rp_node *node, const struct rp_node_record *holder)
+{
+    return holder != NULL && is_up(rp_peers_get(node->peers, holder->id));
+}
+
+/* ---- Warnings ---------------------------------------------------------------------------------- */
+
+static void warn(struct rp_node *node)
+{
+    const struct rp_node_record *active = rp_manifest_active_compactor(node->manifest);
+    enum rp_role_warning warning;
+    if (rp_peers_role_count(node->peers, rp_view_text("compactor")) == 0) {
+        return;
+    }
+    size_t elected_count =
+        active != NULL ? (is_holder_up(node, active) ? 1 : 0) : count_up(node, "compactor");
+    if (rp_role_watch_check(&node->membership->role_watch, node_now(node), elected_count,
+                            &warning)) {
+        node_log(node, RP_LOG_WARN, rp_role_warning_text(warning));
+    }
+}
+
+/* ---- Failover ---------------------------------------------------------------------------------- */
+
+static void give(struct rp_node *node, enum rp_command_type type, const struct rp_peer *heir,
+                 const struct rp_node_record *holder)
+{
+    struct rp_view former = holder == NULL ? rp_view_make(NULL, 0) : holder->id;
+    rp_buffer_reset(&node->command);
+    if (rp_command_encode_role(&node->command, type, heir->id, former) == 0) {
+        node_membership_propose(node, &node->membership->role);
+    }
+}
+
+/* One role; `count_min`: fewer nodes of the kind leave nothing to decide. */
+static void look(struct rp_node *node, enum rp_command_type type, const char *role,
+                 size_t count_min)
+{
+    bool is_writer = type == RP_CMD_PROMOTE_WRITER;
+    struct rp_role_vacancy *vacancy =
+        is_writer ? &node->membership->writer : &node->membership->compactor;
+    const struct rp_node_record *holder = is_writer ? rp_manifest_primary_writer(node->manifest)
+                                                    : rp_manifest_active_compactor(node->manifest);
+    bool is_holder_able = holder != NULL && is_able(rp_peers_get(node->peers, holder->id));
+    if (rp_peers_role_count(node->peers, rp_view_text(role)) < count_min ||
+        !rp_role_vacancy_look(vacancy, holder != NULL, is_holder_able)) {
+        return;
+    }
+    const struct rp_peer *heir = find_heir(node, role, is_able);
+    if (heir == NULL && !is_holder_up(node, holder)) {
+        heir = find_heir(node, role, is_up);
+    }
+    bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
+    if (is_other && !node->membership->role.is_pending) {
+        vacancy->absent_count = 0; /* the heir has missed no check */
+        give(node, type, heir, holder);
+    }
+}
+
+void node_roles_check(struct rp_node *node)
+{
+    if (node->phase != NODE_RUNNING) {
+        return;
+    }
+    warn(node);
+    struct rp_consensus_status status = node_consensus_status(node);
+    if (!status.is_leader || !rp_node_can_compact(node)) {
+        node->membership->writer.absent_count = node->membership->compactor.absent_count = 0;
+        return;
+    }
+    look(node, RP_CMD_ASSIGN_COMPACTOR, "compactor", 1);
+    look(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
+}
+
+/* ---- Work and life ----------------------------------------------------------------------------- */
+
+void node_membership_run(struct rp_node *node)
+{
+    node_alias_check(node);
+    node_self_record_check(node);
+    if (node->membership->has_new_peer && node->phase == NODE_RUNNING) {
+        node->membership->has_new_peer = false;
+        node_health_greet(node);
+    }
+}
+
+bool node_membership_is_idle(const struct rp_node *node)
+{
+    return !node->membership->is_asking;
+}
+
+int node_membership_init(struct rp_node *node)
+{
+    const struct rp_alloc *alloc = node->ports.alloc;
+    struct rp_peer_events events = {.context = node, .changed = on_peer_changed};
+    struct node_membership *membership = rp_allocate_zeroed(alloc, sizeof *membership);
+    if (membership == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    node->membership = membership;
+    node->on_request = on_request;
+    node_note_init(&membership->probe, node, 0, node);
+    node_call_init(&membership->probe_call, node, NULL, node);
+    rp_buffer_init(&membership->asked_address, alloc, RP_FRAME_LENGTH_MAX);
+    rp_buffer_init(&membership->asked_id, alloc, RP_FRAME_LENGTH_MAX);
+    rp_role_watch_init(&membership->role_watch, RP_ROLE_WARN_INTERVAL_NS);
+    return rp_peers_new(node_id(node), alloc, &events, &node->peers);
+}
+
+void node_membership_clear(struct rp_node *node)
+{
+    if (node->membership != NULL) {
+        rp_peers_free(node->peers);
+        node_note_clear(&node->membership->probe);
+        rp_buffer_clear(&node->membership->asked_address);
+        rp_buffer_clear(&node->membership->asked_id);
+        rp_release(node->ports.alloc, node->membership);
+    }
+}

@@ -1,0 +1,276 @@
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/membership/node_membership_internal.h"
+#include "protocol/node/files/node_presence.h"
+#include "protocol/node/transfer/node_pull.h"
+
+/* Answers a stopping peer (node_handover.c, behaviour.md 13.4): lists the files that this node lacks, and verifies
+ * the copies that may become the last ones. */
+
+#define PAGE_MAX 128
+
+struct node_vouch {
+    struct rp_node *node;
+    /* Copies that this node verifies for a stopping peer, from the last one backwards. */
+    const struct rp_file_entry **queue; /* owned, and each reference */
+    size_t queue_count;
+    rp_time_ns queue_expiry_ns;
+    const struct rp_file_entry *verifying; /* owned reference, or NULL */
+    struct node_check check;
+};
+
+/* ---- The MAC of an answer (wire.md 8.8) ----------------------------------------------------------- */
+
+static int write_paths(struct rp_buffer *text_out, const struct rp_lacking_file *files,
+                       size_t count)
+{
+    int error = 0;
+    for (size_t row = 0; error == 0 && row < count; row += 1) {
+        error = rp_buffer_append_byte(text_out, 0);
+        error = error == 0 ? rp_buffer_append(text_out, files[row].path) : error;
+    }
+    return error;
+}
+
+/* No path is empty or contains a NUL. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
+static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
+{
+    rp_buffer_reset(text_out);
+    int error = rp_json_append_uint(text_out, ack->applied_index);
+    error = error == 0 ? rp_buffer_append_byte(text_out, ack->is_lacking_more ? '+' : '.') : error;
+    error = error == 0 && ack->has_found_damage ? rp_buffer_append_byte(text_out, '!') : error;
+    error = error == 0 ? write_paths(text_out, ack->lacking, ack->lacking_count) : error;
+    if (error == 0 && (ack->is_verifying || ack->verified_count > 0)) {
+        error = rp_buffer_append_byte(text_out, 0);
+        error = error == 0 ? write_paths(text_out, ack->verified, ack->verified_count) : error;
+    }
+    return error;
+}
+
+static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp_heartbeat_ack *ack)
+{
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_LACKING,
+        .node_id = ack->node_id,
+        .cluster = node_cluster(node),
+        .timestamp = ack->auth_timestamp,
+        .command = rp_buffer_view(&node->command),
+    };
+    return tuple;
+}
+
+bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
+{
+    if (write_statement(&node->command, ack) != 0) {
+        return false;
+    }
+    struct rp_auth_tuple tuple = tuple_of(node, ack);
+    return rp_auth_check(node->auth, &tuple, ack->auth_hmac, node_wall_s(node),
+                         RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
+}
+
+static int sign(struct rp_node *node, struct rp_heartbeat_ack *ack)
+{
+    char *mac = rp_arena_allocate(&node->scratch, RP_SHA256_HEX);
+    int error = mac == NULL ? RP_ERR_NOMEM : write_statement(&node->command, ack);
+    if (error != 0) {
+        return error;
+    }
+    ack->auth_timestamp = node_wall_s(node);
+    struct rp_auth_tuple tuple = tuple_of(node, ack);
+    ack->auth_hmac = rp_view_make(mac, RP_SHA256_HEX);
+    return rp_auth_sign(node->auth, &tuple, mac);
+}
+
+/* ---- Verification --------------------------------------------------------------------------------- */
+
+static void drop_queue(struct node_vouch *vouch)
+{
+    while (vouch->queue_count > 0) {
+        rp_file_entry_release(vouch->queue[--vouch->queue_count]);
+    }
+}
+
+static void verify_next(struct node_vouch *vouch)
+{
+    struct rp_node *node = vouch->node;
+    while (vouch->verifying == NULL && vouch->queue_count > 0) {
+        RP_ASSERT(vouch->queue != NULL);
+        const struct rp_file_entry *entry = vouch->queue[--vouch->queue_count];
+        if (!node->is_stopping && node_now(node) < vouch->queue_expiry_ns &&
+            rp_presence_holds(node->presence, entry) &&
+            node_file_ask(node, NODE_USE_SCRUB, entry->path) == NODE_FILE_FREE) {
+            vouch->verifying = entry;
+            node_check_again(&vouch->check, entry);
+        } else {
+            rp_file_entry_release(entry);
+        }
+    }
+}
+
+/* A copy that is damaged or unreadable is fetched again while the stopping peer still serves it. */
+static void on_verified(void *owner, bool is_present)
+{
+    struct node_vouch *vouch = owner;
+    struct rp_node *node = vouch->node;
+    const struct rp_file_entry *entry = vouch->verifying;
+    vouch->verifying = NULL;
+    if (!node_is_ended(node) && !node->is_stopping && !is_present) {
+        if (rp_presence_holds(node->presence, entry)) {
+            rp_presence_forget(node->presence, entry->path);
+        }
+        if (rp_manifest_file(node->manifest, entry->path) == entry) {
+            node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+            node_kick(node);
+        }
+    }
+    rp_file_entry_release(entry);
+    if (!node_is_ended(node)) {
+        verify_next(vouch);
+    }
+}
+
+/* Returns the file in which this node keeps the rows of `path`, or else the one that it needs for them.
+ * Returns NULL if the rows were deleted. */
+static const struct rp_file_entry *find_copy(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_entry *entry = node_file_wanted(node, path);
+    while (entry == NULL && (path = rp_manifest_successor(node->manifest, path)).length_bytes > 0) {
+        entry = node_file_wanted(node, path);
+    }
+    return entry;
+}
+
+/* Lists the named files that were hashed since the peer began to stop, and queues or fetches the others. */
+static void list_verified(struct rp_node *node, const struct rp_heartbeat *question,
+                          struct rp_heartbeat_ack *ack)
+{
+    struct node_vouch *vouch = node->vouch;
+    rp_time_ns now_ns = node_now(node);
+    rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
+    if (question->verify_count > 0) {
+        drop_queue(vouch);
+    }
+    if (vouch->queue == NULL) {
+        vouch->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
+    }
+    /* Reading ends soon after the questions do. */
+    vouch->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * HANDOVER_PAUSE_MAX_NS;
+    ack->is_verifying = ack->has_verified = true;
+    ack->has_found_damage = node->damage_found_ns > since_ns;
+    ack->verified = question->verify; /* shortened in place */
+    for (size_t row = 0; row < question->verify_count; row += 1) {
+        const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
+        if (entry == NULL || rp_presence_is_fresh(node->presence, entry, since_ns)) {
+            ack->verified[ack->verified_count++] = question->verify[row];
+        } else if (!rp_presence_holds(node->presence, entry)) {
+            node_pull_stand_in(node, entry);
+        } else if (vouch->queue != NULL && entry != vouch->verifying) {
+            vouch->queue[vouch->queue_count++] = rp_file_entry_retain(entry);
+        }
+    }
+    verify_next(vouch);
+}
+
+/* ---- The answer ----------------------------------------------------------------------------------- */
+
+static void add_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view path,
+                        size_t *paths_bytes)
+{
+    *paths_bytes += path.length_bytes;
+    if (ack->lacking == NULL) {
+        ack->lacking = rp_arena_allocate(&node->scratch, RP_LACKING_MAX * sizeof *ack->lacking);
+    }
+    if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX ||
+        *paths_bytes > HANDOVER_PATHS_BYTES_MAX) {
+        ack->is_lacking_more = true;
+    } else {
+        ack->has_lacking = true;
+        ack->lacking[ack->lacking_count++].path = path;
+    }
+}
+
+static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
+{
+    const struct rp_file_entry *page[PAGE_MAX];
+    struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
+    size_t paths_bytes = 0;
+    for (size_t row = 0; row < ack->verified_count; row += 1) {
+        paths_bytes += ack->verified[row].path.length_bytes;
+    }
+    for (size_t count = PAGE_MAX; count == PAGE_MAX && !ack->is_lacking_more;) {
+        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+        for (size_t row = 0; row < count; row += 1) {
+            cursor = page[row]->path;
+            if (!rp_presence_holds(node->presence, page[row])) {
+                add_lacking(node, ack, cursor, &paths_bytes);
+            }
+            rp_file_entry_release(page[row]);
+        }
+    }
+}
+
+/* A node that takes nothing over signs its answer too. An answer without a MAC is ignored. */
+void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
+                       struct rp_heartbeat_ack *ack)
+{
+    if (node->auth == NULL) {
+        return;
+    }
+    if (!node->is_stopping && node->config.is_replication_enabled) {
+        /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
+        uint64_t applied_index = rp_manifest_applied_index(node->manifest);
+        ack->applied_index = applied_index == 0 ? 1 : applied_index;
+        if (question->has_verify) {
+            list_verified(node, question, ack);
+        }
+        list_lacking(node, ack);
+    }
+    rp_ignore(sign(node, ack));
+    node_room_hold(node);
+    if (ack->has_lacking) {
+        node_pull_hope(node); /* this may be the last chance to fetch what was given up */
+    }
+}
+
+/* ---- Making and freeing --------------------------------------------------------------------------- */
+
+void node_vouch_stop(struct rp_node *node)
+{
+    if (node->vouch->verifying != NULL) {
+        node_check_cancel(&node->vouch->check);
+    }
+}
+
+void node_vouch_peer_left(struct rp_node *node)
+{
+    drop_queue(node->vouch);
+}
+
+bool node_vouch_is_idle(const struct rp_node *node)
+{
+    return node->vouch->verifying == NULL;
+}
+
+int node_vouch_init(struct rp_node *node)
+{
+    struct node_vouch *vouch = rp_allocate_zeroed(node->ports.alloc, sizeof *vouch);
+    if (vouch == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    vouch->node = node;
+    node_check_init(&vouch->check, node, on_verified, vouch);
+    node->vouch = vouch;
+    return 0;
+}
+
+void node_vouch_clear(struct rp_node *node)
+{
+    struct node_vouch *vouch = node->vouch;
+    if (vouch != NULL) {
+        node_check_clear(&vouch->check);
+        rp_file_entry_release(vouch->verifying);
+        drop_queue(vouch);
+        rp_release(node->ports.alloc, (void *)vouch->queue);
+        rp_release(node->ports.alloc, vouch);
+    }
+}

@@ -1,0 +1,564 @@
+#include "protocol/node/propose/node_propose_internal.h"
+#include "protocol/registration/forward_server.h"
+
+/* ---- The leader's commits (node_propose_internal.h) ---------------------------------------------- */
+
+static void await_log(struct rp_node *node, struct node_consensus_call *call)
+{
+    node->ports.consensus.read_index(node->ports.consensus.state, node_consensus_call_begin(call),
+                                     node_now(node) + RP_PROPOSE_TIMEOUT_NS);
+}
+
+/* A registration that the manifest already has is committed. A stale rewrite stays out of the log, because older
+ * releases would apply it. Reading the log index instead of proposing either only makes `done` come from an event. */
+static void propose_once(struct node_commit *commit, struct rp_view command)
+{
+    struct rp_node *node = commit->call.node;
+    bool is_repetition = node->traits->forward_order == RP_FORWARD_ORDER_LATEST_CONNECTION &&
+                         rp_manifest_is_repetition(node->manifest, command);
+    commit->is_stale = commit->is_guarded && !is_repetition &&
+                       rp_manifest_judge_rewrite(node->manifest, command) == RP_REWRITE_STALE;
+    if (is_repetition || commit->is_stale) {
+        await_log(node, &commit->call);
+        return;
+    }
+    node->ports.consensus.propose(node->ports.consensus.state,
+                                  node_consensus_call_begin(&commit->call), command);
+}
+
+static void on_call_done(void *owner, int error)
+{
+    struct node_commit *commit = owner;
+    int refusal = commit->is_stale ? RP_ERR_OVERTAKEN : commit->call.request.apply_error;
+    commit->done(commit->owner, error != 0 ? error : refusal);
+}
+
+/* ---- Waiting for the log ------------------------------------------------------------------------ */
+
+static void go_on(struct node_commit *commit, int error)
+{
+    struct rp_buffer command = commit->command;
+    rp_buffer_init(&commit->command, commit->call.node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    commit->is_waiting = false;
+    if (error == 0 && !commit->is_given_up) {
+        propose_once(commit, rp_buffer_view(&command));
+    } else {
+        commit->done(commit->owner, error == RP_ERR_STOPPED ? error : RP_ERR_NOT_LEADER);
+    }
+    rp_buffer_clear(&command);
+}
+
+static void settle(struct rp_node *node, uint64_t term);
+
+/* Commands that arrive during the loop are appended to the list, and proposed by it too. */
+static void on_log_applied(void *context, int error)
+{
+    struct rp_node *node = context;
+    struct node_proposals *proposals = node->proposals;
+    if (error == 0) {
+        struct rp_consensus_status status = node_consensus_status(node);
+        bool leads_on = status.is_leader && status.term == proposals->settling_term;
+        proposals->settled_term = leads_on ? status.term : 0;
+        error = leads_on ? 0 : RP_ERR_NOT_LEADER;
+    }
+    for (bool is_first = true; proposals->first_commit != NULL; is_first = false) {
+        struct node_commit *commit = proposals->first_commit;
+        if (error == 0 && commit->is_guarded && !is_first) {
+            settle(node, proposals->settling_term);
+            return;
+        }
+        proposals->first_commit = commit->next;
+        go_on(commit, error);
+    }
+}
+
+static void settle(struct rp_node *node, uint64_t term)
+{
+    struct node_proposals *proposals = node->proposals;
+    if (!proposals->settling_call.is_in_flight) {
+        proposals->settling_term = term;
+        await_log(node, &proposals->settling_call);
+    }
+}
+
+static int wait_for_log(struct node_commit *commit, struct rp_view command, uint64_t term)
+{
+    struct rp_node *node = commit->call.node;
+    struct node_proposals *proposals = node->proposals;
+    int error = rp_buffer_append(&commit->command, command);
+    if (error != 0) {
+        rp_buffer_clear(&commit->command);
+        return error;
+    }
+    *(proposals->first_commit == NULL ? &proposals->first_commit : &proposals->last_commit->next) =
+        commit;
+    proposals->last_commit = commit;
+    commit->next = NULL;
+    commit->is_waiting = true;
+    settle(node, term);
+    return 0;
+}
+
+static bool is_about_files(const struct rp_node *node, struct rp_view command)
+{
+    struct rp_arena arena;
+    uint8_t type = 0;
+    rp_arena_init(&arena, node->ports.alloc);
+    int error = rp_command_peek_type(command, &arena, &type);
+    rp_arena_clear(&arena);
+    return error == 0 && (type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
+                          type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS);
+}
+
+/* ---- The owner's side --------------------------------------------------------------------------- */
+
+void node_commits_init(struct rp_node *node)
+{
+    node_consensus_call_init(&node->proposals->settling_call, node, on_log_applied, node);
+}
+
+static bool knows_log(const struct rp_node *node, const struct rp_consensus_status *status)
+{
+    return node->traits->forward_order == RP_FORWARD_ORDER_ANY || !status->is_leader ||
+           (status->term == node->proposals->settled_term && node->proposals->first_commit == NULL);
+}
+
+void node_commits_leader_changed(struct rp_node *node)
+{
+    struct rp_consensus_status status = node_consensus_status(node);
+    if (!knows_log(node, &status)) {
+        settle(node, status.term);
+    }
+}
+
+void node_commit_init(struct node_commit *commit, struct rp_node *node,
+                      void (*done)(void *owner, int error), void *owner)
+{
+    memset(commit, 0, sizeof *commit);
+    node_consensus_call_init(&commit->call, node, on_call_done, commit);
+    rp_buffer_init(&commit->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    commit->done = done;
+    commit->owner = owner;
+}
+
+int node_commit_begin(struct node_commit *commit, struct rp_view command)
+{
+    struct rp_node *node = commit->call.node;
+    struct rp_consensus_status status = node_consensus_status(node);
+    commit->is_guarded = rp_manifest_knows_merges(node->manifest) &&
+                         rp_manifest_judge_rewrite(node->manifest, command) != RP_REWRITE_NONE &&
+                         rp_manifest_has_older_node(node->manifest);
+    if (commit->is_guarded || (!knows_log(node, &status) && is_about_files(node, command))) {
+        return wait_for_log(commit, command, status.term);
+    }
+    propose_once(commit, command);
+    return 0;
+}
+
+bool node_commit_is_open(const struct node_commit *commit)
+{
+    return commit->is_waiting || commit->call.is_in_flight;
+}
+
+/* The command may still be committed, and its sender repeats it. So later commands wait for the log again. */
+void node_commit_give_up(struct node_commit *commit)
+{
+    commit->is_given_up = true;
+    if (commit->call.is_in_flight) {
+        commit->call.node->proposals->settled_term = 0;
+    }
+}
+
+/* Our own proposals, here or at the leader (behaviour.md 3). */
+
+struct node_pending_proposal {
+    struct rp_node *node;
+    struct rp_node_proposal *proposal; /* the caller's; NULL once answered */
+    struct node_commit commit;
+    struct rp_timer timer;
+    uint64_t request;
+    int error;
+    const char *code;
+    const char *text;
+    bool is_done;
+    struct node_pending_proposal *next;
+};
+
+/* ---- Answers, always from an event of their own ------------------------------------------------- */
+
+static void conclude(struct node_pending_proposal *pending, int error, const char *code,
+                     const char *text)
+{
+    if (pending->is_done) {
+        return;
+    }
+    struct rp_node *node = pending->node;
+    pending->is_done = true;
+    pending->error = error;
+    pending->code = code;
+    pending->text = text;
+    node_disarm(node, &pending->timer);
+    node_arm_after(node, &node->proposals->answer_timer, 0);
+}
+
+/* The first one that may be answered or freed; NULL: none. It stays in the list until it may be freed. */
+static struct node_pending_proposal *take_done(struct rp_node *node)
+{
+    struct node_pending_proposal **place = &node->proposals->pending;
+    for (; *place != NULL; place = &(*place)->next) {
+        struct node_pending_proposal *pending = *place;
+        if (pending->is_done &&
+            (pending->proposal != NULL || !node_commit_is_open(&pending->commit))) {
+            if (!node_commit_is_open(&pending->commit)) {
+                *place = pending->next;
+            }
+            return pending;
+        }
+    }
+    return NULL;
+}
+
+static void see_end(struct rp_node *node, const struct node_pending_proposal *pending)
+{
+    NODE_SEE(node, .kind = RP_SEE_PROPOSE_END, .error = pending->error,
+             .code = rp_view_text(pending->code), .value = pending->request);
+}
+
+static void answer(struct rp_node_proposal *proposal, int error, const char *code, const char *text)
+{
+    proposal->code = code;
+    proposal->text = text;
+    proposal->done(proposal, error);
+}
+
+static void on_propose_timer(void *context)
+{
+    struct rp_node *node = context;
+    for (struct node_pending_proposal *pending; (pending = take_done(node)) != NULL;) {
+        struct rp_node_proposal *proposal = pending->proposal;
+        pending->proposal = NULL;
+        bool is_free = !node_commit_is_open(&pending->commit);
+        int error = pending->error;
+        const char *code = pending->code;
+        const char *text = pending->text;
+        if (proposal != NULL) {
+            see_end(node, pending);
+        }
+        if (is_free) {
+            rp_release(node->ports.alloc, pending);
+        }
+        if (proposal != NULL) {
+            answer(proposal, error, code, text);
+        }
+    }
+}
+
+static void on_pending_timeout(void *context)
+{
+    struct node_pending_proposal *pending = context;
+    node_commit_give_up(&pending->commit);
+    conclude(pending, RP_ERR_TIMEOUT, "apply_failed", "timed out");
+}
+
+/* ---- This node is the leader -------------------------------------------------------------------- */
+
+static void conclude_local(struct node_pending_proposal *pending, int error)
+{
+    if (error == 0) {
+        conclude(pending, 0, "", "");
+    } else if (error == RP_ERR_NOT_LEADER) {
+        conclude(pending, error, "not_leader", "not the current leader");
+    } else {
+        conclude(pending, error, "apply_failed", rp_strerror(error));
+    }
+}
+
+static void on_local_done(void *owner, int error)
+{
+    struct node_pending_proposal *pending = owner;
+    if (pending->is_done) { /* answered by its time-out: only to be freed */
+        node_arm_after(pending->node, &pending->node->proposals->answer_timer, 0);
+        return;
+    }
+    conclude_local(pending, error);
+}
+
+/* behaviour.md 3: the leader gets the same answer as a node that forwards a file of another origin. */
+static void propose_locally(struct node_pending_proposal *pending, struct rp_view command)
+{
+    struct rp_node *node = pending->node;
+    enum rp_forward_verdict verdict =
+        rp_forward_judge_origins(node->traits, node->ports.alloc, node_id(node), true, command);
+    if (verdict == RP_FORWARD_ORIGIN_REFUSED) {
+        conclude(pending, RP_ERR_AUTH, "auth", "file of another origin");
+        return;
+    }
+    node_arm_after(node, &pending->timer, RP_PROPOSE_TIMEOUT_NS);
+    int error =
+        verdict == RP_FORWARD_PROPOSE ? node_commit_begin(&pending->commit, command) : RP_ERR_NOMEM;
+    if (error != 0) {
+        conclude_local(pending, error);
+    }
+}
+
+/* ---- Another node is the leader ----------------------------------------------------------------- */
+
+static struct node_pending_proposal *find_request(struct rp_node *node, uint64_t request)
+{
+    for (struct node_pending_proposal *pending = node->proposals->pending; pending != NULL;
+         pending = pending->next) {
+        if (pending->request == request) {
+            return pending;
+        }
+    }
+    return NULL;
+}
+
+static void on_forward_finish(struct rp_node *node, const struct rp_forward_client_action *action)
+{
+    struct node_pending_proposal *pending = find_request(node, action->request);
+    if (pending != NULL) {
+        conclude(pending, action->error, rp_forward_code_name(action->code), action->text);
+    }
+}
+
+static void step_forward(struct rp_node *node, struct rp_forward_client_event *event);
+
+static void connect_forward(struct rp_node *node, struct rp_view address)
+{
+    int error = node_link_dial(&node->proposals->link, address);
+    if (error != 0) {
+        struct rp_forward_client_event event = {
+            .kind = RP_FORWARD_CLIENT_EV_CONNECTED, .now_ns = node_now(node), .error = error};
+        rp_ignore(rp_forward_client_step(node->proposals->forward, &event));
+    }
+}
+
+static void run_forward(struct rp_node *node)
+{
+    struct node_proposals *proposals = node->proposals;
+    struct rp_forward_client_action action;
+    while (rp_forward_client_next(proposals->forward, &action)) {
+        switch (action.kind) {
+        case RP_FORWARD_CLIENT_DO_CLOSE: node_link_close(&proposals->link); break;
+        case RP_FORWARD_CLIENT_DO_FINISH: on_forward_finish(node, &action); break;
+        case RP_FORWARD_CLIENT_DO_CONNECT: connect_forward(node, action.address); break;
+        case RP_FORWARD_CLIENT_DO_SEND:
+            /* Out of memory: the request times out. */
+            rp_ignore(node_link_send_view(&proposals->link, action.data));
+            break;
+        }
+    }
+    node_arm_at(node, &proposals->forward_timer, rp_forward_client_deadline(proposals->forward));
+}
+
+static void step_forward(struct rp_node *node, struct rp_forward_client_event *event)
+{
+    event->now_ns = node_now(node);
+    rp_ignore(rp_forward_client_step(node->proposals->forward, event));
+    run_forward(node);
+}
+
+static void on_forward_connected(void *owner, int error)
+{
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_CONNECTED, .error = error};
+    step_forward(owner, &event);
+}
+
+static void on_forward_received(void *owner, struct rp_chunk chunk)
+{
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_RECEIVED,
+                                            .received = rp_chunk_view(chunk)};
+    step_forward(owner, &event);
+}
+
+static void on_forward_ended(void *owner, int error)
+{
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_CLOSED, .error = error};
+    step_forward(owner, &event);
+}
+
+static const struct node_link_owner FORWARD_VTABLE = {on_forward_connected, on_forward_received,
+                                                      NULL, on_forward_ended};
+
+static void on_forward_timer(void *context)
+{
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_TIMER};
+    step_forward(context, &event);
+}
+
+static int64_t now_unix_s(void *context)
+{
+    return node_wall_s(context);
+}
+
+static void stamp(void *context, char nonce_hex_out[RP_NONCE_HEX], int64_t *unix_s_out)
+{
+    node_nonce(context, nonce_hex_out);
+    *unix_s_out = node_wall_s(context);
+    struct rp_node *node = context;
+    NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text("forward"),
+             .peer_id = rp_buffer_view(&node->proposals->leader_id),
+             .sha256 = rp_view_make(nonce_hex_out, RP_NONCE_HEX), .value = (uint64_t)*unix_s_out);
+}
+
+/* The leader may be another, or the same at another address: the registry is asked again. */
+void node_propose_leader_changed(struct rp_node *node)
+{
+    struct node_proposals *proposals = node->proposals;
+    struct rp_consensus_status status = node_consensus_status(node);
+    uint64_t version = rp_peers_version(node->peers);
+    if (status.leader_raft_id == proposals->leader_raft_id && version == proposals->peers_version) {
+        return;
+    }
+    proposals->leader_raft_id = status.leader_raft_id;
+    proposals->peers_version = version;
+    const struct rp_peer *leader =
+        status.leader_raft_id == 0 ? NULL
+                                   : rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);
+    bool is_other = leader != NULL && !leader->is_self;
+    struct rp_view address = is_other ? leader->address : rp_view_make(NULL, 0);
+    struct rp_view id = is_other ? leader->id : rp_view_make(NULL, 0);
+    if (rp_view_equal(address, rp_buffer_view(&proposals->leader_address)) &&
+        rp_view_equal(id, rp_buffer_view(&proposals->leader_id))) {
+        return;
+    }
+    rp_buffer_reset(&proposals->leader_address);
+    rp_buffer_reset(&proposals->leader_id);
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_LEADER_CHANGED};
+    if (rp_buffer_append(&proposals->leader_id, id) == 0 &&
+        rp_buffer_append(&proposals->leader_address, address) == 0) {
+        event.leader_id = rp_buffer_view(&proposals->leader_id);
+        event.address = rp_buffer_view(&proposals->leader_address);
+    } else {
+        proposals->leader_raft_id = 0; /* no memory: the next step tries again */
+    }
+    step_forward(node, &event);
+}
+
+/* ---- Our own proposals ------------------------------------------------------------------------ */
+
+static void see_proposed(struct rp_node *node, const struct node_pending_proposal *pending,
+                         bool is_forwarded)
+{
+    NODE_SEE(node, .kind = RP_SEE_PROPOSED, .value = pending->request,
+             .value2 = is_forwarded ? 1 : 0);
+}
+
+static void forward(struct rp_node *node, struct node_pending_proposal *pending,
+                    struct rp_view command)
+{
+    if (node->traits->follower_proposals == RP_FOLLOWER_DROPS) {
+        conclude(pending, 0, "", ""); /* behaviour.md 3: success, nothing recorded */
+        return;
+    }
+    see_proposed(node, pending, true);
+    struct rp_forward_client_event event = {
+        .kind = RP_FORWARD_CLIENT_EV_SUBMIT,
+        .now_ns = node_now(node),
+        .request = pending->request,
+        .command = command,
+    };
+    int error = rp_forward_client_step(node->proposals->forward, &event);
+    if (error != 0) {
+        conclude(pending, error, "", rp_strerror(error));
+    }
+    run_forward(node);
+}
+
+void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
+                     struct rp_view command)
+{
+    struct node_proposals *proposals = node->proposals;
+    struct node_pending_proposal *pending =
+        node->phase == NODE_RUNNING || node->phase == NODE_STOPPING
+            ? rp_allocate_zeroed(node->ports.alloc, sizeof *pending)
+            : NULL;
+    if (pending == NULL) {
+        int error = node->phase == NODE_RUNNING ? RP_ERR_NOMEM : RP_ERR_STOPPED;
+        answer(proposal, error, "", rp_strerror(error));
+        return;
+    }
+    pending->node = node;
+    pending->proposal = proposal;
+    pending->request = ++proposals->next_request;
+    node_timer_init(&pending->timer, on_pending_timeout, pending);
+    node_commit_init(&pending->commit, node, on_local_done, pending);
+    pending->next = proposals->pending;
+    proposals->pending = pending;
+    proposal->is_local = node_consensus_status(node).is_leader;
+    if (!proposal->is_local) {
+        forward(node, pending, command);
+        return;
+    }
+    see_proposed(node, pending, false);
+    propose_locally(pending, command);
+}
+
+/* ---- Making and freeing -------------------------------------------------------------------- */
+
+int node_propose_init(struct rp_node *node)
+{
+    struct node_proposals *proposals = rp_allocate_zeroed(node->ports.alloc, sizeof *proposals);
+    if (proposals == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    node->proposals = proposals;
+    struct rp_forward_client_settings settings = {
+        .traits = node->traits,
+        .auth = node->auth,
+        .node_id = node_id(node),
+        .cluster = node_cluster(node),
+        .alloc = node->ports.alloc,
+        .stamp_context = node,
+        .stamp = stamp,
+        .now_unix_s = now_unix_s,
+    };
+    node_commits_init(node);
+    node_link_init(&proposals->link, node, &FORWARD_VTABLE, node);
+    node_timer_init(&proposals->forward_timer, on_forward_timer, node);
+    node_timer_init(&proposals->answer_timer, on_propose_timer, node);
+    rp_buffer_init(&proposals->leader_address, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    rp_buffer_init(&proposals->leader_id, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    return rp_forward_client_new(&settings, &proposals->forward);
+}
+
+void node_propose_rename(struct rp_node *node)
+{
+    rp_forward_client_rename(node->proposals->forward, node_id(node));
+}
+
+void node_propose_stop(struct rp_node *node)
+{
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_CANCEL_ALL};
+    step_forward(node, &event);
+    node_link_close(&node->proposals->link);
+    node_disarm(node, &node->proposals->forward_timer);
+}
+
+bool node_propose_is_idle(const struct rp_node *node)
+{
+    return node->proposals->pending == NULL && rp_forward_client_is_idle(node->proposals->forward);
+}
+
+void node_propose_clear(struct rp_node *node)
+{
+    struct node_proposals *proposals = node->proposals;
+    if (proposals == NULL) {
+        return;
+    }
+    node_link_abort(&proposals->link);
+    while (proposals->pending != NULL) {
+        struct node_pending_proposal *pending = proposals->pending;
+        struct rp_node_proposal *proposal = pending->proposal;
+        proposals->pending = pending->next;
+        rp_release(node->ports.alloc, pending);
+        if (proposal != NULL) {
+            answer(proposal, RP_ERR_STOPPED, "", "stopped");
+        }
+    }
+    rp_forward_client_free(proposals->forward);
+    rp_buffer_clear(&proposals->leader_address);
+    rp_buffer_clear(&proposals->leader_id);
+    rp_release(node->ports.alloc, proposals);
+}

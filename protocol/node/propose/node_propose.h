@@ -1,0 +1,26 @@
+/* Proposals: commands for the replicated log, of this node and of those that forward theirs to it as the
+ * leader. rp_node_propose (node.h) begins one. */
+#ifndef REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_H
+#define REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_H
+
+#include "protocol/node/node_inbound.h"
+
+/* Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int node_propose_init(struct rp_node *node);
+void node_propose_clear(struct rp_node *node);
+/* Looks whom to forward to: the leader may be another, or have another address. Cheap. */
+void node_propose_leader_changed(struct rp_node *node);
+void node_propose_rename(struct rp_node *node); /* the node goes by another name */
+void node_propose_stop(struct rp_node *node);
+bool node_propose_is_idle(const struct rp_node *node);
+
+/* Looks at the log as soon as we lead, so that no proposal has to wait for it. */
+void node_commits_leader_changed(struct rp_node *node);
+
+/* A leadership began: which connections are overtaken (forward_server.h)? From within events, too. */
+void node_forwarded_leader_changed(struct rp_node *node);
+/* A session takes over the connection, and ends it. `rest`: bytes that came after the first frame. */
+void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload,
+                          struct rp_view rest);
+
+#endif

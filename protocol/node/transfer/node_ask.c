@@ -1,0 +1,170 @@
+#include "protocol/node/transfer/node_fetch.h"
+
+#include "protocol/node/node_context.h"
+
+void node_ask_end(struct node_ask *ask)
+{
+    node_fetch_end(&ask->fetch);
+    rp_file_entry_release(ask->entry);
+    ask->entry = NULL;
+}
+
+static void conclude(struct node_ask *ask, enum node_ask_answer answer)
+{
+    node_ask_end(ask);
+    ask->answered(ask->owner, answer);
+}
+
+/* In the order in which they became known. */
+static const struct rp_peer *next_peer(struct node_ask *ask)
+{
+    size_t cursor = 0;
+    const struct rp_peer *peer;
+    while ((peer = rp_peers_next(ask->fetch.node->peers, &cursor)) != NULL) {
+        if (!peer->is_self && peer->born_sequence >= ask->born_sequence &&
+            (ask->may_ask == NULL || ask->may_ask(ask->owner, peer))) {
+            ask->born_sequence = peer->born_sequence + 1;
+            return peer;
+        }
+    }
+    return NULL;
+}
+
+/* Returns false if the request cannot be sent. */
+static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64_t byte_offset)
+{
+    struct rp_fetch_request request = {
+        .hash = ask->hash,
+        .addressee = peer->id,
+        .path = ask->entry->path,
+        .sha256 = ask->entry->sha256,
+        .size_bytes = ask->entry->size_bytes,
+        .byte_offset = byte_offset,
+        .is_prefix_hashed = byte_offset > 0,
+    };
+    node_fetch_end(&ask->fetch);
+    if (peer->address.length_bytes == 0 ||
+        node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
+        return false;
+    }
+    node_fetch_begin(&ask->fetch, peer->address);
+    return true;
+}
+
+static bool is_gone(const struct node_ask *ask, const struct rp_peer *peer)
+{
+    rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
+    return peer->state != RP_PEER_HEALTHY && heard_ns < ask->heard_since_ns;
+}
+
+static void ask_next(struct node_ask *ask)
+{
+    const struct rp_peer *peer;
+    while ((peer = next_peer(ask)) != NULL) {
+        if (peer->state == RP_PEER_HEALTHY && send_request(ask, peer, 0)) {
+            return;
+        }
+        ask->is_doubtful = ask->is_doubtful || !is_gone(ask, peer);
+    }
+    conclude(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE);
+}
+
+/* Returns the peer that was asked last, or NULL if it is no longer a member. */
+static const struct rp_peer *asked_peer(const struct node_ask *ask)
+{
+    size_t cursor = 0;
+    const struct rp_peer *peer;
+    while ((peer = rp_peers_next(ask->fetch.node->peers, &cursor)) != NULL) {
+        if (peer->born_sequence + 1 == ask->born_sequence) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
+/* A body that takes longer than one request may is continued, and one with a wrong checksum is reported. */
+static bool follow_up(struct node_ask *ask, const struct rp_peer *peer,
+                      const struct rp_fetch_action *end)
+{
+    int64_t byte_offset = end->class == RP_FETCH_CLASS_CHECKSUM
+                              ? ask->entry->size_bytes
+                              : (int64_t)(ask->fetch.byte_offset + end->sunk_bytes);
+    return end->sunk_bytes > 0 && send_request(ask, peer, byte_offset);
+}
+
+static bool on_answer(void *owner, const struct rp_fetch_action *action)
+{
+    struct node_ask *ask = owner;
+    const struct rp_fetch_ack *ack = rp_fetch_client_ack(ask->fetch.client);
+    bool has_ack = action->kind == RP_FETCH_DO_REPORT_ACK;
+    bool is_offered = has_ack && ack->is_version_asked;
+    if (action->kind == RP_FETCH_DO_APPEND) {
+        struct rp_fetch_event event = {.kind = RP_FETCH_EV_SUNK,
+                                       .now_ns = node_now(ask->fetch.node),
+                                       .taken_bytes = action->chunk.length_bytes};
+        rp_fetch_client_step(ask->fetch.client, &event);
+        return true;
+    }
+    if (is_offered && ask->is_verifying) {
+        return true;
+    }
+    const struct rp_peer *peer = asked_peer(ask);
+    if (ask->is_reporting) {
+        node_ask_end(ask);
+    } else if (peer != NULL && (has_ack ? is_offered : action->outcome == RP_FETCH_OK)) {
+        conclude(ask, NODE_ASK_HELD);
+    } else if (peer == NULL || has_ack || !follow_up(ask, peer, action)) {
+        ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
+        ask_next(ask);
+    }
+    return false;
+}
+
+static void on_answered(void *owner)
+{
+    struct node_ask *ask = owner;
+    node_settle(ask->fetch.node);
+}
+
+void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
+{
+    RP_ASSERT(ask->entry == NULL);
+    ask->entry = rp_file_entry_retain(entry);
+    ask->born_sequence = 0;
+    ask->is_doubtful = ask->is_reporting = false;
+    if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
+        conclude(ask, NODE_ASK_UNTOLD);
+    } else {
+        ask_next(ask);
+    }
+}
+
+void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
+                     struct rp_view peer_id)
+{
+    const struct rp_peer *peer = rp_peers_get(ask->fetch.node->peers, peer_id);
+    node_ask_end(ask);
+    ask->entry = rp_file_entry_retain(entry);
+    ask->is_reporting = true;
+    if (peer == NULL || (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) ||
+        !send_request(ask, peer, entry->size_bytes)) {
+        node_ask_end(ask);
+    }
+}
+
+void node_ask_init(struct node_ask *ask, struct rp_node *node,
+                   void (*answered)(void *owner, enum node_ask_answer answer), void *owner)
+{
+    static const struct node_fetch_owner ANSWERS = {on_answer, on_answered};
+    memset(ask, 0, sizeof *ask);
+    node_fetch_init(&ask->fetch, node, &ANSWERS, ask);
+    ask->answered = answered;
+    ask->owner = owner;
+}
+
+void node_ask_clear(struct node_ask *ask)
+{
+    node_ask_end(ask);
+    rp_hash_close(ask->hash);
+    ask->hash = NULL;
+}

@@ -1,0 +1,702 @@
+#include "protocol/node/transfer/node_catchup.h"
+
+#include "protocol/node/node_context.h"
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/transfer/node_pull.h"
+#include "protocol/replication/query_gate.h"
+
+/* A list of the manifest, for releases whose walk does not look at the manifest itself. */
+struct page_list {
+    const struct rp_file_entry **entries; /* owned array of references, in path order */
+    size_t count;
+    size_t next;   /* of a copy that is gone through once */
+    bool is_keyed; /* the next registration makes it invalid */
+};
+
+/* A command of our own on its way through the log. */
+struct forwarded_barrier {
+    struct rp_node_proposal proposal;
+    struct rp_timer timer;    /* to send it again */
+    struct rp_buffer command; /* empty: none is waited for */
+    uint64_t index;           /* where it was applied; 0: not yet */
+    bool is_proposed;
+};
+
+struct node_catchup {
+    struct rp_catchup *machine;
+    struct rp_timer timer;
+    struct node_consensus_call barrier_call;
+    struct forwarded_barrier barrier;
+    const struct rp_file_entry *page[RP_WALK_PAGE_MAX]; /* scratch */
+    struct page_list list;
+    struct rp_timer rescan_timer;
+    struct rp_buffer rescan_cursor;
+    bool is_rescanning;
+    uint64_t missing_count; /* found by the rescan */
+    struct rp_query_gate query_gate;
+    struct rp_timer staleness_timer;
+    rp_time_ns current_ns;  /* the manifest has all that was committed by then */
+    uint64_t awaited_index; /* the leader's commit index at `awaited_ns` */
+    rp_time_ns awaited_ns, hastened_ns;
+};
+
+/* ---- Pages of the walk ------------------------------------------------------------------------- */
+
+/* behaviour.md 1.5, 10.2. A page comes from one of three sources, by release: the manifest as it
+ * is, an array of its keys that only a registration renews, or a copy of the whole manifest from
+ * the beginning of the walk. */
+
+static int give_present(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
+{
+    page->entry_count =
+        rp_manifest_page(node->manifest, cursor, node->catchup->page, RP_WALK_PAGE_MAX);
+    page->is_last = page->entry_count < RP_WALK_PAGE_MAX;
+    return 0;
+}
+
+static void drop_list(struct rp_node *node)
+{
+    struct page_list *list = &node->catchup->list;
+    for (size_t row = 0; row < list->count; row += 1) {
+        rp_file_entry_release(list->entries[row]);
+    }
+    rp_release(node->ports.alloc, (void *)list->entries);
+    *list = (struct page_list){0};
+}
+
+/* Lists the whole manifest, unless that was done. Errors: RP_ERR_NOMEM. */
+static int fill_list(struct rp_node *node)
+{
+    struct page_list *list = &node->catchup->list;
+    size_t count_max = rp_manifest_file_count(node->manifest) + 1;
+    if (list->entries != NULL) {
+        return 0;
+    }
+    list->entries = rp_allocate(node->ports.alloc, count_max * sizeof(void *));
+    if (list->entries == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    list->count = rp_manifest_page(node->manifest, rp_view_make(NULL, 0), list->entries, count_max);
+    return 0;
+}
+
+static int give_copied(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
+{
+    struct page_list *list = &node->catchup->list;
+    (void)cursor; /* the copy is gone through once */
+    int error = fill_list(node);
+    while (error == 0 && list->next < list->count && page->entry_count < RP_WALK_PAGE_MAX) {
+        node->catchup->page[page->entry_count++] =
+            rp_file_entry_retain(list->entries[list->next++]);
+    }
+    page->is_last = list->next == list->count;
+    return error;
+}
+
+static size_t first_after(const struct page_list *list, struct rp_view cursor)
+{
+    size_t low = 0;
+    size_t high = list->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (rp_view_compare(list->entries[middle]->path, cursor) <= 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+/* Files that were deleted since the listing are left out. So a page may be short, or empty,
+ * though more would follow; the walk takes an empty one for the end. */
+static int give_keyed(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
+{
+    struct page_list *list = &node->catchup->list;
+    int error = fill_list(node);
+    if (error != 0) {
+        return error;
+    }
+    list->is_keyed = true;
+    size_t first = first_after(list, cursor);
+    size_t end = list->count - first > RP_WALK_PAGE_MAX ? first + RP_WALK_PAGE_MAX : list->count;
+    for (size_t row = first; row < end; row += 1) {
+        const struct rp_file_entry *entry =
+            rp_manifest_file(node->manifest, list->entries[row]->path);
+        if (entry != NULL) {
+            node->catchup->page[page->entry_count++] = rp_file_entry_retain(entry);
+        }
+    }
+    page->is_last = end == list->count || page->entry_count == 0;
+    return 0;
+}
+
+int node_walk_page(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
+{
+    *page = (struct rp_catchup_event){.kind = RP_CATCHUP_EV_PAGE, .entries = node->catchup->page};
+    switch (node->traits->walk_pages) {
+    case RP_WALK_FULL_COPY: return give_copied(node, cursor, page);
+    case RP_WALK_EMPTY_PAGE_ENDS: return give_keyed(node, cursor, page);
+    case RP_WALK_TO_THE_END: break;
+    }
+    return give_present(node, cursor, page);
+}
+
+/* behaviour.md 1.3: a registration makes the listed keys invalid; a deletion does not. */
+void node_walk_registered(struct rp_node *node)
+{
+    if (node->catchup->list.is_keyed) {
+        drop_list(node);
+    }
+}
+
+/* ---- Catch-up ---------------------------------------------------------------------------------- */
+
+bool node_walk_is_wanted(const struct rp_node *node)
+{
+    return node->config.is_replication_enabled && node->config.is_replication_catchup_enabled;
+}
+
+static struct rp_catchup_facts facts_now(const struct rp_node *node)
+{
+    struct rp_consensus_status status = node_consensus_status(node);
+    struct rp_catchup_facts facts = {
+        .has_leader = status.has_leader,
+        .is_leader = status.is_leader,
+        .applied_index = status.applied_index,
+        .queue_depth = rp_puller_queue_depth(node_puller(node)),
+        .wall_unix_ns = node_wall_ns(node),
+    };
+    return facts;
+}
+
+static void step(struct rp_node *node, struct rp_catchup_event *event)
+{
+    event->now_ns = node_now(node);
+    event->facts = facts_now(node);
+    rp_catchup_step(node->catchup->machine, event);
+}
+
+static void end_barrier(struct rp_node *node, int error, uint64_t index)
+{
+    struct rp_catchup_event event = {
+        .kind = RP_CATCHUP_EV_BARRIER_DONE, .error = error, .index = index};
+    step(node, &event);
+}
+
+static void on_barrier(void *owner, int error)
+{
+    struct rp_node *node = owner;
+    if (node->phase == NODE_RUNNING && !node->is_dead) {
+        end_barrier(node, error, node->catchup->barrier_call.request.index);
+        node_settle(node);
+    }
+}
+
+/* ---- A barrier by a command ---- */
+
+static void forget_barrier(struct rp_node *node)
+{
+    node_disarm(node, &node->catchup->barrier.timer);
+    rp_buffer_reset(&node->catchup->barrier.command);
+}
+
+static void send_barrier(void *context)
+{
+    struct rp_node *node = context;
+    struct forwarded_barrier *barrier = &node->catchup->barrier;
+    if (!barrier->is_proposed) {
+        barrier->is_proposed = true;
+        rp_node_propose(node, &barrier->proposal, rp_buffer_view(&barrier->command));
+    }
+}
+
+/* It is sent again after any failure but a refusal of this node, or of the command. */
+static void on_barrier_proposed(struct rp_node_proposal *proposal, int error)
+{
+    struct rp_node *node = proposal->context;
+    struct forwarded_barrier *barrier = &node->catchup->barrier;
+    bool is_refused =
+        strcmp(proposal->code, "auth") == 0 || strcmp(proposal->code, "invalid_command") == 0;
+    barrier->is_proposed = false;
+    if (error == 0 || node_is_ended(node) || barrier->command.length_bytes == 0) {
+        return;
+    }
+    if (is_refused) {
+        forget_barrier(node);
+        end_barrier(node, error, 0);
+        node_kick(node);
+    } else {
+        node_arm_after(node, &barrier->timer, RP_BARRIER_RESEND_NS);
+    }
+}
+
+static void forward_barrier(struct rp_node *node)
+{
+    struct forwarded_barrier *barrier = &node->catchup->barrier;
+    char token[RP_NONCE_HEX];
+    node_nonce(node, token);
+    rp_buffer_reset(&barrier->command);
+    barrier->index = 0;
+    int error = rp_command_encode_barrier(&barrier->command, rp_view_make(token, RP_NONCE_HEX),
+                                          node_id(node));
+    if (error != 0) {
+        forget_barrier(node);
+        end_barrier(node, error, 0);
+    } else {
+        send_barrier(node);
+    }
+}
+
+void node_walk_applied(struct rp_node *node, uint64_t index, struct rp_view command)
+{
+    struct forwarded_barrier *barrier = &node->catchup->barrier;
+    if (barrier->command.length_bytes > 0 &&
+        rp_view_equal(command, rp_buffer_view(&barrier->command))) {
+        barrier->index = index;
+    }
+}
+
+static void look_for_barrier(struct rp_node *node)
+{
+    struct forwarded_barrier *barrier = &node->catchup->barrier;
+    if (barrier->index != 0) {
+        forget_barrier(node);
+        end_barrier(node, 0, barrier->index);
+        barrier->index = 0;
+    }
+}
+
+static void ask_barrier(struct rp_node *node, rp_time_ns deadline_ns)
+{
+    NODE_SEE(node, .kind = RP_SEE_BARRIER_BEGIN, .value = deadline_ns);
+    if (node->traits->barrier == RP_BARRIER_FORWARDED && !node_consensus_status(node).is_leader) {
+        forward_barrier(node);
+        return;
+    }
+    node->ports.consensus.read_index(node->ports.consensus.state,
+                                     node_consensus_call_begin(&node->catchup->barrier_call),
+                                     deadline_ns);
+}
+
+static void give_page(struct rp_node *node, struct rp_view cursor)
+{
+    struct rp_catchup_event event;
+    event.error = node_walk_page(node, cursor, &event);
+    step(node, &event);
+}
+
+/* Is the file here without a look at the disk? Only a verdict on its content lasts that long. */
+static bool is_known_here(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return node->traits->presence == RP_PRESENT_VERIFIED &&
+           rp_presence_holds(node->presence, entry);
+}
+
+/* A file that is present is no longer waited for, whatever became of its announcement. */
+static bool may_be_missing(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (rp_puller_is_in_flight(node_puller(node), entry->path)) {
+        return false;
+    }
+    bool is_here = is_known_here(node, entry);
+    if (is_here && rp_readiness_present(node->readiness, entry->path)) {
+        node_see_entry(node, RP_SEE_OWED_FOUND, entry, 0, 0, 0);
+    }
+    return !is_here;
+}
+
+bool node_walk_has_room(const struct rp_node *node)
+{
+    return rp_puller_queue_depth(node_puller(node)) < rp_catchup_high_water(node->catchup->machine);
+}
+
+/* This life may have read the file already, when the log announced it. Then there is nothing to pull. */
+static enum rp_announce_result announce(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    bool is_in_flight = rp_puller_is_in_flight(node_puller(node), entry->path);
+    if (is_in_flight || !is_known_here(node, entry)) {
+        return node_pull_offer(node, entry, RP_ANNOUNCE_WALK);
+    }
+    rp_puller_skip(node_puller(node));
+    node_see_entry(node, RP_SEE_ANNOUNCED, entry, RP_ANNOUNCE_DUPLICATE, RP_ANNOUNCE_WALK, 0);
+    (void)may_be_missing(node, entry);
+    return RP_ANNOUNCE_DUPLICATE;
+}
+
+/* The file may have been written anew since its page was made. Nobody has the former version any more, so its pull
+ * would fail, and keep the node unready until the next rescan. */
+static const struct rp_file_entry *version_to_offer(const struct rp_node *node,
+                                                    const struct rp_file_entry *listed)
+{
+    const struct rp_file_entry *present = rp_manifest_file(node->manifest, listed->path);
+    return present != NULL && node->traits->dedup == RP_DEDUP_VERSION ? present : listed;
+}
+
+static void offer(struct rp_node *node, const struct rp_file_entry *listed)
+{
+    struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_OFFERED};
+    const struct rp_file_entry *entry = rp_file_entry_retain(version_to_offer(node, listed));
+    event.result = announce(node, entry);
+    step(node, &event);
+    if (rp_manifest_file(node->manifest, entry->path) == NULL) {
+        /* The file was deleted after the page was made. */
+        node_pull_deleted(node, entry->path);
+    } else if (rp_manifest_is_waiting(node->manifest, entry->path)) {
+        rp_readiness_deleted(node->readiness, entry->path); /* its rows are all in other files */
+    }
+    rp_file_entry_release(entry);
+}
+
+static void see_walk(struct rp_node *node, enum rp_observation_kind kind, uint64_t value,
+                     uint64_t value2, int error)
+{
+    NODE_SEE(node, .kind = kind, .value = value, .value2 = value2, .error = error);
+}
+
+static void carry_out(struct rp_node *node, const struct rp_catchup_action *action)
+{
+    switch (action->kind) {
+    case RP_CATCHUP_DO_BARRIER: ask_barrier(node, action->deadline_ns); break;
+    case RP_CATCHUP_DO_BARRIER_END:
+        forget_barrier(node); /* its time may be over */
+        see_walk(node, RP_SEE_BARRIER_END, action->index, 0, action->error);
+        break;
+    case RP_CATCHUP_DO_BEGIN:
+        see_walk(node, RP_SEE_WALK_BEGIN, rp_manifest_applied_index(node->manifest),
+                 rp_manifest_file_count(node->manifest), 0);
+        break;
+    case RP_CATCHUP_DO_PAGE: give_page(node, action->cursor); break;
+    case RP_CATCHUP_DO_OFFER: offer(node, action->entry); break;
+    case RP_CATCHUP_DO_END:
+        drop_list(node);
+        see_walk(node, RP_SEE_WALK_END, action->walked_count, action->is_complete ? 1 : 0, 0);
+        if (node_walk_is_wanted(node)) {
+            rp_puller_walked(node_puller(node), node_now(node));
+        }
+        break;
+    }
+}
+
+void node_walk_run(struct rp_node *node)
+{
+    look_for_barrier(node);
+    if (rp_catchup_wants_changes(node->catchup->machine)) {
+        struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_CHANGED};
+        step(node, &event);
+    }
+    struct rp_catchup_action action;
+    while (rp_catchup_next(node->catchup->machine, &action)) {
+        carry_out(node, &action);
+    }
+    node_arm_at(node, &node->catchup->timer, rp_catchup_deadline(node->catchup->machine));
+}
+
+static void on_catchup_timer(void *context)
+{
+    struct rp_node *node = context;
+    struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_TIMER};
+    step(node, &event);
+    node_settle(node);
+}
+
+void node_walk_start(struct rp_node *node)
+{
+    /* behaviour.md 11: a gate without a walk would be shut for ever. */
+    rp_readiness_start(node->readiness, node_walk_is_wanted(node));
+    struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_START};
+    step(node, &event);
+    node->catchup->current_ns = node->catchup->awaited_ns = node_now(node);
+    if (node->config.max_staleness_ns != 0 &&
+        node->traits->ready_rule == RP_READY_BARRIER_SETTLED) {
+        node_arm_after(node, &node->catchup->staleness_timer, 0);
+    }
+}
+
+/* ---- Rescans ----------------------------------------------------------------------------------- */
+
+/* Small, since what the queue has no room for is read again after the pause. */
+#define RESCAN_PAGE_MAX 64
+_Static_assert(RESCAN_PAGE_MAX <= RP_WALK_PAGE_MAX, "a page fits the scratch array");
+
+static void end_rescan(struct rp_node *node)
+{
+    node->catchup->is_rescanning = false;
+    rp_puller_rescanned(node_puller(node), node->catchup->missing_count, node_now(node));
+    if (!rp_puller_is_missing_any(node_puller(node))) {
+        rp_readiness_all_present(node->readiness);
+    }
+    see_walk(node, RP_SEE_RESCAN, node->catchup->missing_count, 0, 0);
+}
+
+/* Announces the missing files of one page, as far as the puller's queue has room. False: pause
+ * or end. */
+static bool rescan_page(struct rp_node *node)
+{
+    size_t count = rp_manifest_page(node->manifest, rp_buffer_view(&node->catchup->rescan_cursor),
+                                    node->catchup->page, RESCAN_PAGE_MAX);
+    size_t taken = 0;
+    for (; taken < count; taken += 1) {
+        if (!may_be_missing(node, node->catchup->page[taken])) {
+            continue;
+        }
+        /* The walk goes first: both poll at one interval, so a rescan could take every free place. */
+        if (!node_walk_has_room(node) || rp_catchup_is_throttled(node->catchup->machine)) {
+            break;
+        }
+        node->catchup->missing_count += 1;
+        node_pull_announce(node, node->catchup->page[taken], RP_ANNOUNCE_RESCAN);
+    }
+    if (taken > 0) {
+        rp_buffer_reset(&node->catchup->rescan_cursor);
+        if (rp_buffer_append(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) !=
+            0) {
+            taken = 0; /* out of memory: this page again, later */
+        }
+    }
+    bool is_last = taken == count && count < RESCAN_PAGE_MAX;
+    bool is_held_up = taken < count;
+    for (size_t row = 0; row < count; row += 1) {
+        rp_file_entry_release(node->catchup->page[row]);
+    }
+    if (is_last) {
+        end_rescan(node);
+    } else if (is_held_up) {
+        node_arm_after(node, &node->catchup->rescan_timer, RP_WALK_PAUSE_NS);
+    }
+    return !is_last && !is_held_up;
+}
+
+static void on_rescan_timer(void *context)
+{
+    struct rp_node *node = context;
+    while (rescan_page(node)) {
+    }
+    node_settle(node);
+}
+
+/* Called from within the loop over the puller's actions, so the work waits for an event of its
+ * own. */
+static void begin_rescan(struct rp_node *node)
+{
+    node->catchup->is_rescanning = true;
+    node->catchup->missing_count = 0;
+    rp_buffer_reset(&node->catchup->rescan_cursor);
+    node_arm_after(node, &node->catchup->rescan_timer, 0);
+}
+
+/* ---- Readiness --------------------------------------------------------------------------------- */
+
+#define STALENESS_TICK_NS (250 * RP_NS_PER_MS)
+
+/* A node that is ready lets the next one be replaced. Were its vote still to come, that could cost the
+ * majority. */
+void node_vote_check(struct rp_node *node)
+{
+    if (rp_readiness_asks_for_vote(node->readiness) &&
+        !node->ports.consensus.awaits_vote(node->ports.consensus.state)) {
+        rp_readiness_vote_settled(node->readiness);
+    }
+}
+
+void node_ready_check(struct rp_node *node)
+{
+    bool is_ready = false;
+    while (rp_readiness_poll(node->readiness, &is_ready)) {
+        const char *staleness = rp_readiness_staleness(node->readiness);
+        NODE_SEE(node, .kind = RP_SEE_READY, .value = is_ready ? 1 : 0,
+                 .value2 = rp_readiness_is_degraded(node->readiness) ? 1 : 0,
+                 .code = staleness == NULL ? rp_view_make(NULL, 0) : rp_view_text(staleness));
+    }
+}
+
+/* Advances `current_ns`. Under steady load the commit index is always ahead, so one value of it is awaited at a time. */
+static void follow_leader(struct rp_node *node, const struct rp_consensus_status *status)
+{
+    struct node_catchup *catchup = node->catchup;
+    if (status->applied_index >= catchup->awaited_index) {
+        catchup->current_ns = catchup->awaited_ns;
+        catchup->awaited_index = status->commit_index;
+        bool is_known = status->has_leader && status->commit_index != 0;
+        catchup->awaited_ns = is_known ? node_now(node) : catchup->current_ns;
+    }
+    if (status->applied_index >= catchup->awaited_index) {
+        catchup->current_ns = catchup->awaited_ns;
+    }
+}
+
+/* behaviour.md 11: max_staleness. Rescans are minutes apart, so they come sooner when half of the time is over. */
+static void on_staleness_timer(void *context)
+{
+    struct rp_node *node = context;
+    struct node_catchup *catchup = node->catchup;
+    struct rp_consensus_status status = node_consensus_status(node);
+    rp_time_ns now_ns = node_now(node), bound_ns = node->config.max_staleness_ns;
+    rp_time_ns cutoff_ns = now_ns > bound_ns ? now_ns - bound_ns : 0;
+    const char *reason = status.has_leader
+                             ? "its manifest has been behind for longer than max_staleness"
+                             : "it has had no leader for longer than max_staleness";
+    follow_leader(node, &status);
+    rp_readiness_set_manifest(node->readiness, catchup->current_ns,
+                              catchup->current_ns < cutoff_ns ? reason : NULL);
+    rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns);
+    if (oldest_ns < cutoff_ns + bound_ns / 2 &&
+        now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S) {
+        catchup->hastened_ns = now_ns;
+        node_pull_hope(node);
+    }
+    node_arm_after(node, &catchup->staleness_timer, STALENESS_TICK_NS);
+    node_settle(node);
+}
+
+const char *rp_node_staleness(const struct rp_node *node)
+{
+    return node->phase == NODE_RUNNING ? rp_readiness_staleness(node->readiness) : NULL;
+}
+
+uint64_t node_query_refused_count(const struct rp_node *node)
+{
+    return node->catchup->query_gate.refused_count;
+}
+
+bool rp_node_is_query_gated(const struct rp_node *node)
+{
+    return node->manifest != NULL && node->config.is_query_gate_on_catchup &&
+           !rp_node_is_ready(node);
+}
+
+static bool starts_with(struct rp_view path, struct rp_view prefix)
+{
+    return path.length_bytes >= prefix.length_bytes &&
+           rp_view_equal(rp_view_make(path.bytes, prefix.length_bytes), prefix);
+}
+
+/* behaviour.md 12.1: what has not arrived is read in the files that it was made of, and what waits not at
+ * all. `covered` is filled when it is needed first. */
+static bool is_unread(const struct rp_node *node, const struct rp_file_entry *entry,
+                      struct rp_table *covered, bool *is_filled)
+{
+    if (rp_presence_holds(node->presence, entry) ||
+        rp_manifest_is_waiting(node->manifest, entry->path)) {
+        return false;
+    }
+    if (!*is_filled) {
+        rp_ignore(rp_manifest_covered(node->manifest, node_file_is_here, node,
+                                      covered)); /* then it is empty */
+        *is_filled = true;
+    }
+    return rp_table_get(covered, entry->path) == NULL;
+}
+
+/* Paths with the same prefix follow each other in the manifest. */
+static uint64_t count_missing(struct rp_node *node, struct rp_view prefix)
+{
+    struct rp_table covered;
+    bool is_filled = false;
+    rp_table_init(&covered, node->ports.alloc);
+    struct rp_view cursor = prefix;
+    const struct rp_file_entry *exact = rp_manifest_file(node->manifest, prefix);
+    uint64_t missing_count = exact != NULL && is_unread(node, exact, &covered, &is_filled);
+    for (bool has_more = true; has_more;) {
+        size_t count =
+            rp_manifest_page(node->manifest, cursor, node->catchup->page, RP_WALK_PAGE_MAX);
+        has_more = count == RP_WALK_PAGE_MAX;
+        for (size_t row = 0; row < count; row += 1) {
+            const struct rp_file_entry *entry = node->catchup->page[row];
+            has_more = has_more && starts_with(entry->path, prefix);
+            missing_count +=
+                starts_with(entry->path, prefix) && is_unread(node, entry, &covered, &is_filled);
+            cursor = entry->path; /* the manifest keeps it through this call */
+            rp_file_entry_release(entry);
+        }
+    }
+    rp_table_clear(&covered);
+    return missing_count;
+}
+
+struct rp_query_answer rp_node_query(struct rp_node *node, struct rp_view prefix)
+{
+    struct rp_query_answer answer = {.is_gated = rp_node_is_query_gated(node)};
+    if (answer.is_gated && rp_query_gate_refuse(&node->catchup->query_gate, node_now(node))) {
+        node_log(node, RP_LOG_WARN, "query refused: catch-up in progress");
+    }
+    if (!answer.is_gated && node->manifest != NULL) { /* a standalone node misses nothing */
+        answer.missing_count = count_missing(node, prefix);
+    }
+    answer.is_complete = !answer.is_gated && answer.missing_count == 0;
+    return answer;
+}
+
+/* ---- Life --------------------------------------------------------------------------------------- */
+
+int node_walk_init(struct rp_node *node)
+{
+    const struct rp_alloc *alloc = node->ports.alloc;
+    struct rp_catchup_settings settings = {
+        .traits = node->traits,
+        .self_id = node_id(node),
+        .is_enabled = node_walk_is_wanted(node),
+        .queue_max = node->config.replication_queue_size,
+        .high_water_ppm = node->config.replication_catchup_queue_high_water_ppm,
+        .barrier_timeout_ns = rp_config_barrier_timeout(&node->config, node->traits),
+        .readiness = node->readiness,
+    };
+    struct node_catchup *catchup = rp_allocate_zeroed(alloc, sizeof *catchup);
+    if (catchup == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    node->catchup = catchup;
+    node->rescan = begin_rescan;
+    node_timer_init(&catchup->timer, on_catchup_timer, node);
+    node_timer_init(&catchup->rescan_timer, on_rescan_timer, node);
+    node_timer_init(&catchup->staleness_timer, on_staleness_timer, node);
+    node_consensus_call_init(&catchup->barrier_call, node, on_barrier, node);
+    catchup->barrier.proposal =
+        (struct rp_node_proposal){.done = on_barrier_proposed, .context = node};
+    node_timer_init(&catchup->barrier.timer, send_barrier, node);
+    rp_buffer_init(&catchup->barrier.command, alloc, RP_FRAME_LENGTH_MAX);
+    rp_query_gate_init(&catchup->query_gate);
+    rp_buffer_init(&catchup->rescan_cursor, alloc, RP_FRAME_LENGTH_MAX);
+    return rp_catchup_new(&settings, alloc, &catchup->machine);
+}
+
+void node_walk_stop(struct rp_node *node)
+{
+    node_lost_stop(node);
+    struct rp_catchup_event event = {.kind = RP_CATCHUP_EV_CANCEL};
+    step(node, &event);
+    struct rp_catchup_action action;
+    while (rp_catchup_next(node->catchup->machine, &action)) {
+        if (action.kind == RP_CATCHUP_DO_END) {
+            carry_out(node, &action);
+        }
+    }
+    forget_barrier(node);
+    node_disarm(node, &node->catchup->timer);
+    node_disarm(node, &node->catchup->rescan_timer);
+    node_disarm(node, &node->catchup->staleness_timer);
+    node->catchup->is_rescanning = false;
+}
+
+bool node_walk_is_done(const struct rp_node *node)
+{
+    return rp_catchup_is_done(node->catchup->machine);
+}
+
+bool node_walk_is_idle(const struct rp_node *node)
+{
+    return node_walk_is_done(node) && !node->catchup->is_rescanning;
+}
+
+void node_walk_clear(struct rp_node *node)
+{
+    struct node_catchup *catchup = node->catchup;
+    if (catchup == NULL) {
+        return;
+    }
+    rp_buffer_clear(&catchup->barrier.command);
+    rp_catchup_free(catchup->machine);
+    drop_list(node);
+    rp_buffer_clear(&catchup->rescan_cursor);
+    rp_release(node->ports.alloc, catchup);
+}

@@ -1,0 +1,154 @@
+#include "protocol/node/transfer/node_fetch.h"
+
+#include "protocol/node/node_context.h"
+
+static void connect_peer(struct node_fetch *fetch, struct rp_view address)
+{
+    int error = node_link_dial(&fetch->link, address);
+    if (error != 0) {
+        struct rp_fetch_event event = {.kind = RP_FETCH_EV_CONNECTED,
+                                       .now_ns = node_now(fetch->node),
+                                       .wall_unix_s = node_wall_s(fetch->node),
+                                       .error = error};
+        rp_fetch_client_step(fetch->client, &event);
+    }
+}
+
+static void send_request(struct node_fetch *fetch, struct rp_chunk chunk)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_SENT, .now_ns = node_now(fetch->node)};
+    event.taken_bytes = node_link_send_some(&fetch->link, chunk);
+    rp_fetch_client_step(fetch->client, &event);
+}
+
+static void run(struct node_fetch *fetch, struct rp_view address)
+{
+    struct rp_fetch_action action;
+    while (rp_fetch_client_next(fetch->client, &action)) {
+        switch (action.kind) {
+        case RP_FETCH_DO_CONNECT: connect_peer(fetch, address); break;
+        case RP_FETCH_DO_SEND: send_request(fetch, action.chunk); break;
+        case RP_FETCH_DO_RESUME: node_link_pause(&fetch->link, false); break;
+        case RP_FETCH_DO_CLOSE: node_link_close(&fetch->link); break;
+        case RP_FETCH_DO_REPORT_ACK:
+        case RP_FETCH_DO_APPEND:
+        case RP_FETCH_DO_FINISH:
+            if (!fetch->vtable->act(fetch->owner, &action)) {
+                return;
+            }
+        }
+    }
+    node_arm_at(fetch->node, &fetch->timer, rp_fetch_client_deadline(fetch->client));
+}
+
+void node_fetch_step(struct node_fetch *fetch, struct rp_fetch_event *event)
+{
+    event->now_ns = node_now(fetch->node);
+    rp_fetch_client_step(fetch->client, event);
+    run(fetch, rp_view_make(NULL, 0));
+    if (fetch->vtable->acted != NULL) {
+        fetch->vtable->acted(fetch->owner);
+    }
+}
+
+/* ---- Events of connection and timer ------------------------------------------------------------ */
+
+static void on_connected(void *owner, int error)
+{
+    struct node_fetch *fetch = owner;
+    struct rp_fetch_event event = {
+        .kind = RP_FETCH_EV_CONNECTED, .wall_unix_s = node_wall_s(fetch->node), .error = error};
+    struct rp_observation seen = {
+        .kind = RP_SEE_SIGNED,
+        .code = rp_view_text("fetch"),
+        .path = fetch->path,
+        .peer_id = fetch->peer_id,
+        .sha256 = rp_view_make(fetch->nonce, RP_NONCE_HEX),
+        .value = (uint64_t)event.wall_unix_s,
+        .value2 = fetch->byte_offset,
+    };
+    if (error == 0) { /* the request is signed when its connection stands */
+        node_see(fetch->node, &seen);
+    }
+    node_fetch_step(fetch, &event);
+}
+
+static void on_received(void *owner, struct rp_chunk chunk)
+{
+    struct node_fetch *fetch = owner;
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk};
+    node_fetch_step(fetch, &event);
+}
+
+static void on_drained(void *owner)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_WRITABLE};
+    node_fetch_step(owner, &event);
+}
+
+static void on_ended(void *owner, int error)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_ENDED, .error = error};
+    node_fetch_step(owner, &event);
+}
+
+void node_fetch_break(struct node_fetch *fetch)
+{
+    node_link_close(&fetch->link);
+    on_ended(fetch, RP_ERR_RESET);
+}
+
+static const struct node_link_owner VTABLE = {on_connected, on_received, on_drained, on_ended};
+
+static void on_timer(void *context)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_TIMER};
+    node_fetch_step(context, &event);
+}
+
+/* ---- Begin and end ----------------------------------------------------------------------------- */
+
+void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
+                     const struct node_fetch_owner *vtable, void *owner)
+{
+    memset(fetch, 0, sizeof *fetch);
+    fetch->node = node;
+    fetch->vtable = vtable;
+    fetch->owner = owner;
+    node_link_init(&fetch->link, node, &VTABLE, fetch);
+    node_timer_init(&fetch->timer, on_timer, fetch);
+}
+
+int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *request,
+                       struct rp_view peer_id)
+{
+    struct rp_node *node = fetch->node;
+    node_nonce(node, fetch->nonce);
+    request->traits = node->traits;
+    request->auth = node->auth;
+    request->node_id = node_id(node);
+    request->cluster = node_cluster(node);
+    request->nonce = rp_view_make(fetch->nonce, RP_NONCE_HEX);
+    request->fetch_timeout_ns = node->config.replication_fetch_timeout_ns;
+    fetch->path = request->path;
+    fetch->peer_id = peer_id;
+    fetch->byte_offset = (uint64_t)request->byte_offset;
+    return rp_fetch_client_new(request, node->ports.alloc, &fetch->client);
+}
+
+void node_fetch_begin(struct node_fetch *fetch, struct rp_view address)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_START, .now_ns = node_now(fetch->node)};
+    rp_fetch_client_step(fetch->client, &event);
+    run(fetch, address);
+}
+
+void node_fetch_end(struct node_fetch *fetch)
+{
+    if (fetch->client != NULL) {
+        node_disarm(fetch->node, &fetch->timer);
+        node_link_close(&fetch->link);
+        rp_fetch_client_free(fetch->client);
+        fetch->client = NULL;
+    }
+}

@@ -1,0 +1,98 @@
+/* One fetch from a peer: the fetch client with its connection and its timer (behaviour.md 6). The owner
+ * decides what becomes of the answer. */
+#ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_FETCH_H
+#define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_FETCH_H
+
+#include "protocol/manifest/command.h"
+#include "protocol/membership/peers.h"
+#include "protocol/node/node_connection.h"
+#include "protocol/replication/fetch_client.h"
+
+struct node_fetch_owner {
+    /* An ack, a piece of the body, or the end. False: the fetch is over, and may have begun anew. */
+    bool (*act)(void *owner, const struct rp_fetch_action *action);
+    /* All actions of an event were carried out; may be NULL. */
+    void (*acted)(void *owner);
+};
+
+struct node_fetch {
+    struct rp_node *node;
+    const struct node_fetch_owner *vtable;
+    void *owner;
+    struct rp_fetch_client *client; /* NULL: nothing is being fetched */
+    struct node_link link;
+    struct rp_timer timer;
+    char nonce[RP_NONCE_HEX];
+    /* For observers. */
+    struct rp_view path, peer_id;
+    uint64_t byte_offset;
+};
+
+void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
+                     const struct node_fetch_owner *vtable, void *owner);
+/* Completes the request with what all requests of a node have in common. An empty `peer_id` is not told
+ * to observers. Its texts, and the path, are borrowed until the end. Errors: as rp_fetch_client_new. */
+RP_MUST_USE int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *request,
+                                   struct rp_view peer_id);
+/* Dials. */
+void node_fetch_begin(struct node_fetch *fetch, struct rp_view address);
+/* An event from the owner, not from within `act`. */
+void node_fetch_step(struct node_fetch *fetch, struct rp_fetch_event *event);
+/* Closes the connection. Nothing is being fetched: nothing. */
+void node_fetch_end(struct node_fetch *fetch);
+void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the connection */
+
+/* ---- Questions to peers (node_ask.c) --------------------------------------------------------- */
+
+/* Finds a holder of a version of a file. The question goes to one peer after another, as a fetch request that
+ * ends as soon as its ack is read, so nodes of every release can answer.
+ *
+ * What an answer proves:
+ * - HELD: a peer has registered this very version, and a file of its size lies on that peer's disk
+ *   and is not known there to be of another version. Nobody hashed it for this answer, unless `is_verifying` is
+ *   set: then the whole body was received and hashed here, and not stored.
+ * - BY_NONE: every other known node said that it has no such file. So it is also the answer where no other
+ *   node is known. A node that has not joined yet, or whose record was removed, is not asked.
+ * - UNTOLD: nobody said that it holds it, and somebody did not answer, or not clearly. Unhealthy peers are
+ *   not asked: they may hold the file all the same.
+ * All of it was true when the peer answered, and may change at once.
+ *
+ * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. */
+
+enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
+
+/* Embedded in its owner; one question at a time. */
+struct node_ask {
+    struct node_fetch fetch;
+    const struct rp_file_entry *entry; /* owned reference; NULL: nothing is asked */
+    uint64_t born_sequence;            /* peers before it were asked */
+    bool is_doubtful;                  /* one of them may hold it */
+    bool is_verifying;                 /* set by the owner */
+    bool is_reporting;                 /* only one peer is contacted */
+    struct rp_hash *hash;
+    rp_time_ns
+        heard_since_ns; /* an unhealthy peer not heard from since then is no doubt; 0: any is */
+    void (*answered)(void *owner, enum node_ask_answer answer);
+    bool (*may_ask)(void *owner,
+                    const struct rp_peer *peer); /* set by the owner; NULL: all peers */
+    void *owner;
+};
+
+/* `answered` comes once for each question, and may begin the next one. It may come from within
+ * node_ask_begin, when there is nobody to ask. */
+void node_ask_init(struct node_ask *ask, struct rp_node *node,
+                   void (*answered)(void *owner, enum node_ask_answer answer), void *owner);
+void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry);
+/* Reports to a peer that its copy had a wrong checksum (behaviour.md 7.4), in place of any open question. `answered`
+ * is not called. */
+void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
+                     struct rp_view peer_id);
+static inline bool node_ask_is_open(const struct node_ask *ask)
+{
+    return ask->entry != NULL;
+}
+/* The question is dropped without an answer. Nothing is asked: nothing. */
+void node_ask_end(struct node_ask *ask);
+void node_ask_clear(struct node_ask *ask); /* ends it, and frees what it holds */
+
+#endif

@@ -1,0 +1,185 @@
+#include "protocol/node/transfer/node_fetch.h"
+#include "protocol/node/transfer/node_catchup.h"
+#include "protocol/node/node_context.h"
+
+/* Files that nobody has (behaviour.md 11).
+ *
+ * A node that starts is not ready while it lacks a file. When the last copy of one is lost, it would never
+ * be, and neither would any node that starts after it. So once nothing else is in the way, the node asks the
+ * others for each file that it could not pull. If all of them lack them all, it becomes ready, and names what
+ * is missing. Rescans go on looking for it. A node that has caught up asks in the same way for the files that it
+ * tracks (readiness.h), so that a lost one does not keep it stale. */
+
+struct node_lost {
+    struct rp_node *node;
+    struct node_ask ask;
+    struct rp_timer timer;              /* the pause after an answer that gave hope */
+    const struct rp_file_entry **files; /* owned array of references: what is asked for, or NULL */
+    size_t file_count, asked_count;
+    rp_time_ns began_ns; /* since when the node can hear its peers; RP_TIME_NEVER: it may not */
+    struct rp_buffer text;
+};
+
+static void drop_files(struct node_lost *lost)
+{
+    node_ask_end(&lost->ask);
+    for (size_t row = 0; row < lost->file_count; row += 1) {
+        rp_file_entry_release(lost->files[row]);
+    }
+    rp_release(lost->node->ports.alloc, (void *)lost->files);
+    lost->files = NULL;
+    lost->file_count = lost->asked_count = 0;
+}
+
+static void on_answered(void *owner, enum node_ask_answer answer)
+{
+    struct node_lost *lost = owner;
+    if (answer == NODE_ASK_BY_NONE) {
+        lost->asked_count += 1;
+    } else {
+        drop_files(lost);
+        node_arm_after(lost->node, &lost->timer, RP_LOST_PAUSE_NS);
+    }
+    node_kick(lost->node);
+}
+
+static void on_timer(void *context)
+{
+    struct node_lost *lost = context;
+    node_settle(lost->node);
+}
+
+/* Lists what failed. Out of memory: nothing, until something else happens. */
+static void list_files(struct node_lost *lost)
+{
+    struct rp_node *node = lost->node;
+    size_t count = 0, cursor = 0;
+    struct rp_view path;
+    while (rp_readiness_next_failed(node->readiness, &cursor, &path)) {
+        count += 1;
+    }
+    cursor = 0;
+    lost->files = rp_allocate(node->ports.alloc, count * sizeof(void *));
+    while (lost->files != NULL && rp_readiness_next_failed(node->readiness, &cursor, &path)) {
+        const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+        if (entry != NULL) {
+            lost->files[lost->file_count++] = rp_file_entry_retain(entry);
+        }
+    }
+}
+
+/* Nothing changed while the others were asked. */
+static bool is_list_complete(const struct node_lost *lost)
+{
+    const struct rp_node *node = lost->node;
+    size_t row = 0, cursor = 0;
+    struct rp_view path;
+    while (rp_readiness_next_failed(node->readiness, &cursor, &path)) {
+        if (row == lost->file_count || !rp_view_equal(lost->files[row]->path, path) ||
+            rp_manifest_file(node->manifest, path) != lost->files[row]) {
+            return false;
+        }
+        row += 1;
+    }
+    return row == lost->file_count;
+}
+
+static void name_file(struct node_lost *lost, const struct rp_file_entry *entry)
+{
+    struct rp_node *node = lost->node;
+    const char *text = rp_readiness_has_caught_up(node->readiness)
+                           ? "a file is lost, no node has an intact copy: "
+                           : "ready without a file that no node has: ";
+    rp_buffer_reset(&lost->text);
+    node_see_entry(node, RP_SEE_GIVEN_UP, entry, 0, 0, 0);
+    if (rp_buffer_append(&lost->text, rp_view_text(text)) == 0 &&
+        rp_buffer_append(&lost->text, entry->path) == 0 && node->ports.log.write != NULL) {
+        node->ports.log.write(node->ports.log.state, RP_LOG_WARN, rp_buffer_view(&lost->text));
+    }
+}
+
+static void conclude(struct node_lost *lost)
+{
+    if (is_list_complete(lost)) {
+        for (size_t row = 0; row < lost->file_count; row += 1) {
+            name_file(lost, lost->files[row]);
+        }
+        rp_readiness_give_up(lost->node->readiness);
+    } else {
+        node_arm_after(lost->node, &lost->timer, RP_LOST_PAUSE_NS);
+    }
+    drop_files(lost);
+}
+
+/* Consensus may work while the peer channel does not, as with a wrong clock. */
+static bool hears_cluster(const struct rp_node *node)
+{
+    struct rp_consensus_status status = node_consensus_status(node);
+    return status.is_leader ||
+           (status.has_leader && rp_peers_state_count(node->peers, RP_PEER_HEALTHY) > 1);
+}
+
+void node_lost_run(struct rp_node *node)
+{
+    struct node_lost *lost = node->lost;
+    rp_time_ns now_ns = node_now(node);
+    /* Silent peers prove nothing to a node that may be cut off itself. */
+    bool is_cut_off = rp_readiness_has_caught_up(node->readiness) && !hears_cluster(node);
+    lost->began_ns = is_cut_off ? RP_TIME_NEVER : lost->began_ns < now_ns ? lost->began_ns : now_ns;
+    if (is_cut_off || !rp_readiness_lacks_failed_only(node->readiness)) {
+        drop_files(lost);
+        return;
+    }
+    if (node_ask_is_open(&lost->ask) || rp_timer_is_armed(&lost->timer)) {
+        return;
+    }
+    if (lost->files == NULL) {
+        list_files(lost);
+    }
+    if (lost->files != NULL && lost->asked_count == lost->file_count) {
+        conclude(lost);
+    } else if (lost->files != NULL) {
+        /* Nobody knows how long those were gone that this life has never heard. */
+        bool is_old = now_ns - lost->began_ns >= RP_ABSENT_NS;
+        lost->ask.heard_since_ns = is_old ? now_ns - RP_ABSENT_NS : 0;
+        node_ask_begin(&lost->ask, lost->files[lost->asked_count]);
+    }
+}
+
+void node_lost_stop(struct rp_node *node)
+{
+    node_disarm(node, &node->lost->timer);
+    drop_files(node->lost);
+}
+
+bool node_lost_is_idle(const struct rp_node *node)
+{
+    return node->lost->files == NULL;
+}
+
+int node_lost_init(struct rp_node *node)
+{
+    struct node_lost *lost = rp_allocate_zeroed(node->ports.alloc, sizeof *lost);
+    if (lost == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    lost->node = node;
+    lost->began_ns = node_now(node);
+    node->lost = lost;
+    node_ask_init(&lost->ask, node, on_answered, lost);
+    node_timer_init(&lost->timer, on_timer, lost);
+    rp_buffer_init(&lost->text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    return 0;
+}
+
+void node_lost_clear(struct rp_node *node)
+{
+    struct node_lost *lost = node->lost;
+    if (lost == NULL) {
+        return;
+    }
+    drop_files(lost);
+    node_ask_clear(&lost->ask);
+    rp_buffer_clear(&lost->text);
+    rp_release(node->ports.alloc, lost);
+}

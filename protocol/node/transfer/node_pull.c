@@ -1,0 +1,560 @@
+#include "protocol/node/transfer/node_pull.h"
+
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/transfer/node_pull_internal.h"
+#include "protocol/wire/path.h"
+
+/* Carries out what the puller wants for each worker: checks, candidates, tries (behaviour.md
+ * 7.3, 9.1). */
+
+/* ---- The puller's actions ---------------------------------------------------------------------- */
+
+static void on_checked(void *owner, bool is_present)
+{
+    struct node_worker *worker = owner;
+    struct rp_node *node = worker->node;
+    worker->state = NODE_WORKER_IDLE;
+    rp_file_entry_release(worker->entry);
+    worker->entry = NULL;
+    rp_puller_checked(node->pulls->puller, worker->index, is_present, node_now(node));
+    node_settle(node);
+}
+
+/* behaviour.md 7.3: no store keeps a file under that name, so it is not here and will not be. */
+static bool is_unusable(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return node->traits->unusable_names == RP_UNUSABLE_NAMES_GIVEN_UP &&
+           rp_path_storable(entry->path) != RP_PATH_OK;
+}
+
+static void begin_check(struct node_worker *worker, const struct rp_pull_action *action)
+{
+    struct rp_node *node = worker->node;
+    bool is_unlisted = node_try_is_unlisted(node, action->entry);
+    if (is_unlisted || is_unusable(node, action->entry)) {
+        rp_puller_settled(node->pulls->puller, worker->index,
+                          is_unlisted ? RP_PULL_OBSOLETE : RP_PULL_FAILED, node_now(node));
+        return;
+    }
+    worker->state = NODE_WORKER_CHECKING;
+    worker->entry = rp_file_entry_retain(action->entry);
+    node_check_begin(&worker->check, worker->entry);
+}
+
+/* The peer is known to answer, and has not stalled a pull lately. */
+static bool is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
+{
+    bool has_stalled = peer->stalled_ns != 0 && now_ns - peer->stalled_ns < RP_STALLED_NS;
+    return peer->is_reached && !has_stalled;
+}
+
+/* The peer sent a part of the file, and is worth waiting for. */
+static bool is_promising(const struct node_worker *worker, struct rp_view peer_id)
+{
+    const struct node_progress *progress = &worker->progress;
+    return progress->kept_bytes > 0 && progress->is_promising &&
+           rp_view_equal(peer_id, rp_view_make(progress->peer_id, progress->peer_id_bytes));
+}
+
+/* Are peers chosen by whether they answer, and dialled where they are by now? */
+bool node_pull_minds_peers(const struct rp_node *node)
+{
+    return node->traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY;
+}
+
+/* After many rotations the registry holds peers that are gone, and dialling them costs a
+ * time-out each. So unresponsive peers are asked in the last attempt only, if there are others.
+ * A peer that is sending a large body over a slow link may miss heartbeats, and is asked all the
+ * same. */
+static bool drops_unresponsive(const struct node_worker *worker, bool is_any_responsive)
+{
+    const struct rp_node *node = worker->node;
+    bool is_last = worker->attempt >= node->config.replication_retry_max_attempts;
+    return node_pull_minds_peers(node) && is_any_responsive && !is_last;
+}
+
+/* By the clocks of two nodes: when they differ, some peers are asked in vain, or some files come from far
+ * away. */
+static bool is_fresh(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return entry->created_at.unix_s > node_wall_s(node) - RP_FRESH_FILE_S;
+}
+
+/* Fills node->pulls->candidates, and returns how many there are. */
+static size_t list_candidates(struct node_worker *worker, bool *is_any_responsive_out)
+{
+    struct rp_node *node = worker->node;
+    const struct rp_file_entry *entry = worker->entry;
+    if (node->pulls->transfer->resolve != NULL) {
+        return node->pulls->transfer->resolve(worker);
+    }
+    struct rp_candidate_query query = {
+        .origin_node_id = entry->origin_node_id,
+        .shuffle_key = node_random_u64(node, RP_RANDOM_CANDIDATES),
+        .now_ns = node_now(node),
+        .is_fresh = is_fresh(node, entry),
+    };
+    struct rp_candidate *peers = node->pulls->peers;
+    size_t count = rp_peers_candidates(node->peers, node->traits, &query, peers, RP_PEER_COUNT_MAX);
+    *is_any_responsive_out = false;
+    for (size_t row = 0; row < count && !*is_any_responsive_out; row += 1) {
+        *is_any_responsive_out = is_responsive(peers[row].peer, query.now_ns);
+    }
+    bool is_choosy = drops_unresponsive(worker, *is_any_responsive_out);
+    size_t kept = 0;
+    for (size_t row = 0; row < count; row += 1) {
+        if (!is_choosy || is_responsive(peers[row].peer, query.now_ns) ||
+            is_promising(worker, peers[row].node_id)) {
+            node->pulls->candidates[kept++] =
+                (struct rp_pull_candidate){peers[row].node_id, peers[row].address};
+        }
+    }
+    return kept;
+}
+
+/* Lines pause, and who is behind one counts as unhealthy meanwhile. The peer that sent the beginning of
+ * the file is asked all the same, since any other would begin anew. */
+static size_t put_promising_first(const struct node_worker *worker, size_t count)
+{
+    const struct rp_node *node = worker->node;
+    struct rp_pull_candidate *candidates = node->pulls->candidates;
+    const struct rp_peer *peer = rp_peers_get(
+        node->peers, rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes));
+    size_t place = 0;
+    while (place < count && !is_promising(worker, candidates[place].node_id)) {
+        place += 1;
+    }
+    if (place == count) {
+        if (peer == NULL || !is_promising(worker, peer->id) || peer->address.length_bytes == 0 ||
+            count == RP_PEER_COUNT_MAX) {
+            return count;
+        }
+        candidates[count++] = (struct rp_pull_candidate){peer->id, peer->address};
+    }
+    struct rp_pull_candidate first = candidates[place];
+    memmove(&candidates[1], &candidates[0], place * sizeof first);
+    candidates[0] = first;
+    return count;
+}
+
+static void answer_resolve(struct node_worker *worker, size_t count)
+{
+    struct rp_node *node = worker->node;
+    if (worker->progress.kept_bytes > 0) {
+        count = put_promising_first(worker, count);
+    }
+    node_see_entry(node, RP_SEE_ATTEMPT_BEGIN, worker->entry, worker->attempt, count, 0);
+    rp_file_entry_release(worker->entry);
+    worker->entry = NULL;
+    worker->state = NODE_WORKER_IDLE;
+    rp_puller_resolved(node->pulls->puller, worker->index, node->pulls->candidates, count,
+                       node_now(node));
+}
+
+/* A new node learns of all peers at once, including those that are gone. It waits a moment for
+ * answers to its greetings, or each file of a departed origin would cost a dial time-out. */
+static void resolve(struct node_worker *worker, const struct rp_pull_action *action)
+{
+    struct rp_node *node = worker->node;
+    bool is_any_responsive = false;
+    worker->state = NODE_WORKER_RESOLVING;
+    worker->entry = rp_file_entry_retain(action->entry);
+    worker->attempt = action->attempt;
+    worker->was_denied = false;
+    node_partial_take(worker);
+    size_t count = list_candidates(worker, &is_any_responsive);
+    bool is_worth_waiting = node_pull_minds_peers(node) && count > 1 && !is_any_responsive &&
+                            node->pulls->greeting_count > 0;
+    if (!is_worth_waiting || !rp_timer_is_armed(&node->pulls->greeting_timer)) {
+        answer_resolve(worker, count);
+    }
+}
+
+static void resolve_waiting(struct rp_node *node)
+{
+    bool is_any_responsive = false;
+    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
+        struct node_worker *worker = &node->pulls->workers[index];
+        if (worker->state == NODE_WORKER_RESOLVING) {
+            answer_resolve(worker, list_candidates(worker, &is_any_responsive));
+        }
+    }
+}
+
+static void on_greeting_timer(void *context)
+{
+    struct rp_node *node = context;
+    resolve_waiting(node);
+    node_settle(node);
+}
+
+void node_greetings_begin(struct rp_node *node)
+{
+    if (!node->is_stopping) { /* else no pull is left to wait for them */
+        node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
+    }
+}
+
+void node_greeting_sent(struct rp_node *node)
+{
+    node->pulls->greeting_count += 1;
+}
+
+void node_greeting_answered(struct rp_node *node)
+{
+    RP_ASSERT(node->pulls->greeting_count > 0);
+    node->pulls->greeting_count -= 1;
+    if (node->pulls->greeting_count == 0) {
+        node_disarm(node, &node->pulls->greeting_timer);
+        resolve_waiting(node);
+        node_settle(node);
+    }
+}
+
+size_t node_greeting_count(const struct rp_node *node)
+{
+    return node->pulls->greeting_count;
+}
+
+static void cancel(struct node_worker *worker)
+{
+    switch (worker->state) {
+    case NODE_WORKER_IDLE: break;
+    case NODE_WORKER_RESOLVING: answer_resolve(worker, 0); break;
+    case NODE_WORKER_CHECKING: node_check_cancel(&worker->check); break;
+    default: node_try_cancel(worker); break;
+    }
+}
+
+static bool is_arriving(const struct rp_node *node, struct rp_view path)
+{
+    for (uint32_t row = 0; row < node->pulls->worker_count; row += 1) {
+        const struct node_worker *worker = &node->pulls->workers[row];
+        if (worker->state == NODE_WORKER_PUBLISHING && rp_view_equal(worker->entry->path, path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_pulled(const struct rp_node *node, struct rp_view path)
+{
+    return rp_puller_is_in_flight(node->pulls->puller, path);
+}
+
+/* Keeps a partial download for the next pull, if it is wanted and there is room; else discards
+ * it. */
+static bool keep_partial(struct node_worker *worker, const struct rp_file_entry *entry,
+                         bool is_wanted)
+{
+    bool is_kept = is_wanted && worker->progress.kept_bytes > 0 &&
+                   worker->node->phase == NODE_RUNNING && node_partial_put(worker, entry);
+    node_partial_leave(worker);
+    return is_kept;
+}
+
+/* behaviour.md 12.1: a peer that lacks a merged file may have its sources. */
+static void pull_sources(struct rp_node *node, struct rp_view merged)
+{
+    if (rp_manifest_file(node->manifest, merged) == NULL ||
+        !rp_manifest_has_replaced_any(node->manifest, merged)) {
+        return;
+    }
+    for (const struct rp_file_entry *source = NULL;
+         (source = node_file_next_stand_in(node, source)) != NULL;) {
+        if (rp_view_equal(node_file_stands_in_for(node, source->path), merged)) {
+            node_pull_stand_in(node, source);
+        }
+    }
+}
+
+/* Does the absence of this file count towards max_staleness? */
+static bool is_timed(const struct rp_node *node, struct rp_view path)
+{
+    return node->config.max_staleness_ns != 0 && rp_manifest_file(node->manifest, path) != NULL &&
+           !rp_manifest_is_waiting(node->manifest, path);
+}
+
+/* A pull that failed for lack of time, not of peers, is repeated at once. */
+static void end_pull(struct rp_node *node, struct node_worker *worker,
+                     const struct rp_pull_action *action)
+{
+    const struct rp_file_entry *entry = action->entry;
+    bool has_moved = worker != NULL && worker->progress.has_moved;
+    if (worker != NULL && keep_partial(worker, entry, action->outcome == RP_PULL_FAILED) &&
+        has_moved) {
+        node_pull_hope(node);
+    }
+    if (action->outcome == RP_PULL_FAILED) {
+        /* A copy that could not be read may be intact. */
+        bool has_copy =
+            worker != NULL && worker->check.stat.is_present && !worker->check.has_failed;
+        node_room_consider(node, entry, has_copy ? worker->check.stat.size_bytes : 0);
+    } else if (rp_readiness_is_evicting(node->readiness, entry->path)) {
+        node_pull_hope(node); /* other files have waited for this one */
+    }
+    if (action->outcome == RP_PULL_PRESENT) {
+        node_partial_forget(node, entry);
+    }
+    node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
+    bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
+    rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);
+    if (rp_manifest_file(node->manifest, entry->path) == NULL) {
+        rp_readiness_deleted(node->readiness, entry->path); /* the deletion came before this end */
+    }
+    if (is_pulled(node, entry->path) && is_timed(node, entry->path)) {
+        rp_readiness_track(node->readiness, entry->path); /* a newer version is still missing */
+    }
+    if (action->outcome == RP_PULL_FAILED && worker != NULL && worker->was_denied) {
+        pull_sources(node, entry->path);
+    } else if (action->outcome == RP_PULL_PULLED &&
+               entry == rp_manifest_replaced(node->manifest, entry->path)) {
+        /* The source goes when the merged file arrives, and may itself take the place of older sources. */
+        node_delete_arrived(node, node_file_stands_in_for(node, entry->path));
+        node_delete_take(node, entry);
+    }
+}
+
+static void carry_out(struct rp_node *node, const struct rp_pull_action *action)
+{
+    struct node_worker *worker =
+        action->worker < node->pulls->worker_count ? &node->pulls->workers[action->worker] : NULL;
+    switch (action->kind) {
+    case RP_PULL_DO_BEGIN:
+        node_see_entry(node, RP_SEE_PULL_BEGIN, action->entry, action->worker, action->attempt - 1,
+                       0);
+        break;
+    case RP_PULL_DO_PAUSE:
+        (void)keep_partial(worker, action->entry, true);
+        node_see_entry(node, RP_SEE_PULL_PAUSED, action->entry, 0, 0, 0);
+        break;
+    case RP_PULL_DO_CHECK: begin_check(worker, action); break;
+    case RP_PULL_DO_RESOLVE: resolve(worker, action); break;
+    case RP_PULL_DO_FETCH: node_try_begin(worker, action); break;
+    case RP_PULL_DO_CANCEL: cancel(worker); break;
+    case RP_PULL_DO_END: end_pull(node, worker, action); break;
+    case RP_PULL_DO_RESCAN: node->rescan(node); break;
+    }
+}
+
+void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id)
+{
+    for (uint32_t row = 0; row < node->pulls->worker_count; row += 1) {
+        struct node_worker *worker = &node->pulls->workers[row];
+        if (worker->state == NODE_WORKER_FETCHING &&
+            rp_view_equal(node_try_peer(worker), peer_id)) {
+            node_try_watch(worker);
+        }
+    }
+}
+
+void node_pull_run(struct rp_node *node)
+{
+    struct rp_pull_action action;
+    while (rp_puller_next(node->pulls->puller, &action)) {
+        carry_out(node, &action);
+    }
+    node_partial_tidy(node);
+    node_arm_at(node, &node->pulls->timer, rp_puller_deadline(node->pulls->puller));
+}
+
+static void on_puller_timer(void *context)
+{
+    struct rp_node *node = context;
+    rp_puller_tick(node->pulls->puller, node_now(node));
+    node_work(node);
+}
+
+/* ---- Announcements ------------------------------------------------------------------------------ */
+
+enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
+                                        enum rp_announce_source source)
+{
+    enum rp_announce_result result =
+        rp_puller_announce(node->pulls->puller, entry, source, node_now(node));
+    node_see_entry(node, RP_SEE_ANNOUNCED, entry, (uint64_t)result, (uint64_t)source, 0);
+    return result;
+}
+
+void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
+                        enum rp_announce_source source)
+{
+    if (!node->config.is_replication_enabled) {
+        return;
+    }
+    bool is_waiting = rp_manifest_is_waiting(node->manifest, entry->path);
+    if (source == RP_ANNOUNCE_APPLIED ? is_timed(node, entry->path)
+                                      : source == RP_ANNOUNCE_SCRUB && !is_waiting) {
+        rp_readiness_track(node->readiness, entry->path);
+    }
+    /* The rows of a waiting output are all in other files. It may take the name of an awaited stand-in. */
+    if (is_waiting) {
+        rp_readiness_deleted(node->readiness, entry->path);
+    } else if (source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE) {
+        rp_readiness_lost(node->readiness, entry->path);
+    } else {
+        rp_readiness_announced(node->readiness, entry->path);
+    }
+    if (node_pull_offer(node, entry, source) == RP_ANNOUNCE_DROPPED) {
+        rp_readiness_dropped(node->readiness, entry->path);
+    }
+}
+
+/* A node that is not ready yet waits for the outcome. */
+void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source)
+{
+    if (rp_manifest_file(node->manifest, source->path) == NULL && !is_pulled(node, source->path) &&
+        !rp_presence_holds(node->presence, source) &&
+        node_pull_offer(node, source, RP_ANNOUNCE_IN_FORCE) == RP_ANNOUNCE_QUEUED) {
+        rp_readiness_lost(node->readiness, source->path);
+        node_kick(node);
+    }
+}
+
+bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (node->traits->presence != RP_PRESENT_VERIFIED || !node->config.is_replication_enabled ||
+        node->is_stopping || node_file_wanted(node, entry->path) != entry ||
+        !node_file_is_here(node, entry) ||
+        node_file_ask(node, NODE_USE_SCRUB, entry->path) != NODE_FILE_FREE) {
+        return false;
+    }
+    rp_presence_forget(node->presence, entry->path);
+    node->damage_found_ns = node_now(node);
+    if (rp_manifest_file(node->manifest, entry->path) == NULL) {
+        node_pull_stand_in(node, entry);
+    } else {
+        node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
+    }
+    node_kick(node);
+    return true;
+}
+
+static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
+    node_kick(node);
+}
+
+/* A check that has the file open would still find it intact, and the node would count on a copy that is gone. */
+static void drop_pull(struct rp_node *node, struct rp_view path)
+{
+    if (is_pulled(node, path)) {
+        rp_puller_deleted(node->pulls->puller, path, node_now(node));
+        node_pull_run(node);
+        node_kick(node);
+    }
+}
+
+void node_pull_deleted(struct rp_node *node, struct rp_view path)
+{
+    rp_puller_deleted(node->pulls->puller, path, node_now(node));
+    rp_readiness_deleted(node->readiness, path);
+}
+
+void node_pull_undone(struct rp_node *node, struct rp_view path)
+{
+    rp_puller_deleted(node->pulls->puller, path, node_now(node));
+}
+
+void node_pull_hope(struct rp_node *node)
+{
+    rp_puller_peer_arrived(node->pulls->puller, node_now(node));
+    node_kick(node);
+}
+
+/* ---- Life ---------------------------------------------------------------------------------------- */
+
+struct rp_puller *node_puller(const struct rp_node *node)
+{
+    return node->pulls->puller;
+}
+
+static int make_workers(struct rp_node *node, struct node_pulls *pulls)
+{
+    uint32_t count = rp_puller_worker_count(pulls->puller);
+    pulls->workers = rp_allocate_zeroed(node->ports.alloc, count * sizeof *pulls->workers);
+    int error = pulls->workers == NULL ? RP_ERR_NOMEM : 0;
+    while (error == 0 && pulls->worker_count < count) {
+        struct node_worker *worker = &pulls->workers[pulls->worker_count];
+        error = node_worker_init(worker, node, pulls->worker_count);
+        node_check_init(&worker->check, node, on_checked, worker);
+        pulls->worker_count += 1;
+    }
+    return error;
+}
+
+int node_pull_init(struct rp_node *node)
+{
+    const struct rp_alloc *alloc = node->ports.alloc;
+    struct rp_puller_settings settings = {
+        .traits = node->traits,
+        .self_id = node_id(node),
+        .worker_count = node->config.replication_pull_workers,
+        .queue_max = node->config.replication_queue_size,
+        .attempt_max = node->config.replication_retry_max_attempts,
+        .fetch_timeout_ns = node->config.replication_fetch_timeout_ns,
+        .rescan_period_ns = node->config.replication_reconciliation_interval_ns,
+    };
+    struct node_pulls *pulls = rp_allocate_zeroed(alloc, sizeof *pulls);
+    if (pulls == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    node->pulls = pulls;
+    node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
+    node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
+    node->pull_again = pull_again;
+    node->drop_pull = drop_pull;
+    node->drop_partials = node_partial_drop_all;
+    node_room_init(node);
+    pulls->transfer = &NODE_TRANSFER_NETWORK;
+    node_timer_init(&pulls->timer, on_puller_timer, node);
+    node_timer_init(&pulls->greeting_timer, on_greeting_timer, node);
+    pulls->peers = rp_allocate(alloc, RP_PEER_COUNT_MAX * sizeof *pulls->peers);
+    pulls->candidates = rp_allocate(alloc, RP_PEER_COUNT_MAX * sizeof *pulls->candidates);
+    if (pulls->peers == NULL || pulls->candidates == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    int error = rp_puller_new(&settings, alloc, &pulls->puller);
+    return error != 0 ? error : make_workers(node, pulls);
+}
+
+void node_pull_stop(struct rp_node *node)
+{
+    node_disarm(node, &node->pulls->greeting_timer);
+    rp_puller_stop(node->pulls->puller, node_now(node));
+    resolve_waiting(node);
+    node_pull_run(node);
+    node_partial_drop_all(node);
+    node_room_end(node);
+    for (uint32_t index = 0; index < node->pulls->worker_count; index += 1) {
+        node_ask_end(&node->pulls->workers[index].report);
+    }
+}
+
+bool node_pull_is_idle(const struct rp_node *node)
+{
+    bool is_idle = rp_puller_is_idle(node->pulls->puller) && node->pulls->room_entry == NULL;
+    for (uint32_t index = 0; is_idle && index < node->pulls->worker_count; index += 1) {
+        is_idle = !node_ask_is_open(&node->pulls->workers[index].report);
+    }
+    return is_idle;
+}
+
+void node_pull_clear(struct rp_node *node)
+{
+    struct node_pulls *pulls = node->pulls;
+    if (pulls == NULL) {
+        return;
+    }
+    for (uint32_t index = 0; index < pulls->worker_count; index += 1) {
+        node_worker_clear(&pulls->workers[index]);
+    }
+    node_partial_drop_all(node);
+    node_room_end(node);
+    rp_release(node->ports.alloc, pulls->workers);
+    rp_release(node->ports.alloc, pulls->peers);
+    rp_release(node->ports.alloc, pulls->candidates);
+    rp_puller_free(pulls->puller);
+    rp_release(node->ports.alloc, pulls);
+}

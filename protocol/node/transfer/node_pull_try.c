@@ -1,0 +1,642 @@
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/transfer/node_pull_internal.h"
+
+static void end_try(struct node_worker *worker);
+
+/* ---- The end of a try --------------------------------------------------------------------------- */
+
+static void answer(struct node_worker *worker, enum rp_pull_try result)
+{
+    struct rp_node *node = worker->node;
+    node->pulls->transfer->end(worker);
+    rp_file_entry_release(worker->entry);
+    worker->entry = NULL;
+    worker->state = NODE_WORKER_IDLE;
+    rp_puller_sunk(node->pulls->puller, worker->index, worker->byte_offset, worker->sunk_bytes);
+    bool is_cancelled = worker->is_cancelled && result != RP_TRY_UNFINISHED;
+    rp_puller_fetched(node->pulls->puller, worker->index, is_cancelled ? RP_TRY_CANCELLED : result,
+                      node_now(node));
+    node_settle(node);
+}
+
+static void on_removed(void *owner, int error)
+{
+    (void)error; /* the next check shows what is there */
+    struct node_worker *worker = owner;
+    answer(worker, worker->verdict);
+}
+
+/* behaviour.md 7.5: what a wrong checksum or offset removes: the file under the final name, whatever it holds, or
+ * the part file. Empty: nothing is left to remove. */
+static struct rp_view doubted_name(const struct node_worker *worker)
+{
+    struct rp_node *node = worker->node;
+    enum rp_pull_try verdict = worker->verdict;
+    bool is_doubted = verdict == RP_TRY_CHECKSUM_MISMATCH || verdict == RP_TRY_BAD_OFFSET ||
+                      verdict == RP_TRY_BAD_OFFSET_BACKEND;
+    if (!is_doubted || node->is_dead) {
+        return rp_view_make(NULL, 0);
+    }
+    bool is_final = node->traits->mismatch_removes == RP_MISMATCH_REMOVES_FINAL;
+    return is_final ? worker->entry->path : node_part_name(node, worker->entry->path);
+}
+
+static void after_drop(struct node_worker *worker)
+{
+    struct rp_view doubted = doubted_name(worker);
+    if (doubted.length_bytes > 0) {
+        node_file_remove(&worker->call, on_removed, doubted, NULL);
+    } else {
+        answer(worker, worker->verdict);
+    }
+}
+
+static void on_dropped(void *owner, int error)
+{
+    (void)error; /* a staging object that could not go is the store's to tidy */
+    after_drop(owner);
+}
+
+/* ---- What stays for another try ------------------------------------------------------------------ */
+
+/* Is it worth going on with this peer after a time-out? It is if no other would finish sooner from the
+ * first byte on. The peer asked before counts as sooner if it needs less than half as long; any other peer
+ * does if this one needs more tries than a pull has. How much came in the whole try decides: lines pause,
+ * and what a peer did last says nothing. */
+static bool is_promising(const struct node_worker *worker)
+{
+    uint64_t size_bytes = (uint64_t)worker->entry->size_bytes;
+    uint64_t attempts = worker->node->config.replication_retry_max_attempts;
+    uint64_t rival_bytes = worker->progress.rival_bytes;
+    uint64_t tries_anew = rival_bytes == 0 ? attempts : 2 * (size_bytes / rival_bytes + 1);
+    return worker->has_run_out && worker->sunk_bytes > 0 &&
+           (size_bytes - worker->sink.size_bytes) / worker->sunk_bytes < tries_anew;
+}
+
+static void keep_for_peer(struct node_worker *worker)
+{
+    struct node_progress *progress = &worker->progress;
+    memcpy(progress->peer_id, worker->peer_id, worker->peer_id_bytes);
+    progress->peer_id_bytes = worker->peer_id_bytes;
+    progress->kept_bytes = worker->sink.size_bytes;
+    progress->is_promising = is_promising(worker);
+    progress->has_moved = progress->has_moved || worker->has_run_out;
+    if (progress->is_promising) {
+        worker->verdict = RP_TRY_UNFINISHED;
+    } else if (worker->has_run_out) {
+        progress->rival_bytes = worker->sunk_bytes;
+    }
+}
+
+/* Without a name, or with one too long to be stored, a peer cannot be recognised later. */
+static bool is_peer_known(const struct node_worker *worker)
+{
+    size_t length_bytes = worker->candidate.node_id.length_bytes;
+    return length_bytes > 0 && length_bytes <= sizeof worker->peer_id;
+}
+
+static bool is_transport(enum rp_fetch_class class)
+{
+    return class == RP_FETCH_CLASS_DIAL || class == RP_FETCH_CLASS_SEND ||
+           class == RP_FETCH_CLASS_RECEIVE_HEADER || class == RP_FETCH_CLASS_BODY_STREAM ||
+           class == RP_FETCH_CLASS_CANCELLED;
+}
+
+/* The try brought nothing; what was staged before it may stay. A peer that cannot be reached may be back in
+ * a moment, and whoever is asked instead begins anew: so that is left to the last attempt. */
+static bool keeps_former(struct node_worker *worker)
+{
+    bool is_last = worker->attempt >= worker->node->config.replication_retry_max_attempts;
+    if (worker->progress.kept_bytes == 0 ||
+        (worker->byte_offset > 0 && !is_transport(worker->class))) {
+        return false;
+    }
+    if (worker->byte_offset > 0 && worker->progress.is_promising && !is_last) {
+        worker->verdict = RP_TRY_UNFINISHED;
+    }
+    return true;
+}
+
+/* A partial download goes on only at the peer that sent it, so that a wrong hash shows who sent
+ * wrong bytes. Every byte of it must be in the hash. A try that brought nothing leaves it as it
+ * is. */
+static bool keeps_staged(struct node_worker *worker)
+{
+    if (worker->resume != RP_RESUME_SAME_PEER || worker->node->is_dead ||
+        worker->verdict == RP_TRY_OBSOLETE || worker->verdict == RP_TRY_CHECKSUM_MISMATCH) {
+        return false;
+    }
+    if (!worker->is_body_begun) {
+        return keeps_former(worker);
+    }
+    bool is_hashed = worker->sink.size_bytes == worker->byte_offset + worker->sunk_bytes;
+    if (worker->sink.size_bytes == 0 || !is_hashed || !is_transport(worker->class) ||
+        !is_peer_known(worker) || !node_partial_prepare(worker)) {
+        return false;
+    }
+    keep_for_peer(worker);
+    return true;
+}
+
+/* The staging object is removed before the next try for this path begins. */
+static void end_try(struct node_worker *worker)
+{
+    worker->state = NODE_WORKER_ENDING;
+    if (node_sink_is_busy(&worker->sink)) {
+        node_sink_cancel(&worker->sink); /* its answer comes back here */
+        return;
+    }
+    if (keeps_staged(worker)) {
+        answer(worker, worker->verdict);
+        return;
+    }
+    worker->progress.kept_bytes = 0;
+    if (worker->class == RP_FETCH_CLASS_SINK) {
+        node_partial_drop_all(worker->node); /* the disk may be full of them */
+    }
+    if (!node_sink_drop(&worker->sink, on_dropped)) {
+        after_drop(worker);
+    }
+}
+
+static void fail(struct node_worker *worker, enum rp_pull_try verdict)
+{
+    worker->verdict = verdict;
+    end_try(worker);
+}
+
+/* ---- Publishing ---------------------------------------------------------------------------------- */
+
+static bool is_whole(const struct node_worker *worker)
+{
+    return worker->byte_offset + worker->sunk_bytes == (uint64_t)worker->entry->size_bytes;
+}
+
+bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry *entry)
+{
+    return node->traits->pull_membership == RP_PULL_MEMBERSHIP_ASKED &&
+           rp_manifest_file(node->manifest, entry->path) == NULL;
+}
+
+static void end_published(struct node_worker *worker)
+{
+    if (node_try_is_unlisted(worker->node, worker->entry) && !worker->node->is_dead) {
+        worker->verdict = RP_TRY_OBSOLETE;
+        node_file_remove(&worker->call, on_removed, worker->entry->path, "deleted");
+    } else {
+        answer(worker, RP_TRY_OK);
+    }
+}
+
+static void on_published(void *owner, int error)
+{
+    struct node_worker *worker = owner;
+    struct rp_node *node = worker->node;
+    worker->progress.kept_bytes = 0;
+    node_see_entry(node, RP_SEE_PUBLISHED, worker->entry, 0, 0, error);
+    bool is_good = error == 0 && is_whole(worker);
+    if (is_good) {
+        node_presence_published(node, worker->entry, &worker->sink.published);
+        worker->is_cancelled = false; /* too late: the file is published */
+        end_published(worker);
+    } else {
+        fail(worker, RP_TRY_FAILED); /* behaviour.md 7.5: byte count != expected */
+    }
+}
+
+/* invariants.md, publish-current: the manifest is asked again right before the rename. */
+static void publish(struct node_worker *worker)
+{
+    struct rp_node *node = worker->node;
+    enum node_file_answer turn = node_file_ask(node, NODE_USE_PUBLISH, worker->entry->path);
+    if (turn == NODE_FILE_LATER) {
+        fail(worker, RP_TRY_FAILED);
+        return;
+    }
+    const struct rp_file_entry *now =
+        turn == NODE_FILE_NEVER ? NULL : node_file_wanted(node, worker->entry->path);
+    if (worker->is_cancelled || !rp_puller_may_publish(node->pulls->puller, worker->index, now)) {
+        fail(worker, RP_TRY_OBSOLETE);
+        return;
+    }
+    worker->state = NODE_WORKER_PUBLISHING;
+    node_delete_cancel(node, worker->entry->path);
+    node_see_entry(node, RP_SEE_PUBLISH_BEGIN, worker->entry, 0, 0, 0);
+    int error = node_sink_publish(&worker->sink, is_whole(worker), on_published);
+    if (error != 0) {
+        node_see_entry(node, RP_SEE_PUBLISHED, worker->entry, 0, 0, error);
+        fail(worker, RP_TRY_FAILED);
+    }
+}
+
+/* ---- For the transfer ----------------------------------------------------------------------------- */
+
+void node_try_sunk(void *owner, int error)
+{
+    struct node_worker *worker = owner;
+    size_t taken_bytes = error == 0 ? worker->sink.taken_bytes : 0;
+    worker->sunk_bytes += taken_bytes;
+    if (worker->state != NODE_WORKER_FETCHING) {
+        /* The transfer is over, which would have hashed these bytes. */
+        rp_hash_update(worker->hash, rp_chunk_slice(worker->sink.written, 0, taken_bytes));
+        end_try(worker);
+        return;
+    }
+    worker->node->pulls->transfer->sunk(worker, error, taken_bytes);
+}
+
+static enum rp_pull_try try_of(enum rp_fetch_outcome outcome)
+{
+    switch (outcome) {
+    case RP_FETCH_OK: return RP_TRY_OK;
+    case RP_FETCH_NOT_ON_PEER: return RP_TRY_NOT_ON_PEER;
+    case RP_FETCH_BAD_OFFSET: return RP_TRY_BAD_OFFSET;
+    case RP_FETCH_CHECKSUM_MISMATCH: return RP_TRY_CHECKSUM_MISMATCH;
+    case RP_FETCH_FAILED: return RP_TRY_FAILED;
+    case RP_FETCH_CANCELLED: return RP_TRY_CANCELLED;
+    }
+    return RP_TRY_FAILED;
+}
+
+void node_try_finished(struct node_worker *worker, enum rp_fetch_outcome outcome,
+                       enum rp_fetch_class class, bool is_body_begun)
+{
+    RP_ASSERT(worker->state == NODE_WORKER_FETCHING);
+    node_disarm(worker->node, &worker->watch_timer);
+    worker->class = class;
+    worker->was_denied = worker->was_denied || outcome == RP_FETCH_NOT_ON_PEER;
+    worker->is_body_begun = is_body_begun;
+    if (outcome == RP_FETCH_OK) {
+        publish(worker);
+    } else {
+        fail(worker, try_of(outcome));
+    }
+}
+
+/* ---- A peer whose process has ended (behaviour.md 7.5) -------------------------------------------- */
+
+/* A power loss closes no connection, nor does a pod whose address is gone. But nodes also join again while they go on
+ * sending, and bytes may follow a goodbye. */
+#define SILENCE_NS RP_NS_PER_S
+
+void node_try_watch(struct node_worker *worker)
+{
+    if (node_transfers_hear_cancel(worker->node, false)) {
+        worker->watched_bytes = worker->sunk_bytes;
+        node_arm_after(worker->node, &worker->watch_timer, SILENCE_NS);
+    }
+}
+
+static void watch_if_peer_has_left(struct node_worker *worker)
+{
+    const struct rp_peer *peer = rp_peers_get(worker->node->peers, node_try_peer(worker));
+    if (peer != NULL && peer->state == RP_PEER_LEAVING) {
+        node_try_watch(worker);
+    }
+}
+
+static void on_watch_timer(void *context)
+{
+    struct node_worker *worker = context;
+    if (worker->state != NODE_WORKER_FETCHING) {
+        return;
+    }
+    if (worker->sunk_bytes == worker->watched_bytes) {
+        node_fetch_break(&worker->fetch);
+        node_work(worker->node);
+    } else {
+        watch_if_peer_has_left(worker);
+    }
+}
+
+/* ---- The beginning -------------------------------------------------------------------------------- */
+
+static bool may_fetch(const struct node_worker *worker)
+{
+    if (rp_readiness_is_room_reserved(worker->node->readiness, worker->entry->path)) {
+        return false;
+    }
+    return !worker->check.stat.is_present ||
+           node_file_ask(worker->node, NODE_USE_FETCH, worker->entry->path) == NODE_FILE_FREE;
+}
+
+static void start_transfer(struct node_worker *worker)
+{
+    int error = node_sink_error(&worker->sink);
+    if (worker->is_cancelled) {
+        fail(worker, RP_TRY_CANCELLED);
+    } else if (error == RP_ERR_UNSUPPORTED && worker->byte_offset > 0) {
+        fail(worker, RP_TRY_BAD_OFFSET_BACKEND);
+    } else if (!may_fetch(worker)) {
+        fail(worker, RP_TRY_FAILED); /* again, later */
+    } else {
+        worker->state = NODE_WORKER_FETCHING;
+        worker->node->pulls->transfer->begin(worker);
+    }
+}
+
+static void on_opened(void *owner, int error)
+{
+    (void)error; /* the staging refuses every byte then; the peer is asked all the same */
+    start_transfer(owner);
+}
+
+static void open_sink(struct node_worker *worker)
+{
+    if (!node_sink_begin(&worker->sink, worker->entry, worker->byte_offset, on_opened)) {
+        start_transfer(worker);
+    }
+}
+
+static void on_doubted_removed(void *owner, int error)
+{
+    (void)error; /* the staging shows whether the store works */
+    open_sink(owner);
+}
+
+/* behaviour.md 7.6: a prefix that cannot be read is removed, and the fetch starts at 0. Where only the part
+ * file can be one, opening it anew empties it. */
+static void on_prefix(void *owner, enum node_prefix_verdict verdict)
+{
+    struct node_worker *worker = owner;
+    if (worker->is_cancelled || worker->node->is_dead) {
+        fail(worker, RP_TRY_CANCELLED);
+    } else if (verdict == NODE_PREFIX_FAILED && worker->resume == RP_RESUME_PART) {
+        node_file_remove(&worker->call, on_doubted_removed, worker->entry->path, NULL);
+    } else {
+        worker->byte_offset = verdict == NODE_PREFIX_HASHED ? worker->prefix.hashed_bytes : 0;
+        open_sink(worker);
+    }
+}
+
+static bool is_kept_for(const struct node_worker *worker)
+{
+    return worker->progress.kept_bytes > 0 && is_peer_known(worker) &&
+           rp_view_equal(node_try_peer(worker),
+                         rp_view_make(worker->progress.peer_id, worker->progress.peer_id_bytes));
+}
+
+static void remember_peer(struct node_worker *worker, struct rp_view peer_id)
+{
+    worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
+                                                                          : sizeof worker->peer_id;
+    if (worker->peer_id_bytes > 0) {
+        memcpy(worker->peer_id, peer_id.bytes, worker->peer_id_bytes);
+    }
+}
+
+void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action)
+{
+    worker->state = NODE_WORKER_PREPARING;
+    worker->entry = rp_file_entry_retain(action->entry);
+    worker->attempt = action->attempt;
+    worker->candidate = action->candidate;
+    worker->resume = action->resume;
+    worker->byte_offset = 0;
+    worker->sunk_bytes = 0;
+    worker->class = RP_FETCH_CLASS_CANCELLED;
+    worker->is_body_begun = false;
+    worker->is_cancelled = false;
+    worker->has_run_out = false;
+    remember_peer(worker, action->candidate.node_id);
+    if (worker->resume == RP_RESUME_PART || worker->resume == RP_RESUME_PART_IF_ABSENT) {
+        node_prefix_begin(&worker->prefix, worker->entry, worker->resume == RP_RESUME_PART);
+        return;
+    }
+    if (worker->resume == RP_RESUME_SAME_PEER && is_kept_for(worker)) {
+        worker->byte_offset = worker->progress.kept_bytes;
+    }
+    open_sink(worker);
+}
+
+void node_try_cancel(struct node_worker *worker)
+{
+    switch (worker->state) {
+    case NODE_WORKER_PREPARING:
+        worker->is_cancelled = true;
+        node_prefix_cancel(&worker->prefix);
+        node_call_cancel(&worker->call);
+        node_sink_cancel(&worker->sink);
+        break;
+    case NODE_WORKER_FETCHING:
+        if (node_transfers_hear_cancel(worker->node, worker->node->phase == NODE_STOPPING)) {
+            worker->is_cancelled = true;
+            worker->node->pulls->transfer->cancel(worker);
+        }
+        break;
+    case NODE_WORKER_ENDING: worker->is_cancelled = true; break;
+    case NODE_WORKER_PUBLISHING:
+        worker->is_cancelled = true;
+        node_sink_cancel(&worker->sink);
+        break;
+    default: break;
+    }
+}
+
+/* ---- Bytes from the network (behaviour.md 6) ----------------------------------------------------- */
+
+static void see_dial(struct node_worker *worker)
+{
+    struct rp_observation seen = {
+        .kind = RP_SEE_DIAL,
+        .path = worker->entry->path,
+        .peer_id = node_try_peer(worker),
+        .peer_address = worker->candidate.address,
+        .value = worker->attempt,
+        .value2 = worker->byte_offset,
+    };
+    node_see(worker->node, &seen);
+}
+
+static void see_ack(struct node_worker *worker)
+{
+    const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
+    struct rp_observation seen = {
+        .kind = RP_SEE_ACK,
+        .path = worker->entry->path,
+        .peer_id = node_try_peer(worker),
+        .code = rp_view_text(rp_ack_code_name(ack->code)),
+        .value = (uint64_t)ack->size_bytes,
+        .value2 = ack->is_ok ? 1 : 0,
+    };
+    node_see(worker->node, &seen);
+    if (ack->is_version_asked) {
+        rp_readiness_offered(worker->node->readiness, worker->entry->path);
+    }
+}
+
+static void see_fetch_end(struct node_worker *worker, const struct rp_fetch_action *action)
+{
+    NODE_SEE(worker->node, .kind = RP_SEE_FETCH_END, .error = action->error,
+             .path = worker->entry->path, .peer_id = node_try_peer(worker),
+             .code = rp_view_text(rp_fetch_class_name(action->class)),
+             .value = (uint64_t)action->outcome, .value2 = action->sunk_bytes);
+}
+
+static bool is_body_begun(const struct node_worker *worker)
+{
+    const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
+    return ack != NULL && ack->is_ok;
+}
+
+/* The client's timer and the puller's are due at the same instant. */
+static bool is_out_of_time(const struct node_worker *worker, const struct rp_fetch_action *action)
+{
+    return action->error == RP_ERR_TIMEOUT ||
+           (action->class == RP_FETCH_CLASS_CANCELLED &&
+            node_now(worker->node) - worker->began_ns >=
+                worker->node->config.replication_fetch_timeout_ns);
+}
+
+/* The registry remembers how the peer did; the next choice of candidates looks at that. A slow peer is
+ * asked last like one that stalls, but goes on with what it has begun (behaviour.md 7.6). Only a whole body
+ * within one try shows that it is neither. */
+static void judge_peer(struct node_worker *worker, const struct rp_fetch_action *action)
+{
+    struct rp_peers *peers = worker->node->peers;
+    if (action->class == RP_FETCH_CLASS_DIAL) {
+        rp_peers_reached(peers, node_try_peer(worker), worker->candidate.address, false);
+    }
+    if (action->outcome == RP_FETCH_OK && worker->byte_offset == 0) {
+        rp_peers_delivered(peers, node_try_peer(worker));
+    } else if (is_out_of_time(worker, action)) {
+        rp_peers_stalled(peers, node_try_peer(worker), node_now(worker->node));
+    }
+}
+
+static void on_client_finish(struct node_worker *worker, const struct rp_fetch_action *action)
+{
+    see_fetch_end(worker, action);
+    judge_peer(worker, action);
+    if (action->class == RP_FETCH_CLASS_CHECKSUM && action->sunk_bytes > 0 &&
+        worker->node->traits->presence == RP_PRESENT_VERIFIED && !worker->node->is_stopping) {
+        node_ask_report(&worker->report, worker->entry, node_try_peer(worker));
+    }
+    worker->has_run_out = is_out_of_time(worker, action);
+    node_disarm(worker->node, &worker->fetch.timer);
+    node_try_finished(worker, action->outcome, action->class, is_body_begun(worker));
+}
+
+/* Called from the loop over the client's actions, which carries out what follows from a refusal. */
+static void append(struct node_worker *worker, struct rp_chunk chunk)
+{
+    node_link_pause(&worker->fetch.link, true);
+    int error = node_sink_write(&worker->sink, chunk, node_try_sunk);
+    if (error != 0) {
+        struct rp_fetch_event event = {
+            .kind = RP_FETCH_EV_SUNK, .now_ns = node_now(worker->node), .error = error};
+        rp_fetch_client_step(worker->fetch.client, &event);
+    }
+}
+
+static bool on_action(void *owner, const struct rp_fetch_action *action)
+{
+    struct node_worker *worker = owner;
+    switch (action->kind) {
+    case RP_FETCH_DO_REPORT_ACK: see_ack(worker); break;
+    case RP_FETCH_DO_APPEND: append(worker, action->chunk); break;
+    default: on_client_finish(worker, action); return false;
+    }
+    return true;
+}
+
+static void on_sunk(struct node_worker *worker, int error, size_t taken_bytes)
+{
+    struct rp_fetch_event event = {
+        .kind = RP_FETCH_EV_SUNK, .error = error, .taken_bytes = taken_bytes};
+    node_fetch_step(&worker->fetch, &event);
+}
+
+/* The attempt may have begun long ago, and the peer's pod have been replaced since. Out of memory: the former
+ * address has to do. */
+static void look_up_address(struct node_worker *worker)
+{
+    struct rp_node *node = worker->node;
+    const struct rp_peer *peer = rp_peers_get(node->peers, worker->candidate.node_id);
+    if (!node_pull_minds_peers(node) || peer == NULL || peer->address.length_bytes == 0) {
+        return;
+    }
+    rp_buffer_reset(&worker->address);
+    if (rp_buffer_append(&worker->address, peer->address) == 0) {
+        worker->candidate.address = rp_buffer_view(&worker->address);
+    }
+}
+
+static void begin(struct node_worker *worker)
+{
+    static const struct node_fetch_owner OWNER = {.act = on_action};
+    struct rp_fetch_request request = {
+        .hash = worker->hash,
+        /* Always: the peer may demand the second MAC before we learn that it does. */
+        .addressee = worker->candidate.node_id,
+        .path = worker->entry->path,
+        .sha256 = worker->entry->sha256,
+        .size_bytes = worker->entry->size_bytes,
+        .byte_offset = (int64_t)worker->byte_offset,
+        .is_prefix_hashed = worker->byte_offset > 0,
+    };
+    worker->began_ns = node_now(worker->node);
+    node_fetch_init(&worker->fetch, worker->node, &OWNER, worker);
+    if (node_fetch_prepare(&worker->fetch, &request, worker->candidate.node_id) != 0) {
+        node_try_finished(worker, RP_FETCH_FAILED, RP_FETCH_CLASS_DIAL, false);
+        return;
+    }
+    look_up_address(worker);
+    watch_if_peer_has_left(worker);
+    see_dial(worker);
+    node_fetch_begin(&worker->fetch, worker->candidate.address);
+}
+
+static void cancel(struct node_worker *worker)
+{
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_CANCEL};
+    node_fetch_step(&worker->fetch, &event);
+}
+
+static void end(struct node_worker *worker)
+{
+    node_fetch_end(&worker->fetch);
+}
+
+const struct node_transfer_ops NODE_TRANSFER_NETWORK = {
+    .begin = begin,
+    .sunk = on_sunk,
+    .cancel = cancel,
+    .end = end,
+};
+
+/* ---- Birth and death ------------------------------------------------------------------------------ */
+
+struct rp_hash *node_worker_swap_hash(struct node_worker *worker, struct rp_hash *hash)
+{
+    struct rp_hash *former = worker->hash;
+    worker->hash = worker->prefix.hash = hash;
+    return former;
+}
+
+int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t index)
+{
+    worker->node = node;
+    worker->index = index;
+    node_call_init(&worker->call, node, on_removed, worker);
+    node_timer_init(&worker->watch_timer, on_watch_timer, worker);
+    node_sink_init(&worker->sink, node, worker);
+    node_ask_init(&worker->report, node, NULL, NULL);
+    rp_buffer_init(&worker->address, node->ports.alloc, RP_FRAME_LENGTH_MAX);
+    int error = node_hash_open(node, &worker->hash);
+    node_prefix_init(&worker->prefix, node, worker->hash, on_prefix, worker);
+    return error;
+}
+
+void node_worker_clear(struct node_worker *worker)
+{
+    node_disarm(worker->node, &worker->watch_timer);
+    worker->node->pulls->transfer->end(worker);
+    node_sink_clear(&worker->sink);
+    node_ask_clear(&worker->report);
+    node_partial_free(worker->partial);
+    rp_buffer_clear(&worker->address);
+    node_check_clear(&worker->check);
+    rp_file_entry_release(worker->entry);
+    rp_hash_close(worker->hash);
+}

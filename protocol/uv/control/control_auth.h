@@ -1,0 +1,40 @@
+/* Who may give orders at the control address: whoever has the secret of the cluster.
+ *
+ *     Authorization: Replisim TIME NONCE SHA256 MAC
+ *
+ * TIME is in seconds since 1970; the others are hex. The MAC is an HMAC-SHA256 over method, target, length and hash of
+ * the body, time, nonce and the name of the cluster. So the head alone proves who sends a body, and what body. */
+#ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_AUTH_H
+#define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_AUTH_H
+
+#include "protocol/base/types.h"
+
+#define REAL_CONTROL_NONCE_HEX  32
+#define REAL_CONTROL_AUTH_BYTES 256
+
+struct real_control_key {
+    struct rp_view secret, cluster_name;
+};
+
+/* What is signed. Views are borrowed. */
+struct real_control_order {
+    struct rp_view method, target;
+    uint64_t length_bytes;
+    struct rp_view sha256; /* of the body, hex */
+    struct rp_view nonce;  /* hex */
+    int64_t time_unix_s;
+};
+
+/* The value of the header. Errors: RP_ERR_INVALID (no secret, or a hash or nonce of another length). */
+RP_MUST_USE int real_control_sign(const struct real_control_key *key,
+                                  const struct real_control_order *order,
+                                  char text_out[REAL_CONTROL_AUTH_BYTES]);
+/* Takes time, nonce and hash from the header into `order`, which has the rest. Errors: RP_ERR_AUTH (also without a
+ * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). A replay is the caller's to find. */
+RP_MUST_USE int real_control_check(const struct real_control_key *key, struct rp_view header,
+                                   int64_t now_unix_s, struct real_control_order *order);
+/* Returns the id by which the cluster remembers a request (behaviour.md 1.10); never 0. It does not depend on the
+ * time, so a retry with the same nonce is the same request. */
+uint64_t real_control_request_id(const struct real_control_order *order);
+
+#endif

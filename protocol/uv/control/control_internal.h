@@ -1,0 +1,70 @@
+/* Private to the control address: a connection, and the body that comes over it. */
+#ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
+#define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
+
+#include "protocol/uv/control/control.h"
+#include "protocol/uv/control/http.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/wire/nonce_cache.h"
+
+struct control_upload;
+
+struct control_conn {
+    struct real_control *control;
+    rp_conn id;
+    struct rp_buffer head;         /* what came of the request's head */
+    struct rp_buffer text;         /* the answer, which `answer` lends */
+    struct rp_chunk answer;        /* what is still to be sent */
+    struct control_upload *upload; /* owned by itself; NULL: none, or it is over */
+    rp_time_ns active_ns;          /* when something moved last */
+    struct control_conn *next;
+};
+
+struct real_control {
+    const struct rp_alloc *alloc;
+    uv_loop_t *loop;
+    struct real_control_spec spec; /* its texts are owned */
+    char *secret, *second_secret, *cluster_name;
+    struct real_net *net;
+    struct rp_net_port port;
+    struct rp_nonce_cache *nonces;
+    struct rp_timer timer;
+    struct control_conn *conns;
+    struct control_upload *uploads;
+};
+
+/* Sends the answer and closes. */
+void control_answer(struct control_conn *conn, unsigned status, const char *type,
+                    struct rp_view body);
+/* {"error":"..."} */
+void control_refuse(struct control_conn *conn, unsigned status, const char *text);
+
+/* ---- Signed requests (control_flush.c) ---------------------------------------------------------- */
+
+/* A signed request, from its head to its response. */
+struct control_upload {
+    struct real_control *control;
+    struct control_conn *conn; /* NULL: it is gone */
+    struct control_upload *next;
+    uint64_t length_bytes, written_bytes;
+    struct rp_hash *hash;
+    struct rp_chunk chunk; /* being written; owned reference */
+    struct rp_store_request call;
+    bool is_writing; /* `call` is in flight */
+    bool is_with_host;
+    int error; /* for the response */
+    struct real_request request;
+    char path[]; /* which the request lends */
+};
+
+/* Begins a request whose signature is valid. Returns false if no body is expected; the connection may be gone then. */
+RP_MUST_USE bool control_upload_begin(struct control_conn *conn, struct rp_view path,
+                                      const struct real_control_order *order, bool is_delete);
+/* Takes a piece of the body; the connection is paused until it is written. */
+void control_upload_take(struct control_upload *upload, struct rp_chunk chunk);
+/* The connection is gone: a request that the host has not got yet is dropped. */
+void control_upload_leave(struct control_upload *upload);
+/* Frees it without calling a port. */
+void control_upload_free(struct control_upload *upload);
+
+#endif

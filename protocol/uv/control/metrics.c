@@ -1,0 +1,285 @@
+#include "protocol/uv/control/metrics.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "protocol/limits.h"
+#include "protocol/raft/bridge.h"
+#include "protocol/raft/generation.h"
+
+/* The first error stays, so that a long text needs one check. */
+struct writer {
+    struct rp_buffer *out;
+    int error;
+};
+
+static void write_text(struct writer *writer, struct rp_view text)
+{
+    writer->error = writer->error != 0 ? writer->error : rp_buffer_append(writer->out, text);
+}
+
+__attribute__((format(printf, 2, 3))) static void print(struct writer *writer, const char *format,
+                                                        ...)
+{
+    char text[512];
+    va_list arguments;
+    va_start(arguments, format);
+    int length = vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    write_text(writer,
+               rp_view_make(text, length < (int)sizeof text ? (size_t)length : sizeof text - 1));
+}
+
+static double seconds(uint64_t duration_ns)
+{
+    return (double)duration_ns / (double)RP_NS_PER_S;
+}
+
+/* ---- Prometheus -------------------------------------------------------------------------------- */
+
+static void sample(struct writer *writer, const char *type, const char *name, const char *help,
+                   uint64_t value)
+{
+    print(writer, "# HELP replisim_%s %s\n# TYPE replisim_%s %s\nreplisim_%s %" PRIu64 "\n", name,
+          help, name, type, name, value);
+}
+
+static void gauge(struct writer *writer, const char *name, const char *help, uint64_t value)
+{
+    sample(writer, "gauge", name, help, value);
+}
+
+static void counter(struct writer *writer, const char *name, const char *help, uint64_t value)
+{
+    print(
+        writer,
+        "# HELP replisim_%s_total %s\n# TYPE replisim_%s_total counter\nreplisim_%s_total %" PRIu64
+        "\n",
+        name, help, name, name, value);
+}
+
+/* In the order of RP_PULL_COUNTER_TABLE. */
+static const struct {
+    const char *name, *help;
+    bool is_gauge; /* says how much there is now, and may fall */
+} PULLS[] = {
+    {"enqueued", "files that were queued to be fetched", false},
+    {"skipped_self", "files that were not fetched: this node made them", false},
+    {"skipped_local", "files that were not fetched: they were here already", false},
+    {"pulled", "files that were fetched", false},
+    {"failed", "files that were given up after all attempts, until a later look finds them missing",
+     false},
+    {"dropped", "files that found no room in the queue", false},
+    {"checksum_mismatch", "attempts that brought other bytes than registered", false},
+    {"peer_lookup_failure", "attempts that found no peer to ask", false},
+    {"queue_depth", "files that wait to be fetched", true},
+    {"skipped_dup", "files that were queued or under way already", false},
+    {"bad_offset_server", "attempts to resume that the peer refused", false},
+    {"bad_offset_backend", "attempts to resume that the own disk refused", false},
+    {"inflight_count", "files that are being fetched", true},
+    {"cancelled", "fetches that were ended by a stop", false},
+    {"obsolete", "fetches of files that were deleted or replaced meanwhile", false},
+    {"rescans", "looks for missing files", false},
+    {"resumed", "attempts that went on with a partial download", false},
+    {"body_bytes", "bytes of files that were received from peers", false},
+};
+_Static_assert(sizeof PULLS / sizeof PULLS[0] == RP_PULL_COUNTER_COUNT, "each has its help");
+
+static void write_pulls(struct writer *writer, const struct rp_pull_counters *counters)
+{
+    for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
+        char full[64];
+        RP_ASSERT(strcmp(PULLS[row].name, rp_pull_counter_name(row)) == 0);
+        (void)snprintf(full, sizeof full, "pull_%s", PULLS[row].name);
+        uint64_t value = rp_pull_counter_value(counters, row);
+        if (strcmp(full, "pull_inflight_count") == 0) {
+            /* Prometheus reserves the suffix for histograms, and allows it on untyped metrics. */
+            sample(writer, "untyped", full, "the same as replisim_pull_inflight", value);
+            gauge(writer, "pull_inflight", PULLS[row].help, value);
+        } else {
+            (PULLS[row].is_gauge ? gauge : counter)(writer, full, PULLS[row].help, value);
+        }
+    }
+}
+
+static void write_lag(struct writer *writer, const struct real_lag_figures *lag)
+{
+    static const char NAME[] = "replisim_replication_lag_seconds";
+    print(writer,
+          "# HELP %s from the registration of a file to its copy here, without refills\n"
+          "# TYPE %s histogram\n",
+          NAME, NAME);
+    for (size_t row = 0; row < REAL_LAG_BOUND_COUNT; row += 1) {
+        print(writer, "%s_bucket{le=\"%g\"} %" PRIu64 "\n", NAME, REAL_LAG_BOUNDS_S[row],
+              lag->counts[row]);
+    }
+    print(writer, "%s_bucket{le=\"+Inf\"} %" PRIu64 "\n%s_sum %.9f\n%s_count %" PRIu64 "\n", NAME,
+          lag->count, NAME, seconds(lag->sum_ns), NAME, lag->count);
+}
+
+/* Members whose votes make a majority, as far as this node knows. */
+static size_t count_voters(const struct rp_bridge *consensus)
+{
+    struct rp_member_view members[RP_PEER_COUNT_MAX];
+    size_t voter_count = 0;
+    size_t count = rp_bridge_members(consensus, members, RP_PEER_COUNT_MAX);
+    for (size_t row = 0; row < count && row < RP_PEER_COUNT_MAX; row += 1) {
+        voter_count += members[row].rank == RP_MEMBER_VOTER;
+    }
+    return voter_count;
+}
+
+/* False while the gate refuses queries: what is missing is then not known yet. */
+static bool count_missing(const struct real_subject *subject, uint64_t *count_out)
+{
+    if (rp_node_is_query_gated(subject->node)) {
+        return false;
+    }
+    *count_out = rp_node_query(subject->node, rp_view_text("")).missing_count;
+    return true;
+}
+
+int real_metrics_write(const struct real_subject *subject, struct rp_buffer *out)
+{
+    struct writer writer = {out, 0};
+    struct rp_node_inspection seen;
+    uint64_t missing_count = 0;
+    rp_node_inspect(subject->node, &seen);
+    const struct rp_manifest *manifest = seen.manifest;
+    gauge(&writer, "ready", "1: the node may answer queries", rp_node_is_ready(subject->node));
+    gauge(&writer, "leader", "1: the node leads the consensus", seen.is_leader);
+    gauge(&writer, "has_leader", "1: the node knows a leader", seen.has_leader);
+    gauge(&writer, "voters",
+          "members that vote: the cluster works while more than half of them run",
+          count_voters(subject->consensus));
+    gauge(&writer, "missing_any", "1: files are missing here", seen.is_missing_any);
+    if (count_missing(subject, &missing_count)) {
+        gauge(&writer, "missing_files", "files that the cluster has and this node lacks",
+              missing_count);
+    }
+    gauge(&writer, "manifest_files", "files that the cluster has",
+          manifest == NULL ? 0 : rp_manifest_file_count(manifest));
+    gauge(&writer, "manifest_index", "last entry of the log that was applied here",
+          manifest == NULL ? 0 : rp_manifest_applied_index(manifest));
+    gauge(&writer, "peers", "known nodes, this one included", seen.peer_count);
+    gauge(&writer, "connections", "of the peer channel, both directions", seen.connection_count);
+    gauge(&writer, "register_queue_depth", "own files that wait for their registration",
+          seen.registrar.queue_depth + seen.registrar.under_way_count);
+    counter(&writer, "registered", "own files that were registered", seen.registrar.applied);
+    counter(&writer, "register_errors", "registrations that failed and were tried again",
+            seen.registrar.apply_errs);
+    counter(&writer, "queries_refused", "by the gate of catch-up", seen.query_refused_count);
+    write_pulls(&writer, &seen.puller);
+    write_lag(&writer, real_lag_figures(subject->lag));
+    counter(&writer, "refilled",
+            "copies of files that are older than this process, or that it had and lost",
+            real_lag_figures(subject->lag)->refill_count);
+    return writer.error;
+}
+
+/* ---- JSON -------------------------------------------------------------------------------------- */
+
+/* `before` is what stands between the last member and the quote. */
+static void write_string(struct writer *writer, const char *before, struct rp_view value)
+{
+    write_text(writer, rp_view_text(before));
+    writer->error = writer->error != 0 ? writer->error : rp_json_append_text(writer->out, value);
+}
+
+static const char *flag(bool is_true)
+{
+    return is_true ? "true" : "false";
+}
+
+/* All whom the node lists, itself included. */
+static void write_peers(struct writer *writer, const struct rp_node *node)
+{
+    size_t cursor = 0;
+    const char *before = "{\"node_id\":";
+    for (const struct rp_peer *peer; (peer = rp_node_next_listed(node, &cursor)) != NULL;) {
+        write_string(writer, before, peer->id);
+        write_string(writer, ",\"role\":", peer->role);
+        write_string(writer, ",\"address\":", peer->address);
+        write_string(writer, ",\"state\":", rp_view_text(peer->state_text));
+        print(writer, "}");
+        before = ",{\"node_id\":";
+    }
+}
+
+static void write_counts(struct writer *writer, const struct rp_node_inspection *seen)
+{
+    print(writer, ",\"catchup\":{");
+    for (size_t row = 0; row < RP_CATCHUP_STATUS_COUNT; row += 1) {
+        print(writer, "%s\"%s\":%" PRId64, row == 0 ? "" : ",", rp_catchup_status_name(row),
+              rp_catchup_status_value(&seen->catchup, row));
+    }
+    print(writer, "},\"pulls\":{");
+    for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
+        print(writer, "%s\"%s\":%" PRIu64, row == 0 ? "" : ",", rp_pull_counter_name(row),
+              rp_pull_counter_value(&seen->puller, row));
+    }
+    print(writer, "}");
+}
+
+/* "missing" is null where it is not known. */
+static void write_manifest(struct writer *writer, const struct real_subject *subject,
+                           const struct rp_manifest *manifest)
+{
+    uint64_t missing_count = 0;
+    print(writer, ",\"manifest\":{\"files\":%zu,\"index\":%" PRIu64 ",\"missing\":",
+          rp_manifest_file_count(manifest), rp_manifest_applied_index(manifest));
+    if (count_missing(subject, &missing_count)) {
+        print(writer, "%" PRIu64 "}", missing_count);
+    } else {
+        print(writer, "null}");
+    }
+    print(writer, ",\"peers\":[");
+    write_peers(writer, subject->node);
+    print(writer, "]");
+}
+
+static void write_log_end(struct writer *writer, struct rp_log_end end)
+{
+    print(writer,
+          ",\"log\":{\"generation\":%" PRIu64 ",\"term\":%" PRIu64 ",\"index\":%" PRIu64 "}",
+          rp_generation_of_index(end.index), end.term, end.index);
+}
+
+int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
+{
+    struct writer writer = {out, 0};
+    struct rp_node_inspection seen;
+    const struct rp_config *config = subject->config;
+    const struct real_lag_figures *lag = real_lag_figures(subject->lag);
+    rp_node_inspect(subject->node, &seen);
+    write_string(&writer, "{\"node_id\":", rp_view_text(config->node_id));
+    if (!rp_view_equal(rp_node_name(subject->node), rp_view_text(config->node_id))) {
+        write_string(&writer, ",\"alias\":", rp_node_name(subject->node));
+    }
+    write_string(&writer, ",\"cluster_name\":", rp_view_text(config->cluster_name));
+    if (seen.cluster_id != 0) {
+        print(&writer, ",\"cluster_id\":\"%016" PRIx64 "\"", seen.cluster_id);
+    }
+    write_string(&writer, ",\"role\":", rp_view_text(config->role));
+    write_string(&writer, ",\"release\":", rp_view_text(rp_release_name(subject->release)));
+    print(&writer, ",\"ready\":%s,\"leader\":%s,\"has_leader\":%s",
+          flag(rp_node_is_ready(subject->node)), flag(seen.is_leader), flag(seen.has_leader));
+    if (rp_node_staleness(subject->node) != NULL) {
+        write_string(&writer, ",\"stale\":", rp_view_text(rp_node_staleness(subject->node)));
+    }
+    print(&writer, ",\"voters\":%zu", count_voters(subject->consensus));
+    write_log_end(&writer, rp_bridge_log_end(subject->consensus));
+    if (seen.manifest != NULL) {
+        write_manifest(&writer, subject, seen.manifest);
+    }
+    print(&writer,
+          ",\"lag_seconds\":{\"copies\":%" PRIu64
+          ",\"last\":%.6f,\"worst\":%.6f,\"refilled\":%" PRIu64 "}",
+          lag->count, seconds(lag->last_ns), seconds(lag->worst_ns), lag->refill_count);
+    write_counts(&writer, &seen);
+    print(&writer, "}\n");
+    return writer.error;
+}

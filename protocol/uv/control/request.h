@@ -1,0 +1,43 @@
+/* Carries out a signed request, a flush or a deletion, on the node of this process (behaviour.md 1.10).
+ *
+ *   stat -> read barrier -> wait for the node's own flushes of the path -> flush
+ *                                                                       -> propose the deletion -> see it applied
+ *
+ * After the barrier the manifest shows whether the request has taken effect before. Without a barrier only a new file
+ * is accepted, which overwrites nothing. If that request is a repetition, its registration is dropped later. */
+#ifndef REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
+#define REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
+
+#include "protocol/node/node.h"
+
+/* The caller owns it until `done`, which comes once, unless the process closes its ports first. */
+struct real_request {
+    /* Errors: those of rp_node_flush; RP_ERR_OVERTAKEN (the request has taken effect before), RP_ERR_NO_LEADER,
+     * RP_ERR_NOT_FOUND (the path to delete is not in the manifest), RP_ERR_TIMEOUT (a deletion may still commit). */
+    void (*done)(struct real_request *request, int error);
+    void *context;
+    bool is_delete;
+    /* A new file does not wait for a barrier. That saves time, but the answer may rest on a stale manifest. */
+    bool skips_barrier;
+    struct rp_flush_request file; /* a deletion uses only `path` and `request_id` */
+    bool has_found_file;          /* result: the path held a file */
+
+    /* Private. */
+    struct rp_node *node;
+    const struct rp_ports *ports;
+    rp_time_ns begun_ns;
+    bool is_current, is_proposed;
+    struct rp_timer timer;
+    struct rp_store_request stat;
+    struct rp_consensus_request barrier;
+    struct rp_node_proposal proposal;
+};
+
+/* `ports` are the node's. Releases that remember no requests flush at once. */
+void real_request_run(struct real_request *request, struct rp_node *node,
+                      const struct rp_ports *ports, const struct rp_traits *traits);
+
+/* Returns why a file cannot be flushed under `path`, or NULL if it can. */
+const char *real_request_check_path(struct rp_view path);
+
+#endif

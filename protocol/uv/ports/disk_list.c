@@ -1,0 +1,213 @@
+/* Pages of names in bytewise order of the whole path. Within a folder that is the order of names where those of folders
+ * end with their slash: "a-b/x" comes before "a/x". */
+#define _DEFAULT_SOURCE /* d_type */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "protocol/uv/ports/disk.h"
+
+struct page {
+    const struct disk *disk;
+    struct disk_list *list;
+    size_t item_capacity;
+};
+
+static bool begins_with(struct rp_view text, struct rp_view beginning)
+{
+    return text.length_bytes >= beginning.length_bytes &&
+           (beginning.length_bytes == 0 ||
+            memcmp(text.bytes, beginning.bytes, beginning.length_bytes) == 0);
+}
+
+/* May there be names at `path`, or below it (it ends with a slash then), that belong on this page? */
+static bool is_wanted(const struct disk_list *list, struct rp_view path)
+{
+    bool is_folder = path.bytes[path.length_bytes - 1] == '/';
+    if (is_folder) {
+        return (begins_with(path, list->prefix) || begins_with(list->prefix, path)) &&
+               (rp_view_compare(path, list->cursor) > 0 || begins_with(list->cursor, path));
+    }
+    return begins_with(path, list->prefix) && rp_view_compare(path, list->cursor) > 0;
+}
+
+static int compare_paths(const void *left, const void *right)
+{
+    return rp_view_compare(*(const struct rp_view *)left, *(const struct rp_view *)right);
+}
+
+static bool is_left_out(const char *name, bool is_root)
+{
+    return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
+           (is_root && strcmp(name, DISK_PRIVATE) == 0);
+}
+
+/* Some file systems do not say what an entry is. Links and devices are nothing. */
+static unsigned char kind_of(int folder_fd, const struct dirent *entry)
+{
+    struct stat found;
+    if (entry->d_type != DT_UNKNOWN) {
+        return entry->d_type;
+    }
+    if (fstatat(folder_fd, entry->d_name, &found, AT_SYMLINK_NOFOLLOW) != 0) {
+        return DT_UNKNOWN;
+    }
+    return S_ISDIR(found.st_mode) ? DT_DIR : S_ISREG(found.st_mode) ? DT_REG : DT_UNKNOWN;
+}
+
+static int take_entry(const struct page *page, struct rp_view folder, int folder_fd,
+                      const struct dirent *entry, struct rp_buffer *paths)
+{
+    struct disk_list *list = page->list;
+    unsigned char kind = kind_of(folder_fd, entry);
+    size_t name_bytes = strlen(entry->d_name);
+    size_t length_bytes = folder.length_bytes + name_bytes + (kind == DT_DIR);
+    if ((kind != DT_DIR && kind != DT_REG) ||
+        (kind == DT_REG && list->is_dot_hidden && entry->d_name[0] == '.')) {
+        return 0;
+    }
+    uint8_t *bytes = rp_arena_allocate(&list->arena, length_bytes);
+    if (bytes == NULL) {
+        return ENOMEM;
+    }
+    if (folder.length_bytes > 0) {
+        memcpy(bytes, folder.bytes, folder.length_bytes);
+    }
+    memcpy(bytes + folder.length_bytes, entry->d_name, name_bytes);
+    bytes[length_bytes - 1] = kind == DT_DIR ? '/' : bytes[length_bytes - 1];
+    struct rp_view path = rp_view_make(bytes, length_bytes);
+    return is_wanted(list, path) && rp_buffer_append(paths, rp_view_make(&path, sizeof path)) != 0
+               ? ENOMEM
+               : 0;
+}
+
+/* All paths of the folder that matter, sorted. The folder is closed. */
+static int read_folder(const struct page *page, struct rp_view folder, int folder_fd,
+                       struct rp_buffer *paths)
+{
+    DIR *entries = fdopendir(folder_fd);
+    if (entries == NULL) {
+        int error = errno;
+        (void)close(folder_fd);
+        return error;
+    }
+    int error = 0;
+    errno = 0;
+    for (const struct dirent *entry = readdir(entries); entry != NULL && error == 0;
+         entry = readdir(entries)) {
+        if (!is_left_out(entry->d_name, folder.length_bytes == 0)) {
+            error = take_entry(page, folder, folder_fd, entry, paths);
+        }
+        errno = 0;
+    }
+    error = error != 0 ? error : errno;
+    (void)closedir(entries);
+    if (paths->length_bytes > 0) {
+        qsort(paths->bytes, paths->length_bytes / sizeof(struct rp_view), sizeof(struct rp_view),
+              compare_paths);
+    }
+    return error;
+}
+
+static int add_item(struct page *page, int folder_fd, struct rp_view path, const char *base)
+{
+    struct disk_list *list = page->list;
+    struct stat found;
+    int error = fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
+    if (error != 0 || !S_ISREG(found.st_mode)) {
+        return disk_is_absence(error) ? 0 : error; /* it may have been removed meanwhile */
+    }
+    if (list->item_count == list->item_max) {
+        list->has_more = true;
+        return 0;
+    }
+    if (list->item_count == page->item_capacity) {
+        size_t capacity = page->item_capacity == 0 ? 64 : page->item_capacity * 2;
+        struct rp_store_list_item *items =
+            rp_arena_allocate(&list->arena, capacity * sizeof *items);
+        if (items == NULL) {
+            return ENOMEM;
+        }
+        if (list->item_count > 0) {
+            memcpy(items, list->items, list->item_count * sizeof *items);
+        }
+        list->items = items;
+        page->item_capacity = capacity;
+    }
+    list->items[list->item_count++] = (struct rp_store_list_item){
+        .path = path,
+        .size_bytes = (uint64_t)found.st_size,
+        .mtime_unix_ns =
+            (int64_t)found.st_mtim.tv_sec * (int64_t)RP_NS_PER_S + found.st_mtim.tv_nsec,
+    };
+    return 0;
+}
+
+static int open_listed(const struct page *page, struct rp_view folder, int *fd_out)
+{
+    char name[4096];
+    const char *base;
+    if (folder.length_bytes >= sizeof name) {
+        return ENAMETOOLONG; /* nothing below it can be opened */
+    }
+    if (folder.length_bytes > 0) {
+        memcpy(name, folder.bytes, folder.length_bytes);
+    }
+    name[folder.length_bytes] = 0;
+    return disk_open_folder_of(page->disk, name, false, fd_out, &base);
+}
+
+static void close_listed(int *fd)
+{
+    if (*fd >= 0) {
+        (void)close(*fd);
+        *fd = -1;
+    }
+}
+
+static int visit_file(struct page *page, struct rp_view folder, struct rp_view path, int *folder_fd)
+{
+    char base[256];
+    size_t length = path.length_bytes - folder.length_bytes;
+    memcpy(base, path.bytes + folder.length_bytes, length); /* the system gave it: 255 at most */
+    base[length] = 0;
+    int error = *folder_fd < 0 ? open_listed(page, folder, folder_fd) : 0;
+    return error == 0 ? add_item(page, *folder_fd, path, base) : error;
+}
+
+/* `folder` is empty or ends with a slash. While one below it is read it is closed, as trees can be deep. */
+static int list_folder(struct page *page, struct rp_view folder)
+{
+    struct rp_buffer paths;
+    int fd = -1;
+    rp_buffer_init(&paths, page->list->arena.alloc, SIZE_MAX);
+    int error = open_listed(page, folder, &fd);
+    error = error != 0 ? error : read_folder(page, folder, fd, &paths);
+    fd = -1;
+    const struct rp_view *path = (const struct rp_view *)(const void *)paths.bytes;
+    size_t left = paths.length_bytes / sizeof *path; /* 0: `path` is NULL */
+    for (; left > 0 && error == 0 && !page->list->has_more; left -= 1, path += 1) {
+        if (path->bytes[path->length_bytes - 1] == '/') {
+            close_listed(&fd);
+            error = list_folder(page, *path);
+        } else {
+            error = visit_file(page, folder, *path, &fd);
+        }
+    }
+    close_listed(&fd);
+    rp_buffer_clear(&paths);
+    return disk_is_absence(error) ? 0 : error; /* removed meanwhile */
+}
+
+int disk_list(const struct disk *disk, struct disk_list *list)
+{
+    struct page page = {.disk = disk, .list = list};
+    struct rp_view folder = list->prefix;
+    while (folder.length_bytes > 0 && folder.bytes[folder.length_bytes - 1] != '/') {
+        folder.length_bytes -= 1;
+    }
+    return list_folder(&page, folder);
+}

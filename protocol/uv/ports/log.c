@@ -1,0 +1,280 @@
+#include "protocol/uv/ports/log.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <poll.h>
+#include <stdarg.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "protocol/base/buffer.h"
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "protocol/wire/json.h"
+
+#define RETRY_MS   100
+#define KIND_COUNT 64
+
+struct line_kind {
+    uint64_t key;
+    uint64_t rested_ms; /* from then on a whole burst is allowed again */
+    uint64_t suppressed_count;
+};
+
+struct real_log {
+    const struct rp_alloc *alloc;
+    uv_timer_t retry; /* does not keep the loop running */
+    int fd;
+    enum rp_log_level least;
+    struct rp_buffer node_id;
+    struct rp_buffer line;    /* scratch */
+    struct rp_buffer waiting; /* what the reader has not taken yet */
+    uint64_t lost_count;
+    struct line_kind kinds[KIND_COUNT];
+};
+
+static const char *level_name(enum rp_log_level level)
+{
+    static const char *const NAMES[] = {"debug", "info", "warn", "error"};
+    return NAMES[level];
+}
+
+/* ---- Lines ------------------------------------------------------------------------------------ */
+
+static int append_time(struct rp_buffer *line)
+{
+    struct timespec now;
+    RP_ASSERT(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    struct rp_wall_time time = {now.tv_sec, (int32_t)now.tv_nsec, 0};
+    return rp_wall_time_append(line, time);
+}
+
+static int compose(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                   uint64_t suppressed_count)
+{
+    char end[48];
+    (void)snprintf(end, sizeof end, ",\"suppressed\":%llu}\n",
+                   (unsigned long long)suppressed_count);
+    struct rp_buffer *line = &log->line;
+    rp_buffer_reset(line);
+    int error = rp_buffer_append_text(line, "{\"time\":\"");
+    error = error != 0 ? error : append_time(line);
+    error = error != 0 ? error : rp_buffer_append_text(line, "\",\"level\":\"");
+    error = error != 0 ? error : rp_buffer_append_text(line, level_name(level));
+    error = error != 0 ? error : rp_buffer_append_text(line, "\",\"node\":");
+    error = error != 0 ? error : rp_json_append_text(line, rp_buffer_view(&log->node_id));
+    error = error != 0 ? error : rp_buffer_append_text(line, ",\"text\":");
+    error = error != 0 ? error : rp_json_append_text(line, text);
+    return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
+}
+
+static void enqueue(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                    uint64_t suppressed_count)
+{
+    if (compose(log, level, text, suppressed_count) != 0 ||
+        rp_buffer_append(&log->waiting, rp_buffer_view(&log->line)) != 0) {
+        log->lost_count += 1;
+    }
+}
+
+static void tell_lost(struct real_log *log)
+{
+    char text[96];
+    uint64_t lost_count = log->lost_count;
+    log->lost_count = 0;
+    int length =
+        snprintf(text, sizeof text, "%llu lines of this log were lost: its reader was too slow",
+                 (unsigned long long)lost_count);
+    enqueue(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
+}
+
+/* ---- Writing ---------------------------------------------------------------------------------- */
+
+/* A pipe with any room takes PIPE_BUF bytes at once; files and terminals do so too. */
+static bool has_room(const struct real_log *log)
+{
+    struct pollfd ready = {.fd = log->fd, .events = POLLOUT};
+    return poll(&ready, 1, 0) == 1;
+}
+
+/* How many of the bytes are done with: written, or for nobody, as the reader is gone. */
+static size_t write_some(const struct real_log *log, struct rp_view bytes)
+{
+    size_t length = bytes.length_bytes < PIPE_BUF ? bytes.length_bytes : PIPE_BUF;
+    ssize_t written = write(log->fd, bytes.bytes, length);
+    if (written >= 0) {
+        return (size_t)written;
+    }
+    return errno == EAGAIN || errno == EINTR ? 0 : bytes.length_bytes;
+}
+
+static void flush_waiting(struct real_log *log)
+{
+    struct rp_buffer *waiting = &log->waiting;
+    size_t done = 0;
+    while (done < waiting->length_bytes && has_room(log)) {
+        size_t written =
+            write_some(log, rp_view_make(waiting->bytes + done, waiting->length_bytes - done));
+        if (written == 0) {
+            break;
+        }
+        done += written;
+    }
+    if (done > 0) {
+        memmove(waiting->bytes, waiting->bytes + done, waiting->length_bytes - done);
+        waiting->length_bytes -= done;
+    }
+}
+
+static void on_retry(uv_timer_t *retry);
+
+static void flush(struct real_log *log)
+{
+    flush_waiting(log);
+    if (log->waiting.length_bytes == 0 && log->lost_count > 0) {
+        tell_lost(log);
+        flush_waiting(log);
+    }
+    bool is_blocked = log->waiting.length_bytes > 0;
+    if (is_blocked && !uv_is_closing((uv_handle_t *)&log->retry)) {
+        RP_ASSERT(uv_timer_start(&log->retry, on_retry, RETRY_MS, 0) == 0);
+    }
+}
+
+static void on_retry(uv_timer_t *retry)
+{
+    flush(retry->data);
+}
+
+static void port_write(void *state, enum rp_log_level level, struct rp_view text)
+{
+    struct real_log *log = state;
+    if (level >= log->least) {
+        enqueue(log, level, text, 0);
+        flush(log);
+    }
+}
+
+/* ---- Rate limit ------------------------------------------------------------------------------- */
+
+static uint64_t kind_key(struct rp_view text)
+{
+    uint64_t words = 0, cause = 0;
+    unsigned blank_count = 0;
+    bool has_cause = false;
+    for (size_t at = 0; at < text.length_bytes; at += 1) {
+        uint8_t byte = text.bytes[at];
+        blank_count += byte == ' ';
+        words = blank_count < 2 ? words * 31 + byte : words;
+        if (byte == ' ' && at > 0 && text.bytes[at - 1] == ':') {
+            has_cause = true;
+            cause = 0;
+        } else if (has_cause && (byte < '0' || byte > '9')) {
+            cause = cause * 131 + byte;
+        }
+    }
+    return words ^ cause;
+}
+
+/* A new kind replaces the one that has been quiet longest. */
+static struct line_kind *find_kind(struct real_log *log, uint64_t key)
+{
+    struct line_kind *quietest = log->kinds;
+    for (struct line_kind *kind = log->kinds; kind < log->kinds + KIND_COUNT; kind += 1) {
+        if (kind->key == key) {
+            return kind;
+        }
+        quietest = kind->rested_ms < quietest->rested_ms ? kind : quietest;
+    }
+    *quietest = (struct line_kind){.key = key};
+    return quietest;
+}
+
+static void port_write_limited(void *state, enum rp_log_level level, struct rp_view text)
+{
+    struct real_log *log = state;
+    if (level < RP_LOG_WARN || level < log->least) {
+        port_write(log, level, text);
+        return;
+    }
+    uint64_t now_ms = uv_now(log->retry.loop);
+    struct line_kind *kind = find_kind(log, kind_key(text));
+    if (kind->rested_ms > now_ms + (uint64_t)(REAL_LOG_BURST_COUNT - 1) * REAL_LOG_REPEAT_MS) {
+        kind->suppressed_count += 1;
+        return;
+    }
+    kind->rested_ms = (kind->rested_ms > now_ms ? kind->rested_ms : now_ms) + REAL_LOG_REPEAT_MS;
+    enqueue(log, level, text, kind->suppressed_count);
+    kind->suppressed_count = 0;
+    flush(log);
+}
+
+struct rp_log_port real_log_limited_port(struct real_log *log)
+{
+    return (struct rp_log_port){log, port_write_limited};
+}
+
+void real_log_printf(const struct rp_log_port *port, enum rp_log_level level, const char *format,
+                     ...)
+{
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (port->write != NULL) {
+        port->write(port->state, level, rp_view_text(text));
+    }
+}
+
+/* ---- Life ------------------------------------------------------------------------------------- */
+
+static void log_free(struct real_log *log)
+{
+    rp_buffer_clear(&log->node_id);
+    rp_buffer_clear(&log->line);
+    rp_buffer_clear(&log->waiting);
+    rp_release(log->alloc, log);
+}
+
+int real_log_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct real_log_spec *spec,
+                 struct real_log **log_out)
+{
+    struct real_log *log = rp_allocate_zeroed(alloc, sizeof *log);
+    if (log == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    log->alloc = alloc;
+    log->fd = spec->fd;
+    log->least = spec->least;
+    rp_buffer_init(&log->node_id, alloc, SIZE_MAX);
+    rp_buffer_init(&log->line, alloc, REAL_LOG_WAITING_BYTES_MAX);
+    rp_buffer_init(&log->waiting, alloc, REAL_LOG_WAITING_BYTES_MAX);
+    int error = rp_buffer_append(&log->node_id, spec->node_id);
+    if (error != 0) {
+        log_free(log);
+        return error;
+    }
+    RP_ASSERT(uv_timer_init(loop, &log->retry) == 0);
+    uv_unref((uv_handle_t *)&log->retry);
+    log->retry.data = log;
+    *log_out = log;
+    return 0;
+}
+
+struct rp_log_port real_log_port(struct real_log *log)
+{
+    struct rp_log_port port = {log, port_write};
+    return port;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    log_free(handle->data);
+}
+
+void real_log_close(struct real_log *log)
+{
+    uv_close((uv_handle_t *)&log->retry, on_closed);
+    flush(log);
+}

@@ -1,0 +1,426 @@
+#include "protocol/uv/ports/net.h"
+
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/list.h"
+#include "protocol/base/panic.h"
+#include "protocol/uv/ports/log.h"
+#include "protocol/uv/ports/net_internal.h"
+
+#define SWEEP_MS      500
+#define LAST_WORDS_MS 2000 /* of closed connections: when the peer has all, or the process ends */
+
+/* ---- Parts ------------------------------------------------------------------------------------ */
+
+static void part_gone(struct real_net *net);
+
+static void on_handle_closed(uv_handle_t *handle)
+{
+    part_gone(handle->data);
+}
+
+static void close_handles(struct real_net *net)
+{
+    uv_close((uv_handle_t *)&net->sweep, on_handle_closed);
+    uv_close((uv_handle_t *)&net->soon, on_handle_closed);
+    uv_close((uv_handle_t *)&net->poll, on_handle_closed);
+}
+
+static void part_gone(struct real_net *net)
+{
+    net->part_count -= 1;
+    if (net->part_count == 0) {
+        (void)close(net->poll_fd);
+        rp_block_release(net->block);
+        rp_handles_clear(&net->handles);
+        rp_release(net->alloc, net);
+    } else if (net->is_closed && net->first == NULL && !uv_is_closing((uv_handle_t *)&net->sweep)) {
+        close_handles(net);
+    }
+}
+
+void net_note(struct real_net *net, const char *host, const char *reason)
+{
+    real_log_printf(&net->log, RP_LOG_WARN, "connection %s%s failed: %s",
+                    host == NULL ? "from a peer" : "to ", host == NULL ? "" : host, reason);
+}
+
+/* ---- Connections ------------------------------------------------------------------------------ */
+
+/* The oldest in that phase makes room for a new one: an honest peer needs a moment, others stay as long as they may. */
+static void make_room(struct real_net *net, enum net_phase phase, size_t count_max)
+{
+    if (net->phase_count[phase] < count_max) {
+        return;
+    }
+    struct net_conn *oldest = net->first;
+    while (oldest->phase != phase) {
+        oldest = oldest->next;
+    }
+    net_conn_reset(oldest);
+}
+
+static void on_sweep(uv_timer_t *sweep);
+
+void net_sweep_on(struct real_net *net)
+{
+    if (!uv_is_active((uv_handle_t *)&net->sweep)) {
+        RP_ASSERT(uv_timer_start(&net->sweep, on_sweep, SWEEP_MS, SWEEP_MS) == 0);
+    }
+}
+
+void net_conn_enter(struct net_conn *conn, enum net_phase phase)
+{
+    struct real_net *net = conn->net;
+    if (phase == NET_SHAKING) {
+        make_room(net, phase, REAL_NET_SHAKE_MAX);
+    } else if (phase == NET_LINGERING) {
+        make_room(net, phase, REAL_NET_LINGER_MAX);
+    }
+    net->phase_count[conn->phase] -= 1;
+    net->phase_count[phase] += 1;
+    conn->phase = phase;
+    conn->since_ms = uv_now(net->loop);
+    if (phase != NET_OPEN && phase != NET_CLOSED) {
+        net_sweep_on(net);
+    }
+}
+
+struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum net_phase phase)
+{
+    struct net_conn *conn = rp_allocate_zeroed(net->alloc, sizeof *conn);
+    if (conn == NULL) {
+        return NULL;
+    }
+    conn->net = net;
+    conn->dial = dial;
+    conn->fd = -1;
+    conn->phase = NET_CLOSED;
+    net->phase_count[NET_CLOSED] += 1;
+    net->part_count += 1;
+    RP_QUEUE_APPEND(net->first, net->last, conn);
+    net_conn_enter(conn, phase);
+    return conn;
+}
+
+bool net_conn_name(struct net_conn *conn)
+{
+    struct real_net *net = conn->net;
+    net->last_number += 1;
+    conn->handle.number = net->last_number;
+    if (rp_handles_add(&net->handles, &conn->handle) != 0) {
+        conn->handle.number = 0;
+    }
+    return conn->handle.number != 0;
+}
+
+void net_conn_unname(struct net_conn *conn)
+{
+    if (conn->handle.number != 0) {
+        rp_handles_remove(&conn->net->handles, &conn->handle);
+        conn->handle.number = 0;
+    }
+}
+
+static struct net_conn *find(const struct real_net *net, rp_conn handle)
+{
+    return (struct net_conn *)rp_handles_find(&net->handles, handle);
+}
+
+void net_conn_destroy(struct net_conn *conn)
+{
+    if (conn->phase == NET_CLOSED) {
+        return;
+    }
+    net_conn_unname(conn);
+    net_socket_close(conn);
+    net_conn_enter(conn, NET_CLOSED);
+    if (conn->dial != NULL) {
+        net_dial_leave(conn->dial);
+    }
+    net_conn_is_due(conn);
+}
+
+void net_conn_reset(struct net_conn *conn)
+{
+    struct linger at_once = {.l_onoff = 1, .l_linger = 0};
+    if (conn->fd >= 0) {
+        (void)setsockopt(conn->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+    }
+    net_conn_destroy(conn);
+}
+
+static void free_conn(struct net_conn *conn)
+{
+    struct real_net *net = conn->net;
+    if (conn->dial != NULL && net_dial_is_resolving(conn->dial)) {
+        return; /* its callback makes the connection due again */
+    }
+    net->phase_count[NET_CLOSED] -= 1;
+    RP_QUEUE_REMOVE(net->first, net->last, conn);
+    net_stream_clear(conn);
+    net_dial_free(conn);
+    rp_release(net->alloc, conn);
+    part_gone(net);
+}
+
+/* ---- What comes from the loop ------------------------------------------------------------------ */
+
+/* Those that become due meanwhile wait for the next turn. */
+static void on_soon(uv_idle_t *soon)
+{
+    struct real_net *net = soon->data;
+    struct net_conn *conn = net->due_first;
+    net->due_first = NULL;
+    net->due_last = NULL;
+    RP_ASSERT(uv_idle_stop(&net->soon) == 0);
+    while (conn != NULL) {
+        struct net_conn *next = conn->due_next;
+        conn->is_due = false;
+        if (conn->phase == NET_CLOSED) {
+            free_conn(conn);
+        } else {
+            net_stream_due(conn);
+        }
+        conn = next;
+    }
+}
+
+void net_conn_is_due(struct net_conn *conn)
+{
+    struct real_net *net = conn->net;
+    if (!conn->is_due) {
+        conn->is_due = true;
+        conn->due_next = NULL;
+        *(net->due_last == NULL ? &net->due_first : &net->due_last->due_next) = conn;
+        net->due_last = conn;
+        RP_ASSERT(uv_idle_start(&net->soon, on_soon) == 0);
+    }
+}
+
+static void sweep_lingering(struct net_conn *conn, uint64_t now_ms)
+{
+    size_t left_bytes = net_stream_unsent_bytes(conn);
+    if (left_bytes != conn->left_bytes && !conn->net->is_closed) {
+        conn->left_bytes = left_bytes;
+        conn->since_ms = now_ms;
+    }
+    bool is_short = left_bytes == 0 || conn->net->is_closed;
+    if (now_ms - conn->since_ms < (is_short ? LAST_WORDS_MS : REAL_NET_LINGER_MS)) {
+        return;
+    }
+    if (left_bytes == 0) {
+        net_conn_destroy(conn);
+    } else {
+        net_conn_reset(conn);
+    }
+}
+
+static void sweep_conn(struct net_conn *conn, uint64_t now_ms)
+{
+    if (conn->phase == NET_LINGERING) {
+        sweep_lingering(conn, now_ms);
+    } else if (conn->phase == NET_DIALING) {
+        net_dial_sweep(conn, now_ms);
+    } else if (conn->phase == NET_SHAKING && now_ms - conn->since_ms >= REAL_NET_SHAKE_MS) {
+        net_conn_reset(conn);
+    } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
+        /* Here, since most fetches are over before. Its dial keeps the sweep running until now. */
+        conn->is_probed = net_socket_probe(conn->fd);
+    }
+}
+
+static void on_sweep(uv_timer_t *sweep)
+{
+    struct real_net *net = sweep->data;
+    uint64_t now_ms = uv_now(net->loop);
+    for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {
+        sweep_conn(conn, now_ms);
+    }
+    if (net->is_held_up) {
+        net_socket_hold_up(net, false);
+    }
+    if (net->phase_count[NET_DIALING] + net->phase_count[NET_SHAKING] +
+            net->phase_count[NET_LINGERING] ==
+        0) {
+        RP_ASSERT(uv_timer_stop(&net->sweep) == 0);
+    }
+}
+
+/* ---- Listening -------------------------------------------------------------------------------- */
+
+/* Names are resolved at once: a node that starts has nothing else to do. */
+static int resolve(struct real_net *net, struct sockaddr_storage *socket_out)
+{
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
+    uv_getaddrinfo_t lookup;
+    if (net->address.is_numeric) {
+        *socket_out = net->address.socket;
+        return 0;
+    }
+    int status =
+        uv_getaddrinfo(net->loop, &lookup, NULL, net->address.host, net->address.port, &hints);
+    if (status == 0) {
+        memcpy(socket_out, lookup.addrinfo->ai_addr, lookup.addrinfo->ai_addrlen);
+        uv_freeaddrinfo(lookup.addrinfo);
+    }
+    return status;
+}
+
+static void port_listen_stop(void *state)
+{
+    net_socket_listen_stop(state);
+}
+
+/* "any" means IPv6 and IPv4, or IPv4 alone where the system has no IPv6. */
+static int port_listen(void *state)
+{
+    struct real_net *net = state;
+    struct sockaddr_storage socket;
+    if (!net->has_address || net->is_closed) {
+        return net->is_closed ? RP_ERR_IO : 0;
+    }
+    net_socket_listen_stop(net);
+    int status = resolve(net, &socket);
+    status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
+    if ((status == UV_EAFNOSUPPORT || status == UV_EADDRNOTAVAIL) && net->address.host[0] == 0) {
+        status = uv_ip4_addr("0.0.0.0", atoi(net->address.port), (struct sockaddr_in *)&socket);
+        status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
+    }
+    if (status != 0) {
+        real_log_printf(&net->log, RP_LOG_ERROR, "cannot listen at %s:%s: %s", net->address.host,
+                        net->address.port, uv_strerror(status));
+    }
+    return status == 0 ? 0 : RP_ERR_IO;
+}
+
+unsigned real_net_listen_port(const struct real_net *net)
+{
+    struct sockaddr_storage socket;
+    socklen_t length = sizeof socket;
+    if (net->listen_fd < 0 ||
+        getsockname(net->listen_fd, (struct sockaddr *)&socket, &length) != 0) {
+        return 0;
+    }
+    return ntohs(socket.ss_family == AF_INET6 ? ((struct sockaddr_in6 *)&socket)->sin6_port
+                                              : ((struct sockaddr_in *)&socket)->sin_port);
+}
+
+size_t real_net_idle_max(const struct real_net *net)
+{
+    return net->idle_max;
+}
+
+/* ---- The port --------------------------------------------------------------------------------- */
+
+static int port_dial(void *state, struct rp_view address, rp_conn *conn_out)
+{
+    struct real_net *net = state;
+    return net->is_closed ? RP_ERR_FULL : net_dial_peer(net, address, conn_out);
+}
+
+static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
+{
+    struct net_conn *conn = find(state, handle);
+    return conn == NULL ? chunk.length_bytes : net_stream_send(conn, chunk);
+}
+
+static void port_pause(void *state, rp_conn handle, bool is_paused)
+{
+    struct net_conn *conn = find(state, handle);
+    if (conn != NULL && conn->is_paused != is_paused) {
+        net_stream_pause(conn, is_paused);
+    }
+}
+
+static void port_close(void *state, rp_conn handle)
+{
+    struct net_conn *conn = find(state, handle);
+    if (conn == NULL) {
+        return;
+    }
+    net_conn_unname(conn);
+    if (conn->phase == NET_OPEN && conn->has_sent && conn->error == 0) {
+        net_stream_linger(conn);
+    } else {
+        net_conn_destroy(conn);
+    }
+}
+
+static void port_abort(void *state, rp_conn handle)
+{
+    struct net_conn *conn = find(state, handle);
+    if (conn != NULL) {
+        net_conn_reset(conn);
+    }
+}
+
+static size_t port_unsent_bytes(void *state, rp_conn handle)
+{
+    struct net_conn *conn = find(state, handle);
+    return conn == NULL ? 0 : net_stream_unsent_bytes(conn);
+}
+
+struct rp_net_port real_net_port(struct real_net *net)
+{
+    struct rp_net_port port = {net,        port_listen, port_listen_stop,
+                               port_dial,  port_send,   port_pause,
+                               port_close, port_abort,  port_unsent_bytes};
+    return port;
+}
+
+/* ---- Life ------------------------------------------------------------------------------------- */
+
+int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct real_net_spec *spec,
+                 struct real_net **net_out)
+{
+    struct real_net *net = rp_allocate_zeroed(alloc, sizeof *net);
+    if (net == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    net->has_address = spec->listen_address.length_bytes > 0;
+    if (net->has_address && real_address_parse(spec->listen_address, &net->address) != 0) {
+        rp_release(alloc, net);
+        return RP_ERR_INVALID;
+    }
+    net->alloc = alloc;
+    rp_handles_init(&net->handles, alloc);
+    net->loop = loop;
+    net->tls = spec->tls;
+    net->log = spec->log;
+    int error = net_sockets_open(net);
+    if (error != 0) {
+        rp_release(alloc, net);
+        return error;
+    }
+    RP_ASSERT(uv_timer_init(loop, &net->sweep) == 0 && uv_idle_init(loop, &net->soon) == 0);
+    net->sweep.data = net;
+    net->soon.data = net;
+    net->part_count = 3;
+    *net_out = net;
+    return 0;
+}
+
+void real_net_attach(struct real_net *net, const struct rp_net_events *events)
+{
+    net->events = *events;
+}
+
+void real_net_close(struct real_net *net)
+{
+    port_listen_stop(net);
+    net->is_closed = true;
+    for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {
+        if (conn->phase == NET_LINGERING) {
+            conn->since_ms = uv_now(net->loop);
+        } else {
+            net_conn_destroy(conn);
+        }
+    }
+    if (net->first == NULL) {
+        close_handles(net);
+    }
+}

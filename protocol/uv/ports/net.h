@@ -1,0 +1,60 @@
+/* The network port of a real process: TCP, and TLS where a context is given.
+ *
+ * One object is one listening address and any number of connections, inbound and outbound. A node's peer channel is one;
+ * another channel with an address and events of its own can be a second.
+ *
+ * Strangers cost little: nothing is allocated by what they announce, TLS begins with their first bytes, and a handshake
+ * that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended without a word.
+ *
+ * An inbound connection is idle until its owner sends on it or pauses it, and again when the owner has closed it and the
+ * kernel has all its bytes. Beyond real_net_idle_max, a new connection ends the oldest idle one with RP_ERR_RESET. A
+ * listener keeps one file descriptor in reserve, so it accepts even when the process has no other left. */
+#ifndef REPLISIM_PROTOCOL_UV_PORTS_NET_H
+#define REPLISIM_PROTOCOL_UV_PORTS_NET_H
+
+#include <uv.h>
+
+#include "protocol/ports.h"
+#include "protocol/uv/ports/tls.h"
+
+#define REAL_NET_IDLE_MAX  4096u
+#define REAL_NET_SHAKE_MS  10000u
+#define REAL_NET_SHAKE_MAX 512u /* inbound handshakes at a time */
+#define REAL_NET_SEND_BYTES_MAX                                                                    \
+    262144u /* taken by `send` and not yet by the system, of one connection */
+/* A closed connection that still delivers is reset when its peer acknowledges nothing for so long; so is the oldest of
+ * too many. */
+#define REAL_NET_LINGER_MS  10000u
+#define REAL_NET_LINGER_MAX 1024u
+/* An open connection on which nothing comes for REAL_NET_IDLE_S is probed. It ends with RP_ERR_RESET when the peer's
+ * system answers none of the probes, as after a power loss or behind a cut line. A peer that is only slow answers. */
+#define REAL_NET_IDLE_S      5
+#define REAL_NET_PROBE_S     3
+#define REAL_NET_PROBE_COUNT 3
+
+struct real_net;
+
+struct real_net_spec {
+    struct rp_view
+        listen_address; /* "host:port", copied; port 0: any; empty: there is no listener */
+    const struct real_tls_context *tls; /* borrowed; NULL: plain TCP */
+    struct rp_log_port log; /* for causes that no error code conveys; `write` may be NULL */
+};
+
+/* The host ignores SIGPIPE, allows some ten thousand open files, and does not fork. Errors: RP_ERR_NOMEM,
+ * RP_ERR_INVALID (the address). */
+RP_MUST_USE int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop,
+                             const struct real_net_spec *spec, struct real_net **net_out);
+/* Who hears of connections from now on; copied. Before the first call of the port. */
+void real_net_attach(struct real_net *net, const struct rp_net_events *events);
+/* Valid until the loop runs again after real_net_close. */
+struct rp_net_port real_net_port(struct real_net *net);
+/* The port that it listens at; 0: it does not. */
+unsigned real_net_listen_port(const struct real_net *net);
+/* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */
+size_t real_net_idle_max(const struct real_net *net);
+/* Ends all connections that the node did not close itself; those that it did have two seconds to deliver. No event
+ * comes any more. The object frees itself from the loop. */
+void real_net_close(struct real_net *net);
+
+#endif

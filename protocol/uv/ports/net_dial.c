@@ -1,0 +1,192 @@
+/* Dials: the name is resolved each time, in libuv's thread pool, and its addresses are tried in turn. */
+#include <errno.h>
+#include <sys/epoll.h>
+#include <sys/socket.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/log.h"
+#include "protocol/uv/ports/net_internal.h"
+
+/* An address that says nothing for so long is left for the next one. The last one has as long as the node gives it. */
+#define ATTEMPT_MS 1000
+
+struct net_dial {
+    struct real_address address;
+    uv_getaddrinfo_t lookup;
+    struct addrinfo *found; /* owned */
+    struct addrinfo *next;  /* not tried yet */
+    int error;              /* errno of the last attempt; 0: it has not ended */
+    bool is_resolving;
+    bool is_connecting;
+};
+
+const char *net_dial_host(const struct net_dial *dial)
+{
+    return dial->address.host;
+}
+
+bool net_dial_is_resolving(const struct net_dial *dial)
+{
+    return dial->is_resolving;
+}
+
+void net_dial_leave(struct net_dial *dial)
+{
+    if (dial->is_resolving) {
+        (void)uv_cancel(
+            (uv_req_t *)&dial->lookup); /* one that has not begun makes room for others */
+    }
+}
+
+void net_dial_free(struct net_conn *conn)
+{
+    if (conn->dial != NULL) {
+        uv_freeaddrinfo(conn->dial->found);
+        rp_release(conn->net->alloc, conn->dial);
+    }
+}
+
+/* ---- Attempts ---------------------------------------------------------------------------------- */
+
+static int error_of(int error)
+{
+    switch (error) {
+    case ECONNREFUSED: return RP_ERR_REFUSED;
+    case ECONNRESET: return RP_ERR_RESET;
+    default: return RP_ERR_UNREACHABLE;
+    }
+}
+
+/* The next address has its turn from the loop. */
+static void end_attempt(struct net_conn *conn, int error)
+{
+    conn->dial->is_connecting = false;
+    conn->dial->error = error;
+    net_socket_close(conn);
+    net_conn_is_due(conn);
+}
+
+static int connect_to(struct net_conn *conn, const struct sockaddr *address)
+{
+    conn->since_ms = uv_now(conn->net->loop);
+    conn->fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (conn->fd < 0 ||
+        (connect(conn->fd, address, net_socket_length(address)) != 0 && errno != EINPROGRESS)) {
+        return errno;
+    }
+    return net_socket_watch(conn) ? 0 : ENOMEM;
+}
+
+static void attempt(struct net_conn *conn, const struct sockaddr *address)
+{
+    conn->dial->error = 0;
+    conn->dial->is_connecting = true;
+    int error = connect_to(conn, address);
+    if (error != 0 && conn->fd < 0 && error != EAFNOSUPPORT) {
+        net_note(conn->net, conn->dial->address.host,
+                 strerror(error)); /* the owner sees only "unreachable" */
+    }
+    if (error != 0) {
+        end_attempt(conn, error);
+    }
+}
+
+bool net_dial_due(struct net_conn *conn)
+{
+    struct net_dial *dial = conn->dial;
+    if (dial->error == 0) {
+        return false;
+    }
+    if (dial->next == NULL) {
+        net_stream_fail(conn, error_of(dial->error));
+        return true;
+    }
+    const struct addrinfo *address = dial->next;
+    dial->next = address->ai_next;
+    attempt(conn, address->ai_addr);
+    return true;
+}
+
+bool net_dial_hears(struct net_conn *conn, uint32_t events)
+{
+    struct net_dial *dial = conn->dial;
+    int error = 0;
+    socklen_t length = sizeof error;
+    if (!dial->is_connecting) {
+        return false;
+    }
+    if ((events & (EPOLLERR | EPOLLHUP)) != 0 &&
+        getsockopt(conn->fd, SOL_SOCKET, SO_ERROR, &error, &length) != 0) {
+        error = errno;
+    }
+    if (error != 0) {
+        end_attempt(conn, error);
+        return true;
+    }
+    if ((events & EPOLLOUT) == 0) {
+        return true;
+    }
+    dial->is_connecting = false;
+    dial->next = NULL;
+    net_stream_begin(conn);
+    return false;
+}
+
+void net_dial_sweep(struct net_conn *conn, uint64_t now_ms)
+{
+    const struct net_dial *dial = conn->dial;
+    if (dial->next != NULL && dial->is_connecting && now_ms - conn->since_ms >= ATTEMPT_MS) {
+        end_attempt(conn, ETIMEDOUT);
+    }
+}
+
+/* ---- The beginning ------------------------------------------------------------------------------ */
+
+static void on_resolved(uv_getaddrinfo_t *lookup, int status, struct addrinfo *found)
+{
+    struct net_conn *conn = lookup->data;
+    conn->dial->is_resolving = false;
+    conn->dial->found = found;
+    conn->dial->next = found;
+    conn->dial->error = EHOSTUNREACH; /* unless an address answers */
+    if (status != 0 && conn->phase != NET_CLOSED) {
+        real_log_printf(&conn->net->log, RP_LOG_WARN, "cannot resolve the host name %s: %s",
+                        conn->dial->address.host, uv_strerror(status));
+    }
+    net_conn_is_due(conn);
+}
+
+static int begin(struct net_conn *conn)
+{
+    struct net_dial *dial = conn->dial;
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    if (dial->address.is_numeric) {
+        attempt(conn, (const struct sockaddr *)&dial->address.socket);
+        return 0;
+    }
+    dial->lookup.data = conn;
+    int status = uv_getaddrinfo(conn->net->loop, &dial->lookup, on_resolved, dial->address.host,
+                                dial->address.port, &hints);
+    dial->is_resolving = status == 0;
+    return status == 0 ? 0 : RP_ERR_INVALID; /* a name that cannot be one */
+}
+
+int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_out)
+{
+    struct net_dial *dial = rp_allocate_zeroed(net->alloc, sizeof *dial);
+    struct net_conn *conn = dial == NULL ? NULL : net_conn_new(net, dial, NET_DIALING);
+    if (conn == NULL) {
+        rp_release(net->alloc, dial);
+        return RP_ERR_FULL;
+    }
+    int error = real_address_parse(address, &dial->address);
+    error = error == 0 && dial->address.host[0] == 0 ? RP_ERR_INVALID : error;
+    error = error == 0 && !net_conn_name(conn) ? RP_ERR_FULL : error;
+    error = error == 0 ? begin(conn) : error;
+    if (error != 0) {
+        net_conn_destroy(conn);
+        return error;
+    }
+    *conn_out = conn->handle.number;
+    return 0;
+}

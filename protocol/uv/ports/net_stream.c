@@ -1,0 +1,504 @@
+/* The bytes of a connection: plain ones pass by reference in both directions, those of TLS are copied once. */
+#include <errno.h>
+#include <linux/sockios.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/epoll.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "protocol/limits.h"
+#include "protocol/uv/ports/net_internal.h"
+
+#define BLOCK_BYTES     262144u
+#define BLOCK_LEAST     65536u /* with less room left another block is begun */
+#define TLS_PIECE_BYTES 65536u /* so that OpenSSL's buffers stay small */
+#define GATHER_BYTES                                                                               \
+    16384u /* so much waits for the loop's next turn, to go out with what comes behind it */
+#define PIECES_MAX 16u /* for one call of the system */
+#define READS_MAX  8u  /* in one turn: others want to be heard too */
+#define DISCARD_BYTES_MAX                                                                          \
+    RP_FRAME_LENGTH_MAX /* of what comes after we closed; then the peer is reset */
+
+/* ---- Room for what comes ------------------------------------------------------------------------ */
+
+/* 0: out of memory. */
+static size_t receive_room(struct real_net *net)
+{
+    if (net->block != NULL && BLOCK_BYTES - net->block_used < BLOCK_LEAST) {
+        rp_block_release(net->block);
+        net->block = NULL;
+    }
+    if (net->block == NULL) {
+        net->block_used = 0;
+        if (rp_block_new(net->alloc, BLOCK_BYTES, &net->block, &net->block_bytes) != 0) {
+            return 0;
+        }
+    }
+    return BLOCK_BYTES - net->block_used;
+}
+
+/* Gives the next bytes of the block to the node. What it keeps stays as it is; the rest is used again. */
+static void deliver(struct net_conn *conn, size_t length_bytes)
+{
+    struct real_net *net = conn->net;
+    struct rp_chunk chunk = {net->block, net->block_used, length_bytes};
+    net->block_used += length_bytes;
+    net->events.received(net->events.context, conn->handle.number, chunk);
+    if (net->block->reference_count == 1) {
+        net->block_used = 0;
+    }
+}
+
+/* ---- Ends ------------------------------------------------------------------------------------- */
+
+void net_stream_fail(struct net_conn *conn, int error)
+{
+    const struct rp_net_events *events = &conn->net->events;
+    rp_conn handle = conn->handle.number;
+    bool is_dialing = conn->phase == NET_DIALING;
+    net_conn_destroy(conn);
+    if (handle != 0 && is_dialing) {
+        events->connected(events->context, handle, error);
+    } else if (handle != 0) {
+        events->ended(events->context, handle, error);
+    }
+}
+
+/* Found inside a call of the node: told from the loop. */
+static void is_broken(struct net_conn *conn)
+{
+    conn->error = RP_ERR_RESET;
+    net_conn_is_due(conn);
+}
+
+static void peer_ended(struct net_conn *conn)
+{
+    const struct rp_net_events *events = &conn->net->events;
+    conn->is_peer_ended = true;
+    events->ended(events->context, conn->handle.number, 0);
+}
+
+/* ---- Writing ---------------------------------------------------------------------------------- */
+
+static void tell_room(struct net_conn *conn)
+{
+    const struct rp_net_events *events = &conn->net->events;
+    if (conn->wants_room && conn->handle.number != 0 && conn->phase == NET_OPEN &&
+        conn->queued_bytes <= REAL_NET_SEND_BYTES_MAX / 2) {
+        conn->wants_room = false;
+        events->writable(events->context, conn->handle.number);
+    }
+}
+
+static void drop_piece(struct net_conn *conn)
+{
+    struct net_piece *piece = conn->first_piece;
+    conn->first_piece = piece->next;
+    rp_block_release(piece->chunk.block);
+    rp_release(conn->net->alloc, piece);
+}
+
+void net_stream_clear(struct net_conn *conn)
+{
+    while (conn->first_piece != NULL) {
+        drop_piece(conn);
+    }
+    real_tls_free(conn->tls);
+}
+
+static bool keep_piece(struct net_conn *conn, struct rp_chunk chunk)
+{
+    struct net_piece *piece = rp_allocate(conn->net->alloc, sizeof *piece);
+    if (piece == NULL) {
+        return false;
+    }
+    (void)rp_block_retain(chunk.block);
+    *piece = (struct net_piece){NULL, chunk};
+    *(conn->first_piece == NULL ? &conn->first_piece : &conn->last_piece->next) = piece;
+    conn->last_piece = piece;
+    conn->queued_bytes += chunk.length_bytes;
+    return true;
+}
+
+/* The system has taken them. */
+static void drop_bytes(struct net_conn *conn, size_t length_bytes)
+{
+    conn->queued_bytes -= length_bytes;
+    while (length_bytes > 0) {
+        struct rp_chunk *chunk = &conn->first_piece->chunk;
+        size_t part = length_bytes < chunk->length_bytes ? length_bytes : chunk->length_bytes;
+        *chunk = rp_chunk_slice(*chunk, part, chunk->length_bytes - part);
+        length_bytes -= part;
+        if (chunk->length_bytes == 0) {
+            drop_piece(conn);
+        }
+    }
+}
+
+/* The first write goes out at once by itself; a later one would wait until that is acknowledged. */
+static void hurry(struct net_conn *conn)
+{
+    int on = 1;
+    if (conn->dial != NULL && conn->push_count == 1) {
+        (void)setsockopt(conn->fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+    }
+    conn->push_count += conn->push_count < 2;
+}
+
+static ssize_t send_pieces(const struct net_conn *conn)
+{
+    struct iovec parts[PIECES_MAX];
+    struct msghdr message = {.msg_iov = parts};
+    for (const struct net_piece *piece = conn->first_piece;
+         piece != NULL && message.msg_iovlen < PIECES_MAX; piece = piece->next) {
+        parts[message.msg_iovlen] = (struct iovec){
+            (void *)(uintptr_t)rp_chunk_view(piece->chunk).bytes, piece->chunk.length_bytes};
+        message.msg_iovlen += 1;
+    }
+    /* The end of the stream goes with the last bytes. */
+    return sendmsg(conn->fd, &message, conn->phase == NET_LINGERING ? MSG_MORE : 0);
+}
+
+/* What was gathered goes to the system, as much as it takes. It tells when there is room for more. */
+static void push(struct net_conn *conn)
+{
+    while (conn->first_piece != NULL && conn->fd >= 0 && conn->error == 0) {
+        hurry(conn);
+        ssize_t sent = send_pieces(conn);
+        if (sent < 0 && errno == EAGAIN) {
+            return;
+        }
+        if (sent >= 0) {
+            drop_bytes(conn, (size_t)sent);
+        } else if (errno != EINTR) {
+            is_broken(conn);
+        }
+    }
+}
+
+/* False: out of memory. */
+static bool write_chunk(struct net_conn *conn, struct rp_chunk chunk)
+{
+    if (!keep_piece(conn, chunk)) {
+        return false;
+    }
+    if (conn->queued_bytes > GATHER_BYTES) {
+        push(conn);
+    } else {
+        net_conn_is_due(conn);
+    }
+    return true;
+}
+
+/* What TLS has to say goes out. */
+static bool flush_tls(struct net_conn *conn)
+{
+    size_t length_bytes = real_tls_output_bytes(conn->tls);
+    struct rp_block *block = NULL;
+    uint8_t *bytes = NULL;
+    if (length_bytes == 0) {
+        return true;
+    }
+    if (rp_block_new(conn->net->alloc, length_bytes, &block, &bytes) != 0) {
+        return false;
+    }
+    real_tls_output(conn->tls, bytes, length_bytes);
+    conn->has_sent = true;
+    bool is_written = write_chunk(conn, rp_chunk_of(block));
+    rp_block_release(block);
+    return is_written;
+}
+
+static size_t send_tls(struct net_conn *conn, struct rp_chunk chunk)
+{
+    size_t taken = 0;
+    while (taken < chunk.length_bytes && conn->queued_bytes < REAL_NET_SEND_BYTES_MAX) {
+        size_t rest = chunk.length_bytes - taken;
+        size_t part = rest < TLS_PIECE_BYTES ? rest : TLS_PIECE_BYTES;
+        if (real_tls_write(conn->tls, rp_view_make(rp_chunk_view(chunk).bytes + taken, part)) !=
+                0 ||
+            !flush_tls(conn)) {
+            is_broken(conn);
+            return chunk.length_bytes;
+        }
+        taken += part;
+    }
+    return taken;
+}
+
+static size_t send_plain(struct net_conn *conn, struct rp_chunk chunk)
+{
+    size_t taken = 0;
+    while (taken < chunk.length_bytes && conn->queued_bytes < REAL_NET_SEND_BYTES_MAX) {
+        size_t rest = chunk.length_bytes - taken;
+        size_t room = REAL_NET_SEND_BYTES_MAX - conn->queued_bytes;
+        size_t part = rest < room ? rest : room;
+        if (!write_chunk(conn, rp_chunk_slice(chunk, taken, part))) {
+            return taken;
+        }
+        taken += part;
+    }
+    return taken;
+}
+
+size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
+{
+    if (conn->error != 0 || chunk.length_bytes == 0) {
+        return chunk.length_bytes;
+    }
+    if (conn->phase != NET_OPEN) {
+        conn->wants_room = true;
+        return 0;
+    }
+    conn->has_sent = conn->is_claimed = true;
+    size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
+    conn->wants_room = taken < chunk.length_bytes;
+    if (conn->wants_room && conn->queued_bytes == 0) {
+        net_conn_is_due(conn); /* no write is there to tell of room */
+    }
+    return taken;
+}
+
+size_t net_stream_unsent_bytes(struct net_conn *conn)
+{
+    int system_bytes = 0;
+    if (conn->fd < 0 || ioctl(conn->fd, SIOCOUTQ, &system_bytes) != 0) {
+        system_bytes = 0;
+    }
+    return conn->queued_bytes + (size_t)system_bytes;
+}
+
+/* ---- Reading ---------------------------------------------------------------------------------- */
+
+static void open_conn(struct net_conn *conn)
+{
+    const struct rp_net_events *events = &conn->net->events;
+    net_conn_enter(conn, NET_OPEN);
+    if (conn->dial != NULL) {
+        events->connected(events->context, conn->handle.number, 0);
+    } else if (net_conn_name(conn)) {
+        events->accepted(events->context, conn->handle.number);
+    } else {
+        net_conn_reset(conn);
+    }
+    if (conn->handle.number != 0) {
+        tell_room(conn);
+    }
+}
+
+/* Everything that came and can be told now. */
+static void read_tls(struct net_conn *conn)
+{
+    while (conn->handle.number != 0 && !conn->is_paused && !conn->is_peer_ended) {
+        size_t room = receive_room(conn->net);
+        size_t length = 0;
+        int error = room == 0
+                        ? RP_ERR_NOMEM
+                        : real_tls_read(conn->tls, conn->net->block_bytes + conn->net->block_used,
+                                        room, &length);
+        if (!flush_tls(conn) || (error != 0 && error != RP_ERR_CLOSED)) {
+            net_stream_fail(conn, RP_ERR_RESET);
+        } else if (error == RP_ERR_CLOSED) {
+            peer_ended(conn);
+        } else if (length > 0) {
+            deliver(conn, length);
+        } else {
+            return;
+        }
+    }
+}
+
+static void shake(struct net_conn *conn)
+{
+    bool is_done = false;
+    int error = real_tls_shake(conn->tls, &is_done);
+    bool is_told = flush_tls(conn); /* an alert, too */
+    if (error != 0) {
+        const char *host = conn->dial == NULL ? NULL : net_dial_host(conn->dial);
+        net_note(conn->net, host, real_tls_reason(conn->tls));
+    }
+    if (error != 0 || !is_told) {
+        net_stream_fail(conn, RP_ERR_RESET);
+    } else if (is_done) {
+        open_conn(conn);
+        read_tls(conn);
+    }
+}
+
+static void take_raw(struct net_conn *conn, size_t length_bytes)
+{
+    struct real_net *net = conn->net;
+    if ((conn->tls == NULL && real_tls_new(net->tls, NULL, &conn->tls) != 0) ||
+        real_tls_take(conn->tls, rp_view_make(net->raw, length_bytes)) != 0) {
+        net_stream_fail(conn, RP_ERR_RESET);
+    } else if (conn->phase == NET_OPEN) {
+        read_tls(conn);
+    } else {
+        shake(conn);
+    }
+}
+
+/* We have closed, and want only to see that the peer got what we sent. */
+static void discard(struct net_conn *conn, ssize_t length)
+{
+    if (length > 0) {
+        conn->discarded_bytes += (size_t)length;
+        if (conn->discarded_bytes > DISCARD_BYTES_MAX) {
+            net_conn_reset(conn);
+        }
+    } else if (length == 0 && !conn->is_shut) {
+        conn->is_peer_ended = true;
+    } else {
+        net_conn_destroy(conn);
+    }
+}
+
+/* `length`: 0 is the end, below it the connection is broken. */
+static void take(struct net_conn *conn, ssize_t length)
+{
+    bool is_plain = conn->phase == NET_OPEN && conn->tls == NULL;
+    if (conn->phase == NET_LINGERING) {
+        discard(conn, length);
+    } else if (length == 0 && is_plain) {
+        peer_ended(conn);
+    } else if (length <=
+               0) { /* with TLS the peer says that it ends; anybody could cut the stream */
+        net_stream_fail(conn, RP_ERR_RESET);
+    } else if (is_plain) {
+        deliver(conn, (size_t)length);
+    } else {
+        take_raw(conn, (size_t)length);
+    }
+}
+
+static bool is_listening(const struct net_conn *conn)
+{
+    return conn->may_have_more && conn->fd >= 0 && !conn->is_peer_ended &&
+           (conn->phase == NET_LINGERING || !conn->is_paused);
+}
+
+/* A read that comes short has taken all; more to come would be another event. */
+static void read_once(struct net_conn *conn)
+{
+    struct real_net *net = conn->net;
+    bool is_plain = conn->phase == NET_OPEN && conn->tls == NULL;
+    size_t room = is_plain ? receive_room(net) : NET_RAW_BYTES;
+    ssize_t length = -1;
+    if (conn->is_at_end) {
+        length = 0;
+    } else if (room > 0) {
+        length = recv(conn->fd, is_plain ? net->block_bytes + net->block_used : net->raw, room, 0);
+        if (length < 0 && (errno == EAGAIN || errno == EINTR)) {
+            conn->may_have_more = errno == EINTR;
+            return;
+        }
+    }
+    if (length > 0 && (size_t)length < room) {
+        conn->may_have_more = conn->is_end_near;
+        conn->is_at_end = conn->is_end_near;
+    }
+    take(conn, length);
+}
+
+static void read_all(struct net_conn *conn)
+{
+    for (unsigned count = 0; count < READS_MAX && is_listening(conn); count += 1) {
+        read_once(conn);
+    }
+    if (is_listening(conn)) {
+        net_conn_is_due(conn);
+    }
+}
+
+static void end_stream(struct net_conn *conn);
+
+void net_stream_event(struct net_conn *conn, uint32_t events)
+{
+    if (conn->phase == NET_CLOSED || (conn->dial != NULL && net_dial_hears(conn, events))) {
+        return;
+    }
+    if ((events & ~(uint32_t)EPOLLOUT) != 0) {
+        conn->may_have_more = true;
+        conn->is_end_near = conn->is_end_near || (events & EPOLLRDHUP) != 0;
+    }
+    if (conn->first_piece != NULL) {
+        push(conn);
+        tell_room(conn);
+        end_stream(conn);
+    }
+    read_all(conn);
+}
+
+void net_stream_begin(struct net_conn *conn)
+{
+    struct real_net *net = conn->net;
+    if (net->tls == NULL) {
+        open_conn(conn);
+    } else if (conn->dial != NULL) {
+        if (real_tls_new(net->tls, net_dial_host(conn->dial), &conn->tls) != 0) {
+            net_stream_fail(conn, RP_ERR_RESET);
+        } else {
+            shake(conn);
+        }
+    }
+}
+
+void net_stream_pause(struct net_conn *conn, bool is_paused)
+{
+    conn->is_paused = is_paused;
+    conn->is_claimed = true;
+    if (!is_paused && conn->phase == NET_OPEN && (conn->may_have_more || conn->tls != NULL)) {
+        net_conn_is_due(conn); /* for what came during the pause */
+    }
+}
+
+void net_stream_due(struct net_conn *conn)
+{
+    if (conn->error != 0) {
+        net_stream_fail(conn, conn->error);
+        return;
+    }
+    if (conn->phase == NET_DIALING && net_dial_due(conn)) {
+        return;
+    }
+    push(conn);
+    if (conn->phase == NET_OPEN && conn->tls != NULL && !conn->is_paused) {
+        read_tls(conn);
+    }
+    read_all(conn);
+    tell_room(conn);
+    end_stream(conn);
+}
+
+/* ---- The orderly end -------------------------------------------------------------------------- */
+
+/* Once all is with the system. The system resets a connection that is closed with unread bytes, and the peer may then
+ * lose what it was sent. So these are read until the peer has closed too. */
+static void end_stream(struct net_conn *conn)
+{
+    if (conn->phase != NET_LINGERING || conn->first_piece != NULL || conn->is_shut) {
+        return;
+    }
+    conn->is_shut = true;
+    if (conn->is_peer_ended || conn->is_at_end || shutdown(conn->fd, SHUT_WR) != 0) {
+        net_conn_destroy(conn);
+    }
+}
+
+void net_stream_linger(struct net_conn *conn)
+{
+    net_conn_enter(conn, NET_LINGERING);
+    if (conn->tls != NULL) {
+        real_tls_end(conn->tls);
+        (void)flush_tls(conn); /* without memory the peer sees a cut stream */
+    }
+    conn->left_bytes = SIZE_MAX;
+    push(conn);
+    end_stream(conn);
+    if (is_listening(conn)) {
+        net_conn_is_due(conn);
+    }
+}

@@ -1,0 +1,19 @@
+/* The randomness port of a real process: OpenSSL's generator, for every purpose. */
+#ifndef REPLISIM_PROTOCOL_UV_PORTS_RANDOM_H
+#define REPLISIM_PROTOCOL_UV_PORTS_RANDOM_H
+
+#include "protocol/ports.h"
+
+/* It has no state. When OpenSSL has no random bytes the process ends with a message: a node with nonces that can be
+ * guessed would be worse than none. */
+struct rp_random_port real_random_port(void);
+
+/* Bytes drawn beforehand: OpenSSL takes as long for eight of them as for some hundred. */
+struct real_random_pool {
+    uint8_t bytes[1024];
+    size_t left_bytes; /* at the front; 0 at first */
+};
+/* The same for whom draws often. `pool` is for one thread, and for a process that does not fork. */
+struct rp_random_port real_random_pooled(struct real_random_pool *pool);
+
+#endif

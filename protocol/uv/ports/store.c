@@ -1,0 +1,768 @@
+/* Calls become jobs. A job waits until those before it in its lane are done: calls for one name share a lane. What needs
+ * no disk ends as soon as the loop has told of all events, and so does what the next calls of the same caller need none
+ * for. The others are gathered until the loop would wait, and go to libuv's thread pool in a few trips. */
+#include "protocol/uv/ports/store.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/list.h"
+#include "protocol/base/panic.h"
+#include "protocol/base/table.h"
+#include "protocol/limits.h"
+#include "protocol/uv/ports/log.h"
+#include "protocol/uv/ports/store_internal.h"
+#include "protocol/wire/path.h"
+
+/* ---- Handles ----------------------------------------------------------------------------------- */
+
+static rp_store_handle handle_take(struct real_store *store, struct store_file *file)
+{
+    uint32_t place = store->first_free;
+    if (place == 0) {
+        uint32_t slot_count = store->slot_count == 0 ? 64 : store->slot_count * 2;
+        struct store_slot *slots =
+            rp_resize(store->alloc, store->slots, slot_count * sizeof *slots);
+        if (slots == NULL) {
+            return 0;
+        }
+        for (uint32_t at = slot_count; at > store->slot_count; at -= 1) {
+            slots[at - 1] = (struct store_slot){NULL, 0, store->first_free};
+            store->first_free = at;
+        }
+        store->slots = slots;
+        store->slot_count = slot_count;
+        place = store->first_free;
+    }
+    struct store_slot *slot = &store->slots[place - 1];
+    store->first_free = slot->next_free;
+    slot->file = file;
+    file->reference_count += 1;
+    return (uint64_t)slot->generation << 32 | place;
+}
+
+static struct store_file *handle_find(const struct real_store *store, rp_store_handle handle)
+{
+    uint32_t place = (uint32_t)handle;
+    if (place == 0 || place > store->slot_count) {
+        return NULL;
+    }
+    const struct store_slot *slot = &store->slots[place - 1];
+    return slot->generation == (uint32_t)(handle >> 32) ? slot->file : NULL;
+}
+
+static void handle_close(struct real_store *store, rp_store_handle handle)
+{
+    struct store_file *file = handle_find(store, handle);
+    if (file != NULL) {
+        uint32_t place = (uint32_t)handle;
+        struct store_slot *slot = &store->slots[place - 1];
+        *slot = (struct store_slot){NULL, slot->generation + 1, store->first_free};
+        store->first_free = place;
+        store_file_release(file);
+    }
+}
+
+/* ---- Files ------------------------------------------------------------------------------------ */
+
+struct store_file *store_file_new(const struct rp_alloc *alloc, enum store_file_kind kind)
+{
+    struct store_file *file = rp_allocate_zeroed(alloc, sizeof *file);
+    if (file != NULL) {
+        file->alloc = alloc;
+        file->kind = kind;
+        file->fd = -1;
+        file->reference_count = 1;
+    }
+    return file;
+}
+
+void store_file_release(struct store_file *file)
+{
+    if (file == NULL) {
+        return;
+    }
+    file->reference_count -= 1;
+    if (file->reference_count == 0) {
+        if (file->fd >= 0) {
+            (void)close(file->fd);
+        }
+        rp_block_release(file->whole);
+        rp_release(file->alloc, file->held);
+        rp_release(file->alloc, file->name);
+        rp_release(file->alloc, file);
+    }
+}
+
+/* ---- Jobs: from the call to the disk ------------------------------------------------------------- */
+
+void store_end_soon(struct store_job *job, int error)
+{
+    struct real_store *store = job->store;
+    job->error = error;
+    RP_QUEUE_APPEND(store->ended.first, store->ended.last, job);
+    store_wake(store);
+}
+
+static void go_to_disk(struct store_job *job)
+{
+    struct real_store *store = job->store;
+    RP_QUEUE_APPEND(store->ready.first, store->ready.last, job);
+    store->ready_count += 1;
+    store_wake(store);
+}
+
+static struct store_file *find_stage(struct real_store *store, const char *name)
+{
+    struct store_file *stage = store->stages;
+    while (stage != NULL && strcmp(stage->stage_name, name) != 0) {
+        stage = stage->next;
+    }
+    return stage;
+}
+
+static struct store_file *make_stage(struct real_store *store, const char *stage_name)
+{
+    struct store_file *stage = store_file_new(store->alloc, STORE_FILE_STAGE);
+    if (stage != NULL) {
+        memcpy(stage->stage_name, stage_name, STAGE_NAME_BYTES);
+        RP_LIST_ADD(store->stages, stage);
+    }
+    return stage;
+}
+
+static bool set_name(struct store_file *stage, const char *name)
+{
+    size_t length_bytes = strlen(name) + 1;
+    rp_release(stage->alloc, stage->name);
+    stage->name = rp_allocate(stage->alloc, length_bytes);
+    if (stage->name != NULL) {
+        memcpy(stage->name, name, length_bytes);
+    }
+    return stage->name != NULL;
+}
+
+static void begin_stage_open(struct store_job *job)
+{
+    char name[STAGE_NAME_BYTES];
+    store_stage_name(job->name, rp_view_make(job->second, job->second_bytes), name);
+    struct store_file *stage = find_stage(job->store, name);
+    if (stage != NULL && stage->is_open) {
+        store_end_soon(job, RP_ERR_BUSY);
+        return;
+    }
+    stage = stage == NULL ? make_stage(job->store, name) : stage;
+    if (stage == NULL || !set_name(stage, job->name)) {
+        store_end_soon(job, RP_ERR_NOMEM);
+        return;
+    }
+    stage->is_open = true;
+    stage->reference_count += 1;
+    job->file = stage;
+    if (job->mode == RP_STAGE_APPEND && stage->has_file) {
+        go_to_disk(job);
+    } else {
+        store_end_soon(job,
+                       0); /* the first write that reaches the disk makes or empties the file */
+    }
+}
+
+/* Small files stay in memory until they are published: then one trip does it all. */
+static bool hold(struct store_file *file, struct rp_chunk chunk)
+{
+    if (file->kind != STORE_FILE_STAGE ||
+        file->held_bytes + chunk.length_bytes > STORE_HELD_BYTES_MAX) {
+        return false;
+    }
+    if (file->held == NULL) {
+        file->held = rp_allocate(file->alloc, STORE_HELD_BYTES_MAX);
+    }
+    if (file->held == NULL) {
+        return false;
+    }
+    if (chunk.length_bytes > 0) {
+        memcpy(file->held + file->held_bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
+    }
+    file->held_bytes += chunk.length_bytes;
+    return true;
+}
+
+static void begin_write(struct store_job *job)
+{
+    if (job->file == NULL || job->file->kind == STORE_FILE_READ) {
+        store_end_soon(job, RP_ERR_IO);
+    } else if (hold(job->file, job->chunk)) {
+        job->taken_bytes = job->chunk.length_bytes;
+        store_end_soon(job, 0);
+    } else {
+        go_to_disk(job);
+    }
+}
+
+/* From here on the writer and its staging object are gone for everybody else. */
+static void begin_end_of_stage(struct store_job *job)
+{
+    struct store_file *stage = job->file;
+    if (stage == NULL || stage->kind != STORE_FILE_STAGE) {
+        store_end_soon(job, job->kind == STORE_JOB_DISCARD ? job->error : RP_ERR_IO);
+        return;
+    }
+    handle_close(job->store, job->handle);
+    RP_LIST_REMOVE(job->store->stages, stage);
+    store_file_release(stage); /* the list's */
+    if (job->kind == STORE_JOB_DISCARD && !stage->has_file) {
+        store_end_soon(job, job->error);
+    } else {
+        go_to_disk(job);
+    }
+}
+
+/* Staging objects that nobody writes; `name` NULL: of any name. */
+static void take_leftovers(struct store_job *job, const char *name)
+{
+    char owner[STAGE_NAME_BYTES] = "";
+    struct real_store *store = job->store;
+    if (name != NULL) {
+        store_stage_name(name, rp_view_text(NULL), owner);
+    }
+    for (struct store_file *stage = store->stages, *next; stage != NULL; stage = next) {
+        next = stage->next;
+        if (!stage->is_open &&
+            (name == NULL || memcmp(stage->stage_name, owner, STAGE_OWNER_BYTES) == 0)) {
+            RP_LIST_REMOVE(store->stages, stage);
+            RP_LIST_ADD(job->leftovers, stage);
+        }
+    }
+}
+
+static void begin_read(struct store_job *job)
+{
+    const struct store_file *file = job->file;
+    if (file == NULL || file->kind != STORE_FILE_READ) {
+        store_end_soon(job, RP_ERR_IO);
+    } else if (job->offset_bytes >= file->size_bytes) {
+        store_end_soon(job, 0);
+    } else {
+        uint64_t rest = file->size_bytes - job->offset_bytes;
+        job->length_bytes = job->length_bytes < rest ? job->length_bytes : (size_t)rest;
+        if (file->whole == NULL) {
+            go_to_disk(job);
+            return;
+        }
+        job->chunk = rp_chunk_slice(rp_chunk_of(rp_block_retain(file->whole)),
+                                    (size_t)job->offset_bytes, job->length_bytes);
+        store_end_soon(job, 0);
+    }
+}
+
+/* Its turn has come. The handle is looked up now: an earlier call may have ended it. */
+static void job_begin(struct store_job *job)
+{
+    bool is_end = job->kind == STORE_JOB_PUBLISH || job->kind == STORE_JOB_DISCARD;
+    if (job->handle != 0) {
+        job->file = handle_find(job->store, job->handle);
+        if (job->file != NULL) {
+            job->file->reference_count += 1;
+        }
+    }
+    if (job->is_cancelled && is_end) {
+        job->kind = STORE_JOB_DISCARD; /* publishing and discarding end the writer in any case */
+        job->error = RP_ERR_CANCELLED;
+    } else if (job->is_cancelled) {
+        store_end_soon(job, RP_ERR_CANCELLED);
+        return;
+    }
+    switch (job->kind) {
+    case STORE_JOB_STAGE_OPEN: begin_stage_open(job); return;
+    case STORE_JOB_WRITE: begin_write(job); return;
+    case STORE_JOB_PUBLISH:
+    case STORE_JOB_DISCARD: begin_end_of_stage(job); return;
+    case STORE_JOB_READ: begin_read(job); return;
+    case STORE_JOB_REMOVE: take_leftovers(job, job->name); break;
+    case STORE_JOB_SWEEP: take_leftovers(job, NULL); break;
+    default: break;
+    }
+    go_to_disk(job);
+}
+
+static void lane_enter(struct store_job *job, uint64_t key)
+{
+    struct store_lane *lane = &job->store->lanes[key % STORE_LANE_COUNT];
+    bool is_free = lane->first == NULL;
+    job->lane = lane;
+    job->lane_next = NULL;
+    *(is_free ? &lane->first : &lane->last->lane_next) = job;
+    lane->last = job;
+    if (is_free) {
+        job_begin(job);
+    }
+}
+
+static void lane_leave(struct store_job *job)
+{
+    struct store_lane *lane = job->lane;
+    if (lane != NULL) {
+        lane->first = job->lane_next;
+        if (lane->first != NULL && !job->store->is_closed) {
+            job_begin(lane->first);
+        }
+    }
+}
+
+/* ---- Jobs: from the disk to the caller ------------------------------------------------------------ */
+
+static void job_free(struct store_job *job)
+{
+    const struct rp_alloc *alloc = job->store->alloc;
+    while (job->leftovers != NULL) {
+        struct store_file *stage = job->leftovers;
+        RP_LIST_REMOVE(job->leftovers, stage);
+        store_file_release(stage);
+    }
+    store_file_release(job->file);
+    rp_block_release(job->chunk.block);
+    rp_arena_clear(&job->list.arena);
+    rp_release(alloc, job);
+}
+
+static const char *verb_of(enum store_job_kind kind)
+{
+    switch (kind) {
+    case STORE_JOB_STAT:
+    case STORE_JOB_READ_OPEN:
+    case STORE_JOB_READ: return "read";
+    case STORE_JOB_REMOVE: return "remove";
+    case STORE_JOB_LIST:
+    case STORE_JOB_SPACE: return "examine the folder";
+    default: return "write";
+    }
+}
+
+/* Logs the errno, of which the caller sees only a class. A missing file is an answer, not a failure. */
+static void log_failure(const struct real_store *store, const struct store_job *job)
+{
+    int error = job->system_error;
+    const char *name = job->file != NULL && job->file->name != NULL ? job->file->name : job->name;
+    if (error != 0 && (error != ENOENT || job->kind == STORE_JOB_PUBLISH)) {
+        real_log_printf(&store->log, RP_LOG_ERROR, "cannot %s %.600s: %s", verb_of(job->kind),
+                        name[0] == 0 ? "." : name,
+                        error == ENOTDIR || error == ELOOP
+                            ? "one of its folders is a symbolic link or a file"
+                            : strerror(error));
+    }
+}
+
+static int give_handle(struct store_job *job)
+{
+    bool is_opening = job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_READ_OPEN ||
+                      job->kind == STORE_JOB_FILE_OPEN;
+    if (!is_opening || job->file == NULL) {
+        return job->error;
+    }
+    if (job->error == 0) {
+        job->request->handle = handle_take(job->store, job->file);
+        job->request->size_bytes = job->file->size_bytes;
+        job->file->key = job->key;
+        (void)(job->file->name != NULL || set_name(job->file, job->name)); /* only for the log */
+        job->error = job->request->handle == 0 ? RP_ERR_NOMEM : 0;
+    }
+    if (job->error != 0 && job->file->kind == STORE_FILE_STAGE) {
+        job->file->is_open = false;
+    }
+    return job->error;
+}
+
+static void fill_request(const struct store_job *job, struct rp_store_request *request)
+{
+    request->port_handle = 0;
+    request->stat = job->stat;
+    request->taken_bytes = job->taken_bytes;
+    request->items = job->list.items;
+    request->item_count = job->list.item_count;
+    request->has_more = job->list.has_more;
+    request->free_bytes = job->free_bytes;
+    if (job->kind == STORE_JOB_READ) {
+        request->chunk = job->error == 0 ? job->chunk : (struct rp_chunk){0};
+    }
+}
+
+void store_job_end(struct store_job *job)
+{
+    struct real_store *store = job->store;
+    if (!store->is_closed) {
+        int error = give_handle(job);
+        log_failure(store, job);
+        lane_leave(job);
+        if (job->request != NULL) {
+            fill_request(job, job->request);
+            job->request->done(job->request, error);
+        }
+    }
+    job_free(job);
+}
+
+void store_end_jobs(struct real_store *store)
+{
+    struct store_queue ended = store->ended;
+    store->ended = (struct store_queue){NULL, NULL};
+    while (ended.first != NULL) {
+        struct store_job *job = ended.first;
+        RP_QUEUE_REMOVE(ended.first, ended.last, job);
+        store_job_end(job);
+    }
+}
+
+/* ---- The port ----------------------------------------------------------------------------------- */
+
+/* NULL: the store is closed, and nobody waits. `name` and `second` are copied. */
+static struct store_job *job_new(struct real_store *store, enum store_job_kind kind,
+                                 struct rp_store_request *request, struct rp_view name,
+                                 struct rp_view second)
+{
+    if (store->is_closed) {
+        return NULL;
+    }
+    struct store_job *job =
+        rp_allocate_zeroed(store->alloc, sizeof *job + name.length_bytes + second.length_bytes + 2);
+    RP_ASSERT(job != NULL); /* a call has no way to fail but `done`, which needs the job */
+    job->store = store;
+    job->kind = kind;
+    job->request = request;
+    job->name = job->text;
+    job->second = job->text + name.length_bytes + 1;
+    job->second_bytes = second.length_bytes;
+    if (name.length_bytes > 0) {
+        memcpy(job->text, name.bytes, name.length_bytes);
+    }
+    if (second.length_bytes > 0) {
+        memcpy(job->text + name.length_bytes + 1, second.bytes, second.length_bytes);
+    }
+    rp_arena_init(&job->list.arena, store->alloc);
+    if (request != NULL) {
+        request->port_handle = (uint64_t)(uintptr_t)job;
+    }
+    return job;
+}
+
+/* For the object of `path`. A path that names nothing ends the call with `refusal`; NULL then. */
+static struct store_job *job_for_path(struct real_store *store, enum store_job_kind kind,
+                                      struct rp_store_request *request, struct rp_view path,
+                                      struct rp_view second, int refusal)
+{
+    struct rp_buffer name;
+    rp_buffer_init(&name, store->alloc, SIZE_MAX);
+    int error = store_append_name(store, path, &name);
+    struct rp_view text = rp_view_make(name.bytes, error == 0 ? name.length_bytes - 1 : 0);
+    struct store_job *job = job_new(store, kind, request, text, second);
+    rp_buffer_clear(&name);
+    if (job != NULL && error != 0) {
+        store_end_soon(job, error == RP_ERR_INVALID ? refusal : error);
+        return NULL;
+    }
+    return job;
+}
+
+static void enter_by_name(struct store_job *job)
+{
+    if (job != NULL) {
+        uint64_t key = rp_table_hash(rp_view_text(job->name));
+        if (job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_FILE_OPEN) {
+            job->key = key;
+        }
+        lane_enter(job, key);
+    }
+}
+
+/* Calls on a writer wait for those on its name. */
+static void enter_by_handle(struct store_job *job, rp_store_handle handle)
+{
+    if (job != NULL) {
+        const struct store_file *file = handle_find(job->store, handle);
+        job->handle = handle;
+        lane_enter(job, file == NULL ? 0 : file->key);
+    }
+}
+
+static struct rp_view none(void)
+{
+    return rp_view_text(NULL);
+}
+
+static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    enter_by_name(job_for_path(state, STORE_JOB_STAT, request, path, none(), 0));
+}
+
+static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
+                            struct rp_view sha256_hex, enum rp_stage_mode mode)
+{
+    struct store_job *job =
+        job_for_path(state, STORE_JOB_STAGE_OPEN, request, path, sha256_hex, RP_ERR_INVALID);
+    if (job != NULL) {
+        job->mode = mode;
+        enter_by_name(job);
+    }
+}
+
+static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
+                             struct rp_chunk chunk)
+{
+    struct store_job *job = job_new(state, STORE_JOB_WRITE, request, none(), none());
+    if (job != NULL) {
+        job->chunk = chunk;
+        (void)(chunk.block == NULL ? NULL : rp_block_retain(chunk.block));
+        enter_by_handle(job, writer);
+    }
+}
+
+static void port_stage_publish(void *state, struct rp_store_request *request,
+                               rp_store_handle writer)
+{
+    enter_by_handle(job_new(state, STORE_JOB_PUBLISH, request, none(), none()), writer);
+}
+
+static void port_stage_discard(void *state, struct rp_store_request *request,
+                               rp_store_handle writer)
+{
+    enter_by_handle(job_new(state, STORE_JOB_DISCARD, request, none(), none()), writer);
+}
+
+static void port_stage_sweep(void *state, struct rp_store_request *request)
+{
+    struct store_job *job = job_new(state, STORE_JOB_SWEEP, request, none(), none());
+    if (job != NULL) {
+        job_begin(job);
+    }
+}
+
+static void port_file_open(void *state, struct rp_store_request *request, struct rp_view path,
+                           enum rp_stage_mode mode)
+{
+    struct store_job *job =
+        job_for_path(state, STORE_JOB_FILE_OPEN, request, path, none(), RP_ERR_INVALID);
+    if (job != NULL) {
+        job->mode = mode;
+        enter_by_name(job);
+    }
+}
+
+/* The bytes of a removed file are given back when its last reader closes, which takes long for many. */
+static void port_handle_close(void *state, rp_store_handle handle)
+{
+    struct real_store *store = state;
+    struct store_file *file = handle_find(store, handle);
+    bool is_long = file != NULL && file->fd >= 0 && file->size_bytes > STORE_LONG_BYTES &&
+                   file->reference_count == 1;
+    struct store_job *job = is_long ? job_new(store, STORE_JOB_CLOSE, NULL, none(), none()) : NULL;
+    if (job != NULL) {
+        job->file = file;
+        file->reference_count += 1;
+        go_to_disk(job);
+    }
+    handle_close(store, handle);
+}
+
+static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
+                             struct rp_view to)
+{
+    struct real_store *store = state;
+    struct rp_buffer second;
+    rp_buffer_init(&second, store->alloc, SIZE_MAX);
+    int error = store_append_name(store, to, &second);
+    struct store_job *job =
+        job_for_path(store, STORE_JOB_RENAME, request, from,
+                     error == 0 ? rp_buffer_view(&second) : none(), RP_ERR_NOT_FOUND);
+    if (job != NULL && error != 0) {
+        store_end_soon(job, error);
+    } else {
+        enter_by_name(job);
+    }
+    rp_buffer_clear(&second);
+}
+
+static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    enter_by_name(
+        job_for_path(state, STORE_JOB_READ_OPEN, request, path, none(), RP_ERR_NOT_FOUND));
+}
+
+/* What a reader shows never changes, so reads wait for nothing. */
+static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
+                      uint64_t offset_bytes, size_t length_bytes)
+{
+    struct store_job *job = job_new(state, STORE_JOB_READ, request, none(), none());
+    if (job != NULL) {
+        job->handle = reader;
+        job->offset_bytes = offset_bytes;
+        job->length_bytes = length_bytes;
+        job_begin(job);
+    }
+}
+
+static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    enter_by_name(job_for_path(state, STORE_JOB_REMOVE, request, path, none(), RP_ERR_NOT_FOUND));
+}
+
+/* The folders that a prefix names must be ones that can be. */
+static bool is_listable(struct rp_view prefix)
+{
+    while (prefix.length_bytes > 0 && prefix.bytes[prefix.length_bytes - 1] != '/') {
+        prefix.length_bytes -= 1;
+    }
+    return prefix.length_bytes == 0 ||
+           store_name_is_usable(rp_view_make(prefix.bytes, prefix.length_bytes - 1));
+}
+
+static void port_list(void *state, struct rp_store_request *request, struct rp_view prefix,
+                      struct rp_view cursor, size_t item_max)
+{
+    struct real_store *store = state;
+    struct store_job *job = job_new(store, STORE_JOB_LIST, request, prefix, cursor);
+    if (job == NULL) {
+        return;
+    }
+    job->list.prefix = rp_view_make(job->name, prefix.length_bytes);
+    job->list.cursor = rp_view_make(job->second, cursor.length_bytes);
+    job->list.item_max = item_max;
+    job->list.is_dot_hidden = !rp_path_is_stored_as_is(store->traits);
+    if (is_listable(prefix)) {
+        job_begin(job);
+    } else {
+        store_end_soon(job, 0);
+    }
+}
+
+static void port_space(void *state, struct rp_store_request *request)
+{
+    struct store_job *job = job_new(state, STORE_JOB_SPACE, request, none(), none());
+    if (job != NULL) {
+        job_begin(job);
+    }
+}
+
+/* What waits for its turn, or for a trip, ends without an effect. What is on its way keeps its result. */
+static void port_cancel(void *state, struct rp_store_request *request)
+{
+    struct real_store *store = state;
+    if (request->port_handle != 0 && !store->is_closed) {
+        ((struct store_job *)(uintptr_t)request->port_handle)->is_cancelled = true;
+    }
+}
+
+struct rp_store_port real_store_port(struct real_store *store)
+{
+    struct rp_store_port port = {
+        .state = store,
+        .stat = port_stat,
+        .stage_open = port_stage_open,
+        .stage_write = port_stage_write,
+        .stage_publish = port_stage_publish,
+        .stage_discard = port_stage_discard,
+        .stage_sweep = port_stage_sweep,
+        .file_open = port_file_open,
+        .file_close = port_handle_close,
+        .file_rename = port_file_rename,
+        .read_open = port_read_open,
+        .read = port_read,
+        .read_close = port_handle_close,
+        .remove = port_remove,
+        .list = port_list,
+        .space = port_space,
+        .cancel = port_cancel,
+    };
+    return port;
+}
+
+/* ---- Life ------------------------------------------------------------------------------------- */
+
+static void find_leftover(void *context, const char *name)
+{
+    struct real_store *store = context;
+    struct store_file *stage =
+        strlen(name) == STAGE_NAME_BYTES - 1 ? make_stage(store, name) : NULL;
+    if (stage != NULL) {
+        stage->has_file = true;
+    }
+}
+
+int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
+                   const struct real_store_spec *spec, struct real_store **store_out,
+                   char note_out[160])
+{
+    struct real_store *store = rp_allocate_zeroed(alloc, sizeof *store);
+    if (store == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    int error = disk_open(spec->folder, &store->disk);
+    if (error != 0) {
+        (void)snprintf(note_out, 160, "%.100s: %s", spec->folder,
+                       error == EWOULDBLOCK ? "another process uses this folder" : strerror(error));
+        rp_release(alloc, store);
+        return RP_ERR_IO;
+    }
+    store->alloc = alloc;
+    store->loop = loop;
+    store->traits = spec->traits;
+    store->log = spec->log;
+    store->folder_bytes = strlen(spec->folder);
+    disk_each_staged(&store->disk, find_leftover, store);
+    RP_ASSERT(uv_idle_init(loop, &store->idle) == 0 && uv_check_init(loop, &store->told) == 0 &&
+              uv_prepare_init(loop, &store->dispatch) == 0);
+    store->idle.data = store;
+    store->told.data = store;
+    store->dispatch.data = store;
+    store->part_count = 3;
+    store->landing.fd = -1;
+    *store_out = store;
+    return 0;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    store_part_gone(handle->data);
+}
+
+static void drop_jobs(struct store_queue *queue)
+{
+    while (queue->first != NULL) {
+        struct store_job *job = queue->first;
+        RP_QUEUE_REMOVE(queue->first, queue->last, job);
+        job_free(job);
+    }
+}
+
+/* The first of each lane is ready, ended or on a trip; the others have not begun. */
+static void drop_waiting(struct store_lane *lane)
+{
+    struct store_job *job = lane->first == NULL ? NULL : lane->first->lane_next;
+    while (job != NULL) {
+        struct store_job *next = job->lane_next;
+        job_free(job);
+        job = next;
+    }
+}
+
+void real_store_close(struct real_store *store)
+{
+    store->is_closed = true;
+    for (size_t i = 0; i < STORE_LANE_COUNT; i += 1) {
+        drop_waiting(&store->lanes[i]);
+    }
+    drop_jobs(&store->ready);
+    drop_jobs(&store->ended);
+    for (uint32_t place = 1; place <= store->slot_count; place += 1) {
+        handle_close(store, (uint64_t)store->slots[place - 1].generation << 32 | place);
+    }
+    while (store->stages != NULL) {
+        struct store_file *stage = store->stages;
+        RP_LIST_REMOVE(store->stages, stage);
+        store_file_release(stage);
+    }
+    uv_close((uv_handle_t *)&store->idle, on_closed);
+    uv_close((uv_handle_t *)&store->told, on_closed);
+    uv_close((uv_handle_t *)&store->dispatch, on_closed);
+}

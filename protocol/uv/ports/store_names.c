@@ -1,0 +1,86 @@
+/* Names on the disk: of final files, and of what is staged. */
+#include <stdio.h>
+
+#include "protocol/base/digest.h"
+#include "protocol/base/error.h"
+#include "protocol/limits.h"
+#include "protocol/uv/ports/store_internal.h"
+#include "protocol/wire/path.h"
+
+static bool is_private(struct rp_view name)
+{
+    size_t length = sizeof DISK_PRIVATE - 1;
+    return name.length_bytes >= length && memcmp(name.bytes, DISK_PRIVATE, length) == 0 &&
+           (name.length_bytes == length || name.bytes[length] == '/');
+}
+
+bool store_name_is_usable(struct rp_view name)
+{
+    size_t begin = 0;
+    for (size_t at = 0; at <= name.length_bytes; at += 1) {
+        if (at < name.length_bytes && name.bytes[at] == 0) {
+            return false;
+        }
+        if (at == name.length_bytes || name.bytes[at] == '/') {
+            struct rp_view part = rp_view_make(name.bytes + begin, at - begin);
+            if (part.length_bytes == 0 || part.length_bytes > 255 ||
+                rp_view_equal(part, rp_view_text(".")) || rp_view_equal(part, rp_view_text(".."))) {
+                return false;
+            }
+            begin = at + 1;
+        }
+    }
+    return name.length_bytes < RP_PATH_BYTES_MAX && !is_private(name);
+}
+
+/* The part file's suffix is put behind the name on the disk, not behind the path. */
+static int map_name(const struct real_store *store, struct rp_view path, struct rp_buffer *name,
+                    bool *is_refused_out)
+{
+    struct rp_view suffix = rp_path_part_suffix(store->traits);
+    size_t base_bytes = path.length_bytes - suffix.length_bytes;
+    bool is_part = suffix.length_bytes > 0 && path.length_bytes > suffix.length_bytes &&
+                   memcmp(path.bytes + base_bytes, suffix.bytes, suffix.length_bytes) == 0;
+    suffix = is_part ? suffix : rp_view_text(NULL);
+    int error = rp_path_local_name(
+        store->traits, rp_view_make(path.bytes, path.length_bytes - suffix.length_bytes),
+        store->folder_bytes, suffix.length_bytes, name, is_refused_out);
+    return error != 0 ? error : rp_buffer_append(name, suffix);
+}
+
+int store_append_name(const struct real_store *store, struct rp_view path, struct rp_buffer *text)
+{
+    size_t begin = text->length_bytes;
+    bool is_refused = false;
+    if (path.length_bytes == 0) {
+        return RP_ERR_INVALID;
+    }
+    int error = rp_path_is_stored_as_is(store->traits) ? rp_buffer_append(text, path)
+                                                       : map_name(store, path, text, &is_refused);
+    struct rp_view name = rp_view_make(text->bytes + begin, text->length_bytes - begin);
+    if (error == 0 && (is_refused || !store_name_is_usable(name))) {
+        error = RP_ERR_INVALID;
+    }
+    return error != 0 ? error : rp_buffer_append_byte(text, 0);
+}
+
+static void append_hex(char *text, struct rp_mixer mixer)
+{
+    (void)snprintf(text, 33, "%016llx%016llx", (unsigned long long)mixer.low,
+                   (unsigned long long)mixer.high);
+}
+
+void store_stage_name(const char *name, struct rp_view sha256, char text_out[STAGE_NAME_BYTES])
+{
+    struct rp_mixer mixer;
+    rp_mixer_begin(&mixer);
+    rp_mixer_view(&mixer, rp_view_text(name));
+    rp_mixer_finish(&mixer);
+    append_hex(text_out, mixer);
+    text_out[STAGE_OWNER_BYTES] = '-';
+    rp_mixer_begin(&mixer);
+    rp_mixer_view(&mixer, rp_view_text(name));
+    rp_mixer_view(&mixer, sha256);
+    rp_mixer_finish(&mixer);
+    append_hex(text_out + STAGE_OWNER_BYTES + 1, mixer);
+}

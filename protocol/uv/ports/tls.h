@@ -1,0 +1,58 @@
+/* TLS 1.2 and later by OpenSSL, without a socket: bytes go in and come out.
+ *
+ * Both sides show the node's certificate. With a CA, root or intermediate, both must show one that it signed. Without, only the dialled
+ * side is checked, against the system's roots. In either case the certificate of the dialled side must be for the host
+ * that was dialled, by a name or address under "subject alternative names". */
+#ifndef REPLISIM_PROTOCOL_UV_PORTS_TLS_H
+#define REPLISIM_PROTOCOL_UV_PORTS_TLS_H
+
+#include "protocol/ports.h"
+
+struct real_tls_context; /* certificates and rules of a node */
+struct real_tls;         /* one connection */
+
+struct real_tls_files {
+    const char *cert_file, *key_file; /* PEM; the certificate may be followed by its chain */
+    const char *ca_file;              /* PEM; "": the system's roots */
+};
+
+/* Reads the files. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (`note_out` names the file and the reason). */
+RP_MUST_USE int real_tls_context_new(const struct rp_alloc *alloc,
+                                     const struct real_tls_files *files,
+                                     struct real_tls_context **context_out, char note_out[160]);
+/* Reads the files again, for new connections. Errors: as real_tls_context_new; the context is then unchanged. */
+RP_MUST_USE int real_tls_context_reload(struct real_tls_context *context,
+                                        const struct real_tls_files *files, char note_out[160]);
+/* Logs a warning for each certificate in the files that has expired or is not valid yet. */
+void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log);
+void real_tls_context_free(struct real_tls_context *context); /* sessions may outlive it */
+
+/* `host` is whom we dialled, or NULL: we were. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int real_tls_new(const struct real_tls_context *context, const char *host,
+                             struct real_tls **tls_out);
+void real_tls_free(struct real_tls *tls);
+
+/* Writes the first message of a client, to find out whether a peer speaks TLS. Returns its length, or 0 if it cannot
+ * be made or does not fit. */
+size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes);
+
+/* What came from the peer. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int real_tls_take(struct real_tls *tls, struct rp_view received);
+/* Goes on with the handshake as far as it gets; a dialler begins it by this. Errors: RP_ERR_AUTH. */
+RP_MUST_USE int real_tls_shake(struct real_tls *tls, bool *is_done_out);
+/* Why the last call failed, for the log; borrowed until the next one. */
+const char *real_tls_reason(const struct real_tls *tls);
+
+/* The peer's bytes; none: more must be taken first. Errors: RP_ERR_CLOSED (the peer said that it sends no more),
+ * RP_ERR_RESET. */
+RP_MUST_USE int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_bytes,
+                              size_t *length_out);
+/* All of them, after the handshake. Errors: RP_ERR_RESET. */
+RP_MUST_USE int real_tls_write(struct real_tls *tls, struct rp_view bytes);
+void real_tls_end(struct real_tls *tls); /* we send no more */
+
+/* What is to be sent to the peer; any call may add to it. */
+size_t real_tls_output_bytes(const struct real_tls *tls);
+void real_tls_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes);
+
+#endif

@@ -1,0 +1,535 @@
+#include "protocol/uv/raft/consensus.h"
+
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "protocol/raft/bridge.h"
+#include "protocol/raft/routes.h"
+#include "protocol/uv/ports/clock.h"
+#include "protocol/uv/ports/log.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/uv/raft/raft_disk.h"
+#include "protocol/uv/raft/raft_transport.h"
+#include "protocol/uv/ports/random.h"
+
+/* Of a large one on a slow line. One that is lost is sent again at once, because its target refuses what follows it. */
+#define SNAPSHOT_TIMEOUT_MS 600000
+#define SPACE_CHECK_MS      1000u
+#define SPACE_WARNING_MS    60000u
+
+/* A message handed over whose completion the library still waits for. */
+struct sent {
+    struct sent *next;
+    struct raft_io_send *request;
+    raft_io_send_cb done;
+    struct rp_block *snapshot; /* owned reference; its end completes the request */
+};
+
+/* The bytes of a snapshot, which are the library's until the last of them is sent. */
+struct lent_block {
+    struct rp_block block; /* first */
+    const struct rp_alloc *alloc;
+    struct raft_io_send *request;
+    raft_io_send_cb done;
+};
+
+struct real_consensus {
+    struct real_raft_disk disk; /* first: the io in it leads back here */
+    const struct rp_alloc *alloc;
+    struct rp_log_port log;
+    void (*failed)(void *context);
+    void *context;
+    char *path, *cluster_name, *address;   /* owned */
+    struct real_clock *clock;              /* owned: it outlives the node's */
+    struct real_net *net;                  /* owned */
+    struct real_raft_transport *transport; /* owned */
+    struct rp_raft_routes routes;
+    struct rp_bridge *bridge; /* owned */
+    raft_io_tick_cb tick;
+    raft_io_recv_cb receive; /* NULL: not started, or closing */
+    void (*close_disk)(struct raft_io *io, raft_io_close_cb done);
+    struct sent *sent_first, *sent_last;
+    uv_check_t turn; /* after each turn of the loop */
+    bool is_closing; /* by the host */
+    bool is_io_closed, is_failure_told;
+    uint64_t space_check_ms; /* when the next one is due, by the loop's clock */
+};
+
+static struct real_consensus *consensus_of(struct raft_io *io)
+{
+    return (struct real_consensus *)(void *)io;
+}
+
+/* ---- Sending ---------------------------------------------------------------------------------- */
+
+static void route_set(void *context, uint64_t raft_id, struct rp_view address)
+{
+    struct real_consensus *consensus = context;
+    if (raft_id != consensus->disk.folder.raft_id) {
+        rp_raft_routes_set(&consensus->routes, raft_id, address);
+    }
+}
+
+/* What we know, else what libraft's configuration says. */
+static struct rp_view route_get(const struct real_consensus *consensus, uint64_t raft_id,
+                                const char *configured_address)
+{
+    struct rp_view known = rp_raft_routes_get(&consensus->routes, raft_id);
+    return known.length_bytes > 0 ? known : rp_bridge_address_host(configured_address);
+}
+
+static void post(struct real_consensus *consensus, struct rp_raft_message *message, uint64_t target,
+                 const char *configured_address, struct rp_block *snapshot)
+{
+    if (!consensus->disk.is_failed && !consensus->disk.is_closing) {
+        message->target = target;
+        message->source_address = rp_view_text(consensus->address);
+        real_raft_transport_send(consensus->transport,
+                                 route_get(consensus, target, configured_address), message,
+                                 snapshot);
+    }
+}
+
+/* The library does not expect to be called back from within its call. */
+static void complete_sends(struct real_consensus *consensus, int status)
+{
+    struct sent *sent = consensus->sent_first;
+    consensus->sent_first = NULL;
+    consensus->sent_last = NULL;
+    while (sent != NULL) {
+        struct sent *next = sent->next;
+        if (sent->snapshot != NULL) {
+            rp_block_release(sent->snapshot);
+        } else {
+            sent->done(sent->request, status);
+        }
+        rp_release(consensus->alloc, sent);
+        sent = next;
+    }
+}
+
+static void lent_destroy(struct rp_block_kind const *kind, void *block)
+{
+    struct lent_block *lent = block;
+    (void)kind;
+    lent->done(lent->request, 0);
+    rp_release(lent->alloc, lent);
+}
+
+static const struct rp_block_kind LENT = {"consensus snapshot", lent_destroy, NULL};
+
+/* NULL: no memory. */
+static struct rp_block *lend(const struct real_consensus *consensus, const struct sent *sent,
+                             const struct raft_buffer *data)
+{
+    struct lent_block *lent = rp_allocate_zeroed(consensus->alloc, sizeof *lent);
+    if (lent == NULL) {
+        return NULL;
+    }
+    lent->block = (struct rp_block){&LENT, 1, data->base, data->len};
+    lent->alloc = consensus->alloc;
+    lent->request = sent->request;
+    lent->done = sent->done;
+    return &lent->block;
+}
+
+static void push_sent(struct real_consensus *consensus, struct sent *sent)
+{
+    if (consensus->sent_last == NULL) {
+        consensus->sent_first = sent;
+    } else {
+        consensus->sent_last->next = sent;
+    }
+    consensus->sent_last = sent;
+}
+
+static int io_send(struct raft_io *io, struct raft_io_send *request,
+                   const struct raft_message *body, raft_io_send_cb done)
+{
+    struct real_consensus *consensus = consensus_of(io);
+    struct rp_raft_message message = {.kind = rp_raft_kind_of(body), .body = *body};
+    if (consensus->disk.is_closing) {
+        return RAFT_CANCELED;
+    }
+    struct sent *sent = rp_allocate_zeroed(consensus->alloc, sizeof *sent);
+    if (sent == NULL) {
+        return RAFT_NOMEM;
+    }
+    sent->request = request;
+    sent->done = done;
+    if (message.kind == RP_RAFT_SNAPSHOT) {
+        const struct raft_buffer *data = &body->install_snapshot.data;
+        sent->snapshot = lend(consensus, sent, data);
+        if (sent->snapshot == NULL) {
+            rp_release(consensus->alloc, sent);
+            return RAFT_NOMEM;
+        }
+        message.data = rp_view_make(data->base, data->len);
+    }
+    post(consensus, &message, body->server_id, body->server_address, sent->snapshot);
+    push_sent(consensus, sent);
+    return 0;
+}
+
+static void send_aux(void *context, uint64_t target_raft_id, struct rp_view bytes)
+{
+    struct rp_raft_message message = {.kind = rp_raft_kind_of_aux(bytes), .data = bytes};
+    post(context, &message, target_raft_id, NULL, NULL);
+}
+
+/* ---- Receiving -------------------------------------------------------------------------------- */
+
+/* Who waits for a snapshot refuses each heartbeat, since it lacks the snapshot's last entry, and the library reads and
+ * sends the snapshot anew each time. So while one is on its way, such refusals speak of an index that the library does
+ * not look at. */
+static void soften_refusal(const struct real_consensus *consensus, uint64_t source,
+                           struct raft_append_entries_result *result)
+{
+    if (result->rejected != 0 && result->rejected == consensus->disk.snapshot_index &&
+        (real_raft_disk_is_reading(&consensus->disk) ||
+         real_raft_transport_has_snapshot(consensus->transport, source))) {
+        result->rejected = UINT64_MAX;
+    }
+}
+
+static void hand_over(struct real_consensus *consensus, const struct rp_raft_message *message)
+{
+    struct raft_message body = message->body;
+    if (message->kind == RP_RAFT_APPEND_RESULT) {
+        soften_refusal(consensus, message->source, &body.append_entries_result);
+    }
+    char *address = rp_raft_text(consensus->alloc, message->source_address);
+    body.server_id = message->source;
+    body.server_address = address == NULL ? "" : address;
+    consensus->receive(&consensus->disk.io, &body);
+    rp_release(consensus->alloc, address);
+}
+
+static void on_message(void *context, struct rp_raft_message *message)
+{
+    struct real_consensus *consensus = context;
+    if (consensus->receive == NULL || consensus->disk.is_failed) {
+        if (message->kind == RP_RAFT_SNAPSHOT) {
+            raft_free(message->body.install_snapshot.data.base);
+        }
+        rp_raft_message_clear(message);
+        return;
+    }
+    route_set(consensus, message->source, message->source_address);
+    if (rp_raft_kind_is_ours(message->kind)) {
+        rp_bridge_aux_received(consensus->bridge, message->source, message->data);
+    } else {
+        hand_over(consensus, message);
+    }
+}
+
+/* ---- Turns ------------------------------------------------------------------------------------ */
+
+/* The library repeats a write that lacks space without reporting it. */
+static void check_space(struct real_consensus *consensus)
+{
+    const struct real_raft_folder *folder = &consensus->disk.folder;
+    const uint64_t now_ms = uv_now(consensus->turn.loop);
+    if (now_ms < consensus->space_check_ms) {
+        return;
+    }
+    const bool is_full =
+        (consensus->space_check_ms == 0 && folder->was_full) || real_raft_folder_is_full(folder);
+    consensus->space_check_ms = now_ms + (is_full ? SPACE_WARNING_MS : SPACE_CHECK_MS);
+    if (is_full) {
+        real_log_printf(&consensus->log, RP_LOG_WARN,
+                        "%s: the volume is full: when the log has no space left, it waits until 8 "
+                        "MiB are free. Enlarge the volume or free space on it; `replisim delete` "
+                        "works only while most voters can write their logs",
+                        folder->path);
+    }
+}
+
+static void on_tick(struct raft_io *io)
+{
+    struct real_consensus *consensus = consensus_of(io);
+    if (!consensus->disk.is_failed && !consensus->disk.is_closing) {
+        check_space(consensus);
+        consensus->tick(io);
+    }
+}
+
+static void on_library_message(struct raft_io *io, struct raft_message *message)
+{
+    (void)io;
+    (void)message; /* none comes: its transport carries nothing */
+}
+
+static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
+                    raft_io_recv_cb receive)
+{
+    struct real_consensus *consensus = consensus_of(io);
+    consensus->tick = tick;
+    consensus->receive = receive;
+    const int status = consensus->disk.library.start(io, tick_ms, on_tick, on_library_message);
+    real_raft_folder_reserve(&consensus->disk.folder, REAL_RAFT_RESERVE_BYTES);
+    return status;
+}
+
+/* The library lets go of what it sent before it lets go of its log. */
+static void io_close(struct raft_io *io, raft_io_close_cb done)
+{
+    struct real_consensus *consensus = consensus_of(io);
+    consensus->receive = NULL;
+    complete_sends(consensus, RAFT_CANCELED);
+    consensus->close_disk(io, done);
+}
+
+static void on_bridge_failed(void *context, const char *reason)
+{
+    struct real_consensus *consensus = context;
+    real_raft_disk_reject(&consensus->disk, reason);
+}
+
+static void tell_failure(struct real_consensus *consensus)
+{
+    consensus->is_failure_told = true;
+    real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
+    if (consensus->failed != NULL) {
+        consensus->failed(consensus->context); /* may close */
+    }
+}
+
+/* The library may have been called back for its disk since the last turn. */
+static void on_turn(uv_check_t *turn)
+{
+    struct real_consensus *consensus = turn->data;
+    if (consensus->is_closing) {
+        return;
+    }
+    complete_sends(consensus, 0);
+    if (consensus->disk.is_failed) {
+        if (!consensus->is_failure_told) {
+            tell_failure(consensus);
+        }
+    } else if (consensus->receive != NULL) {
+        rp_bridge_stepped(consensus->bridge);
+    }
+}
+
+/* ---- Death ------------------------------------------------------------------------------------ */
+
+static void discard(struct real_consensus *consensus)
+{
+    rp_raft_routes_clear(&consensus->routes);
+    rp_release(consensus->alloc, consensus->path);
+    rp_release(consensus->alloc, consensus->cluster_name);
+    rp_release(consensus->alloc, consensus->address);
+    rp_release(consensus->alloc, consensus);
+}
+
+/* Whatever may be there; the loop frees the net port and the clock. */
+static void close_parts(struct real_consensus *consensus)
+{
+    real_raft_transport_free(consensus->transport);
+    consensus->transport = NULL;
+    if (consensus->net != NULL) {
+        real_net_close(consensus->net);
+    }
+    consensus->net = NULL;
+}
+
+static void on_turn_closed(uv_handle_t *handle)
+{
+    struct real_consensus *consensus = handle->data;
+    rp_bridge_free(consensus->bridge);
+    real_raft_disk_clear(&consensus->disk);
+    real_clock_close(consensus->clock);
+    discard(consensus);
+}
+
+/* An orderly stop closes the io before the host closes us. */
+static void end_when_closed(struct real_consensus *consensus)
+{
+    if (consensus->is_closing && consensus->is_io_closed) {
+        uv_close((uv_handle_t *)&consensus->turn, on_turn_closed);
+    }
+}
+
+static void on_io_closed(void *context)
+{
+    struct real_consensus *consensus = context;
+    consensus->is_io_closed = true;
+    end_when_closed(consensus);
+}
+
+void real_consensus_close(struct real_consensus *consensus)
+{
+    consensus->is_closing = true;
+    const bool was_io_closed = consensus->is_io_closed;
+    rp_bridge_abandon(consensus->bridge);
+    close_parts(consensus);
+    if (was_io_closed) {
+        end_when_closed(consensus);
+    }
+}
+
+/* ---- Birth ------------------------------------------------------------------------------------ */
+
+/* NULL: no memory. */
+static char *own_address(const struct real_consensus *consensus, const struct rp_config *config)
+{
+    char text[320];
+    const char *setting =
+        config->raft_advertise_addr[0] != 0 ? config->raft_advertise_addr : config->raft_bind_addr;
+    const size_t length = strlen(setting);
+    if (length < 2 || strcmp(setting + length - 2, ":0") != 0) {
+        return rp_raft_text(consensus->alloc, rp_view_text(setting));
+    }
+    (void)snprintf(text, sizeof text, "%.*s%u", (int)(length - 1 < 300 ? length - 1 : 300), setting,
+                   real_net_listen_port(consensus->net));
+    return rp_raft_text(consensus->alloc, rp_view_text(text));
+}
+
+static int open_net(struct real_consensus *consensus, uv_loop_t *loop,
+                    const struct real_consensus_spec *spec)
+{
+    const struct rp_config *config = spec->config;
+    const struct real_net_spec net = {rp_view_text(config->raft_bind_addr), spec->tls, spec->log};
+    int error = real_net_new(consensus->alloc, loop, &net, &consensus->net);
+    if (error != 0) {
+        return error;
+    }
+    const struct rp_net_port port = real_net_port(consensus->net);
+    const struct real_raft_transport_spec transport = {
+        .clock = real_clock_port(consensus->clock),
+        .random = real_random_port(),
+        .net = port,
+        .log = spec->log,
+        .raft_id = consensus->disk.folder.raft_id,
+        .session = consensus->disk.folder.session,
+        .cluster_name = rp_view_text(consensus->cluster_name),
+        .secret = rp_view_text(config->shared_secret),
+        .second_secret = spec->second_secret,
+        .received = on_message,
+        .context = consensus,
+    };
+    error = real_raft_transport_new(consensus->alloc, &transport, &consensus->transport);
+    if (error != 0) {
+        return error;
+    }
+    const struct rp_net_events events = real_raft_transport_events(consensus->transport);
+    real_net_attach(consensus->net, &events);
+    error = port.listen(port.state);
+    if (error == 0) {
+        consensus->address = own_address(consensus, config);
+        error = consensus->address == NULL ? RP_ERR_NOMEM : 0;
+    }
+    return error;
+}
+
+static int open_bridge(struct real_consensus *consensus, const struct real_consensus_spec *spec)
+{
+    struct rp_bridge_params params = {
+        .alloc = consensus->alloc,
+        .clock = real_clock_port(consensus->clock),
+        .io = &consensus->disk.io,
+        .world = {consensus, send_aux, route_set, on_bridge_failed},
+        .guard = real_raft_transport_guard(consensus->transport),
+        .raft_id = consensus->disk.folder.raft_id,
+        .raft_address = rp_view_text(consensus->address),
+        .snapshot_timeout_ms = SNAPSHOT_TIMEOUT_MS,
+        .force = {spec->forced_generation, spec->traits},
+        .log = spec->log,
+    };
+    rp_bridge_params_configure(&params, spec->config, spec->traits);
+    consensus->disk.io.send = io_send;
+    consensus->disk.io.start = io_start;
+    consensus->close_disk = consensus->disk.io.close;
+    consensus->disk.io.close = io_close;
+    consensus->disk.closed = on_io_closed;
+    consensus->disk.context = consensus;
+    int error = rp_bridge_new(&params, &consensus->bridge);
+    if (error == RP_ERR_IO) {
+        real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
+    }
+    return error;
+}
+
+static int open_disk(struct real_consensus *consensus, uv_loop_t *loop)
+{
+    int error = real_raft_disk_open(&consensus->disk, consensus->alloc, loop, consensus->path,
+                                    real_random_port());
+    if (error != 0) {
+        real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
+    }
+    return error;
+}
+
+static int open_all(struct real_consensus *consensus, uv_loop_t *loop,
+                    const struct real_consensus_spec *spec)
+{
+    int error = open_disk(consensus, loop);
+    if (error != 0) {
+        return error;
+    }
+    error = open_net(consensus, loop, spec);
+    if (error == 0) {
+        error = open_bridge(consensus, spec);
+    }
+    if (error != 0) {
+        close_parts(consensus);
+        real_raft_disk_clear(&consensus->disk);
+    }
+    return error;
+}
+
+int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop,
+                       const struct real_consensus_spec *spec,
+                       struct real_consensus **consensus_out)
+{
+    struct real_consensus *consensus = rp_allocate_zeroed(alloc, sizeof *consensus);
+    if (consensus == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    consensus->alloc = alloc;
+    consensus->routes.alloc = alloc;
+    consensus->log = spec->log;
+    consensus->failed = spec->failed;
+    consensus->context = spec->context;
+    consensus->path = rp_raft_text(alloc, rp_view_text(spec->config->raft_data_dir));
+    consensus->cluster_name = rp_raft_text(alloc, rp_view_text(spec->config->cluster_name));
+    int error = consensus->path == NULL || consensus->cluster_name == NULL
+                    ? RP_ERR_NOMEM
+                    : real_clock_new(alloc, loop, &consensus->clock);
+    if (error == 0) {
+        error = open_all(consensus, loop, spec);
+        if (error != 0) {
+            real_clock_close(consensus->clock);
+        }
+    }
+    if (error != 0) {
+        discard(consensus);
+        return error;
+    }
+    consensus->turn.data = consensus;
+    (void)uv_check_init(loop, &consensus->turn);
+    (void)uv_check_start(&consensus->turn, on_turn);
+    *consensus_out = consensus;
+    return 0;
+}
+
+const char *real_consensus_address(const struct real_consensus *consensus)
+{
+    return consensus->address;
+}
+
+void real_consensus_bind(struct real_consensus *consensus, const struct rp_consensus_events *events)
+{
+    rp_bridge_bind(consensus->bridge, events);
+}
+
+struct rp_consensus_port real_consensus_port(struct real_consensus *consensus)
+{
+    return rp_bridge_port(consensus->bridge);
+}
+
+struct rp_bridge *real_consensus_bridge(struct real_consensus *consensus)
+{
+    return consensus->bridge;
+}

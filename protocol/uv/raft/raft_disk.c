@@ -1,0 +1,553 @@
+#include "protocol/uv/raft/raft_disk.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/list.h"
+#include "protocol/raft/stored_log.h"
+
+#define RETRY_MS  1000
+#define PAD_BYTES 8u
+
+enum call_kind { CALL_APPEND, CALL_PUT, CALL_GET };
+
+/* What the library asked for, with its callback, and the request that its disk gets in its place. */
+struct disk_call {
+    struct disk_call *previous, *next;
+    struct real_raft_disk *disk;
+    enum call_kind kind;
+    uint64_t snapshot_index; /* of a put */
+    uint64_t last_index; /* durable when the call ends well; lower if later calls replace entries */
+    union {
+        struct raft_io_append append;
+        struct raft_io_snapshot_put put;
+        struct raft_io_snapshot_get get;
+    } request;
+    struct raft_io_append *append;
+    raft_io_append_cb append_done;
+    struct raft_io_snapshot_put *put;
+    raft_io_snapshot_put_cb put_done;
+    struct raft_io_snapshot_get *get;
+    raft_io_snapshot_get_cb get_done;
+    struct raft_snapshot *snapshot; /* owned, of a get that waits for the end */
+    struct raft_entry *entries;     /* owned, with their bytes behind them */
+};
+
+static struct real_raft_disk *disk_of(struct raft_io *io)
+{
+    return (struct real_raft_disk *)(void *)io;
+}
+
+/* ---- Failures --------------------------------------------------------------------------------- */
+
+/* `reason` NULL: the folder's note says it already. */
+static void fail(struct real_raft_disk *disk, const char *what, const char *reason)
+{
+    if (disk->is_failed || disk->is_closing) {
+        return;
+    }
+    disk->is_failed = true;
+    if (reason != NULL) {
+        (void)snprintf(disk->folder.note, sizeof disk->folder.note, "%s: cannot %s: %s",
+                       disk->folder.path, what, reason);
+    }
+    if (disk->failed != NULL) {
+        disk->failed(disk->context);
+    }
+}
+
+/* The library reports damage and failed system calls alike as RAFT_IOERR, so only its text tells them apart. */
+static bool is_damage(int status, const char *text)
+{
+    bool is_found = status == RAFT_CORRUPT || status == RAFT_MALFORMED ||
+                    (status == RAFT_IOERR && text[0] != '\0' && strstr(text, "probe") == NULL);
+    for (int error = 1; is_found && error <= EDQUOT; error += 1) {
+        char cause[64];
+        is_found =
+            error == ENOENT || strstr(text, uv_strerror_r(-error, cause, sizeof cause)) == NULL;
+    }
+    return is_found && strstr(text, " memory") == NULL;
+}
+
+/* Only damage is a reason to give up a log. */
+static void explain(struct real_raft_disk *disk, int status)
+{
+    const char *text = disk->io.errmsg[0] != '\0' ? disk->io.errmsg : raft_strerror(status);
+    (void)snprintf(
+        disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path, text,
+        is_damage(status, disk->io.errmsg)
+            ? "When the file is damaged, remove the folder: the node then joins as a "
+              "new member, and the others send it their log"
+        : strstr(text, "no space") != NULL
+            ? "Keep the folder, free space or inodes (see df -i), and start the node again"
+            : "Keep the folder, correct the cause, and start the node again");
+}
+
+void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason)
+{
+    if (!disk->is_failed) {
+        (void)snprintf(disk->io.errmsg, sizeof disk->io.errmsg, "%s", reason);
+        explain(disk, RAFT_CORRUPT);
+        fail(disk, "", NULL);
+    }
+}
+
+/* ---- Calls ------------------------------------------------------------------------------------ */
+
+static struct disk_call *call_new(struct real_raft_disk *disk, enum call_kind kind)
+{
+    struct disk_call *call = rp_allocate_zeroed(disk->alloc, sizeof *call);
+    if (call != NULL) {
+        call->disk = disk;
+        call->kind = kind;
+        RP_LIST_ADD(disk->first, call);
+    }
+    return call;
+}
+
+static void call_free(struct disk_call *call)
+{
+    RP_LIST_REMOVE(call->disk->first, call);
+    rp_release(call->disk->alloc, call->entries);
+    rp_release(call->disk->alloc, call);
+}
+
+/* The library frees memory that it never set when a read fails (libraft_guards.c, 10). So it gets a snapshot, which it
+ * cannot send any more. */
+static struct raft_snapshot *empty_snapshot(void)
+{
+    struct raft_snapshot *snapshot = raft_calloc(1, sizeof *snapshot);
+    struct raft_buffer *buffer = raft_calloc(1, sizeof *buffer);
+    if (snapshot == NULL || buffer == NULL) {
+        raft_free(snapshot);
+        raft_free(buffer);
+        return NULL;
+    }
+    snapshot->bufs = buffer;
+    snapshot->n_bufs = 1;
+    return snapshot;
+}
+
+static void end_get(const struct disk_call *call)
+{
+    struct raft_snapshot *snapshot = call->snapshot != NULL ? call->snapshot : empty_snapshot();
+    if (snapshot != NULL) { /* else the process ends with a request too many */
+        call->get_done(call->get, snapshot, 0);
+    }
+}
+
+/* The library only lets go of what it has. */
+static void cancel(struct disk_call *call)
+{
+    switch (call->kind) {
+    case CALL_APPEND: call->append_done(call->append, RAFT_CANCELED); break;
+    case CALL_PUT: call->put_done(call->put, RAFT_CANCELED); break;
+    case CALL_GET: end_get(call); break;
+    }
+    call_free(call);
+}
+
+/* True: the call ended well, and the library may hear of it. Else it waits for the end. */
+static bool is_durable(struct disk_call *call, int status, const char *what)
+{
+    struct real_raft_disk *disk = call->disk;
+    if (disk->is_closing) {
+        cancel(call);
+        return false;
+    }
+    if (status != 0) {
+        fail(disk, what, raft_strerror(status));
+    } else if (real_raft_folder_synced(&disk->folder, call->last_index) != 0) {
+        fail(disk, what, NULL);
+    }
+    return !disk->is_failed;
+}
+
+/* ---- Entries ---------------------------------------------------------------------------------- */
+
+static size_t padding_of(const struct raft_entry *entry)
+{
+    return entry->type == RAFT_COMMAND ? PAD_BYTES - entry->buf.len % PAD_BYTES : 0;
+}
+
+/* Copies that lie in one block, commands padded. NULL: no memory. */
+static struct raft_entry *copy_entries(const struct real_raft_disk *disk,
+                                       const struct raft_entry *entries, unsigned count)
+{
+    size_t size_bytes = count * sizeof *entries;
+    for (unsigned at = 0; at < count; at += 1) {
+        size_bytes += entries[at].buf.len + padding_of(&entries[at]);
+    }
+    struct raft_entry *copies = rp_allocate(disk->alloc, size_bytes);
+    char *place = copies == NULL ? NULL : (char *)(copies + count);
+    for (unsigned at = 0; copies != NULL && at < count; at += 1) {
+        const size_t padding = padding_of(&entries[at]);
+        copies[at] = entries[at];
+        copies[at].buf = (struct raft_buffer){place, entries[at].buf.len + padding};
+        if (entries[at].buf.len > 0) {
+            memcpy(place, entries[at].buf.base, entries[at].buf.len);
+        }
+        memset(place + entries[at].buf.len, (int)padding, padding);
+        place += entries[at].buf.len + padding;
+    }
+    return copies;
+}
+
+static bool strip_padding(struct raft_entry *entries, size_t count)
+{
+    for (size_t at = 0; at < count; at += 1) {
+        struct raft_buffer *buffer = &entries[at].buf;
+        if (entries[at].type == RAFT_COMMAND) {
+            const uint8_t *bytes = buffer->base;
+            const size_t padding = buffer->len == 0 ? 0 : bytes[buffer->len - 1];
+            if (padding == 0 || padding > PAD_BYTES) {
+                return false;
+            }
+            buffer->len -= padding;
+        }
+    }
+    return true;
+}
+
+static void on_appended(struct raft_io_append *request, int status)
+{
+    struct disk_call *call = request->data;
+    if (is_durable(call, status, "write entries")) {
+        call->append_done(call->append, 0);
+        call_free(call);
+    }
+}
+
+static int io_append(struct raft_io *io, struct raft_io_append *request,
+                     const struct raft_entry entries[], unsigned count, raft_io_append_cb done)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    struct disk_call *call = call_new(disk, CALL_APPEND);
+    if (call == NULL) {
+        return RAFT_NOMEM;
+    }
+    call->append = request;
+    call->append_done = done;
+    call->request.append.data = call;
+    call->entries = copy_entries(disk, entries, count);
+    call->last_index = disk->next_index + count - 1;
+    disk->next_index += count;
+    if (disk->is_failed) {
+        return 0;
+    }
+    int status = call->entries == NULL ? RAFT_NOMEM
+                                       : disk->library.append(io, &call->request.append,
+                                                              call->entries, count, on_appended);
+    if (status != 0) {
+        fail(disk, "write entries", raft_strerror(status));
+    }
+    return 0;
+}
+
+/* All entries from that index on are about to be replaced. */
+static bool begin_replacing(struct real_raft_disk *disk, uint64_t index)
+{
+    for (struct disk_call *call = disk->first; call != NULL; call = call->next) {
+        if (call->kind == CALL_APPEND && call->last_index >= index) {
+            call->last_index = index - 1;
+        }
+    }
+    disk->next_index = index;
+    if (!disk->is_failed && real_raft_folder_lower(&disk->folder, index - 1) != 0) {
+        fail(disk, "replace entries", NULL);
+    }
+    return !disk->is_failed;
+}
+
+static int io_truncate(struct raft_io *io, raft_index index)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    if (index < disk->next_index && begin_replacing(disk, index)) {
+        int status = disk->library.truncate(io, index);
+        if (status != 0) {
+            fail(disk, "replace entries", raft_strerror(status));
+        }
+    }
+    return 0;
+}
+
+/* ---- Snapshots -------------------------------------------------------------------------------- */
+
+static void on_put(struct raft_io_snapshot_put *request, int status)
+{
+    struct disk_call *call = request->data;
+    if (is_durable(call, status, "write a snapshot")) {
+        call->disk->snapshot_index = call->snapshot_index;
+        call->put_done(call->put, 0);
+        call_free(call);
+    }
+}
+
+/* One without entries behind it is a leader's, and takes the place of the whole log. */
+static int io_snapshot_put(struct raft_io *io, unsigned trailing,
+                           struct raft_io_snapshot_put *request,
+                           const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    struct disk_call *call = call_new(disk, CALL_PUT);
+    if (call == NULL) {
+        return RAFT_NOMEM;
+    }
+    call->put = request;
+    call->put_done = done;
+    call->request.put.data = call;
+    call->snapshot_index = snapshot->index;
+    if (trailing == 0) {
+        (void)begin_replacing(disk, snapshot->index + 1);
+        call->last_index = snapshot->index;
+    }
+    int status = disk->is_failed ? 0
+                                 : disk->library.snapshot_put(io, trailing, &call->request.put,
+                                                              snapshot, on_put);
+    if (status != 0) {
+        fail(disk, "write a snapshot", raft_strerror(status));
+    }
+    return 0;
+}
+
+static void on_got(struct raft_io_snapshot_get *request, struct raft_snapshot *snapshot, int status)
+{
+    struct disk_call *call = request->data;
+    if (status == 0) {
+        call->snapshot = snapshot;
+    } else {
+        raft_free(snapshot); /* nothing in it was set */
+    }
+    if (is_durable(call, status, "read a snapshot")) {
+        call->get_done(call->get, call->snapshot, 0);
+        call_free(call);
+    }
+}
+
+static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *request,
+                           raft_io_snapshot_get_cb done)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    struct disk_call *call = call_new(disk, CALL_GET);
+    if (call == NULL) {
+        return RAFT_NOMEM;
+    }
+    call->get = request;
+    call->get_done = done;
+    call->request.get.data = call;
+    int status = disk->is_failed ? 0 : disk->library.snapshot_get(io, &call->request.get, on_got);
+    if (status != 0) {
+        fail(disk, "read a snapshot", raft_strerror(status));
+    }
+    return 0;
+}
+
+bool real_raft_disk_is_reading(const struct real_raft_disk *disk)
+{
+    const struct disk_call *call = disk->first;
+    while (call != NULL && call->kind != CALL_GET) {
+        call = call->next;
+    }
+    return call != NULL;
+}
+
+/* ---- Term, vote, and the beginning -------------------------------------------------------------- */
+
+/* The library writes two files in turns. If a full volume has no room to create the second one, the next try overwrites
+ * the first. */
+static int io_set_term(struct raft_io *io, raft_term term)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    if (!disk->is_failed && disk->library.set_term(io, term) != 0 &&
+        (!real_raft_folder_is_full(&disk->folder) || disk->library.set_term(io, term) != 0)) {
+        fail(disk, "write the term", io->errmsg);
+    }
+    return disk->is_failed ? RAFT_IOERR : 0;
+}
+
+static int io_set_vote(struct raft_io *io, raft_id voter)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    if (!disk->is_failed && disk->library.set_vote(io, voter) != 0 &&
+        (!real_raft_folder_is_full(&disk->folder) || disk->library.set_vote(io, voter) != 0)) {
+        fail(disk, "write the vote", io->errmsg);
+    }
+    return disk->is_failed ? RAFT_IOERR : 0;
+}
+
+static int io_init(struct raft_io *io, raft_id id, const char *address)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    int status = disk->library.init(io, id, address);
+    if (status != 0 && disk->folder.was_full) {
+        real_raft_folder_lend_block(&disk->folder);
+        status = disk->library.init(io, id, address);
+    }
+    if (status != 0) {
+        explain(disk, status);
+    }
+    return status;
+}
+
+static int io_bootstrap(struct raft_io *io, const struct raft_configuration *configuration)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    int status = disk->library.bootstrap(io, configuration);
+    if (status != 0 && status != RAFT_CANTBOOTSTRAP) {
+        fail(disk, "begin a log", io->errmsg);
+    }
+    return status;
+}
+
+/* False: the folder's note says why not. */
+static bool is_usable(struct real_raft_disk *disk, size_t entry_count)
+{
+    const bool is_snapshot_alone = entry_count == 0 && disk->snapshot_index != 0;
+    return real_raft_folder_check(&disk->folder, disk->next_index - 1) == 0 &&
+           (!is_snapshot_alone || real_raft_folder_sweep(&disk->folder, disk->snapshot_index) == 0);
+}
+
+static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
+                   struct raft_snapshot **snapshot, raft_index *start_index,
+                   struct raft_entry *entries[], size_t *count)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    int status = disk->library.load(io, term, vote, snapshot, start_index, entries, count);
+    if (status != 0) {
+        explain(disk, status);
+        fail(disk, "", NULL);
+        return status;
+    }
+    disk->next_index = *start_index + *count;
+    disk->snapshot_index = *snapshot == NULL ? 0 : (*snapshot)->index;
+    if (!strip_padding(*entries, *count)) {
+        (void)snprintf(io->errmsg, sizeof io->errmsg, "a command has no end");
+        explain(disk, RAFT_CORRUPT);
+    } else if (is_usable(disk, *count)) {
+        return 0;
+    }
+    fail(disk, "", NULL);
+    rp_stored_log_clear(&(struct rp_stored_log){*snapshot, *start_index, *entries, *count});
+    *snapshot = NULL;
+    *entries = NULL;
+    *count = 0;
+    return RAFT_CORRUPT;
+}
+
+static void on_library_closed(struct raft_io *io)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    while (disk->first != NULL) {
+        cancel(disk->first);
+    }
+    if (disk->close_done != NULL) {
+        disk->close_done(io);
+    }
+    disk->closed(disk->context);
+}
+
+static void io_close(struct raft_io *io, raft_io_close_cb done)
+{
+    struct real_raft_disk *disk = disk_of(io);
+    disk->is_closing = true;
+    disk->close_done = done;
+    disk->library.close(io, on_library_closed);
+}
+
+/* Members that begin together must not all draw the same time-outs, as they would from the library's own numbers. */
+static int io_random(struct raft_io *io, int low, int high)
+{
+    const struct real_raft_disk *disk = disk_of(io);
+    uint32_t number = 0;
+    disk->random.fill(disk->random.state, RP_RANDOM_CANDIDATES, (uint8_t *)&number, sizeof number);
+    return low + (int)(number % (uint32_t)(high - low));
+}
+
+/* ---- A transport that carries nothing ------------------------------------------------------------ */
+
+static int transport_init(struct raft_uv_transport *transport, raft_id id, const char *address)
+{
+    (void)transport;
+    (void)id;
+    (void)address;
+    return 0;
+}
+
+static int transport_listen(struct raft_uv_transport *transport, raft_uv_accept_cb accepted)
+{
+    (void)transport;
+    (void)accepted;
+    return 0;
+}
+
+static int transport_connect(struct raft_uv_transport *transport, struct raft_uv_connect *request,
+                             raft_id id, const char *address, raft_uv_connect_cb done)
+{
+    (void)transport;
+    (void)request;
+    (void)id;
+    (void)address;
+    (void)done;
+    return RAFT_NOCONNECTION;
+}
+
+static void transport_close(struct raft_uv_transport *transport, raft_uv_transport_close_cb done)
+{
+    done(transport);
+}
+
+/* ---- Life ------------------------------------------------------------------------------------- */
+
+static void take_places(struct real_raft_disk *disk)
+{
+    struct raft_io *io = &disk->io;
+    disk->library = *io;
+    io->init = io_init;
+    io->load = io_load;
+    io->bootstrap = io_bootstrap;
+    io->close = io_close;
+    io->set_term = io_set_term;
+    io->set_vote = io_set_vote;
+    io->append = io_append;
+    io->truncate = io_truncate;
+    io->snapshot_put = io_snapshot_put;
+    io->snapshot_get = io_snapshot_get;
+    io->random = io_random;
+}
+
+int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc, uv_loop_t *loop,
+                        const char *path, struct rp_random_port random)
+{
+    memset(disk, 0, sizeof *disk);
+    disk->alloc = alloc;
+    disk->random = random;
+    disk->next_index = 1;
+    disk->transport = (struct raft_uv_transport){.version = 1,
+                                                 .init = transport_init,
+                                                 .listen = transport_listen,
+                                                 .connect = transport_connect,
+                                                 .close = transport_close};
+    int error = real_raft_folder_open(&disk->folder, path, random);
+    if (error != 0) {
+        return error;
+    }
+    int status = raft_uv_init(&disk->io, loop, path, &disk->transport);
+    if (status != 0) {
+        explain(disk, status);
+        real_raft_folder_close(&disk->folder);
+        return status == RAFT_NOMEM ? RP_ERR_NOMEM : RP_ERR_IO;
+    }
+    raft_uv_set_auto_recovery(&disk->io, false);
+    raft_uv_set_disk_retry(&disk->io, RETRY_MS);
+    take_places(disk);
+    return 0;
+}
+
+void real_raft_disk_clear(struct real_raft_disk *disk)
+{
+    raft_uv_close(&disk->io);
+    /* The library has given back the space that it had allocated ahead. */
+    real_raft_folder_reserve(&disk->folder, 2 * REAL_RAFT_SEGMENT_BYTES + REAL_RAFT_RESERVE_BYTES);
+    real_raft_folder_close(&disk->folder);
+}

@@ -1,0 +1,51 @@
+/* libraft's own log on disk (raft/uv.h), as the io of protocol/raft/bridge.h. It has no network: the owner sets `send`.
+ *
+ * What is added to the library:
+ *
+ * - A write that fails is never reported to it: it would say later that it has the entries. The library's disk tries
+ *   most writes again by itself. When it gives one up, the member stands still for good, `failed` is called, and the
+ *   process must end.
+ * - A log that lacks entries that were durable is refused (raft_folder.h).
+ * - Commands may have any length. On disk each ends in 1 to 8 bytes that say how many they are, since the library
+ *   takes multiples of 8 alone. */
+#ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
+#define REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
+
+#include <raft.h>
+#include <raft/uv.h>
+
+#include "protocol/uv/raft/raft_folder.h"
+
+struct disk_call;
+
+struct real_raft_disk {
+    struct raft_io io;                  /* for the bridge; first, so that it leads back here */
+    struct raft_io library;             /* its functions, before ours took their place */
+    struct raft_uv_transport transport; /* carries nothing */
+    const struct rp_alloc *alloc;
+    struct rp_random_port random;
+    struct real_raft_folder folder;
+    struct disk_call *first; /* not completed yet, in no order */
+    uint64_t next_index;
+    uint64_t snapshot_index; /* of the newest one that is stored; 0: none */
+    bool is_failed;          /* folder.note says why */
+    bool is_closing;
+    raft_io_close_cb close_done; /* the library's */
+    /* Set by the owner before the bridge starts. `closed`: nothing uses the io any more; once, from the loop. */
+    void (*failed)(void *context);
+    void (*closed)(void *context);
+    void *context;
+};
+
+/* `path` is borrowed for life. Errors: RP_ERR_IO, RP_ERR_NOMEM; folder.note says why, and there is nothing to clear. */
+RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc,
+                                    uv_loop_t *loop, const char *path,
+                                    struct rp_random_port random);
+/* What the disk gave is of no use: it fails, as if it had found that itself. */
+void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason);
+/* A snapshot is being read, to be sent. */
+bool real_raft_disk_is_reading(const struct real_raft_disk *disk);
+/* Once `closed` was called, or when no bridge was made. */
+void real_raft_disk_clear(struct real_raft_disk *disk);
+
+#endif

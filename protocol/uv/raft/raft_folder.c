@@ -1,0 +1,347 @@
+#include "protocol/uv/raft/raft_folder.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/statvfs.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/disk.h"
+
+#define MEMBER_FORMAT "raft_id %016" PRIx64 "\nsession %" PRIu64 "\n"
+#define MEMBER_SCAN   "raft_id %16" SCNx64 "\nsession %" SCNu64
+#define MEMBER_BYTES  80
+/* Always as long, so that it is replaced in one write. */
+#define SYNCED_FORMAT "%020" PRIu64 "\n"
+#define SYNCED_BYTES  21
+
+__attribute__((format(printf, 2, 3))) static int fail(struct real_raft_folder *folder,
+                                                      const char *format, ...)
+{
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(folder->note, sizeof folder->note, format, arguments);
+    va_end(arguments);
+    return RP_ERR_IO;
+}
+
+static int fail_call(struct real_raft_folder *folder, const char *call, const char *name)
+{
+    return fail(folder, "%s/%s: cannot %s: %s", folder->path, name, call, strerror(errno));
+}
+
+static bool path_of(const struct real_raft_folder *folder, const char *name,
+                    char path_out[PATH_MAX])
+{
+    int length = snprintf(path_out, PATH_MAX, "%s/%s", folder->path, name);
+    return length > 0 && length < PATH_MAX;
+}
+
+/* ---- The member ------------------------------------------------------------------------------- */
+
+bool real_raft_folder_is_used(const char *path)
+{
+    const struct real_raft_folder folder = {.path = path};
+    char name[PATH_MAX];
+    return path_of(&folder, "member", name) && access(name, F_OK) == 0;
+}
+
+static bool write_durably(int fd, const char *text)
+{
+    const size_t length = strlen(text);
+    return write(fd, text, length) == (ssize_t)length && fsync(fd) == 0;
+}
+
+static int sync_folder(struct real_raft_folder *folder)
+{
+    int fd = open(folder->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool is_synced = fd >= 0 && fsync(fd) == 0;
+    if (fd >= 0) {
+        close(fd);
+    }
+    return is_synced ? 0 : fail_call(folder, "sync", ".");
+}
+
+static bool is_out_of_space(int error)
+{
+    return error == ENOSPC || error == EDQUOT;
+}
+
+/* An existing file is overwritten in place, which needs no space. Where it does (copy-on-write), the clock alone
+ * keeps sessions in order. */
+static int store_member(struct real_raft_folder *folder)
+{
+    char text[MEMBER_BYTES];
+    char path[PATH_MAX];
+    char new_path[PATH_MAX];
+    (void)snprintf(text, sizeof text, MEMBER_FORMAT, folder->raft_id, folder->session);
+    if (!path_of(folder, "member", path) || !path_of(folder, "member.new", new_path)) {
+        return fail(folder, "%s: the path is too long", folder->path);
+    }
+    const bool is_new = access(path, F_OK) != 0;
+    int fd = is_new ? open(new_path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)
+                    : open(path, O_WRONLY | O_CLOEXEC);
+    bool is_written = fd >= 0 && (write_durably(fd, text) || (!is_new && is_out_of_space(errno)));
+    if (fd >= 0) {
+        is_written = close(fd) == 0 && is_written;
+    }
+    if (!is_written || (is_new && rename(new_path, path) != 0)) {
+        return fail_call(folder, "write", "member");
+    }
+    return is_new ? sync_folder(folder) : 0;
+}
+
+static bool has_log(const struct real_raft_folder *folder)
+{
+    char first[PATH_MAX];
+    char second[PATH_MAX];
+    return path_of(folder, "metadata1", first) && path_of(folder, "metadata2", second) &&
+           (access(first, F_OK) == 0 || access(second, F_OK) == 0);
+}
+
+/* 0: there is none. */
+static int read_member(struct real_raft_folder *folder, int fd)
+{
+    char text[MEMBER_BYTES];
+    ssize_t length = read(fd, text, sizeof text - 1);
+    if (length < 0) {
+        return fail_call(folder, "read", "member");
+    }
+    text[length] = 0;
+    if (sscanf(text, MEMBER_SCAN, &folder->raft_id, &folder->session) != 2 ||
+        folder->raft_id == 0) {
+        return fail(folder,
+                    "%s/member is damaged. Remove the folder %s: the node then joins as a new "
+                    "member, and the others send it their log",
+                    folder->path, folder->path);
+    }
+    return 0;
+}
+
+static int load_member(struct real_raft_folder *folder, struct rp_random_port random)
+{
+    char path[PATH_MAX];
+    if (!path_of(folder, "member", path)) {
+        return fail(folder, "%s: the path is too long", folder->path);
+    }
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd >= 0) {
+        int error = read_member(folder, fd);
+        close(fd);
+        return error;
+    }
+    if (errno != ENOENT) {
+        return fail_call(folder, "open", "member");
+    }
+    if (has_log(folder)) {
+        return fail(folder,
+                    "%s/member is missing, but there is a log. Remove the folder %s: the node then "
+                    "joins as a new member, and the others send it their log",
+                    folder->path, folder->path);
+    }
+    while (folder->raft_id == 0) {
+        random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&folder->raft_id,
+                    sizeof folder->raft_id);
+    }
+    return 0;
+}
+
+/* ---- The last durable index ------------------------------------------------------------------- */
+
+static int store_synced(struct real_raft_folder *folder, uint64_t index)
+{
+    char text[SYNCED_BYTES + 1];
+    (void)snprintf(text, sizeof text, SYNCED_FORMAT, index);
+    /* A file that stays behind for lack of space only detects less damage. */
+    if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES &&
+        !(is_out_of_space(errno) &&
+          (index >= folder->synced_index || ftruncate(folder->synced_fd, 0) == 0))) {
+        return fail_call(folder, "write", "synced");
+    }
+    folder->synced_index = index;
+    return 0;
+}
+
+static int load_synced(struct real_raft_folder *folder)
+{
+    char text[SYNCED_BYTES + 1] = "";
+    char *end = text;
+    ssize_t length = pread(folder->synced_fd, text, SYNCED_BYTES, 0);
+    if (length < 0) {
+        return fail_call(folder, "read", "synced");
+    }
+    if (length == 0) { /* a new folder */
+        return store_synced(folder, 0);
+    }
+    folder->synced_index = length == SYNCED_BYTES ? strtoull(text, &end, 10) : 0;
+    if (end != text + SYNCED_BYTES - 1) {
+        return fail(folder,
+                    "%s/synced is damaged. Remove the folder %s: the node then joins as a new "
+                    "member, and the others send it their log",
+                    folder->path, folder->path);
+    }
+    return 0;
+}
+
+static int open_synced(struct real_raft_folder *folder)
+{
+    char path[PATH_MAX];
+    if (!path_of(folder, "synced", path)) {
+        return fail(folder, "%s: the path is too long", folder->path);
+    }
+    folder->synced_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    if (folder->synced_fd < 0) {
+        return fail_call(folder, "open", "synced");
+    }
+    /* Some network file systems lock nothing. */
+    if (flock(folder->synced_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        close(folder->synced_fd);
+        return fail(folder, "%s is in use by another process", folder->path);
+    }
+    return 0;
+}
+
+int real_raft_folder_synced(struct real_raft_folder *folder, uint64_t index)
+{
+    return index > folder->synced_index ? store_synced(folder, index) : 0;
+}
+
+int real_raft_folder_lower(struct real_raft_folder *folder, uint64_t index)
+{
+    if (index >= folder->synced_index) {
+        return 0;
+    }
+    int error = store_synced(folder, index);
+    if (error == 0 && fdatasync(folder->synced_fd) != 0) {
+        error = fail_call(folder, "sync", "synced");
+    }
+    return error;
+}
+
+int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index)
+{
+    if (last_index < folder->synced_index) {
+        return fail(folder,
+                    "%s: the log ends at entry %" PRIu64 ", but %" PRIu64
+                    " were stored: its newest file is damaged. Remove the folder %s: the node then "
+                    "joins as a new member, and the others send it their log",
+                    folder->path, last_index, folder->synced_index, folder->path);
+    }
+    return store_synced(folder, last_index);
+}
+
+/* ---- Space ------------------------------------------------------------------------------------ */
+
+bool real_raft_folder_is_full(const struct real_raft_folder *folder)
+{
+    struct statvfs volume;
+    return fstatvfs(folder->synced_fd, &volume) == 0 && volume.f_blocks > 0 &&
+           (uint64_t)volume.f_bavail * volume.f_frsize < REAL_RAFT_SEGMENT_BYTES;
+}
+
+void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes)
+{
+    char path[PATH_MAX];
+    int fd =
+        path_of(folder, "reserve", path) ? open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600) : -1;
+    if (fd < 0) {
+        return;
+    }
+    bool has_room = size_bytes > 0 || ftruncate(fd, 0) != 0;
+    for (uint64_t at = 0; has_room && at < size_bytes; at += REAL_RAFT_RESERVE_BYTES) {
+        has_room = posix_fallocate(fd, (off_t)at, REAL_RAFT_RESERVE_BYTES) == 0;
+    }
+    close(fd);
+}
+
+void real_raft_folder_lend_block(const struct real_raft_folder *folder)
+{
+    if (ftruncate(folder->synced_fd, 0) == 0) {
+        (void)fsync(folder->synced_fd);
+    }
+}
+
+/* ---- Files of the library --------------------------------------------------------------------- */
+
+/* A closed part of the log is named by its first and its last index. */
+static bool ends_before(const char *name, uint64_t index)
+{
+    const size_t digit_count = 16;
+    const char *last = name + digit_count + 1;
+    return strspn(name, "0123456789") == digit_count && name[digit_count] == '-' &&
+           strspn(last, "0123456789") == digit_count && last[digit_count] == 0 &&
+           strtoull(last, NULL, 10) < index;
+}
+
+int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_index)
+{
+    DIR *listing = opendir(folder->path);
+    if (listing == NULL) {
+        return fail_call(folder, "list", ".");
+    }
+    int error = 0;
+    for (const struct dirent *item; error == 0 && (item = readdir(listing)) != NULL;) {
+        if (ends_before(item->d_name, snapshot_index) &&
+            unlinkat(dirfd(listing), item->d_name, 0) != 0) {
+            error = fail_call(folder, "remove", item->d_name);
+        }
+    }
+    closedir(listing);
+    return error != 0 ? error : sync_folder(folder);
+}
+
+/* ---- Life ------------------------------------------------------------------------------------- */
+
+/* Peers take nothing from a session below the last that they know. A volume that is restored brings an old one back, so
+ * the clock counts too; the stored one covers a clock that was set back. */
+static uint64_t session_after(uint64_t stored)
+{
+    struct timespec now;
+    const bool has_time = clock_gettime(CLOCK_REALTIME, &now) == 0 && now.tv_sec > 0;
+    const uint64_t now_ms =
+        has_time ? (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000 : 0;
+    return now_ms > stored ? now_ms : stored + 1;
+}
+
+int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
+                          struct rp_random_port random)
+{
+    memset(folder, 0, sizeof *folder);
+    folder->path = path;
+    int error = disk_make_folders(path);
+    if (error != 0) {
+        return fail(folder, "%s: cannot make the folder: %s", path, strerror(error));
+    }
+    error = open_synced(folder);
+    if (error != 0) {
+        return error;
+    }
+    folder->was_full = real_raft_folder_is_full(folder);
+    real_raft_folder_reserve(folder, 0);
+    error = load_synced(folder);
+    if (error == 0) {
+        error = load_member(folder, random);
+    }
+    if (error == 0) {
+        folder->session = session_after(folder->session);
+        error = store_member(folder);
+    }
+    if (error != 0) {
+        real_raft_folder_close(folder);
+    }
+    return error;
+}
+
+void real_raft_folder_close(struct real_raft_folder *folder)
+{
+    close(folder->synced_fd);
+    folder->synced_fd = -1;
+}

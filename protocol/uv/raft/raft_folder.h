@@ -1,0 +1,53 @@
+/* Our own files in the folder of a raft log, beside those of libraft:
+ *
+ *   member   the raft id, drawn when the folder was empty, and the session of the last process on it
+ *   synced   the last index that was durable. libraft takes damage near the end of its log for a write that a crash
+ *            cut short, and drops the entries without an error
+ *   reserve  space that the next start needs if the volume is full by then (behaviour.md 18)
+ *
+ * All calls wait for the disk. */
+#ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_FOLDER_H
+#define REPLISIM_PROTOCOL_UV_RAFT_RAFT_FOLDER_H
+
+#include "protocol/ports.h"
+
+#define REAL_RAFT_NOTE_BYTES 512
+#define REAL_RAFT_SEGMENT_BYTES                                                                    \
+    (UINT64_C(8) << 20) /* libraft allocates each file of the log ahead */
+#define REAL_RAFT_RESERVE_BYTES (UINT64_C(1) << 20) /* for libraft's probe of the file system */
+
+struct real_raft_folder {
+    const char *path; /* borrowed */
+    uint64_t raft_id; /* never 0 */
+    uint64_t session; /* of this process: higher than that of any earlier one */
+    uint64_t synced_index;
+    bool was_full;                   /* when it was opened */
+    int synced_fd;                   /* also holds the lock */
+    char note[REAL_RAFT_NOTE_BYTES]; /* why the last call failed, and what to do */
+};
+
+/* Has a node ever started on it? */
+bool real_raft_folder_is_used(const char *path);
+/* Makes the folder if it is missing, locks it, and begins a session. Errors: RP_ERR_IO; nothing to close then. */
+RP_MUST_USE int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
+                                      struct rp_random_port random);
+void real_raft_folder_close(struct real_raft_folder *folder);
+
+/* Returns true if the volume has no room for another file of the log. */
+bool real_raft_folder_is_full(const struct real_raft_folder *folder);
+/* Reserves as much of that size as the volume has. Opening the folder releases the space. */
+void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes);
+/* Frees the block of `synced` until its next write, as the last resort of a folder without a reserve. */
+void real_raft_folder_lend_block(const struct real_raft_folder *folder);
+
+/* The log is durable up to there. Errors: RP_ERR_IO. */
+RP_MUST_USE int real_raft_folder_synced(struct real_raft_folder *folder, uint64_t index);
+/* What lies behind that index is about to be replaced; durable on return. Errors: RP_ERR_IO. */
+RP_MUST_USE int real_raft_folder_lower(struct real_raft_folder *folder, uint64_t index);
+/* The log is that snapshot alone. Parts that it has replaced go: after a crash libraft leaves them, and takes them for
+ * damage once new entries follow. Errors: RP_ERR_IO. */
+RP_MUST_USE int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_index);
+/* The log was read, and ends there. RP_ERR_IO: it must not be used, since entries are missing. */
+RP_MUST_USE int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index);
+
+#endif

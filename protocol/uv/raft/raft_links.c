@@ -1,0 +1,433 @@
+#include "protocol/base/error.h"
+#include "protocol/base/list.h"
+#include "protocol/raft/routes.h"
+#include "protocol/uv/ports/log.h"
+#include "protocol/uv/raft/raft_transport_internal.h"
+
+/* Bytes that we wrote; the net port may keep them longer than we do. */
+struct text_block {
+    struct rp_block block; /* first */
+    struct rp_buffer buffer;
+};
+
+/* A message on its way: its length, all that comes before the bytes of a snapshot, these, and the MAC. Other messages
+ * have one part. */
+struct outgoing {
+    struct outgoing *next;
+    struct text_block *head, *tail; /* owned references; the tail of a snapshot alone */
+    struct rp_block *data;          /* likewise */
+    size_t size_bytes;
+};
+
+enum link_state { LINK_IDLE, LINK_DIALLING, LINK_GREETED, LINK_OPEN };
+
+struct raft_link {
+    struct raft_link *previous, *next;
+    uint64_t raft_id;
+    bool is_for_snapshots;
+    char *address; /* owned; where its connection leads */
+    enum link_state state;
+    rp_conn conn; /* 0: it is idle */
+    rp_time_ns
+        since_ns; /* of its state; of an open one, the last time that bytes were acknowledged */
+    uint64_t pushed_bytes, acked_bytes; /* since it is open */
+    struct real_raft_session session;
+    size_t answer_bytes;
+    struct outgoing *first, *last;
+    size_t queued_bytes;
+    size_t sent_bytes;  /* of the first */
+    rp_time_ns busy_ns; /* when something was last on its way; 0: nothing arrived */
+};
+
+/* ---- Messages --------------------------------------------------------------------------------- */
+
+static void text_destroy(struct rp_block_kind const *kind, void *block)
+{
+    struct text_block *text = block;
+    const struct rp_alloc *alloc = text->buffer.alloc;
+    (void)kind;
+    rp_buffer_clear(&text->buffer);
+    rp_release(alloc, text);
+}
+
+static const struct rp_block_kind TEXT = {"consensus message", text_destroy, NULL};
+
+/* NULL: no memory. */
+static struct text_block *text_new(const struct rp_alloc *alloc, size_t length_bytes)
+{
+    struct text_block *text = rp_allocate_zeroed(alloc, sizeof *text);
+    uint8_t *bytes;
+    if (text == NULL) {
+        return NULL;
+    }
+    rp_buffer_init(&text->buffer, alloc, REAL_RAFT_MESSAGE_BYTES_MAX);
+    text->block.kind = &TEXT;
+    text->block.reference_count = 1;
+    if (rp_buffer_extend(&text->buffer, length_bytes, &bytes) != 0) {
+        rp_block_release(&text->block);
+        return NULL;
+    }
+    return text;
+}
+
+static size_t finish_text(struct text_block *text)
+{
+    text->block.bytes = text->buffer.bytes;
+    text->block.length_bytes = text->buffer.length_bytes;
+    return text->block.length_bytes;
+}
+
+static void outgoing_free(const struct rp_alloc *alloc, struct outgoing *outgoing)
+{
+    rp_block_release(outgoing->head == NULL ? NULL : &outgoing->head->block);
+    rp_block_release(outgoing->tail == NULL ? NULL : &outgoing->tail->block);
+    rp_block_release(outgoing->data);
+    rp_release(alloc, outgoing);
+}
+
+static void put_length(uint8_t *bytes, size_t length)
+{
+    for (unsigned at = 0; at < LENGTH_BYTES; at += 1) {
+        bytes[at] = (uint8_t)(length >> (8 * (LENGTH_BYTES - 1 - at)));
+    }
+}
+
+static bool fill(const struct rp_alloc *alloc, struct outgoing *outgoing,
+                 const struct rp_raft_message *message, struct rp_block *data)
+{
+    outgoing->head = text_new(alloc, LENGTH_BYTES);
+    if (data != NULL) {
+        outgoing->data = rp_block_retain(data);
+        outgoing->tail = text_new(alloc, RP_SHA256_HEX);
+    }
+    if (outgoing->head == NULL || (data != NULL && outgoing->tail == NULL)) {
+        return false;
+    }
+    struct rp_buffer *head = &outgoing->head->buffer;
+    int error = data != NULL ? rp_raft_message_encode_head(message, head)
+                             : rp_raft_message_encode(message, head);
+    outgoing->size_bytes = finish_text(outgoing->head);
+    if (data != NULL) {
+        outgoing->size_bytes += data->length_bytes + finish_text(outgoing->tail);
+    }
+    put_length(head->bytes, outgoing->size_bytes - LENGTH_BYTES);
+    return error == 0 && outgoing->size_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
+}
+
+/* NULL: no memory, or too large. */
+static struct outgoing *outgoing_new(const struct rp_alloc *alloc,
+                                     const struct rp_raft_message *message, struct rp_block *data)
+{
+    struct outgoing *outgoing = rp_allocate_zeroed(alloc, sizeof *outgoing);
+    if (outgoing != NULL && !fill(alloc, outgoing, message, data)) {
+        outgoing_free(alloc, outgoing);
+        return NULL;
+    }
+    return outgoing;
+}
+
+static void seal(struct outgoing *outgoing, uint64_t session, struct rp_raft_signer *signer)
+{
+    const struct rp_buffer *head = &outgoing->head->buffer;
+    const bool is_whole = outgoing->tail == NULL;
+    const size_t head_bytes = head->length_bytes - LENGTH_BYTES - (is_whole ? RP_SHA256_HEX : 0);
+    uint8_t *mac =
+        is_whole ? head->bytes + LENGTH_BYTES + head_bytes : outgoing->tail->buffer.bytes;
+    const struct rp_view data =
+        is_whole ? rp_view_text("") : rp_chunk_view(rp_chunk_of(outgoing->data));
+    rp_raft_message_seal(head->bytes + LENGTH_BYTES, head_bytes, data, session, signer,
+                         (char *)mac);
+}
+
+/* The rest of the part in which so many bytes end; they are not all. */
+static struct rp_chunk rest_of(const struct outgoing *outgoing, size_t sent_bytes)
+{
+    struct rp_block *const parts[] = {&outgoing->head->block, outgoing->data,
+                                      outgoing->tail == NULL ? NULL : &outgoing->tail->block};
+    for (unsigned part = 0; part < sizeof parts / sizeof parts[0] && parts[part] != NULL;
+         part += 1) {
+        const size_t length_bytes = parts[part]->length_bytes;
+        if (sent_bytes < length_bytes) {
+            return rp_chunk_slice(rp_chunk_of(parts[part]), sent_bytes, length_bytes - sent_bytes);
+        }
+        sent_bytes -= length_bytes;
+    }
+    return (struct rp_chunk){0};
+}
+
+static void push(struct raft_link *link, struct outgoing *outgoing)
+{
+    if (link->last == NULL) {
+        link->first = outgoing;
+    } else {
+        link->last->next = outgoing;
+    }
+    link->last = outgoing;
+    link->queued_bytes += outgoing->size_bytes;
+    link->pushed_bytes += outgoing->size_bytes;
+}
+
+static void pop(const struct rp_alloc *alloc, struct raft_link *link)
+{
+    struct outgoing *outgoing = link->first;
+    link->first = outgoing->next;
+    link->last = link->first == NULL ? NULL : link->last;
+    link->queued_bytes -= outgoing->size_bytes;
+    link->sent_bytes = 0;
+    outgoing_free(alloc, outgoing);
+}
+
+/* ---- Connections ------------------------------------------------------------------------------ */
+
+static void enter(struct real_raft_transport *transport, struct raft_link *link,
+                  enum link_state state)
+{
+    link->state = state;
+    link->since_ns = raft_transport_now(transport);
+    link->pushed_bytes = link->queued_bytes;
+    link->acked_bytes = 0;
+}
+
+/* What waits is lost, as messages may be; the library repeats what matters. */
+void raft_link_ended(struct real_raft_transport *transport, struct raft_link *link)
+{
+    if (link->conn != 0) {
+        transport->net.abort(transport->net.state, link->conn);
+    }
+    link->conn = 0;
+    link->busy_ns = 0;
+    link->answer_bytes = 0;
+    while (link->first != NULL) {
+        pop(transport->alloc, link);
+    }
+    enter(transport, link, LINK_IDLE);
+}
+
+static bool send_all(struct real_raft_transport *transport, rp_conn conn, const void *bytes,
+                     size_t length_bytes)
+{
+    struct rp_block *block = NULL;
+    uint8_t *copy;
+    if (rp_block_new(transport->alloc, length_bytes, &block, &copy) != 0) {
+        return false;
+    }
+    memcpy(copy, bytes, length_bytes);
+    size_t taken = transport->net.send(transport->net.state, conn, rp_chunk_of(block));
+    rp_block_release(block);
+    return taken == length_bytes;
+}
+
+static void flush(struct real_raft_transport *transport, struct raft_link *link)
+{
+    while (link->state == LINK_OPEN && link->first != NULL) {
+        struct outgoing *outgoing = link->first;
+        if (link->sent_bytes == 0) {
+            seal(outgoing, real_raft_target_session(&link->session), transport->signer);
+        }
+        const struct rp_chunk rest = rest_of(outgoing, link->sent_bytes);
+        size_t taken = transport->net.send(transport->net.state, link->conn, rest);
+        link->sent_bytes += taken;
+        if (link->sent_bytes == outgoing->size_bytes) {
+            pop(transport->alloc, link);
+        } else if (taken < rest.length_bytes) {
+            return; /* until it is writable */
+        }
+    }
+}
+
+void raft_link_writable(struct real_raft_transport *transport, struct raft_link *link)
+{
+    flush(transport, link);
+}
+
+void raft_link_connected(struct real_raft_transport *transport, struct raft_link *link, int error)
+{
+    if (error != 0) {
+        link->conn = 0;
+        raft_link_ended(transport, link);
+        return;
+    }
+    enter(transport, link, LINK_GREETED);
+    real_raft_greet(&transport->self, link->raft_id, &link->session);
+    if (!send_all(transport, link->conn, link->session.greeting, sizeof link->session.greeting)) {
+        raft_link_ended(transport, link);
+    }
+}
+
+void raft_link_received(struct real_raft_transport *transport, struct raft_link *link,
+                        struct rp_view bytes)
+{
+    if (link->state != LINK_GREETED ||
+        bytes.length_bytes > REAL_RAFT_ANSWER_BYTES - link->answer_bytes) {
+        raft_link_ended(transport, link); /* it has nothing to say */
+        return;
+    }
+    memcpy(link->session.answer + link->answer_bytes, bytes.bytes, bytes.length_bytes);
+    link->answer_bytes += bytes.length_bytes;
+    if (link->answer_bytes < REAL_RAFT_ANSWER_BYTES) {
+        return;
+    }
+    if (!real_raft_prove(&transport->self, &link->session)) {
+        real_log_printf(&transport->log, RP_LOG_WARN,
+                        "consensus: %s does not prove the shared secret of this cluster",
+                        link->address);
+        raft_link_ended(transport, link);
+        return;
+    }
+    if (!send_all(transport, link->conn, link->session.proof, sizeof link->session.proof)) {
+        raft_link_ended(transport, link);
+        return;
+    }
+    enter(transport, link, LINK_OPEN);
+    flush(transport, link);
+}
+
+/* ---- Links ------------------------------------------------------------------------------------ */
+
+struct raft_link *raft_link_find(const struct real_raft_transport *transport, rp_conn conn)
+{
+    struct raft_link *link = transport->links;
+    while (link != NULL && link->conn != conn) {
+        link = link->next;
+    }
+    return link;
+}
+
+static struct raft_link *link_find(const struct real_raft_transport *transport, uint64_t raft_id,
+                                   bool is_for_snapshots)
+{
+    struct raft_link *link = transport->links;
+    while (link != NULL &&
+           (link->raft_id != raft_id || link->is_for_snapshots != is_for_snapshots)) {
+        link = link->next;
+    }
+    return link;
+}
+
+static struct raft_link *link_to(struct real_raft_transport *transport, uint64_t raft_id,
+                                 bool is_for_snapshots)
+{
+    struct raft_link *link = link_find(transport, raft_id, is_for_snapshots);
+    if (link == NULL) {
+        link = rp_allocate_zeroed(transport->alloc, sizeof *link);
+        if (link != NULL) {
+            link->raft_id = raft_id;
+            link->is_for_snapshots = is_for_snapshots;
+            RP_LIST_ADD(transport->links, link);
+        }
+    }
+    return link;
+}
+
+static void link_free(struct real_raft_transport *transport, struct raft_link *link)
+{
+    raft_link_ended(transport, link);
+    RP_LIST_REMOVE(transport->links, link);
+    rp_release(transport->alloc, link->address);
+    rp_release(transport->alloc, link);
+}
+
+/* A member may come back elsewhere. False: there is no connection, and none is begun now. */
+static bool lead_to(struct real_raft_transport *transport, struct raft_link *link,
+                    struct rp_view address)
+{
+    const rp_time_ns now_ns = raft_transport_now(transport);
+    if (link->address == NULL || !rp_view_equal(rp_view_text(link->address), address)) {
+        char *text = rp_raft_text(transport->alloc, address);
+        if (text == NULL) {
+            return false;
+        }
+        raft_link_ended(transport, link);
+        rp_release(transport->alloc, link->address);
+        link->address = text;
+    } else if (link->state == LINK_IDLE && now_ns - link->since_ns < RP_RAFT_RETRY_NS) {
+        return false;
+    }
+    if (link->state == LINK_IDLE) {
+        enter(transport, link, LINK_DIALLING);
+        if (transport->net.dial(transport->net.state, address, &link->conn) != 0) {
+            link->conn = 0;
+            raft_link_ended(transport, link);
+        }
+    }
+    return link->state != LINK_IDLE;
+}
+
+void real_raft_transport_send(struct real_raft_transport *transport, struct rp_view address,
+                              struct rp_raft_message *message, struct rp_block *data)
+{
+    struct raft_link *link = address.length_bytes == 0 ? NULL
+                                                       : link_to(transport, message->target,
+                                                                 message->kind == RP_RAFT_SNAPSHOT);
+    if (link == NULL || !lead_to(transport, link, address)) {
+        return;
+    }
+    if (link->first != NULL &&
+        (link->is_for_snapshots || link->queued_bytes > REAL_RAFT_QUEUE_BYTES_MAX)) {
+        return;
+    }
+    message->source = transport->self.raft_id;
+    message->source_session = transport->self.session;
+    message->cluster_name = transport->self.cluster_name;
+    message->number = rp_raft_guard_next(&transport->guard, message->target, message->kind);
+    struct outgoing *outgoing =
+        message->number == 0 ? NULL : outgoing_new(transport->alloc, message, data);
+    if (outgoing != NULL) {
+        push(link, outgoing);
+        link->busy_ns = raft_transport_now(transport);
+        flush(transport, link);
+    }
+}
+
+static size_t unsent_bytes_of(const struct real_raft_transport *transport,
+                              const struct raft_link *link)
+{
+    return link->queued_bytes - link->sent_bytes +
+           transport->net.unsent_bytes(transport->net.state, link->conn);
+}
+
+bool real_raft_transport_has_snapshot(const struct real_raft_transport *transport, uint64_t raft_id)
+{
+    const struct raft_link *link = link_find(transport, raft_id, true);
+    return link != NULL && link->busy_ns != 0 &&
+           raft_transport_now(transport) - link->busy_ns < REAL_RAFT_INSTALL_NS;
+}
+
+/* A member whose machine is gone acknowledges nothing, and says nothing of it. */
+static void sweep(struct real_raft_transport *transport, struct raft_link *link)
+{
+    const rp_time_ns now_ns = raft_transport_now(transport);
+    rp_time_ns patience_ns = REAL_RAFT_DIAL_NS;
+    if (link->state == LINK_OPEN) {
+        const uint64_t unsent_bytes = unsent_bytes_of(transport, link);
+        const uint64_t acked_bytes = link->pushed_bytes - unsent_bytes;
+        link->busy_ns = unsent_bytes > 0 ? now_ns : link->busy_ns;
+        if (unsent_bytes == 0 || acked_bytes != link->acked_bytes) {
+            link->since_ns = now_ns;
+            link->acked_bytes = acked_bytes;
+        }
+        patience_ns = RP_RAFT_STUCK_NS;
+    }
+    if (link->state == LINK_IDLE && now_ns - link->since_ns > RP_RAFT_SILENT_NS) {
+        link_free(transport, link);
+    } else if (link->state != LINK_IDLE && now_ns - link->since_ns > patience_ns) {
+        raft_link_ended(transport, link);
+    }
+}
+
+void raft_links_sweep(struct real_raft_transport *transport)
+{
+    struct raft_link *link = transport->links;
+    while (link != NULL) {
+        struct raft_link *next = link->next;
+        sweep(transport, link);
+        link = next;
+    }
+}
+
+void raft_links_free(struct real_raft_transport *transport)
+{
+    while (transport->links != NULL) {
+        link_free(transport, transport->links);
+    }
+}

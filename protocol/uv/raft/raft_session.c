@@ -1,0 +1,119 @@
+#include "protocol/uv/raft/raft_session.h"
+
+#include "protocol/base/buffer.h"
+#include "protocol/raft/message.h"
+
+static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
+#define TARGET_AT         4u
+#define SOURCE_AT         12u
+#define SOURCE_SESSION_AT 20u
+#define GREETING_NONCE_AT 28u
+#define ANSWER_NONCE_AT   8u
+
+/* The first byte of what is signed, so that no side can be shown its own proof. Messages begin with smaller ones. */
+#define LISTENER 'L'
+#define DIALLER  'D'
+
+static void put(uint8_t *bytes, uint64_t number)
+{
+    for (unsigned at = 0; at < 8; at += 1) {
+        bytes[at] = (uint8_t)(number >> (56 - 8 * at));
+    }
+}
+
+static uint64_t get(const uint8_t *bytes)
+{
+    uint64_t number = 0;
+    for (unsigned at = 0; at < 8; at += 1) {
+        number = number << 8 | bytes[at];
+    }
+    return number;
+}
+
+static void draw_nonce(const struct real_raft_self *self, uint8_t *bytes)
+{
+    self->random.fill(self->random.state, RP_RANDOM_NONCE, bytes, REAL_RAFT_NONCE_BYTES);
+}
+
+/* What the proof of that side covers. False: no memory. The caller clears the bytes in any case. */
+static bool gather(const struct real_raft_self *self, const struct real_raft_session *session,
+                   uint8_t side, struct rp_buffer *bytes_out)
+{
+    rp_buffer_init(bytes_out, self->alloc, SIZE_MAX);
+    return rp_buffer_append_byte(bytes_out, side) == 0 &&
+           rp_buffer_append(bytes_out, rp_view_make(session->greeting, sizeof session->greeting)) ==
+               0 &&
+           rp_buffer_append(bytes_out, rp_view_make(session->answer, REAL_RAFT_OPENING_BYTES)) ==
+               0 &&
+           rp_buffer_append(bytes_out, self->cluster_name) == 0;
+}
+
+/* False: no memory. */
+static bool prove(const struct real_raft_self *self, const struct real_raft_session *session,
+                  uint8_t side, char proof_out[RP_SHA256_HEX])
+{
+    struct rp_buffer bytes;
+    const bool is_complete = gather(self, session, side, &bytes);
+    if (is_complete) {
+        rp_raft_sign(self->signer, rp_buffer_view(&bytes), proof_out);
+    }
+    rp_buffer_clear(&bytes);
+    return is_complete;
+}
+
+static bool is_right(const struct real_raft_self *self, const struct real_raft_session *session,
+                     uint8_t side, const uint8_t *proof)
+{
+    struct rp_buffer bytes;
+    const bool is_proven = gather(self, session, side, &bytes) &&
+                           rp_raft_verify(self->signer, rp_buffer_view(&bytes), proof);
+    rp_buffer_clear(&bytes);
+    return is_proven;
+}
+
+void real_raft_greet(const struct real_raft_self *self, uint64_t target,
+                     struct real_raft_session *session)
+{
+    memcpy(session->greeting, MAGIC, sizeof MAGIC);
+    put(session->greeting + TARGET_AT, target);
+    put(session->greeting + SOURCE_AT, self->raft_id);
+    put(session->greeting + SOURCE_SESSION_AT, self->session);
+    draw_nonce(self, session->greeting + GREETING_NONCE_AT);
+}
+
+bool real_raft_answer(const struct real_raft_self *self, struct real_raft_session *session)
+{
+    if (memcmp(session->greeting, MAGIC, sizeof MAGIC) != 0 ||
+        get(session->greeting + TARGET_AT) != self->raft_id) {
+        return false;
+    }
+    put(session->answer, self->session);
+    draw_nonce(self, session->answer + ANSWER_NONCE_AT);
+    return prove(self, session, LISTENER, (char *)session->answer + REAL_RAFT_OPENING_BYTES);
+}
+
+bool real_raft_prove(const struct real_raft_self *self, struct real_raft_session *session)
+{
+    return is_right(self, session, LISTENER, session->answer + REAL_RAFT_OPENING_BYTES) &&
+           prove(self, session, DIALLER, (char *)session->proof);
+}
+
+bool real_raft_is_proven(const struct real_raft_self *self, const struct real_raft_session *session)
+{
+    return is_right(self, session, DIALLER, session->proof);
+}
+
+uint64_t real_raft_source(const struct real_raft_session *session)
+{
+    return get(session->greeting + SOURCE_AT);
+}
+
+uint64_t real_raft_source_session(const struct real_raft_session *session)
+{
+    return get(session->greeting + SOURCE_SESSION_AT);
+}
+
+uint64_t real_raft_target_session(const struct real_raft_session *session)
+{
+    return get(session->answer);
+}

@@ -1,0 +1,53 @@
+/* Shared by raft_transport.c, raft_links.c and raft_streams.c alone. */
+#ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_INTERNAL_H
+#define REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_INTERNAL_H
+
+#include "protocol/raft/message_guard.h"
+#include "protocol/uv/raft/raft_session.h"
+#include "protocol/uv/raft/raft_transport.h"
+
+#define LENGTH_BYTES 4u
+
+struct raft_link;
+struct raft_stream;
+
+struct real_raft_transport {
+    const struct rp_alloc *alloc;
+    struct rp_clock_port clock;
+    struct rp_net_port net;
+    struct rp_log_port log;
+    void (*received)(void *context, struct rp_raft_message *message);
+    void *context;
+    struct real_raft_self self;
+    struct rp_raft_signer *signer; /* owned */
+    struct rp_raft_guard guard;
+    struct raft_link *links;     /* owned */
+    struct raft_stream *streams; /* owned; the newest first */
+    size_t stranger_count;
+    struct rp_timer sweep;
+};
+
+rp_time_ns raft_transport_now(const struct real_raft_transport *transport);
+
+/* ---- raft_links.c: connections that we dialled -------------------------------------------------- */
+
+struct raft_link *raft_link_find(const struct real_raft_transport *transport, rp_conn conn);
+void raft_link_connected(struct real_raft_transport *transport, struct raft_link *link, int error);
+void raft_link_received(struct real_raft_transport *transport, struct raft_link *link,
+                        struct rp_view bytes);
+void raft_link_writable(struct real_raft_transport *transport, struct raft_link *link);
+/* Drops what waits. */
+void raft_link_ended(struct real_raft_transport *transport, struct raft_link *link);
+void raft_links_sweep(struct real_raft_transport *transport);
+void raft_links_free(struct real_raft_transport *transport);
+
+/* ---- raft_streams.c: connections that others dialled -------------------------------------------- */
+
+void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn);
+struct raft_stream *raft_stream_find(const struct real_raft_transport *transport, rp_conn conn);
+void raft_stream_received(struct real_raft_transport *transport, struct raft_stream *stream,
+                          struct rp_view bytes);
+void raft_stream_drop(struct real_raft_transport *transport, struct raft_stream *stream);
+void raft_streams_sweep(struct real_raft_transport *transport);
+
+#endif

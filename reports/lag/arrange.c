@@ -1,0 +1,153 @@
+/* Groups and what is in them, in an order that does not depend on that of the files. */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "reports/lag/many_internal.h"
+
+/* "2" before "10", and both before words. */
+static int order_of_texts(const char *left, const char *right)
+{
+    while (*left != '\0' && *right != '\0') {
+        if (isdigit((unsigned char)*left) && isdigit((unsigned char)*right)) {
+            char *left_end, *right_end;
+            double left_number = strtod(left, &left_end), right_number = strtod(right, &right_end);
+            if (left_number != right_number) {
+                return left_number < right_number ? -1 : 1;
+            }
+            left = left_end;
+            right = right_end;
+        } else if (*left != *right) {
+            return (unsigned char)*left < (unsigned char)*right ? -1 : 1;
+        } else {
+            left++;
+            right++;
+        }
+    }
+    return (*left != '\0') - (*right != '\0');
+}
+
+static int order_of_groups(const void *left_pointer, const void *right_pointer)
+{
+    const struct many_group *left = left_pointer, *right = right_pointer;
+    int order = strcmp(left->path, right->path);
+    order = order != 0 ? order : order_of_texts(left->params, right->params);
+    order = order != 0 ? order
+                       : strcmp(left->since != NULL ? left->since : "",
+                                right->since != NULL ? right->since : "");
+    return order != 0 ? order
+                      : order_of_texts(left->value != NULL ? left->value : "",
+                                       right->value != NULL ? right->value : "");
+}
+
+static int order_of_nodes(const void *left, const void *right)
+{
+    return order_of_texts(((const struct many_node *)left)->name,
+                          ((const struct many_node *)right)->name);
+}
+
+static int order_of_flows(const void *left_pointer, const void *right_pointer)
+{
+    const struct many_flow *left = left_pointer, *right = right_pointer;
+    bool is_left_rest = *left->server == '\0', is_right_rest = *right->server == '\0';
+    if (is_left_rest != is_right_rest || left->bytes != right->bytes) {
+        return is_left_rest != is_right_rest ? is_left_rest - is_right_rest
+               : left->bytes > right->bytes  ? -1
+                                             : 1;
+    }
+    int order = strcmp(left->server, right->server);
+    return order != 0 ? order : strcmp(left->puller, right->puller);
+}
+
+static int order_of_runs(const void *left_pointer, const void *right_pointer)
+{
+    const struct many_run *left = left_pointer, *right = right_pointer;
+    if (left->group != right->group) {
+        return left->group < right->group ? -1 : 1;
+    }
+    return (left->seed > right->seed) - (left->seed < right->seed);
+}
+
+static void sort(void *list, size_t count, size_t item_bytes,
+                 int (*order)(const void *left, const void *right))
+{
+    if (count > 1) {
+        qsort(list, count, item_bytes, order);
+    }
+}
+
+/* Runs name their group by its old place until here. */
+static int move_runs(struct many_set *set)
+{
+    size_t *places = calloc(set->group_count + 1, sizeof *places);
+    if (places == NULL) {
+        return MANY_ERR_NOMEM;
+    }
+    for (size_t i = 0; i < set->group_count; i++) {
+        places[set->groups[i].place] = i;
+    }
+    for (size_t i = 0; i < set->run_count; i++) {
+        set->runs[i].group = places[set->runs[i].group];
+    }
+    free(places);
+    sort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
+    for (size_t i = set->run_count; i-- > 0;) {
+        struct many_group *group = &set->groups[set->runs[i].group];
+        group->first_run = i;
+        group->run_count += 1;
+    }
+    return MANY_OK;
+}
+
+/* Only now, since what is read is compared with what was read before. */
+static void tidy(struct many_group *group)
+{
+    for (size_t i = 0; i < group->node_count; i++) {
+        many_tidy(&group->nodes[i].name);
+    }
+    for (size_t i = 0; i < group->flow_count; i++) {
+        many_tidy(&group->flows[i].server);
+        many_tidy(&group->flows[i].puller);
+    }
+}
+
+static int refuse_empty(const struct many_set *set, const struct many_query *query,
+                        char note_out[MANY_NOTE_BYTES])
+{
+    bool has_value = query->by == NULL, has_window = query->window == NULL;
+    int windows = (int)strlen(set->windows) - 2, params = (int)strlen(set->params) - 2;
+    for (size_t i = 0; i < set->group_count; i++) {
+        has_value = has_value || set->groups[i].value != NULL;
+        has_window = has_window || set->groups[i].slot_count > 0;
+    }
+    if (!has_value) {
+        snprintf(note_out, MANY_NOTE_BYTES, "--by %.60s: no parameter of that name; there %s%.*s",
+                 query->by, params > 0 ? "are: " : "is none", params > 0 ? params : 0, set->params);
+    } else if (!has_window && windows <= 0) {
+        snprintf(note_out, MANY_NOTE_BYTES,
+                 "--window %.60s: the scenarios name no windows (c:window)", query->window);
+    } else if (!has_window) {
+        snprintf(note_out, MANY_NOTE_BYTES,
+                 "--window %.60s: nothing was committed in a window of that name; there are: %.*s",
+                 query->window, windows, set->windows);
+    } else {
+        return MANY_OK;
+    }
+    return MANY_ERR_READ;
+}
+
+int many_arrange(struct many_set *set, const struct many_query *query,
+                 char note_out[MANY_NOTE_BYTES])
+{
+    int status = refuse_empty(set, query, note_out);
+    for (size_t i = 0; i < set->group_count; i++) {
+        struct many_group *group = &set->groups[i];
+        group->place = i;
+        tidy(group);
+        sort(group->nodes, group->node_count, sizeof *group->nodes, order_of_nodes);
+        sort(group->flows, group->flow_count, sizeof *group->flows, order_of_flows);
+    }
+    sort(set->groups, set->group_count, sizeof *set->groups, order_of_groups);
+    return status == MANY_OK ? move_runs(set) : status;
+}

@@ -1,0 +1,395 @@
+#include "reports/lag/compare.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "reports/lag/partner.h"
+
+#define FACTOR_PLAIN 1.05
+/* Of less nobody wants to know by what factor it changed: the difference tells, and one as small is none. */
+static const double floors[] = {
+    [SIM_UNIT_SECONDS] = 1e-3, [SIM_UNIT_BYTES] = 1024, [SIM_UNIT_COUNT] = 1};
+/* More would not be run: the change is about as large as the limit. */
+#define SEEDS_MAX 10000
+
+#define NAME(id, name, amount) [id] = {name, amount},
+static const struct {
+    const char *name, *amount;
+} verdicts[MANY_VERDICT_COUNT] = {MANY_VERDICT_TABLE(NAME)};
+#undef NAME
+
+const char *many_verdict_name(enum many_verdict verdict, enum sim_measure what)
+{
+    return sim_measure_unit(what) == SIM_UNIT_SECONDS ? verdicts[verdict].name
+                                                      : verdicts[verdict].amount;
+}
+
+/* ---- One change -------------------------------------------------------------------------------- */
+
+struct sides {
+    double *old, *new;   /* owned; values of runs, by place those of pairs */
+    double *differences; /* owned; of pairs, as the gate has it */
+    size_t old_count, new_count, pair_count;
+};
+
+static void sides_clear(struct sides *sides)
+{
+    free(sides->old);
+    free(sides->new);
+    free(sides->differences);
+}
+
+/* Factors become differences of logarithms. */
+static double scale(const struct many_gate *gate, double value)
+{
+    return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->what)])) : value;
+}
+
+/* Equal infinities have no difference. */
+static double subtract(double from, double what)
+{
+    return from == what ? 0 : from - what;
+}
+
+static size_t collect(const struct many_set *set, const struct many_group *group,
+                      const struct many_gate *gate, double *values)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < group->run_count; i++) {
+        double value = set->runs[group->first_run + i].values[gate->what];
+        if (!isnan(value)) {
+            values[count++] = value;
+        }
+    }
+    return count;
+}
+
+/* Runs of both groups are sorted by seed. */
+static void collect_pairs(const struct many_set *old_set, const struct many_set *new_set,
+                          const struct many_change *change, struct sides *sides)
+{
+    size_t old_end = change->old->first_run + change->old->run_count;
+    size_t new_end = change->new->first_run + change->new->run_count;
+    for (size_t i = change->old->first_run, j = change->new->first_run;
+         i < old_end &&j < new_end;) {
+        const struct many_run *old = &old_set->runs[i], *new = &new_set->runs[j];
+        double old_value = old->values[change->gate.what],
+               new_value = new->values[change->gate.what];
+        if (old->seed == new->seed && !isnan(old_value) && !isnan(new_value)) {
+            sides->old[sides->pair_count] = old_value;
+            sides->new[sides->pair_count] = new_value;
+            sides->pair_count += 1;
+        }
+        i += old->seed <= new->seed;
+        j += new->seed <= old->seed;
+    }
+    sides->old_count = sides->new_count = sides->pair_count;
+}
+
+static void subtract_pairs(const struct many_gate *gate, struct sides *sides)
+{
+    for (size_t i = 0; i < sides->pair_count; i++) {
+        sides->differences[i] = subtract(scale(gate, sides->new[i]), scale(gate, sides->old[i]));
+    }
+}
+
+static void scale_all(const struct many_gate *gate, double *values, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        values[i] = scale(gate, values[i]);
+    }
+}
+
+/* No percentage of next to nothing. `before` is the median run's. */
+static void choose_gate(struct many_gate *gate, double before)
+{
+    double floor = floors[sim_measure_unit(gate->what)];
+    if (gate->factor > 0 && before < floor) {
+        *gate = (struct many_gate){.what = gate->what, .amount = floor};
+    }
+}
+
+/* A difference that is next to nothing is none, unless the limit is lower still. */
+static double drop_tiny(const struct many_gate *gate, double difference)
+{
+    double floor = fmin(floors[sim_measure_unit(gate->what)], gate->amount);
+    return fabs(difference) < floor ? 0 : difference;
+}
+
+/* As it is told: factors, or differences. */
+static struct many_interval unscale(const struct many_gate *gate, struct many_interval interval)
+{
+    double *values[] = {&interval.value, &interval.low, &interval.high};
+    for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
+        *values[i] = gate->factor > 0 ? exp(*values[i]) : drop_tiny(gate, *values[i]);
+    }
+    return interval;
+}
+
+/* Fewer pairs can prove nothing: that they all changed alike would still be chance once in twenty times. */
+static size_t least_pairs(size_t test_count)
+{
+    return (size_t)fmax(MANY_SEEDS_MIN, ceil(1 + log2(20 * (double)test_count)));
+}
+
+/* As many seeds as would make the interval narrow enough to lie on one side of the limit, if the median stays where it is;
+ * and enough for so many tests at once. */
+static size_t needed(const struct many_interval *change, double limit, size_t count,
+                     size_t test_count)
+{
+    size_t least = least_pairs(test_count);
+    if (count < least) {
+        return least;
+    }
+    double half = (change->high - change->low) / 2;
+    double distance = fabs(fabs(change->value) - limit);
+    double seeds = (double)count * half * half / (distance * distance) + 1;
+    return isfinite(seeds) && seeds <= SEEDS_MAX ? (size_t)fmax(seeds, (double)count + 1) : 0;
+}
+
+static void judge(struct many_change *change, double limit, size_t test_count)
+{
+    const struct many_interval *interval = &change->change;
+    bool is_certain = change->probability < 0.05;
+    if (interval->low > limit && is_certain) {
+        change->verdict = MANY_SLOWER;
+    } else if (interval->high < -limit && is_certain) {
+        change->verdict = MANY_FASTER;
+    } else if (interval->low >= -limit && interval->high <= limit) {
+        change->verdict = MANY_SAME;
+    } else {
+        change->verdict = MANY_CANNOT_TELL;
+        change->seeds_needed =
+            change->pairs > 0 ? needed(interval, limit, change->pairs, test_count) : 0;
+    }
+}
+
+/* Missing copies and lost files are counted, not estimated: each is one too many. */
+static void count_missing(struct many_change *change, const struct sides *sides)
+{
+    double before = 0, now = 0;
+    for (size_t i = 0; i < sides->pair_count; i++) {
+        before += sides->old[i];
+        now += sides->new[i];
+    }
+    change->before = (struct many_interval){before, NAN, NAN};
+    change->now = (struct many_interval){now, NAN, NAN};
+    change->change = (struct many_interval){now - before, now - before, now - before};
+    change->probability = 0;
+}
+
+static bool is_unchanged(const struct sides *sides)
+{
+    for (size_t i = 0; i < sides->pair_count; i++) {
+        if (sides->differences[i] != 0) {
+            return false;
+        }
+    }
+    return sides->pair_count > 0;
+}
+
+static void median_of_pairs(struct many_change *change, struct sides *sides)
+{
+    size_t count = sides->pair_count;
+    memcpy(sides->differences, sides->old, count * sizeof *sides->old);
+    many_sort(sides->differences, count);
+    change->before = many_median(sides->differences, count);
+    choose_gate(&change->gate, change->before.value);
+    subtract_pairs(&change->gate, sides);
+    change->probability = many_sign_flip(sides->differences, count);
+    bool is_same = is_unchanged(sides);
+    many_sort(sides->differences, count);
+    change->change =
+        is_same ? (struct many_interval){0, 0, 0} : many_median(sides->differences, count);
+    many_sort(sides->new, count);
+    change->now = many_median(sides->new, count);
+}
+
+/* Everything but the verdict, which needs the probabilities of all. */
+static void measure(const struct many_set *old_set, const struct many_set *new_set,
+                    struct many_change *change, bool is_unpaired, struct sides *sides)
+{
+    if (is_unpaired) {
+        sides->old_count = collect(old_set, change->old, &change->gate, sides->old);
+        sides->new_count = collect(new_set, change->new, &change->gate, sides->new);
+        change->pairs = sides->old_count < sides->new_count ? sides->old_count : sides->new_count;
+    } else {
+        collect_pairs(old_set, new_set, change, sides);
+        change->pairs = sides->pair_count;
+    }
+    change->probability = 1;
+    change->change = change->before = change->now = (struct many_interval){NAN, NAN, NAN};
+    if (change->pairs == 0) {
+        return;
+    }
+    if (!is_unpaired) {
+        if (sim_measure_unit(change->gate.what) == SIM_UNIT_COUNT) {
+            count_missing(change, sides);
+        } else {
+            median_of_pairs(change, sides);
+        }
+        return;
+    }
+    struct many_gate *gate = &change->gate;
+    many_sort(sides->old, sides->old_count);
+    many_sort(sides->new, sides->new_count);
+    change->before = many_median(sides->old, sides->old_count);
+    change->now = many_median(sides->new, sides->new_count);
+    choose_gate(gate, change->before.value);
+    scale_all(gate, sides->old, sides->old_count);
+    scale_all(gate, sides->new, sides->new_count);
+    change->change = many_median_apart(sides->old, sides->old_count, sides->new, sides->new_count);
+    change->probability = many_apart(sides->old, sides->old_count, sides->new, sides->new_count);
+}
+
+/* ---- All of them ------------------------------------------------------------------------------- */
+
+static int measure_all(const struct many_set *old, const struct many_set *new, bool is_unpaired,
+                       struct many_comparison *comparison)
+{
+    size_t most = old->run_count > new->run_count ? old->run_count : new->run_count;
+    struct sides sides = {.old = calloc(most + 1, sizeof(double)),
+                          .new = calloc(most + 1, sizeof(double)),
+                          .differences = calloc(most + 1, sizeof(double))};
+    double *probabilities = calloc(comparison->count + 1, sizeof *probabilities);
+    bool is_whole =
+        sides.old != NULL && sides.new != NULL &&sides.differences != NULL &&probabilities != NULL;
+    for (size_t i = 0; is_whole && i < comparison->count; i++) {
+        sides.old_count = sides.new_count = sides.pair_count = 0;
+        measure(old, new, &comparison->changes[i], is_unpaired, &sides);
+        probabilities[i] = comparison->changes[i].probability;
+    }
+    is_whole = is_whole && many_correct(probabilities, comparison->count);
+    for (size_t i = 0; is_whole && i < comparison->count; i++) {
+        comparison->changes[i].probability = probabilities[i];
+    }
+    free(probabilities);
+    sides_clear(&sides);
+    return is_whole ? MANY_OK : MANY_ERR_NOMEM;
+}
+
+static void judge_all(struct many_comparison *comparison, bool is_gated)
+{
+    for (size_t i = 0; i < comparison->count; i++) {
+        struct many_change *change = &comparison->changes[i];
+        const struct many_gate *gate = &change->gate;
+        judge(change, gate->factor > 0 ? log(gate->factor) : gate->amount, comparison->count);
+        change->change = unscale(gate, change->change);
+        change->is_closed = is_gated && change->verdict == MANY_SLOWER;
+        comparison->verdicts[change->verdict] += 1;
+        comparison->closed += change->is_closed;
+    }
+}
+
+static double mean_wall(const struct many_set *set)
+{
+    double sum_s = 0;
+    for (size_t i = 0; i < set->run_count; i++) {
+        sum_s += set->runs[i].wall_s;
+    }
+    return sum_s / (double)set->run_count;
+}
+
+/* The same difference is told once for all scenarios. */
+static void add_differences(struct many_comparison *comparison, const struct many_group *old,
+                            const struct many_group *new)
+{
+    struct many_difference list[MANY_DIFFERENCES_MAX];
+    size_t count = many_differences(old, new, list);
+    for (size_t i = 0; i < count; i++) {
+        char text[256], other[256];
+        size_t at = 0;
+        many_difference_text(&list[i], text);
+        for (; at < comparison->difference_count; at++) {
+            many_difference_text(&comparison->differences[at], other);
+            if (strcmp(text, other) == 0) {
+                break;
+            }
+        }
+        if (at == comparison->difference_count && at < MANY_DIFFERENCES_MAX) {
+            comparison->differences[comparison->difference_count++] = list[i];
+        }
+    }
+}
+
+static size_t count_only_old(const struct many_comparison *comparison, const struct many_set *old)
+{
+    size_t count = old->group_count;
+    for (size_t i = 0; i < old->group_count; i++) {
+        for (size_t k = 0; k < comparison->count; k++) {
+            if (comparison->changes[k].old == &old->groups[i]) {
+                count -= 1;
+                break;
+            }
+        }
+    }
+    return count;
+}
+
+int many_compare(const struct many_set *old, const struct many_set *new,
+                 const struct many_gate *gates, size_t gate_count, bool is_unpaired,
+                 struct many_comparison *comparison_out, char note_out[MANY_NOTE_BYTES])
+{
+    static const struct many_gate plain[] = {{SIM_MEASURE_LAG_P50, FACTOR_PLAIN, 0},
+                                             {SIM_MEASURE_LAG_P99, FACTOR_PLAIN, 0},
+                                             {SIM_MEASURE_MISSING, 0, 0}};
+    bool is_gated = gate_count > 0, has_missing = !is_gated;
+    const struct many_gate *used = is_gated ? gates : plain;
+    size_t used_count = is_gated ? gate_count : sizeof plain / sizeof plain[0];
+    for (size_t i = 0; i < gate_count; i++) {
+        has_missing = has_missing || gates[i].what == SIM_MEASURE_MISSING;
+    }
+    *comparison_out = (struct many_comparison){
+        .changes = calloc(new->group_count *(used_count + 1) + 1, sizeof(struct many_change))};
+    if (comparison_out->changes == NULL) {
+        return MANY_ERR_NOMEM;
+    }
+    for (size_t i = 0; i < new->group_count; i++) {
+        const struct many_group *partner;
+        int status = many_find_partner(old, &new->groups[i], &partner, note_out);
+        if (status != MANY_OK) {
+            return status;
+        }
+        comparison_out->only_new += partner == NULL;
+        if (partner != NULL) {
+            add_differences(comparison_out, partner, &new->groups[i]);
+        }
+        for (size_t k = 0; partner != NULL && k < used_count + !has_missing; k++) {
+            comparison_out->changes[comparison_out->count++] =
+                (struct many_change){.old = partner,
+                                     .new = &new->groups[i],
+                                     .gate = k < used_count ? used[k] : plain[2]};
+        }
+    }
+    comparison_out->only_old = count_only_old(comparison_out, old);
+    is_unpaired = is_unpaired || old->is_traced || new->is_traced;
+    comparison_out->is_unpaired = is_unpaired;
+    comparison_out->unfinished_old = old->unfinished;
+    comparison_out->wall_before_s = mean_wall(old);
+    comparison_out->wall_now_s = mean_wall(new);
+    int status = measure_all(old, new, is_unpaired, comparison_out);
+    if (status == MANY_OK) {
+        status = many_refuse_strangers(comparison_out, old, new, note_out);
+        judge_all(comparison_out, is_gated);
+    }
+    return status;
+}
+
+void many_comparison_clear(struct many_comparison *comparison)
+{
+    free(comparison->changes);
+    *comparison = (struct many_comparison){0};
+}
+
+size_t many_comparison_lacks_seeds(const struct many_comparison *comparison)
+{
+    size_t least = least_pairs(comparison->count);
+    for (size_t i = 0; i < comparison->count; i++) {
+        if (sim_measure_unit(comparison->changes[i].gate.what) != SIM_UNIT_COUNT &&
+            comparison->changes[i].pairs >= least) {
+            return 0;
+        }
+    }
+    return least;
+}

@@ -1,0 +1,138 @@
+#include "reports/lag/partner.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "reports/lag/settings.h"
+
+/* ---- Partners ---------------------------------------------------------------------------------- */
+
+static const char *file_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL ? slash + 1 : path;
+}
+
+/* The two sides may stand in folders of other names. Traces know no scenario, but their folder may be named after one. */
+static bool is_same_scenario(const struct many_group *left, const struct many_group *right)
+{
+    if (left->is_traced || right->is_traced) {
+        return strcmp(left->scenario, right->scenario) == 0;
+    }
+    return strcmp(left->scenario, right->scenario) == 0 &&
+           strcmp(file_of(left->path), file_of(right->path)) == 0;
+}
+
+/* 0: the same settings and path. A version or a text of the scenario that changed says nothing, since it did so for all. */
+static size_t distance(const struct many_group *old, const struct many_group *new)
+{
+    struct many_difference list[MANY_DIFFERENCES_MAX];
+    size_t count = many_differences(old, new, list);
+    size_t sum = strcmp(old->path, new->path) != 0;
+    for (size_t i = 0; i < count; i++) {
+        bool is_setting = list[i].kind != MANY_FILE && strcmp(list[i].name, "replisim") != 0;
+        sum += is_setting ? 2 : 0;
+    }
+    return sum;
+}
+
+int many_find_partner(const struct many_set *old, const struct many_group *new,
+                      const struct many_group **partner_out, char note_out[MANY_NOTE_BYTES])
+{
+    const struct many_group *best = NULL, *rival = NULL;
+    size_t least = 0;
+    for (size_t i = 0; i < old->group_count; i++) {
+        const struct many_group *group = &old->groups[i];
+        bool is_only = old->group_count == 1 && (group->is_traced || new->is_traced);
+        if (!is_only && !is_same_scenario(group, new)) {
+            continue;
+        }
+        size_t here = distance(group, new);
+        if (best == NULL || here <= least) {
+            rival = best != NULL && here == least ? best : NULL;
+            best = group;
+            least = here;
+        }
+    }
+    *partner_out = best;
+    if (rival == NULL) {
+        return MANY_OK;
+    }
+    snprintf(note_out, MANY_NOTE_BYTES,
+             "%.60s can be compared with several of the results behind --against, such as those "
+             "with \"%.100s\" and with \"%.100s\"; name one of them",
+             new->scenario, rival->value != NULL ? rival->value : rival->params,
+             best->value != NULL ? best->value : best->params);
+    return MANY_ERR_READ;
+}
+
+/* ---- Strangers --------------------------------------------------------------------------------- */
+
+static bool has_twin(const struct many_set *old, const struct many_set *new,
+                     const struct many_change *change)
+{
+    size_t old_end = change->old->first_run + change->old->run_count;
+    size_t new_end = change->new->first_run + change->new->run_count;
+    size_t i = change->old->first_run, j = change->new->first_run;
+    while (i < old_end && j < new_end && old->runs[i].seed != new->runs[j].seed) {
+        if (old->runs[i].seed < new->runs[j].seed) {
+            i++;
+        } else {
+            j++;
+        }
+    }
+    return i < old_end && j < new_end;
+}
+
+/* "1..50" */
+static void seeds_text(const struct many_set *set, const struct many_group *group,
+                       char text_out[48])
+{
+    const struct many_run *runs = &set->runs[group->first_run];
+    unsigned long long first = 0, last = 0;
+    if (group->run_count > 0) {
+        first = runs[0].seed;
+        last = runs[group->run_count - 1].seed;
+    }
+    snprintf(text_out, 48, first == last ? "%llu" : "%llu..%llu", first, last);
+}
+
+static int refuse_seeds(const struct many_change *change, const struct many_set *old,
+                        const struct many_set *new, char note_out[MANY_NOTE_BYTES])
+{
+    char before[48], now[48];
+    seeds_text(old, change->old, before);
+    seeds_text(new, change->new, now);
+    snprintf(note_out, MANY_NOTE_BYTES,
+             "the two sides have no seed in common: %s here, and %s behind --against; sweep with "
+             "--seeds %s, which tells far more, or compare them as they are by --unpaired",
+             now, before, before);
+    return MANY_ERR_READ;
+}
+
+int many_refuse_strangers(const struct many_comparison *comparison, const struct many_set *old,
+                          const struct many_set *new, char note_out[MANY_NOTE_BYTES])
+{
+    bool is_twin = false;
+    for (size_t i = 0; i < comparison->count; i++) {
+        if (comparison->changes[i].pairs > 0) {
+            return MANY_OK;
+        }
+        is_twin = is_twin || has_twin(old, new, &comparison->changes[i]);
+    }
+    if (comparison->count > 0 && !is_twin) {
+        return refuse_seeds(&comparison->changes[0], old, new, note_out);
+    }
+    if (comparison->count > 0) {
+        snprintf(note_out, MANY_NOTE_BYTES,
+                 "no run says %s on both sides: nothing was replicated, or an older replisim made "
+                 "the results; sweep again, or compare another figure",
+                 sim_measure_name(comparison->changes[0].gate.what));
+        return MANY_ERR_READ;
+    }
+    snprintf(note_out, MANY_NOTE_BYTES,
+             "the two sides have no scenario in common: %.100s here, and %.100s behind --against; "
+             "sweep %.100s for both",
+             new->groups[0].scenario, old->groups[0].scenario, new->groups[0].path);
+    return MANY_ERR_READ;
+}

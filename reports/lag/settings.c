@@ -1,0 +1,160 @@
+/* What runs ran with, and what of that differs between two groups. */
+#include "reports/lag/settings.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/config.h"
+#include "reports/lag/many_internal.h"
+
+/* ---- Reading ----------------------------------------------------------------------------------- */
+
+#define TEXT_OF_VALUE "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END"
+/* Older results have no `config`, but the keys of --config among the parameters. */
+#define IS_NEWER "json_type(result, '$.config') IS NOT NULL"
+
+/* Of one run: kind, name, value. */
+static const char settings_sql[] =
+    "SELECT 0, key, " TEXT_OF_VALUE " FROM document, json_each(result, '$.params')"
+    " WHERE run = ?1 AND key NOT LIKE 'config.%'"
+    " UNION ALL SELECT 1, key, " TEXT_OF_VALUE " FROM document, json_each(result, '$.config')"
+    " WHERE run = ?1"
+    " UNION ALL SELECT 1, substr(key, 8), " TEXT_OF_VALUE " FROM document,"
+    " json_each(result, '$.params') WHERE run = ?1 AND key LIKE 'config.%' AND NOT " IS_NEWER
+    " UNION ALL SELECT 2, 'release', json_extract(result, '$.release') FROM document WHERE run = ?1"
+    " UNION ALL SELECT 2, 'nodes', coalesce(json_extract(result, '$.traced'), 'simulated')"
+    " FROM document WHERE run = ?1"
+    " UNION ALL SELECT 2, 'replisim', nullif(program, '') FROM sweep JOIN run ON run.sweep = "
+    "sweep.id"
+    " WHERE run.id = ?1"
+    " UNION ALL SELECT 3, run.path, json_extract(value, '$.digest') FROM sweep"
+    " JOIN run ON run.sweep = sweep.id, json_each(sweep.scenarios)"
+    " WHERE run.id = ?1 AND json_extract(value, '$.path') = run.path";
+
+static int take_setting(struct many_reader *reader, sqlite3_stmt *row)
+{
+    struct many_group *group = reader->place;
+    struct many_setting *settings = many_grow(group->settings, group->setting_count,
+                                              &group->setting_capacity, sizeof *settings);
+    if (settings == NULL) {
+        return MANY_ERR_NOMEM;
+    }
+    group->settings = settings;
+    if (sqlite3_column_type(row, 2) == SQLITE_NULL) {
+        return MANY_OK;
+    }
+    struct many_setting *setting = &settings[group->setting_count++];
+    *setting = (struct many_setting){.kind = (enum many_kind)sqlite3_column_int(row, 0),
+                                     .name = many_column_copy(row, 1),
+                                     .value = many_column_copy(row, 2)};
+    return setting->name != NULL && setting->value != NULL ? MANY_OK : MANY_ERR_NOMEM;
+}
+
+int many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id)
+{
+    reader->place = group;
+    return many_each(reader, settings_sql, run_id, take_setting);
+}
+
+void many_settings_clear(struct many_group *group)
+{
+    for (size_t i = 0; i < group->setting_count; i++) {
+        free(group->settings[i].name);
+        free(group->settings[i].value);
+    }
+    free(group->settings);
+}
+
+/* ---- Asking ------------------------------------------------------------------------------------ */
+
+static const char *find(const struct many_group *group, enum many_kind kind, const char *name)
+{
+    for (size_t i = 0; i < group->setting_count; i++) {
+        if (group->settings[i].kind == kind && strcmp(group->settings[i].name, name) == 0) {
+            return group->settings[i].value;
+        }
+    }
+    return NULL;
+}
+
+/* A key that nobody set has its default, unless the results are too old to tell what the scenario set. */
+static const char *find_config(const struct many_group *group, const char *name)
+{
+    const char *value = find(group, MANY_CONFIG, name);
+    bool is_newer = find(group, MANY_ORIGIN, "release") != NULL;
+    for (size_t i = 0; value == NULL && is_newer && i < rp_config_key_count(); i++) {
+        const struct rp_config_key *key = rp_config_key_at(i);
+        value = strcmp(key->name, name) == 0 ? key->default_text : NULL;
+    }
+    return value;
+}
+
+const char *many_setting(const struct many_group *group, const char *name)
+{
+    const char *value = find(group, MANY_PARAM, name);
+    value = value != NULL ? value : find_config(group, name);
+    return value != NULL ? value : find(group, MANY_ORIGIN, name);
+}
+
+/* ---- Differences ------------------------------------------------------------------------------- */
+
+static const char *value_of(const struct many_group *group, const struct many_setting *like)
+{
+    switch (like->kind) {
+    case MANY_CONFIG: return find_config(group, like->name);
+    case MANY_FILE: /* may lie in another folder */
+        for (size_t i = 0; i < group->setting_count; i++) {
+            if (group->settings[i].kind == MANY_FILE) {
+                return group->settings[i].value;
+            }
+        }
+        return NULL;
+    default: return find(group, like->kind, like->name);
+    }
+}
+
+/* What is not known of one side is no difference, but for what can be set: there it is the scenario's. Traces do not say what
+ * was set. */
+static bool is_different(const struct many_difference *difference, bool is_traced)
+{
+    if (difference->before == NULL || difference->now == NULL) {
+        return !is_traced && (difference->kind == MANY_PARAM || difference->kind == MANY_CONFIG);
+    }
+    return strcmp(difference->before, difference->now) != 0;
+}
+
+size_t many_differences(const struct many_group *old, const struct many_group *new,
+                        struct many_difference list_out[MANY_DIFFERENCES_MAX])
+{
+    size_t count = 0;
+    for (int side = 0; side < 2; side++) {
+        const struct many_group *group = side == 0 ? new : old;
+        for (size_t i = 0; i < group->setting_count && count < MANY_DIFFERENCES_MAX; i++) {
+            const struct many_setting *setting = &group->settings[i];
+            if (side == 1 && find(new, setting->kind, setting->name) != NULL) {
+                continue; /* was compared already */
+            }
+            list_out[count] = (struct many_difference){.kind = setting->kind,
+                                                       .name = setting->name,
+                                                       .before = value_of(old, setting),
+                                                       .now = value_of(new, setting)};
+            count += is_different(&list_out[count], old->is_traced || new->is_traced);
+        }
+    }
+    return count;
+}
+
+void many_difference_text(const struct many_difference *difference, char text_out[256])
+{
+    static const char *const unknown[] = {
+        [MANY_PARAM] = "not set", [MANY_CONFIG] = "as in the scenario"};
+    if (difference->kind == MANY_FILE) {
+        const char *slash = strrchr(difference->name, '/');
+        snprintf(text_out, 256, "%.200s has changed", slash != NULL ? slash + 1 : difference->name);
+        return;
+    }
+    snprintf(text_out, 256, "%.60s: %.80s -> %.80s", difference->name,
+             difference->before != NULL ? difference->before : unknown[difference->kind],
+             difference->now != NULL ? difference->now : unknown[difference->kind]);
+}

@@ -1,0 +1,212 @@
+#include "reports/lag/statistics.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* From so many values on a sum of ranks is as good as normal. */
+#define EXACT_MAX 60
+
+static int order(const void *left_pointer, const void *right_pointer)
+{
+    double left = *(const double *)left_pointer, right = *(const double *)right_pointer;
+    return (left > right) - (left < right);
+}
+
+void many_sort(double *values, size_t count)
+{
+    if (count > 1) {
+        qsort(values, count, sizeof *values, order);
+    }
+}
+
+size_t many_rank(size_t count, double share)
+{
+    double rank = ceil(share * (double)count - 1e-9);
+    return rank < 1 ? 0 : rank > (double)count ? count - 1 : (size_t)rank - 1;
+}
+
+/* ---- Medians ----------------------------------------------------------------------------------- */
+
+/* How many values may be cut off at each end of `count` sorted ones, so that the median stays between the rest but for
+ * `risk`; -1: not even none. The number of values below the median is that of heads among `count` coins. */
+static long cut_off(size_t count, double risk)
+{
+    double n = (double)count, tail = 0;
+    long cut = -1;
+    for (size_t heads = 0; heads < count / 2; heads++) {
+        double k = (double)heads;
+        tail += exp(lgamma(n + 1) - lgamma(k + 1) - lgamma(n - k + 1) - n * log(2));
+        if (2 * tail > risk) {
+            break;
+        }
+        cut = (long)heads;
+    }
+    return cut;
+}
+
+static double middle(const double *sorted, size_t count)
+{
+    double low = sorted[(count - 1) / 2], high = sorted[count / 2];
+    return low == high ? low : (low + high) / 2; /* infinity less infinity is nothing */
+}
+
+static struct many_interval median_with(const double *sorted, size_t count, double risk)
+{
+    struct many_interval median = {middle(sorted, count), NAN, NAN};
+    long cut = cut_off(count, risk);
+    if (cut >= 0) {
+        median.low = sorted[cut];
+        median.high = sorted[count - 1 - (size_t)cut];
+    }
+    return median;
+}
+
+struct many_interval many_median(const double *sorted, size_t count)
+{
+    return median_with(sorted, count, 0.05);
+}
+
+/* Of equal infinities the difference is none. */
+static double subtract(double from, double what)
+{
+    return from == what ? 0 : from - what;
+}
+
+/* Both medians lie in their intervals of 97.5 %, but for 5 % in all. */
+struct many_interval many_median_apart(const double *old, size_t old_count, const double *new,
+                                       size_t new_count)
+{
+    struct many_interval before = median_with(old, old_count, 0.025);
+    struct many_interval now = median_with(new, new_count, 0.025);
+    return (struct many_interval){subtract(now.value, before.value), subtract(now.low, before.high),
+                                  subtract(now.high, before.low)};
+}
+
+/* ---- Tests ------------------------------------------------------------------------------------- */
+
+/* Of a normal distribution, beyond `z` at either side. */
+static double beyond(double z)
+{
+    return erfc(fabs(z) / sqrt(2));
+}
+
+static int order_of_sizes(const void *left_pointer, const void *right_pointer)
+{
+    double left = fabs(*(const double *)left_pointer), right = fabs(*(const double *)right_pointer);
+    return (left > right) - (left < right);
+}
+
+/* Equal sizes share the mean of their ranks, so ranks are counted twice to be whole. The probability of each sum, over
+ * all ways to choose signs, is built up rank by rank. */
+static double flip_exactly(const size_t *ranks, size_t count, size_t sum)
+{
+    double ways[EXACT_MAX * (EXACT_MAX + 1) + 1];
+    size_t most = count * (count + 1);
+    double below = 0, above = 0;
+    memset(ways, 0, sizeof ways);
+    ways[0] = 1;
+    for (size_t i = 0; i < count; i++) {
+        for (size_t at = most + 1; at-- > 0;) {
+            ways[at] = (ways[at] + (at >= ranks[i] ? ways[at - ranks[i]] : 0)) / 2;
+        }
+    }
+    for (size_t at = 0; at <= most; at++) {
+        below += at <= sum ? ways[at] : 0;
+        above += at >= sum ? ways[at] : 0;
+    }
+    return fmin(1, 2 * fmin(below, above));
+}
+
+static double flip(double *differences, size_t *ranks, size_t count)
+{
+    double sum = 0, squares = 0, all = 0;
+    qsort(differences, count, sizeof *differences, order_of_sizes);
+    for (size_t first = 0, last; first < count; first = last) {
+        for (last = first; last < count && fabs(differences[last]) == fabs(differences[first]);) {
+            last++;
+        }
+        for (size_t i = first; i < last; i++) {
+            ranks[i] = first + 1 + last;
+            all += (double)ranks[i];
+            squares += (double)ranks[i] * (double)ranks[i];
+            sum += differences[i] > 0 ? (double)ranks[i] : 0;
+        }
+    }
+    return count <= EXACT_MAX ? flip_exactly(ranks, count, (size_t)sum)
+                              : beyond((sum - all / 2) / sqrt(squares / 4));
+}
+
+double many_sign_flip(const double *differences, size_t count)
+{
+    double *changed = calloc(count + 1, sizeof *changed);
+    size_t *ranks = calloc(count + 1, sizeof *ranks);
+    double probability = 1;
+    size_t changed_count = 0;
+    for (size_t i = 0; changed != NULL && ranks != NULL && i < count; i++) {
+        if (differences[i] != 0) {
+            changed[changed_count++] = differences[i];
+        }
+    }
+    if (changed_count > 0) {
+        probability = flip(changed, ranks, changed_count);
+    }
+    free(changed);
+    free(ranks);
+    return probability;
+}
+
+double many_apart(const double *old, size_t old_count, const double *new, size_t new_count)
+{
+    double n = (double)old_count, m = (double)new_count, all = n + m;
+    double wins = 0, ties = 0; /* pairs in which the new one is greater, ties half */
+    if (old_count == 0 || new_count == 0) {
+        return 1;
+    }
+    for (size_t i = 0, j = 0; i < old_count || j < new_count;) {
+        double value = i == old_count ? new[j] : j == new_count ? old[i] : fmin(old[i], new[j]);
+        size_t from_i = i, from_j = j;
+        for (; i < old_count && old[i] == value;) {
+            i++;
+        }
+        for (; j < new_count && new[j] == value;) {
+            j++;
+        }
+        double here = (double)(i - from_i + j - from_j);
+        wins += (double)(j - from_j) * ((double)from_i + (double)(i - from_i) / 2);
+        ties += here * here * here - here;
+    }
+    double variance = n * m / 12 * (all + 1 - ties / (all * (all - 1)));
+    return variance > 0 ? beyond((wins - n * m / 2) / sqrt(variance)) : 1;
+}
+
+bool many_correct(double *probabilities, size_t count)
+{
+    double *sorted = calloc(count + 1, sizeof *sorted);
+    if (sorted == NULL) {
+        return false;
+    }
+    memcpy(sorted, probabilities, count * sizeof *sorted);
+    many_sort(sorted, count);
+    for (size_t i = 0; i < count; i++) {
+        double highest = 0;
+        for (size_t k = 0; k < count && sorted[k] <= probabilities[i]; k++) {
+            highest = fmax(highest, sorted[k] * (double)(count - k));
+        }
+        probabilities[i] = fmin(1, highest);
+    }
+    free(sorted);
+    return true;
+}
+
+double many_student(size_t count)
+{
+    /* Of 1, 2, ... degrees of freedom. */
+    static const double factors[] = {12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306,
+                                     2.262,  2.228, 2.201, 2.179, 2.160, 2.145, 2.131, 2.120,
+                                     2.110,  2.101, 2.093, 2.086, 2.080, 2.074, 2.069, 2.064,
+                                     2.060,  2.056, 2.052, 2.048, 2.045, 2.042};
+    size_t freedom = count > 1 ? count - 1 : 1;
+    return freedom <= sizeof factors / sizeof factors[0] ? factors[freedom - 1]
+                                                         : 1.96 + 2.4 / (double)freedom;
+}

@@ -1,0 +1,291 @@
+#include "reports/run/read.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "reports/run/csv.h"
+
+/* ---- Files ----------------------------------------------------------------------------------- */
+
+static char *read_open_file(FILE *file, size_t *length_out)
+{
+    size_t capacity = 65536, length = 0;
+    char *text = malloc(capacity + 1);
+    while (text != NULL) {
+        length += fread(text + length, 1, capacity - length, file);
+        if (length < capacity) {
+            break;
+        }
+        capacity *= 2;
+        char *larger = capacity > REPORT_FILE_BYTES_MAX ? NULL : realloc(text, capacity + 1);
+        if (larger == NULL) {
+            free(text);
+        }
+        text = larger;
+    }
+    if (text != NULL && ferror(file)) {
+        free(text);
+        text = NULL;
+    }
+    if (text != NULL) {
+        /* Spreadsheets save with a byte-order mark. */
+        size_t mark = length >= 3 && memcmp(text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+        length -= mark;
+        memmove(text, text + mark, length);
+        text[length] = '\0';
+        *length_out = length;
+    }
+    return text;
+}
+
+char *report_read_text(const char *path, size_t *length_out, char note_out[REPORT_NOTE_BYTES])
+{
+    FILE *file = fopen(path, "r");
+    if (file == NULL) {
+        snprintf(note_out, REPORT_NOTE_BYTES, "%.300s: %s", path, strerror(errno));
+        return NULL;
+    }
+    char *text = read_open_file(file, length_out);
+    if (text == NULL) {
+        snprintf(note_out, REPORT_NOTE_BYTES, "%.300s: unreadable, or too large", path);
+    }
+    fclose(file);
+    return text;
+}
+
+/* ---- result.json ----------------------------------------------------------------------------- */
+
+const char *report_text(const json_t *object, const char *key, const char *otherwise)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL ? text : otherwise;
+}
+
+double report_number(const json_t *object, const char *key)
+{
+    const json_t *value = json_object_get(object, key);
+    return json_is_number(value) ? json_number_value(value) : 0.0;
+}
+
+/* A quote inside a JSON string is escaped, so the first `"seed":` is a key. */
+static void copy_seed(const char *text, char seed_out[24])
+{
+    const char *at = strstr(text, "\"seed\":");
+    size_t length = 0;
+    if (at != NULL) {
+        at += strlen("\"seed\":");
+        at += strspn(at, " \t");
+        length = strspn(at, "0123456789");
+    }
+    if (length == 0 || length >= 24) {
+        at = "?";
+        length = 1;
+    }
+    memcpy(seed_out, at, length);
+    seed_out[length] = '\0';
+}
+
+static int read_result(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
+{
+    char path[4400];
+    size_t length = 0;
+    json_error_t error;
+    snprintf(path, sizeof path, "%.4096s/result.json", folder);
+    char *text = report_read_text(path, &length, note);
+    if (text == NULL) {
+        return REPORT_ERR_READ;
+    }
+    copy_seed(text, run->seed);
+    run->root = json_loadb(text, length, JSON_DECODE_INT_AS_REAL, &error);
+    free(text);
+    if (!json_is_object(run->root)) {
+        snprintf(note, REPORT_NOTE_BYTES, "%.300s:%d: %s", path, run->root ? 1 : error.line,
+                 run->root ? "is no object" : error.text);
+        return REPORT_ERR_READ;
+    }
+    if (report_number(run->root, "version") > REPORT_RESULT_VERSION) {
+        snprintf(note, REPORT_NOTE_BYTES, "%.300s: is of version %.0f; this program reads %d", path,
+                 report_number(run->root, "version"), REPORT_RESULT_VERSION);
+        return REPORT_ERR_READ;
+    }
+    return 0;
+}
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+/* Reads a whole file into `*rows_out`; `take` fills a row from its fields. */
+struct table {
+    const char *name;
+    const char *const *columns;
+    size_t needed_count; /* those behind may be lacking: NULL in `fields` */
+    size_t row_bytes;
+    bool (*take)(const char *const *fields, void *row);
+};
+
+static int read_table(const char *folder, const struct table *table, char **text_out,
+                      void **rows_out, size_t *count_out, char note[REPORT_NOTE_BYTES])
+{
+    struct report_csv csv;
+    int status =
+        report_csv_open(&csv, folder, table->name, table->columns, table->needed_count, note);
+    char *rows = status == 0 ? calloc(csv.line_count, table->row_bytes) : NULL;
+    if (status == 0 && rows == NULL) {
+        snprintf(note, REPORT_NOTE_BYTES, "%.300s: out of memory", csv.path);
+        status = REPORT_ERR_NOMEM;
+    }
+    int more = status == 0 ? report_csv_next(&csv, note) : status;
+    while (rows != NULL && more > 0) {
+        more = table->take(csv.fields, rows + *count_out * table->row_bytes)
+                   ? 1
+                   : report_csv_refuse(&csv, note);
+        if (more > 0) {
+            *count_out += 1;
+            more = report_csv_next(&csv, note);
+        }
+    }
+    *text_out = csv.text;
+    *rows_out = rows;
+    return more;
+}
+
+enum { LAG_END = 4, LAG_STAGES };
+
+static bool take_sample(const char *const *fields, void *row)
+{
+    struct report_sample *sample = row;
+    sample->node = fields[0];
+    sample->path = fields[1];
+    sample->lag_s = -1;
+    bool is_good = report_csv_moment(fields[2], &sample->committed_s) &&
+                   (fields[3][0] == '\0' || report_csv_number(fields[3], &sample->lag_s));
+    for (size_t stage = 0; stage < REPORT_STAGE_COUNT && is_good && sample->lag_s >= 0; stage++) {
+        const char *field = fields[LAG_STAGES + stage];
+        is_good = field == NULL || report_csv_number(field, &sample->stages_s[stage]);
+    }
+    const char *end = fields[LAG_END];
+    bool is_owed = end == NULL || sample->lag_s >= 0 || strcmp(end, "missing") == 0;
+    sample->node = is_owed ? sample->node : NULL;
+    return is_good;
+}
+
+static int read_lag(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
+{
+#define STAGE_COLUMN(name, column, words) column,
+    static const char *const columns[] = {"node",  "path", "committed_s",
+                                          "lag_s", "end",  REPORT_STAGE_TABLE(STAGE_COLUMN) NULL};
+#undef STAGE_COLUMN
+    static const struct table table = {"lag.csv", columns, 4, sizeof(struct report_sample),
+                                       take_sample};
+    void *rows = NULL;
+    size_t count = 0;
+    int status = read_table(folder, &table, &run->texts[0], &rows, &count, note);
+    run->samples = rows;
+    for (size_t row = 0; rows != NULL && row < count; row += 1) {
+        if (run->samples[row].node != NULL) {
+            run->samples[run->sample_count++] = run->samples[row];
+            run->unbounded_count += run->samples[row].lag_s < 0;
+        }
+        for (size_t stage = 0; stage < REPORT_STAGE_COUNT; stage += 1) {
+            run->has_stages = run->has_stages || run->samples[row].stages_s[stage] > 0;
+        }
+    }
+    return status;
+}
+
+static bool take_corner(const char *const *fields, void *row)
+{
+    struct report_corner *corner = row;
+    corner->node = fields[0];
+    return report_csv_number(fields[1], &corner->time_s) &&
+           report_csv_number(fields[2], &corner->staleness_s);
+}
+
+static bool take_lane(const char *const *fields, void *row)
+{
+    static const char *const states[] = {
+#define STATE(name, text) text,
+        REPORT_STATE_TABLE(STATE)
+#undef STATE
+    };
+    struct report_lane *lane = row;
+    lane->node = fields[0];
+    lane->state = REPORT_READY;
+    while (lane->state < REPORT_STATE_COUNT && strcmp(states[lane->state], fields[3]) != 0) {
+        lane->state += 1;
+    }
+    return lane->state < REPORT_STATE_COUNT && report_csv_number(fields[1], &lane->from_s) &&
+           report_csv_number(fields[2], &lane->to_s) && lane->from_s <= lane->to_s;
+}
+
+static bool take_fault(const char *const *fields, void *row)
+{
+    struct report_fault *fault = row;
+    fault->kind = fields[0];
+    fault->node = fields[1];
+    fault->detail = fields[2];
+    return report_csv_number(fields[3], &fault->from_s) &&
+           report_csv_number(fields[4], &fault->to_s) && fault->from_s <= fault->to_s;
+}
+
+static bool has_file(const char *folder, const char *name)
+{
+    char path[4400];
+    snprintf(path, sizeof path, "%.4096s/%s", folder, name);
+    return access(path, F_OK) == 0;
+}
+
+/* Older programs wrote none of them. */
+static int read_staleness(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
+{
+    static const char *const corner_columns[] = {"node", "time_s", "staleness_s", NULL};
+    static const char *const lane_columns[] = {"node", "from_s", "to_s", "state", NULL};
+    static const char *const fault_columns[] = {"fault", "node", "detail", "from_s", "to_s", NULL};
+    static const struct table corners = {"staleness.csv", corner_columns, 3,
+                                         sizeof(struct report_corner), take_corner};
+    static const struct table lanes = {"lanes.csv", lane_columns, 4, sizeof(struct report_lane),
+                                       take_lane};
+    static const struct table faults = {"faults.csv", fault_columns, 5, sizeof(struct report_fault),
+                                        take_fault};
+    void *rows = NULL;
+    int status = 0;
+    if (has_file(folder, corners.name)) {
+        status = read_table(folder, &corners, &run->texts[1], &rows, &run->corner_count, note);
+        run->corners = rows;
+    }
+    if (status == 0 && has_file(folder, lanes.name)) {
+        rows = NULL;
+        status = read_table(folder, &lanes, &run->texts[2], &rows, &run->lane_count, note);
+        run->lanes = rows;
+    }
+    if (status == 0 && has_file(folder, faults.name)) {
+        rows = NULL;
+        status = read_table(folder, &faults, &run->texts[3], &rows, &run->fault_count, note);
+        run->faults = rows;
+    }
+    return status;
+}
+
+int report_read(const char *folder, struct report_run *run_out, char note_out[REPORT_NOTE_BYTES])
+{
+    memset(run_out, 0, sizeof *run_out);
+    note_out[0] = '\0';
+    int status = read_result(folder, run_out, note_out);
+    status = status != 0 ? status : read_lag(folder, run_out, note_out);
+    return status != 0 ? status : read_staleness(folder, run_out, note_out);
+}
+
+void report_read_clear(struct report_run *run)
+{
+    json_decref(run->root);
+    for (size_t file = 0; file < sizeof run->texts / sizeof run->texts[0]; file += 1) {
+        free(run->texts[file]);
+    }
+    free(run->samples);
+    free(run->corners);
+    free(run->lanes);
+    free(run->faults);
+    memset(run, 0, sizeof *run);
+}

@@ -1,0 +1,42 @@
+#include "sim/base/csv.h"
+
+#include <stdlib.h>
+
+#include "protocol/base/error.h"
+#include "sim/base/printable.h"
+
+/* Apostrophes before a formula are guarded too, so that a reader can always remove exactly one. */
+static bool needs_guard(const char *text)
+{
+    char first = text[strspn(text, "'")];
+    return first != '\0' && strchr("=+-@\t", first) != NULL;
+}
+
+void sim_csv_text(const char *text, FILE *file)
+{
+    /* Spreadsheets also split at semicolons and tabs. */
+    const char *quote = strpbrk(text, "\",;\t\r\n") != NULL ? "\"" : "";
+    (void)fprintf(file, "%s%s", quote, needs_guard(text) ? "'" : "");
+    for (; *text != '\0'; text += 1) {
+        if (*text == '"') {
+            (void)fputc('"', file);
+        }
+        (void)fputc(*text, file);
+    }
+    (void)fputs(quote, file);
+}
+
+int sim_csv_name(struct rp_view name, FILE *file)
+{
+    char *text = malloc(name.length_bytes * SIM_PRINTABLE_GROWTH + 1);
+    if (text == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    text[sim_printable(name, text)] = '\0';
+    sim_csv_text(text, file);
+    if (name.length_bytes == 0) {
+        (void)fputs("\"\"", file);
+    }
+    free(text);
+    return 0;
+}

@@ -1,0 +1,14 @@
+/* Text of users in files of comma-separated values. */
+#ifndef REPLISIM_SIM_BASE_CSV_H
+#define REPLISIM_SIM_BASE_CSV_H
+
+#include <stdio.h>
+
+#include "protocol/base/types.h"
+
+/* Writes a printable text as one field. A text that a spreadsheet would take for a formula gets an apostrophe in front. */
+void sim_csv_text(const char *text, FILE *file);
+/* Does the same for any bytes, which are escaped as in results (sim/base/printable.h). Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int sim_csv_name(struct rp_view name, FILE *file);
+
+#endif

@@ -1,0 +1,27 @@
+#include "sim/base/json_value.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#include "sim/base/printable.h"
+
+json_t *sim_json_text(const char *text)
+{
+    json_t *plain = text == NULL ? json_null() : json_string(text);
+    char *printable = plain == NULL ? sim_printable_copy(text) : NULL;
+    if (printable != NULL) {
+        plain = json_string(printable);
+        free(printable);
+    }
+    return plain;
+}
+
+json_t *sim_json_count(uint64_t count)
+{
+    return json_integer(count > INT64_MAX ? INT64_MAX : (json_int_t)count);
+}
+
+json_t *sim_json_real(double value)
+{
+    return isfinite(value) ? json_real(value) : json_null();
+}

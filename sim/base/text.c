@@ -1,0 +1,347 @@
+#include "sim/base/text.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/base/error.h"
+#include "protocol/wire/json.h"
+
+/* ---- Encodings ------------------------------------------------------------------------------- */
+
+static char *put_utf8(char *to, uint32_t code)
+{
+    if (code < 0x80) {
+        *to++ = (char)code;
+        return to;
+    }
+    unsigned more = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    static const unsigned char first[] = {0, 0xC0, 0xE0, 0xF0};
+    *to++ = (char)(first[more] | code >> (6 * more));
+    while (more-- > 0) {
+        *to++ = (char)(0x80 | (code >> (6 * more) & 0x3F));
+    }
+    return to;
+}
+
+/* Scenarios and JSON begin with an ASCII sign, so without a mark the place of the zero byte tells. */
+void sim_text_decoder_init(struct sim_text_decoder *decoder, struct rp_view beginning)
+{
+    *decoder = (struct sim_text_decoder){.is_utf16 = false};
+    const uint8_t *bytes = beginning.bytes;
+    if (beginning.length_bytes < 2) {
+        return;
+    }
+    bool is_little = (bytes[0] == 0xFF && bytes[1] == 0xFE) || (bytes[0] != 0 && bytes[1] == 0);
+    bool is_big = (bytes[0] == 0xFE && bytes[1] == 0xFF) || (bytes[0] == 0 && bytes[1] != 0);
+    decoder->is_utf16 = is_little || is_big;
+    decoder->is_big_endian = is_big;
+}
+
+/* Half a pair becomes U+FFFD; a last odd byte, as a line end that another program added, is itself. */
+size_t sim_text_decode(struct sim_text_decoder *decoder, struct rp_view piece, char *decoded_out)
+{
+    const uint8_t *from = piece.bytes;
+    if (!decoder->is_utf16) {
+        memcpy(decoded_out, from, piece.length_bytes);
+        return piece.length_bytes;
+    }
+    char *to = decoded_out;
+    bool is_big_endian = decoder->is_big_endian;
+    uint32_t high = decoder->high;
+    for (size_t index = 0; index < piece.length_bytes / 2; index += 1) {
+        uint32_t unit =
+            (uint32_t)from[2 * index + !is_big_endian] << 8 | from[2 * index + is_big_endian];
+        bool is_low = unit >= 0xDC00 && unit < 0xE000;
+        if (high != 0) {
+            to =
+                put_utf8(to, is_low ? 0x10000 + ((high - 0xD800) << 10) + (unit - 0xDC00) : 0xFFFD);
+        }
+        bool is_pair = high != 0 && is_low;
+        high = unit >= 0xD800 && unit < 0xDC00 ? unit : 0;
+        if (!is_pair && high == 0) {
+            to = put_utf8(to, is_low ? 0xFFFD : unit);
+        }
+    }
+    decoder->high = high;
+    if (piece.length_bytes % 2 != 0) {
+        *to++ = (char)from[piece.length_bytes - 1];
+    }
+    return (size_t)(to - decoded_out);
+}
+
+static int decode(struct sim_text *text)
+{
+    struct rp_view whole = rp_view_make(text->bytes, text->length_bytes);
+    struct sim_text_decoder decoder;
+    sim_text_decoder_init(&decoder, whole);
+    if (!decoder.is_utf16) {
+        return 0;
+    }
+    char *decoded = malloc(text->length_bytes * 2 + 1);
+    if (decoded == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    text->length_bytes = sim_text_decode(&decoder, whole, decoded);
+    decoded[text->length_bytes] = '\0';
+    free(text->bytes);
+    text->bytes = decoded;
+    return 0;
+}
+
+/* Without a mark, and with any line end as "\n", which Lua makes of them too. In place. */
+static void unify(struct sim_text *text)
+{
+    const char *at = text->bytes, *end = at + text->length_bytes;
+    char *to = text->bytes;
+    if (text->length_bytes >= 3 && memcmp(at, "\xEF\xBB\xBF", 3) == 0) {
+        at += 3;
+    }
+    for (; at < end; at += 1) {
+        bool is_end = *at == '\n' || *at == '\r';
+        at += is_end && at + 1 < end && at[0] + at[1] == '\n' + '\r';
+        *to = *at;
+        if (is_end) {
+            *to = '\n';
+        }
+        to += 1;
+    }
+    *to = '\0';
+    text->length_bytes = (size_t)(to - text->bytes);
+}
+
+/* ---- Strings and comments -------------------------------------------------------------------- */
+
+/* The end of `[==[ ... ]==]`, of the text when it is not closed; `at` when there is no such bracket. */
+static const char *skip_bracket(const char *at, const char *end)
+{
+    const char *open = at + 1;
+    if (at == end || *at != '[') {
+        return at;
+    }
+    while (open < end && *open == '=') {
+        open += 1;
+    }
+    if (open == end || *open != '[') {
+        return at;
+    }
+    size_t level = (size_t)(open - at) - 1;
+    for (const char *close = open + 1; (size_t)(end - close) >= level + 2; close += 1) {
+        if (close[0] == ']' && close[level + 1] == ']' && memcmp(close + 1, at + 1, level) == 0) {
+            return close + level + 2;
+        }
+    }
+    return end;
+}
+
+/* To its quote, or to the end of the line, where Lua finds it unfinished. */
+static const char *skip_quoted(const char *at, const char *end)
+{
+    char quote = *at++;
+    while (at < end && *at != quote && *at != '\n') {
+        bool is_escape = *at == '\\' && at + 1 < end;
+        at += is_escape ? 2 : 1;
+        if (is_escape && at[-1] == 'z') {
+            while (at < end && *at != '\0' && strchr(" \t\v\f\n", *at) != NULL) {
+                at += 1;
+            }
+        }
+    }
+    return at < end && *at == quote ? at + 1 : at;
+}
+
+const char *sim_text_skip(const char *at, const char *end)
+{
+    if (*at == '"' || *at == '\'') {
+        return skip_quoted(at, end);
+    }
+    if (end - at < 2 || at[0] != '-' || at[1] != '-') {
+        return skip_bracket(at, end);
+    }
+    const char *behind = skip_bracket(at + 2, end);
+    if (behind == at + 2) {
+        const char *line_end = memchr(behind, '\n', (size_t)(end - behind));
+        behind = line_end == NULL ? end : line_end;
+    }
+    return behind;
+}
+
+/* ---- Between them ---------------------------------------------------------------------------- */
+
+enum sign { SIGN_PLAIN, SIGN_SPACE, SIGN_INVISIBLE, SIGN_QUOTE, SIGN_OTHER };
+
+/* What the sign at `at` is to the eye. A byte that is no UTF-8 is taken as one of Windows-1252. */
+static enum sign sign_at(const char *at, const char *end, size_t *length_out, uint32_t *code_out)
+{
+    size_t length = rp_utf8_length((const uint8_t *)at, (const uint8_t *)end);
+    uint32_t code = (uint8_t)*at & (length < 2 ? 0xFFu : 0x7Fu >> length);
+    for (size_t index = 1; index < length; index += 1) {
+        code = code << 6 | ((uint8_t)at[index] & 0x3Fu);
+    }
+    *length_out = length == 0 ? 1 : length;
+    *code_out = code;
+    if (length == 1) {
+        bool is_control = code == 0x7F || (code < 0x20 && strchr(" \t\n\v\f", (int)code) == NULL);
+        return code == 0 || is_control ? SIGN_OTHER : SIGN_PLAIN;
+    }
+    if (code == 0xA0 || code == 0x1680 || (code >= 0x2000 && code <= 0x200A) || code == 0x202F ||
+        code == 0x205F || code == 0x3000) {
+        return SIGN_SPACE;
+    }
+    if ((code >= 0x200B && code <= 0x200F) || code == 0x2060 || code == 0xFEFF || code == 0xAD) {
+        return SIGN_INVISIBLE;
+    }
+    bool is_quote = (code >= 0x2018 && code <= 0x201F) || code == 0xAB || code == 0xBB ||
+                    (length == 0 && code >= 0x91 && code <= 0x94);
+    return is_quote ? SIGN_QUOTE : SIGN_OTHER;
+}
+
+/* In place: no step makes the text longer. */
+static void tidy(struct sim_text *text)
+{
+    const char *at = text->bytes, *end = at + text->length_bytes;
+    char *to = text->bytes;
+    if (at < end && *at == '#') { /* for the shell; its line end stays */
+        at = memchr(at, '\n', (size_t)(end - at));
+        at = at == NULL ? end : at;
+    }
+    while (at < end) {
+        size_t length = 0;
+        uint32_t code = 0;
+        const char *behind = sim_text_skip(at, end);
+        enum sign sign = behind == at ? sign_at(at, end, &length, &code) : SIGN_PLAIN;
+        length += (size_t)(behind - at);
+        if (sign == SIGN_SPACE) {
+            *to++ = ' ';
+        } else if (sign != SIGN_INVISIBLE) {
+            memmove(to, at, length);
+            to += length;
+        }
+        at += length;
+    }
+    *to = '\0';
+    text->length_bytes = (size_t)(to - text->bytes);
+}
+
+/* ---- Files ----------------------------------------------------------------------------------- */
+
+static int read_bytes(FILE *file, size_t bytes_max, struct sim_text *text)
+{
+    size_t room = 1 << 14;
+    for (;;) {
+        char *grown = realloc(text->bytes, room + 1);
+        if (grown == NULL) {
+            return RP_ERR_NOMEM;
+        }
+        text->bytes = grown;
+        text->length_bytes += fread(grown + text->length_bytes, 1, room - text->length_bytes, file);
+        if (text->length_bytes < room) {
+            return ferror(file) ? RP_ERR_IO : 0;
+        }
+        if (room >= bytes_max) {
+            return RP_ERR_TOO_LARGE;
+        }
+        room = room * 2 < bytes_max ? room * 2 : bytes_max;
+    }
+}
+
+int sim_text_read_any(const char *path, size_t bytes_max, struct sim_text *text_out)
+{
+    *text_out = (struct sim_text){.bytes = NULL};
+    FILE *file = fopen(path, "rb");
+    if (file == NULL) {
+        return RP_ERR_IO;
+    }
+    int error = read_bytes(file, bytes_max, text_out);
+    int cause = errno;
+    (void)fclose(file);
+    if (error == 0) {
+        error = decode(text_out);
+    }
+    if (error != 0) {
+        sim_text_clear(text_out);
+        errno = cause;
+        return error;
+    }
+    unify(text_out);
+    return 0;
+}
+
+int sim_text_read(const char *path, struct sim_text *text_out)
+{
+    int error = sim_text_read_any(path, SIM_TEXT_BYTES_MAX, text_out);
+    if (error == 0) {
+        tidy(text_out);
+    }
+    return error;
+}
+
+bool sim_text_is_database(const char *path)
+{
+    static const char head[] = "SQLite format 3"; /* and a zero byte */
+    char bytes[sizeof head] = "";
+    FILE *file = fopen(path, "r");
+    bool is_database = file != NULL && fread(bytes, 1, sizeof bytes, file) == sizeof bytes &&
+                       memcmp(bytes, head, sizeof head) == 0;
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return is_database;
+}
+
+void sim_text_clear(struct sim_text *text)
+{
+    free(text->bytes);
+    *text = (struct sim_text){.bytes = NULL};
+}
+
+/* ---- What Lua does not take ------------------------------------------------------------------ */
+
+/* The first sign outside of strings and comments that Lua does not know. */
+static bool find_odd(struct rp_view text, const char **at_out, size_t *length_out,
+                     uint32_t *code_out, enum sign *sign_out)
+{
+    const char *at = (const char *)text.bytes, *end = at + text.length_bytes;
+    while (at < end) {
+        const char *behind = sim_text_skip(at, end);
+        if (behind == at) {
+            *sign_out = sign_at(at, end, length_out, code_out);
+            if (*sign_out != SIGN_PLAIN) {
+                *at_out = at;
+                return true;
+            }
+            behind = at + *length_out;
+        }
+        at = behind;
+    }
+    return false;
+}
+
+bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_out,
+                      size_t note_bytes)
+{
+    /* "name.lua:3: unexpected symbol near ..." */
+    const char *colon = strstr(lua_message, ": ");
+    int place = colon == NULL ? 0 : (int)(colon - lua_message);
+    const char *at = NULL;
+    size_t length = 0;
+    uint32_t code = 0;
+    enum sign sign = SIGN_PLAIN;
+    if (strstr(lua_message, "unexpected symbol near '{'") != NULL) {
+        (void)snprintf(note_out, note_bytes,
+                       "%.*s: a table stands here by itself; a scenario returns it: return { ... }",
+                       place, lua_message);
+        return true;
+    }
+    /* Lua names the sign that it stopped at, unless that is a zero byte. */
+    bool is_odd = strstr(lua_message, "near '<\\") != NULL || strstr(lua_message, " near ") == NULL;
+    if (!is_odd || !find_odd(text, &at, &length, &code, &sign)) {
+        return false;
+    }
+    (void)snprintf(note_out, note_bytes, "%.*s: '%.*s' (U+%04X) outside a string%s", place,
+                   lua_message, (int)length, at, (unsigned)code,
+                   sign == SIGN_QUOTE ? ": Lua's quotation marks are \" and '"
+                                      : " or comment: Lua takes only ASCII there");
+    return true;
+}

@@ -1,0 +1,58 @@
+/* The other side of the suite: it plays a server, and judges how a live node fetches files from it (wire.md).
+ *
+ *   listener                          node under test, which leads its cluster
+ *     join, heartbeats ------------>    knows the listener as a node
+ *     registrations --------------->    lacks these files; the listener is their origin
+ *     <------------------------ fetch   answered rightly or wrongly, as each item wants
+ *     fetch ----------------------->    has it the right file by now?
+ *     deletions ------------------->    has none of the files
+ *
+ * The caller makes sure that the join does no harm, and sends the leave notice afterwards (conform.h).
+ *
+ * Each item has a file of its own, and all of them run at once; those that wait for time limits come last. Nothing
+ * blocks: everything happens in the events of the ports. */
+#ifndef REPLISIM_SIM_LIVE_CONFORM_LISTEN_H
+#define REPLISIM_SIM_LIVE_CONFORM_LISTEN_H
+
+#include "sim/live/conform/conform.h"
+
+struct conform_listener;
+
+struct conform_listen_spec {
+    const struct rp_alloc *alloc; /* borrowed, as the others */
+    struct rp_net_port net;       /* listens at `own_address` */
+    struct rp_clock_port clock;
+    struct rp_random_port random;
+    struct rp_hash_port hash;
+    enum rp_release release; /* of the node: one whose leaders take commands from others */
+    struct rp_view secret, cluster;
+    struct rp_view peer_address; /* of the node */
+    struct rp_view
+        own_address; /* as the node can dial it; consensus messages that come there are refused */
+    bool is_quick;   /* leaves out items that wait for a time limit */
+    void *context;
+    void (*judged)(void *context, size_t index); /* in any order, each once */
+    /* All items are judged, and their files deleted. Errors, with which some are not judged: RP_ERR_NOMEM,
+     * RP_ERR_NOT_LEADER (the node says who leads), RP_ERR_NO_LEADER (nobody does), RP_ERR_CANCELLED. */
+    void (*done)(void *context, int error);
+};
+
+#define CONFORM_LISTEN_MAX 40
+size_t conform_listen_count(void); /* at most CONFORM_LISTEN_MAX */
+const struct conform_item *conform_listen_at(size_t index);
+
+/* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (empty secret), RP_ERR_UNSUPPORTED (the release). */
+RP_MUST_USE int conform_listener_new(const struct conform_listen_spec *spec,
+                                     struct conform_listener **listener_out);
+/* Before the ports are closed. NULL is fine. */
+void conform_listener_free(struct conform_listener *listener);
+const struct rp_net_events *conform_listener_events(struct conform_listener *listener);
+void conform_listener_start(struct conform_listener *listener);
+/* Skips the remaining items and deletes the files; `done` then reports RP_ERR_CANCELLED. */
+void conform_listener_cancel(struct conform_listener *listener);
+/* After RP_ERR_NOT_LEADER: the address of who leads, as the node says. */
+const char *conform_listener_leader(const struct conform_listener *listener);
+const struct conform_result *conform_listener_result(const struct conform_listener *listener,
+                                                     size_t index);
+
+#endif

@@ -1,0 +1,131 @@
+#include "protocol/base/error.h"
+#include "protocol/replication/fetch_client.h"
+#include "sim/live/conform/listen_internal.h"
+
+#define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
+
+/* Does the node have the right file? It is asked for it, as any peer may ask. */
+struct check {
+    struct listen_probe *probe;
+    struct rp_fetch_client *client;
+    struct rp_hash *hash;
+    enum rp_fetch_class class;
+    bool is_over;
+};
+
+/* Nothing is kept of the body: the client hashes it. */
+static void act(struct listen_link *link, const struct rp_fetch_action *action)
+{
+    struct check *check = link->state;
+    struct rp_fetch_event event = {.now_ns = listen_now(link->listener),
+                                   .taken_bytes = action->chunk.length_bytes};
+    if (action->kind == RP_FETCH_DO_SEND) {
+        (void)listen_link_send(link, rp_chunk_view(action->chunk));
+        event.kind = RP_FETCH_EV_SENT;
+        rp_fetch_client_step(check->client, &event);
+    } else if (action->kind == RP_FETCH_DO_APPEND) {
+        event.kind = RP_FETCH_EV_SUNK;
+        rp_fetch_client_step(check->client, &event);
+    } else if (action->kind == RP_FETCH_DO_FINISH) {
+        check->class = action->class;
+        check->is_over = true;
+    }
+}
+
+static void step(struct listen_link *link, struct rp_fetch_event event)
+{
+    struct check *check = link->state;
+    struct rp_fetch_action action;
+    event.now_ns = listen_now(link->listener);
+    event.wall_unix_s = listen_wall_s(link->listener);
+    rp_fetch_client_step(check->client, &event);
+    while (rp_fetch_client_next(check->client, &action)) {
+        act(link, &action);
+    }
+}
+
+/* Closes the link. */
+static void finish(struct listen_link *link)
+{
+    struct check *check = link->state;
+    struct listen_probe *probe = check->probe;
+    enum rp_fetch_class class = check->class;
+    listen_link_close(link);
+    listen_probe_checked(probe, class);
+}
+
+static void on_connected(struct listen_link *link)
+{
+    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CONNECTED});
+}
+
+static void on_received(struct listen_link *link, struct rp_chunk chunk)
+{
+    const struct check *check = link->state;
+    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
+    if (check->is_over) {
+        finish(link);
+    }
+}
+
+/* The node closed, or took too long. */
+static void on_given_up(struct listen_link *link)
+{
+    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});
+    finish(link);
+}
+
+static void destroy(struct listen_link *link)
+{
+    struct check *check = link->state;
+    rp_fetch_client_free(check->client);
+    rp_hash_close(check->hash);
+    rp_release(link->listener->spec.alloc, check);
+}
+
+static const struct listen_link_type CHECK = {on_connected, on_received, on_given_up, on_given_up,
+                                              destroy};
+
+static int make_client(const struct listen_probe *probe, struct check *check)
+{
+    struct conform_listener *listener = probe->listener;
+    const struct rp_alloc *alloc = listener->spec.alloc;
+    char nonce[RP_NONCE_HEX];
+    int error = listener->spec.hash.open(listener->spec.hash.state, &check->hash);
+    listen_nonce(listener, nonce);
+    const struct rp_fetch_request request = {
+        .traits = listener->traits,
+        .auth = listener->auth,
+        .hash = check->hash,
+        .node_id = rp_view_text(CONFORM_NODE_ID),
+        .cluster = listener->spec.cluster,
+        .path = rp_view_text(probe->path),
+        .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),
+        .size_bytes = LISTEN_FILE_SIZE,
+        .nonce = rp_view_make(nonce, RP_NONCE_HEX),
+        .addressee = listen_peer_id(listener),
+        .fetch_timeout_ns = CHECK_TIMEOUT_NS,
+    };
+    return error != 0 ? error : rp_fetch_client_new(&request, alloc, &check->client);
+}
+
+void listen_check(struct listen_probe *probe)
+{
+    struct conform_listener *listener = probe->listener;
+    struct check *check = rp_allocate_zeroed(listener->spec.alloc, sizeof *check);
+    if (check == NULL || make_client(probe, check) != 0) {
+        if (check != NULL) {
+            rp_hash_close(check->hash);
+        }
+        rp_release(listener->spec.alloc, check);
+        listen_end(listener, RP_ERR_NOMEM);
+        return;
+    }
+    check->probe = probe;
+    check->class = RP_FETCH_CLASS_CANCELLED;
+    struct listen_link *link = listen_link_dial(listener, &CHECK, check);
+    if (link != NULL) {
+        step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_START});
+        listen_link_arm(link, CHECK_TIMEOUT_NS);
+    }
+}

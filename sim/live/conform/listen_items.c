@@ -1,0 +1,189 @@
+#include "protocol/base/panic.h"
+#include "sim/live/conform/listen_internal.h"
+
+/* ---- All requests of the node -------------------------------------------------------------------- */
+
+static const char *judge_mac(const struct conform_listener *listener)
+{
+    return listener->requests.has_wrong_mac ? "a request has a wrong MAC" : NULL;
+}
+
+static const char *judge_time(const struct conform_listener *listener)
+{
+    return listener->requests.has_stale_time ? "a timestamp is more than 300 s away from ours"
+                                             : NULL;
+}
+
+static const char *judge_nonce(const struct conform_listener *listener)
+{
+    return listener->requests.has_wrong_nonce ? "a nonce came twice, or is no 64 hex digits" : NULL;
+}
+
+static const char *judge_binding(const struct conform_listener *listener)
+{
+    return listener->requests.has_no_binding      ? "a request has no second MAC"
+           : listener->requests.has_wrong_binding ? "a second MAC is wrong"
+                                                  : NULL;
+}
+
+/* ---- Releases ------------------------------------------------------------------------------------ */
+
+static bool binds_nothing(const struct rp_traits *traits)
+{
+    return traits->fetch_binding == RP_FETCH_BINDING_NONE;
+}
+
+static bool waits_for_bodies(const struct rp_traits *traits)
+{
+    return traits->body_deadline == RP_BODY_UNBOUND;
+}
+
+/* behaviour.md 7.3: a whole part file will do, whatever it holds. */
+static bool trusts_parts(const struct rp_traits *traits)
+{
+    return traits->presence == RP_PRESENT_SAME_SIZE;
+}
+
+/* behaviour.md 7.5: what lies under the final name is deleted, and the part file stays. */
+static bool keeps_parts(const struct rp_traits *traits)
+{
+    return traits->resume != RP_RESUME_NEVER &&
+           traits->mismatch_removes == RP_MISMATCH_REMOVES_FINAL;
+}
+
+/* ---- The catalogue ------------------------------------------------------------------------------- */
+
+static const struct listen_item CATALOGUE[] = {
+    {.item = {.name = "join", .section = "5.1", .claim = "a node with the secret is let in"}},
+    {.item = {.name = "command",
+              .section = "5.5",
+              .claim = "a member that may write can register files"}},
+    {.item = {.name = "fetch",
+              .section = "5.4",
+              .claim = "a registered file is fetched from its origin, and served to others"}},
+    {.item = {.name = "answer-pieces", .section = "1.2", .claim = "an answer may come in pieces"},
+     .answers = {LISTEN_IN_PIECES}},
+    {.item = {.name = "answer-more",
+              .section = "5.4",
+              .claim = "only the announced bytes are read of a longer body"},
+     .answers = {LISTEN_MORE_BYTES}},
+    {.item = {.name = "json-unknown-key", .section = "4.1", .claim = "an unknown key is ignored"},
+     .answers = {LISTEN_UNKNOWN_KEY}},
+    {.item = {.name = "json-key-case",
+              .section = "4.1",
+              .claim = "keys match without regard to case"},
+     .answers = {LISTEN_KEY_CASE}},
+    {.item = {.name = "json-syntax",
+              .section = "4.1",
+              .claim = "a syntax error in the last byte refuses the answer"},
+     .answers = {LISTEN_SYNTAX}},
+    {.item = {.name = "frame-garbage", .section = "1.2", .claim = "what is no frame is refused"},
+     .answers = {LISTEN_GARBAGE}},
+    {.item = {.name = "frame-too-long",
+              .section = "1.1",
+              .claim = "a length above 1,048,576 is refused at once"},
+     .answers = {LISTEN_LONG_FRAME}},
+    {.item = {.name = "frame-type", .section = "2", .claim = "another message is no answer"},
+     .answers = {LISTEN_OTHER_TYPE}},
+    {.item = {.name = "ack-size",
+              .section = "3",
+              .claim = "another size than the manifest's is refused"},
+     .answers = {LISTEN_OTHER_SIZE}},
+    {.item = {.name = "ack-negative", .section = "3", .claim = "a size below 0 is refused"},
+     .answers = {LISTEN_NEGATIVE_SIZE}},
+    {.item = {.name = "ack-hash",
+              .section = "3",
+              .claim = "another hash than the manifest's is refused before the body"},
+     .answers = {LISTEN_OTHER_HASH}},
+    {.item = {.name = "code-not-found",
+              .section = "7",
+              .claim = "a peer that lacks the file is asked again later"},
+     .answers = {LISTEN_NOT_FOUND}},
+    {.item = {.name = "code-manifest",
+              .section = "7",
+              .claim = "a peer whose manifest lacks the file is asked again later"},
+     .answers = {LISTEN_NOT_IN_MANIFEST}},
+    {.item = {.name = "code-backend",
+              .section = "7",
+              .claim = "a peer that cannot read its disk is asked again later"},
+     .answers = {LISTEN_REFUSED}},
+    {.item = {.name = "body-hash",
+              .section = "8.1",
+              .claim = "wrong bytes are dropped, and the file is fetched again",
+              .is_weak = trusts_parts,
+              .weakness = "wrong bytes of the right number are kept aside, and end the pull"},
+     .answers = {LISTEN_OTHER_BODY}},
+    {.item = {.name = "body-short",
+              .section = "5.4",
+              .claim = "a body that ends early is fetched again"},
+     .answers = {LISTEN_HALF}},
+    {.item = {.name = "body-reset",
+              .section = "5.4",
+              .claim = "a body whose connection breaks is fetched again"},
+     .answers = {LISTEN_HALF_RESET}},
+    {.item = {.name = "resume",
+              .section = "3",
+              .claim = "the rest of a file is joined with its beginning"},
+     .answers = {LISTEN_HALF},
+     .needs_resume = true},
+    {.item = {.name = "resume-echo",
+              .section = "3",
+              .claim = "a rest from another offset is refused"},
+     .answers = {LISTEN_HALF, LISTEN_OTHER_OFFSET},
+     .needs_resume = true},
+    {.item = {.name = "resume-refused",
+              .section = "7",
+              .claim = "after a refused offset the whole file is fetched",
+              .is_weak = keeps_parts,
+              .weakness = "the refused offset is asked for again"},
+     .answers = {LISTEN_HALF, LISTEN_BAD_OFFSET},
+     .needs_resume = true},
+    {.item = {.name = "request-mac", .section = "8.1", .claim = "all requests have right MACs"},
+     .judge = judge_mac},
+    {.item = {.name = "request-time", .section = "8.2", .claim = "all timestamps are fresh"},
+     .judge = judge_time},
+    {.item = {.name = "request-nonce",
+              .section = "8.3",
+              .claim = "each request has a nonce of its own, 32 bytes in hex"},
+     .judge = judge_nonce},
+    {.item = {.name = "request-binding",
+              .section = "8.7",
+              .claim = "a second MAC says for whom a request is meant, and from which offset",
+              .is_weak = binds_nothing,
+              .weakness = "a fetch does not say for whom it is meant"},
+     .judge = judge_binding},
+    {.item = {.name = "deadline-ack",
+              .section = "6",
+              .claim = "a silent peer is left when the time for its answer is over",
+              .needs_time = true},
+     .answers = {LISTEN_SILENCE}},
+    {.item = {.name = "deadline-pieces",
+              .section = "6",
+              .claim = "a peer whose answer trickles is left as soon",
+              .needs_time = true},
+     .answers = {LISTEN_ACK_TRICKLES}},
+    {.item = {.name = "deadline-body",
+              .section = "6",
+              .claim = "a body that trickles is left after 60 s",
+              .needs_time = true,
+              .is_weak = waits_for_bodies,
+              .weakness = "the time of a body has no limit"},
+     .answers = {LISTEN_BODY_TRICKLES}},
+};
+_Static_assert(sizeof CATALOGUE / sizeof CATALOGUE[0] <= CONFORM_LISTEN_MAX, "room for all items");
+
+size_t conform_listen_count(void)
+{
+    return sizeof CATALOGUE / sizeof CATALOGUE[0];
+}
+
+const struct listen_item *listen_item_at(size_t index)
+{
+    RP_ASSERT(index < conform_listen_count());
+    return &CATALOGUE[index];
+}
+
+const struct conform_item *conform_listen_at(size_t index)
+{
+    return &listen_item_at(index)->item;
+}

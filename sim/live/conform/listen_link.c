@@ -1,0 +1,173 @@
+#include "protocol/base/error.h"
+#include "protocol/base/list.h"
+#include "sim/live/conform/listen_internal.h"
+
+static void destroy(struct listen_link *link)
+{
+    struct conform_listener *listener = link->listener;
+    const struct rp_clock_port *clock = &listener->spec.clock;
+    clock->disarm(clock->state, &link->timer);
+    if (link->type->destroy != NULL) {
+        link->type->destroy(link);
+    }
+    rp_frame_reader_clear(&link->reader);
+    RP_LIST_REMOVE(listener->links, link);
+    rp_release(listener->spec.alloc, link);
+}
+
+void listen_link_close(struct listen_link *link)
+{
+    const struct rp_net_port *net = &link->listener->spec.net;
+    net->close(net->state, link->conn);
+    destroy(link);
+}
+
+void listen_link_abort(struct listen_link *link)
+{
+    const struct rp_net_port *net = &link->listener->spec.net;
+    net->abort(net->state, link->conn);
+    destroy(link);
+}
+
+static void on_timer(void *context)
+{
+    struct listen_link *link = context;
+    link->type->timed(link);
+}
+
+static struct listen_link *make(struct conform_listener *listener,
+                                const struct listen_link_type *type, void *state)
+{
+    struct listen_link *link = rp_allocate_zeroed(listener->spec.alloc, sizeof *link);
+    if (link == NULL) {
+        listen_end(listener, RP_ERR_NOMEM);
+        return NULL;
+    }
+    link->listener = listener;
+    link->type = type;
+    link->state = state;
+    link->timer = (struct rp_timer){.fire = on_timer, .context = link};
+    rp_frame_reader_init(&link->reader, listener->spec.alloc);
+    RP_LIST_ADD(listener->links, link);
+    return link;
+}
+
+struct listen_link *listen_link_dial(struct conform_listener *listener,
+                                     const struct listen_link_type *type, void *state)
+{
+    const struct rp_net_port *net = &listener->spec.net;
+    struct listen_link *link = make(listener, type, state);
+    if (link != NULL && net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
+        link->conn = 0; /* no connection has it; the link ends when its time is over */
+    }
+    return link;
+}
+
+bool listen_link_send(struct listen_link *link, struct rp_view bytes)
+{
+    const struct rp_net_port *net = &link->listener->spec.net;
+    struct rp_block *block;
+    uint8_t *copy;
+    if (bytes.length_bytes == 0) {
+        return true;
+    }
+    if (rp_block_new(link->listener->spec.alloc, bytes.length_bytes, &block, &copy) != 0) {
+        listen_end(link->listener, RP_ERR_NOMEM);
+        return false;
+    }
+    memcpy(copy, bytes.bytes, bytes.length_bytes);
+    size_t taken = net->send(net->state, link->conn, rp_chunk_of(block));
+    rp_block_release(block);
+    return taken == bytes.length_bytes; /* all that is ever sent fits into its buffer */
+}
+
+void listen_link_arm(struct listen_link *link, rp_time_ns span_ns)
+{
+    const struct rp_clock_port *clock = &link->listener->spec.clock;
+    clock->arm(clock->state, &link->timer, listen_now(link->listener) + span_ns);
+}
+
+bool listen_link_read(struct listen_link *link, struct rp_chunk chunk,
+                      struct rp_message *message_out)
+{
+    struct conform_listener *listener = link->listener;
+    struct rp_view input = rp_chunk_view(chunk);
+    struct rp_frame frame;
+    bool is_out_of_memory = false;
+    enum rp_frame_progress progress =
+        rp_frame_reader_take(&link->reader, &input, &frame, &is_out_of_memory);
+    if (progress == RP_FRAME_NEED_MORE) {
+        return false;
+    }
+    rp_arena_reset(&listener->arena);
+    bool is_message =
+        progress == RP_FRAME_READY && rp_message_decode(listener->traits, frame.type, frame.payload,
+                                                        &listener->arena, message_out) == 0;
+    if (!is_message) {
+        link->type->ended(link);
+    }
+    return is_message;
+}
+
+/* ---- Events of the port -------------------------------------------------------------------------- */
+
+static struct listen_link *find(struct conform_listener *listener, rp_conn conn)
+{
+    struct listen_link *link = listener->links;
+    while (link != NULL && link->conn != conn) {
+        link = link->next;
+    }
+    return link;
+}
+
+static void on_accepted(void *context, rp_conn conn)
+{
+    struct conform_listener *listener = context;
+    struct listen_link *link = make(listener, &LISTEN_SERVER, NULL);
+    if (link != NULL) {
+        link->conn = conn;
+        listen_link_arm(link, RP_FIRST_FRAME_TIMEOUT_NS);
+    }
+}
+
+static void on_connected(void *context, rp_conn conn, int error)
+{
+    struct listen_link *link = find(context, conn);
+    if (link == NULL) {
+        return;
+    }
+    if (error != 0) {
+        link->type->ended(link);
+    } else {
+        link->type->connected(link);
+    }
+}
+
+static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
+{
+    struct listen_link *link = find(context, conn);
+    if (link != NULL) {
+        link->type->received(link, chunk);
+    }
+}
+
+static void on_writable(void *context, rp_conn conn)
+{
+    (void)context;
+    (void)conn;
+}
+
+static void on_ended(void *context, rp_conn conn, int error)
+{
+    (void)error;
+    struct listen_link *link = find(context, conn);
+    if (link != NULL) {
+        link->type->ended(link);
+    }
+}
+
+void listen_links_init(struct conform_listener *listener)
+{
+    listener->events = (struct rp_net_events){listener,    on_accepted, on_connected,
+                                              on_received, on_writable, on_ended};
+}

@@ -1,0 +1,174 @@
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "sim/live/conform/listen_internal.h"
+
+#define CHECK_PAUSE_NS (100 * RP_NS_PER_MS)
+#define DOUBT_NS       (2 * RP_NS_PER_S)
+
+uint8_t listen_probe_byte(const struct listen_probe *probe, size_t at)
+{
+    return (uint8_t)((at * 31 + probe->index) % 251);
+}
+
+void listen_probe_wait(struct listen_probe *probe, rp_time_ns span_ns)
+{
+    const struct rp_clock_port *clock = &probe->listener->spec.clock;
+    if (!probe->is_judged) {
+        clock->arm(clock->state, &probe->timer, listen_now(probe->listener) + span_ns);
+    }
+}
+
+/* ---- The verdict --------------------------------------------------------------------------------- */
+
+static void judge(struct listen_probe *probe)
+{
+    struct conform_listener *listener = probe->listener;
+    const struct rp_clock_port *clock = &listener->spec.clock;
+    const struct conform_item *item = &probe->item->item;
+    bool is_known = item->is_weak != NULL && item->is_weak(listener->traits) && probe->is_other;
+    clock->disarm(clock->state, &probe->timer);
+    if (probe->skipped != NULL) {
+        listen_judged(listener, probe->index, CONFORM_SKIPPED, probe->skipped);
+    } else if (probe->fault == NULL) {
+        listen_judged(listener, probe->index, CONFORM_HELD, "");
+    } else if (is_known) {
+        listen_judged(listener, probe->index, CONFORM_WEAK, item->weakness);
+    } else {
+        listen_judged(listener, probe->index, CONFORM_FAILED, probe->fault);
+    }
+}
+
+void listen_probe_blame(struct listen_probe *probe, const char *fault, bool is_other)
+{
+    if (probe->fault == NULL) {
+        probe->fault = fault;
+        probe->is_other = is_other;
+    }
+}
+
+/* ---- Does it have the file now? ------------------------------------------------------------------ */
+
+static void check(struct listen_probe *probe)
+{
+    probe->is_checking = true;
+    listen_check(probe);
+}
+
+void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
+{
+    probe->is_checking = false;
+    if (probe->is_judged) {
+        return;
+    }
+    if (class == RP_FETCH_CLASS_OK) {
+        judge(probe);
+    } else if (class == RP_FETCH_CLASS_CHECKSUM || class == RP_FETCH_CLASS_SIZE_MISMATCH) {
+        probe->fault = "the node keeps wrong bytes, and serves them to others";
+        probe->is_other = false;
+        judge(probe);
+    } else if (!probe->is_answered && probe->fault == NULL) {
+        listen_probe_wait(probe, LISTEN_PATIENCE_NS); /* it will ask again */
+    } else if (!probe->is_answered || listen_now(probe->listener) >= probe->until_ns) {
+        listen_probe_blame(
+            probe, "the node does not serve the file, though it was answered rightly", false);
+        judge(probe);
+    } else {
+        listen_probe_wait(probe, CHECK_PAUSE_NS); /* it may be about to publish it */
+    }
+}
+
+/* ---- The story ----------------------------------------------------------------------------------- */
+
+/* The node did nothing for too long, or it is time to look whether it has the file. */
+static void on_timer(void *context)
+{
+    struct listen_probe *probe = context;
+    bool is_doubted = probe->is_doubted;
+    probe->is_doubted = false;
+    if (!probe->is_answered && !is_doubted) {
+        listen_probe_blame(probe,
+                           probe->asked_count == 0
+                               ? "the node did not ask for the file within 15 s"
+                               : "the node did not ask for the file again within 15 s",
+                           true);
+    }
+    if (!probe->is_checking) {
+        check(probe);
+    }
+}
+
+int listen_probe_init(struct conform_listener *listener, size_t index)
+{
+    struct listen_probe *probe = &listener->probes[index];
+    struct rp_sha256 *hash = NULL;
+    uint8_t bytes[LISTEN_FILE_SIZE];
+    *probe = (struct listen_probe){.listener = listener,
+                                   .index = index,
+                                   .item = listen_item_at(index),
+                                   .timer = {.fire = on_timer, .context = probe}};
+    (void)snprintf(probe->path, sizeof probe->path, "replisim_conform/puller/%s/%s.parquet",
+                   listener->run, probe->item->item.name);
+    for (size_t at = 0; at < sizeof bytes; at++) {
+        bytes[at] = listen_probe_byte(probe, at);
+    }
+    if (rp_sha256_new(listener->spec.alloc, &hash) != 0) {
+        return RP_ERR_NOMEM;
+    }
+    rp_sha256_begin(hash);
+    rp_sha256_update(hash, rp_view_make(bytes, sizeof bytes));
+    rp_sha256_hex(hash, probe->sha256);
+    rp_sha256_free(hash);
+    return 0;
+}
+
+void listen_probe_offer(struct listen_probe *probe)
+{
+    probe->is_offered = true;
+    probe->began_ns = listen_now(probe->listener);
+    listen_probe_wait(probe, LISTEN_PATIENCE_NS);
+}
+
+/* The second request of an item about resuming. */
+static void judge_offset(struct listen_probe *probe, int64_t byte_offset)
+{
+    if (byte_offset == 0) {
+        probe->skipped = "the node asks for the whole file again, as it may";
+    } else if (byte_offset < 0 || (uint64_t)byte_offset > probe->half_bytes) {
+        listen_probe_blame(probe, "the node asks for more than the rest of the file", false);
+    }
+}
+
+enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_offset)
+{
+    const enum listen_answer *answers = probe->item->answers;
+    size_t number = 0;
+    while (number < probe->asked_count && answers[number] != LISTEN_RIGHT) {
+        number += 1;
+    }
+    if (probe->is_answered) {
+        listen_probe_blame(probe, "the node asked again after a right answer", false);
+    }
+    if (probe->item->needs_resume && probe->asked_count == 1) {
+        judge_offset(probe, byte_offset);
+    } else if (byte_offset != 0 && number > 0 && answers[number - 1] == LISTEN_BAD_OFFSET) {
+        listen_probe_blame(probe, "the node asks for the refused offset again", true);
+    }
+    probe->asked_count += 1;
+    probe->is_doubted = false;
+    listen_probe_wait(probe, LISTEN_PATIENCE_NS);
+    return probe->skipped != NULL ? LISTEN_RIGHT : answers[number];
+}
+
+void listen_probe_answered(struct listen_probe *probe)
+{
+    probe->is_answered = true;
+    probe->until_ns = listen_now(probe->listener) + LISTEN_PATIENCE_NS;
+    listen_probe_wait(probe, CHECK_PAUSE_NS);
+}
+
+void listen_probe_misled(struct listen_probe *probe)
+{
+    probe->is_doubted = true;
+    listen_probe_wait(probe, DOUBT_NS);
+}

@@ -1,0 +1,431 @@
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "sim/live/conform/listen_internal.h"
+
+/* What the node hears when it dials us.
+ *
+ * An answer is a text, how it is sent, and how the connection ends: we close it, we reset it, or the node must hang up
+ * within a time limit. */
+
+#define HANG_UP_NS (5 * RP_NS_PER_S) /* for a node that has read what it must refuse */
+#define SLACK_NS   (5 * RP_NS_PER_S) /* beyond time limits of wire.md 6 */
+#define RESET_NS   (100 * RP_NS_PER_MS)
+/* wire.md 6: the default of `replication_fetch_timeout_ms`. */
+#define FETCH_LIMIT_NS (60 * RP_NS_PER_S)
+
+enum ending { END_CLOSE, END_RESET, END_HANG_UP };
+
+struct serving {
+    struct listen_probe *probe; /* NULL: a file of nobody */
+    struct rp_buffer text;
+    size_t sent_bytes;
+    size_t first_bytes;  /* at once; the rest comes in pieces */
+    size_t piece_bytes;  /* 0: each is as long as all before it */
+    rp_time_ns pause_ns; /* between pieces */
+    rp_time_ns until_ns; /* by then the node must have hung up */
+    enum ending ending;
+    bool is_right;
+};
+
+/* ---- Texts --------------------------------------------------------------------------------------- */
+
+struct ack {
+    const char *status, *code, *error;
+    int64_t size_bytes, byte_offset;
+    const char *sha256;
+};
+
+static int append_ack(struct conform_listener *listener, struct rp_buffer *text,
+                      const struct ack *ack)
+{
+    const struct rp_message message = {
+        .type = RP_MSG_FETCH_FILE_ACK,
+        .as.fetch_file_ack = {
+            .status = rp_view_text(ack->status),
+            .code = rp_view_text(ack->code),
+            .error = rp_view_text(ack->error),
+            .size_bytes = ack->size_bytes,
+            .sha256 = rp_view_make(ack->sha256, ack->sha256 == NULL ? 0 : RP_SHA256_HEX),
+            .byte_offset = ack->byte_offset}};
+    return rp_message_encode(listener->traits, &message, text);
+}
+
+/* Bytes `from` to `to` of the file; those of another file where they are to be wrong. */
+static int append_body(struct serving *serving, size_t from, size_t to, bool is_wrong)
+{
+    uint8_t *bytes;
+    int error = rp_buffer_extend(&serving->text, to - from, &bytes);
+    for (size_t at = 0; at < to - from && error == 0; at++) {
+        bytes[at] = (uint8_t)(listen_probe_byte(serving->probe, from + at) ^ (is_wrong ? 1 : 0));
+    }
+    return error;
+}
+
+static void write_length(struct rp_buffer *frame)
+{
+    size_t length = frame->length_bytes - 4;
+    for (int i = 0; i < 4; i++) {
+        frame->bytes[i] = (uint8_t)(length >> (24 - 8 * i));
+    }
+}
+
+/* Into the JSON of an ack that has no body yet, behind its first brace. */
+static int insert_key(struct rp_buffer *frame, const char *text)
+{
+    size_t place = 6, moved_bytes = frame->length_bytes - place, length = strlen(text);
+    uint8_t *end;
+    int error = rp_buffer_extend(frame, length, &end);
+    if (error == 0) {
+        memmove(frame->bytes + place + length, frame->bytes + place, moved_bytes);
+        memcpy(frame->bytes + place, text, length);
+        write_length(frame);
+    }
+    return error;
+}
+
+/* "status" becomes "STATUS". */
+static int change_case(struct rp_buffer *frame)
+{
+    static const char KEY[] = "{\"status\"";
+    RP_ASSERT(memcmp(frame->bytes + 5, KEY, sizeof KEY - 1) == 0);
+    memcpy(frame->bytes + 5, "{\"STATUS\"", sizeof KEY - 1);
+    return 0;
+}
+
+/* ---- Answers ------------------------------------------------------------------------------------- */
+
+static int write_refusal(struct conform_listener *listener, struct serving *serving,
+                         const char *code, const char *error)
+{
+    const struct ack ack = {.status = "error", .code = code, .error = error};
+    return append_ack(listener, &serving->text, &ack);
+}
+
+/* An ack that says so much, and its body from there to `end`. */
+static int write_file(struct conform_listener *listener, struct serving *serving,
+                      enum listen_answer answer, size_t offset)
+{
+    static const char OTHER_HASH[] =
+        "00000000000000000000000000000000000000000000000000000000000000ff";
+    struct ack ack = {.status = "ok",
+                      .size_bytes = (int64_t)(LISTEN_FILE_SIZE - offset),
+                      .byte_offset = (int64_t)offset,
+                      .sha256 = serving->probe->sha256};
+    size_t end = LISTEN_FILE_SIZE;
+    switch (answer) {
+    case LISTEN_OTHER_SIZE: ack.size_bytes += 1; break;
+    case LISTEN_NEGATIVE_SIZE: ack.size_bytes = -1; break;
+    case LISTEN_OTHER_HASH: ack.sha256 = OTHER_HASH; break;
+    case LISTEN_OTHER_OFFSET: ack.byte_offset += 1; break;
+    case LISTEN_HALF:
+    case LISTEN_HALF_RESET: end = offset + (LISTEN_FILE_SIZE - offset) / 2; break;
+    default: break;
+    }
+    if (serving->ending == END_HANG_UP && answer != LISTEN_BODY_TRICKLES) {
+        end = offset; /* the ack is enough */
+    }
+    serving->probe->half_bytes = end;
+    int error = append_ack(listener, &serving->text, &ack);
+    if (error == 0 && answer == LISTEN_UNKNOWN_KEY) {
+        error = insert_key(&serving->text, "\"unheard_of\":{\"a\":[1,null]},");
+    } else if (error == 0 && answer == LISTEN_KEY_CASE) {
+        error = change_case(&serving->text);
+    }
+    if (error == 0) {
+        error = append_body(serving, offset, end, answer == LISTEN_OTHER_BODY);
+    }
+    return error != 0 || answer != LISTEN_MORE_BYTES
+               ? error
+               : rp_buffer_append_text(&serving->text, "and more");
+}
+
+/* What is no ack at all. */
+static int write_nonsense(struct conform_listener *listener, struct serving *serving,
+                          enum listen_answer answer)
+{
+    struct rp_buffer *text = &serving->text;
+    if (answer == LISTEN_GARBAGE) {
+        return rp_buffer_append_text(text, "HTTP/1.1 400 Bad Request\r\n\r\n");
+    }
+    if (answer == LISTEN_LONG_FRAME) {
+        return rp_buffer_append(text, rp_view_make("\0\x10\0\x01!", 5));
+    }
+    int error = write_file(listener, serving, answer, 0);
+    if (error == 0 && answer == LISTEN_OTHER_TYPE) {
+        text->bytes[4] = RP_MSG_HEARTBEAT_ACK;
+    } else if (error == 0) {
+        error = rp_buffer_append_byte(text, 'x');
+        write_length(text);
+    }
+    return error;
+}
+
+static int write_text(struct conform_listener *listener, struct serving *serving,
+                      enum listen_answer answer, size_t offset)
+{
+    switch (answer) {
+    case LISTEN_SILENCE: return 0;
+    case LISTEN_NOT_FOUND:
+        return write_refusal(listener, serving, "not_found", "file not found on local backend");
+    case LISTEN_NOT_IN_MANIFEST:
+        return write_refusal(listener, serving, "manifest", "file not in manifest");
+    case LISTEN_REFUSED: return write_refusal(listener, serving, "backend", "the disk is away");
+    case LISTEN_BAD_OFFSET: return write_refusal(listener, serving, "bad_offset", "no such offset");
+    case LISTEN_GARBAGE:
+    case LISTEN_LONG_FRAME:
+    case LISTEN_OTHER_TYPE:
+    case LISTEN_SYNTAX: return write_nonsense(listener, serving, answer);
+    default: return write_file(listener, serving, answer, offset);
+    }
+}
+
+/* How the text is sent, and how long the node may take. */
+static void plan(const struct conform_listener *listener, struct serving *serving,
+                 enum listen_answer answer)
+{
+    bool is_ack_late = answer == LISTEN_SILENCE || answer == LISTEN_ACK_TRICKLES;
+    bool is_ack_limited = listener->traits->ack_wait == RP_ACK_WAIT_LIMITED;
+    rp_time_ns limit_ns = HANG_UP_NS;
+    if (is_ack_late || answer == LISTEN_BODY_TRICKLES) {
+        limit_ns =
+            SLACK_NS + (is_ack_late && is_ack_limited ? RP_FETCH_ACK_TIMEOUT_NS : FETCH_LIMIT_NS);
+    }
+    serving->until_ns = listen_now(listener) + limit_ns;
+    serving->first_bytes = serving->text.length_bytes;
+    serving->piece_bytes = 1;
+    if (answer == LISTEN_IN_PIECES) {
+        serving->first_bytes = 2;
+        serving->piece_bytes = 0;
+        serving->pause_ns = 10 * RP_NS_PER_MS;
+    } else if (answer == LISTEN_ACK_TRICKLES || answer == LISTEN_BODY_TRICKLES) {
+        serving->first_bytes = answer == LISTEN_ACK_TRICKLES ? 1 : LISTEN_FILE_SIZE / 2;
+        serving->pause_ns = 500 * RP_NS_PER_MS;
+    }
+}
+
+static int write_answer(struct conform_listener *listener, struct serving *serving,
+                        enum listen_answer answer, size_t offset)
+{
+    serving->is_right = answer < LISTEN_OTHER_BODY;
+    serving->ending = answer == LISTEN_HALF_RESET   ? END_RESET
+                      : answer >= LISTEN_OTHER_SIZE ? END_HANG_UP
+                                                    : END_CLOSE;
+    int error = write_text(listener, serving, answer, offset);
+    plan(listener, serving, answer);
+    return error;
+}
+
+/* ---- Sending ------------------------------------------------------------------------------------- */
+
+/* All is out, or the node may hang up. Closes the link in the end. */
+static void go_on(struct listen_link *link)
+{
+    struct serving *serving = link->state;
+    struct listen_probe *probe = serving->probe;
+    size_t left = serving->text.length_bytes - serving->sent_bytes;
+    rp_time_ns now_ns = listen_now(link->listener);
+    if (serving->ending == END_RESET && left == 0) {
+        listen_link_abort(link);
+        listen_probe_misled(probe);
+        return;
+    }
+    if (left > 0) {
+        size_t piece = serving->sent_bytes == 0    ? serving->first_bytes
+                       : serving->piece_bytes == 0 ? serving->sent_bytes
+                                                   : serving->piece_bytes;
+        piece = piece < left ? piece : left;
+        (void)listen_link_send(link,
+                               rp_view_make(serving->text.bytes + serving->sent_bytes, piece));
+        serving->sent_bytes += piece;
+        left -= piece;
+    }
+    if (serving->ending == END_HANG_UP && now_ns >= serving->until_ns) {
+        listen_probe_blame(probe, "the node did not hang up in time", true);
+        listen_probe_wait(probe, LISTEN_PATIENCE_NS);
+        listen_link_close(link);
+    } else if (left > 0) {
+        listen_link_arm(link, serving->pause_ns);
+    } else if (serving->ending == END_HANG_UP) {
+        listen_link_arm(link, serving->until_ns - now_ns);
+    } else if (serving->ending == END_RESET) {
+        listen_link_arm(link, RESET_NS);
+    } else {
+        bool is_right = serving->is_right;
+        listen_link_close(link);
+        if (probe != NULL) {
+            (is_right ? listen_probe_answered : listen_probe_misled)(probe);
+        }
+    }
+}
+
+static void on_node_ended(struct listen_link *link)
+{
+    const struct serving *serving = link->state;
+    if (serving != NULL && serving->probe != NULL) {
+        if (serving->is_right) {
+            listen_probe_blame(serving->probe, "the node hung up during a right answer", false);
+        }
+        listen_probe_wait(serving->probe, LISTEN_PATIENCE_NS);
+    }
+    listen_link_close(link);
+}
+
+static void destroy(struct listen_link *link)
+{
+    struct serving *serving = link->state;
+    if (serving != NULL) {
+        rp_buffer_clear(&serving->text);
+        rp_release(link->listener->spec.alloc, serving);
+    }
+}
+
+/* ---- Requests ------------------------------------------------------------------------------------ */
+
+static bool is_nonce_used(const struct listen_requests *requests, struct rp_view nonce)
+{
+    size_t known = requests->count < LISTEN_NONCE_MAX ? requests->count : LISTEN_NONCE_MAX;
+    for (size_t i = 0; i < known; i++) {
+        if (memcmp(requests->nonces[i], nonce.bytes, RP_NONCE_HEX) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_nonce(struct listen_requests *requests, struct rp_view nonce)
+{
+    bool is_hex = nonce.length_bytes == RP_NONCE_HEX;
+    for (size_t i = 0; is_hex && i < RP_NONCE_HEX; i++) {
+        uint8_t digit = nonce.bytes[i];
+        is_hex = (digit >= '0' && digit <= '9') || (digit >= 'a' && digit <= 'f');
+    }
+    if (!is_hex || is_nonce_used(requests, nonce)) {
+        requests->has_wrong_nonce = true;
+    } else {
+        memcpy(requests->nonces[requests->count % LISTEN_NONCE_MAX], nonce.bytes, RP_NONCE_HEX);
+    }
+}
+
+static void note_request(struct conform_listener *listener, const struct rp_fetch_file *request)
+{
+    struct listen_requests *requests = &listener->requests;
+    struct rp_auth_tuple tuple = {.kind = RP_AUTH_FETCH,
+                                  .nonce = request->nonce,
+                                  .node_id = request->node_id,
+                                  .cluster = listener->spec.cluster,
+                                  .timestamp = request->timestamp,
+                                  .path = request->path,
+                                  .addressee = rp_view_text(CONFORM_NODE_ID),
+                                  .byte_offset = request->byte_offset};
+    int64_t now_unix_s = listen_wall_s(listener);
+    enum rp_auth_verdict verdict =
+        rp_auth_check(listener->auth, &tuple, request->hmac, now_unix_s, RP_MAC_TOLERANCE_S);
+    requests->has_stale_time |= verdict == RP_AUTH_EXPIRED;
+    requests->has_wrong_mac |= verdict == RP_AUTH_MISMATCH;
+    tuple.kind = RP_AUTH_BOUND_FETCH;
+    if (request->bound_hmac.length_bytes == 0) {
+        requests->has_no_binding = true;
+    } else if (rp_auth_check(listener->auth, &tuple, request->bound_hmac, now_unix_s,
+                             RP_MAC_TOLERANCE_S) == RP_AUTH_MISMATCH) {
+        requests->has_wrong_binding = true;
+    }
+    note_nonce(requests, request->nonce);
+    requests->count += 1;
+}
+
+static struct listen_probe *find_probe(struct conform_listener *listener,
+                                       const struct rp_fetch_file *request)
+{
+    for (size_t i = 0; i < conform_listen_count(); i++) {
+        struct listen_probe *probe = &listener->probes[i];
+        if (probe->is_offered && rp_view_equal(request->path, rp_view_text(probe->path))) {
+            return probe;
+        }
+    }
+    return NULL;
+}
+
+/* wire.md 5.4: a node may report a wrong checksum by asking for the end of the file. */
+static bool is_mismatch_report(const struct listen_probe *probe,
+                               const struct rp_fetch_file *request)
+{
+    bool was_wrong = false;
+    for (size_t i = 0; i < probe->asked_count && probe->item->answers[i] != LISTEN_RIGHT; i++) {
+        was_wrong = was_wrong || probe->item->answers[i] == LISTEN_OTHER_BODY;
+    }
+    return was_wrong && request->byte_offset == LISTEN_FILE_SIZE;
+}
+
+/* Another member of the cluster gets nothing: the node under test could take the file from it. */
+static void serve(struct listen_link *link, const struct rp_fetch_file *request)
+{
+    struct conform_listener *listener = link->listener;
+    bool is_tested = rp_view_equal(request->node_id, listen_peer_id(listener));
+    struct serving *serving = rp_allocate_zeroed(listener->spec.alloc, sizeof *serving);
+    enum listen_answer answer = LISTEN_NOT_FOUND;
+    bool is_offset = request->byte_offset > 0 && request->byte_offset <= LISTEN_FILE_SIZE;
+    if (serving == NULL) {
+        listen_end(listener, RP_ERR_NOMEM);
+        return;
+    }
+    link->state = serving;
+    rp_buffer_init(&serving->text, listener->spec.alloc, RP_FRAME_LENGTH_MAX);
+    if (is_tested) {
+        note_request(listener, request);
+        serving->probe = find_probe(listener, request);
+    }
+    if (serving->probe != NULL && is_mismatch_report(serving->probe, request)) {
+        serving->probe = NULL;
+        answer = LISTEN_BAD_OFFSET;
+    } else if (serving->probe != NULL) {
+        answer = listen_probe_asked(serving->probe, request->byte_offset);
+    }
+    if (write_answer(listener, serving, answer, is_offset ? (size_t)request->byte_offset : 0) !=
+        0) {
+        listen_end(listener, RP_ERR_NOMEM);
+        return;
+    }
+    if (serving->ending == END_HANG_UP) {
+        listen_probe_wait(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
+    }
+    go_on(link);
+}
+
+static void answer_heartbeat(struct listen_link *link)
+{
+    struct conform_listener *listener = link->listener;
+    const struct rp_message message = {
+        .type = RP_MSG_HEARTBEAT_ACK,
+        .as.heartbeat_ack = {.node_id = rp_view_text(CONFORM_NODE_ID),
+                             .timestamp = {.unix_s = listen_wall_s(listener)}}};
+    rp_buffer_reset(&listener->frame);
+    if (rp_message_encode(listener->traits, &message, &listener->frame) == 0) {
+        (void)listen_link_send(link, rp_buffer_view(&listener->frame));
+    }
+    listen_link_close(link);
+}
+
+static void on_received(struct listen_link *link, struct rp_chunk chunk)
+{
+    struct rp_message message;
+    if (link->state != NULL || !listen_link_read(link, chunk, &message)) {
+        return; /* wire.md 1.3: one request a connection */
+    }
+    switch (message.type) {
+    case RP_MSG_FETCH_FILE: serve(link, &message.as.fetch_file); break;
+    case RP_MSG_HEARTBEAT: answer_heartbeat(link); break;
+    default: listen_link_close(link); break;
+    }
+}
+
+static void on_timed(struct listen_link *link)
+{
+    if (link->state == NULL) {
+        listen_link_close(link); /* no request came */
+    } else {
+        go_on(link);
+    }
+}
+
+const struct listen_link_type LISTEN_SERVER = {
+    .received = on_received, .timed = on_timed, .ended = on_node_ended, .destroy = destroy};

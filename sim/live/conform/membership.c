@@ -1,0 +1,73 @@
+/* Requests that keep the listener's membership from harming the peer's cluster. */
+#include "protocol/wire/probe.h"
+#include "sim/live/conform/session.h"
+
+/* Only Arc 26.09.2 and later sign their answers, and these releases give votes to writers alone. The signature
+ * proves the release, so a wrong --release cannot. */
+static bool is_signed(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    return session->traits->mac_scope == RP_MAC_SIGNS_MESSAGE &&
+           rp_auth_is_answer_right(session->auth, rp_view_text(RP_PROBE_NONCE),
+                                   port->wall_unix_s(port->state), &session->answer);
+}
+
+/* Earlier releases of Arc name the reason. */
+static bool names_cluster_mismatch(const struct conform_session *session)
+{
+    static const char TEXT[] = "cluster name mismatch";
+    struct rp_view error = session->answer.as.join_response.error;
+    return error.length_bytes >= sizeof TEXT - 1 && memcmp(error.bytes, TEXT, sizeof TEXT - 1) == 0;
+}
+
+int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out)
+{
+    const struct conform_port *port = session->spec->port;
+    enum rp_probe_verdict verdict = RP_PROBE_NEXT_STEP;
+    session->error = 0;
+    for (unsigned step = 0; verdict == RP_PROBE_NEXT_STEP; step++) {
+        rp_buffer_reset(&session->frame);
+        if (session->error == 0) {
+            session->error = rp_probe_encode(step, port->wall_unix_s(port->state), &session->frame);
+        }
+        session_ask(session);
+        verdict = rp_probe_judge(step, session->heard == HEARD_MESSAGE ? &session->answer : NULL,
+                                 session->heard == HEARD_NOTHING);
+    }
+    bool is_refusal = verdict == RP_PROBE_FOREIGN && session->answer.type == RP_MSG_JOIN_RESPONSE;
+    if (verdict == RP_PROBE_REPLISIM || (is_refusal && is_signed(session))) {
+        *vote_out = CONFORM_VOTE_NONE;
+    } else {
+        *vote_out = is_refusal && names_cluster_mismatch(session) ? CONFORM_VOTE_GIVEN
+                                                                  : CONFORM_VOTE_UNKNOWN;
+    }
+    session_hang_up(session);
+    return session->error;
+}
+
+int conform_ask_name(struct conform_session *session, char node_id_out[CONFORM_NOTE_BYTES])
+{
+    session->error = 0;
+    session_heartbeat(session, 0, false);
+    session_ask(session);
+    size_t length_bytes = 0;
+    if (session->heard == HEARD_MESSAGE && session->answer.type == RP_MSG_HEARTBEAT_ACK) {
+        struct rp_view id = session->answer.as.heartbeat_ack.node_id;
+        for (; length_bytes < id.length_bytes && length_bytes + 1 < CONFORM_NOTE_BYTES;
+             length_bytes++) {
+            node_id_out[length_bytes] = (char)id.bytes[length_bytes];
+        }
+    }
+    node_id_out[length_bytes] = '\0';
+    session_hang_up(session);
+    return session->error;
+}
+
+bool conform_leave(struct conform_session *session)
+{
+    session->error = 0;
+    session_leave(session);
+    session_ask(session);
+    session_hang_up(session);
+    return session->heard == HEARD_NOTHING;
+}

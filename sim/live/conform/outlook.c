@@ -1,0 +1,39 @@
+/* Whether the items can tell anything about the peer. A peer with a defect must get as far as the items, so only answers
+ * that no single defect explains end the run here. */
+#include "protocol/base/error.h"
+#include "sim/live/conform/session.h"
+
+/* Signed in the way that needs no name of the peer, as a peer that answers no heartbeat does not tell it. */
+static enum conform_outlook fetch(struct conform_session *session, enum session_heard heartbeat)
+{
+    const char *path = session->spec->file.path;
+    const struct session_fetch request = {
+        .path = rp_view_text(path != NULL ? path : SESSION_ABSENT_PATH), .is_unbound = true};
+    session_fetch(session, &request);
+    session_ask(session);
+    if (session->heard != HEARD_MESSAGE && heartbeat != HEARD_MESSAGE) {
+        return CONFORM_MUTE;
+    }
+    if (session->heard != HEARD_MESSAGE || session->answer.type != RP_MSG_FETCH_FILE_ACK) {
+        return CONFORM_GOOD;
+    }
+    struct rp_view refusal = session_refusal(&session->answer.as.fetch_file_ack);
+    bool is_absent = rp_view_equal(refusal, rp_view_text("manifest")) ||
+                     rp_view_equal(refusal, rp_view_text("not_found"));
+    bool is_refused = heartbeat == HEARD_NOTHING;
+    return is_refused && rp_view_equal(refusal, rp_view_text("auth")) ? CONFORM_STRANGER
+           : path != NULL && is_absent                                ? CONFORM_NO_FILE
+                                                                      : CONFORM_GOOD;
+}
+
+int conform_look(struct conform_session *session, enum conform_outlook *outlook_out)
+{
+    session->error = 0;
+    session_heartbeat(session, 0, false);
+    session_ask(session);
+    /* A member that ignores heartbeats may still serve files. */
+    bool needs_fetch = session->heard != HEARD_MESSAGE || session->spec->file.path != NULL;
+    *outlook_out = needs_fetch ? fetch(session, session->heard) : CONFORM_GOOD;
+    session_hang_up(session);
+    return session->error;
+}

@@ -1,0 +1,403 @@
+#include "sim/live/conform/session.h"
+
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+
+#define FRAME_HEAD_BYTES 5 /* length and type */
+
+/* ---- Life -------------------------------------------------------------------------------------- */
+
+static int prepare(struct conform_session *session)
+{
+    const struct conform_spec *spec = session->spec;
+    int error = rp_auth_new(session->traits, spec->secret, spec->alloc, &session->auth);
+    return error != 0 ? error
+                      : rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), spec->secret,
+                                    spec->alloc, &session->binder);
+}
+
+int conform_session_new(const struct conform_spec *spec, struct conform_session **session_out)
+{
+    struct conform_session *session = rp_allocate_zeroed(spec->alloc, sizeof *session);
+    if (session == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    session->spec = spec;
+    session->traits = rp_release_traits(spec->release);
+    session->connection = -1;
+    rp_arena_init(&session->arena, spec->alloc);
+    rp_frame_reader_init(&session->reader, spec->alloc);
+    /* Some requests are longer than a frame may be. */
+    rp_buffer_init(&session->frame, spec->alloc, (size_t)4 * RP_FRAME_LENGTH_MAX);
+    int error = prepare(session);
+    if (error != 0) {
+        conform_session_free(session);
+        return error;
+    }
+    *session_out = session;
+    return 0;
+}
+
+void conform_session_free(struct conform_session *session)
+{
+    if (session != NULL) {
+        session_hang_up(session);
+        rp_auth_free(session->auth);
+        rp_auth_free(session->binder);
+        rp_arena_clear(&session->arena);
+        rp_frame_reader_clear(&session->reader);
+        rp_buffer_clear(&session->frame);
+        rp_release(session->spec->alloc, session);
+    }
+}
+
+/* ---- Signing ----------------------------------------------------------------------------------- */
+
+static struct rp_view new_nonce(struct conform_session *session)
+{
+    static const char DIGITS[] = "0123456789abcdef";
+    const struct rp_random_port *random = &session->spec->port->random;
+    uint8_t bytes[RP_NONCE_HEX / 2];
+    random->fill(random->state, RP_RANDOM_NONCE, bytes, sizeof bytes);
+    for (size_t i = 0; i < sizeof bytes; i++) {
+        session->nonce[2 * i] = DIGITS[bytes[i] >> 4];
+        session->nonce[2 * i + 1] = DIGITS[bytes[i] & 15];
+    }
+    return rp_view_make(session->nonce, RP_NONCE_HEX);
+}
+
+static struct rp_view sign(struct conform_session *session, const struct rp_auth *auth,
+                           const struct rp_auth_tuple *tuple, char mac[RP_SHA256_HEX])
+{
+    if (session->error == 0) {
+        session->error = rp_auth_sign(auth, tuple, mac);
+    }
+    return rp_view_make(mac, RP_SHA256_HEX);
+}
+
+static struct rp_view forged(struct conform_session *session)
+{
+    memset(session->mac, '0', RP_SHA256_HEX);
+    return rp_view_make(session->mac, RP_SHA256_HEX);
+}
+
+/* ---- Requests ---------------------------------------------------------------------------------- */
+
+static void encode(struct conform_session *session, const struct rp_message *message)
+{
+    rp_buffer_reset(&session->frame);
+    if (session->error == 0) {
+        session->error = rp_message_encode(session->traits, message, &session->frame);
+    }
+}
+
+void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_HEARTBEAT};
+    struct rp_heartbeat *heartbeat = &message.as.heartbeat;
+    int64_t now_unix_s = port->wall_unix_s(port->state);
+    heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
+    heartbeat->state = rp_view_text("healthy");
+    heartbeat->timestamp.unix_s = now_unix_s;
+    if (session->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
+        heartbeat->auth_nonce = new_nonce(session);
+        heartbeat->auth_timestamp = now_unix_s - age_s;
+        const struct rp_auth_tuple tuple = {
+            .kind = RP_AUTH_HEARTBEAT,
+            .nonce = heartbeat->auth_nonce,
+            .node_id = heartbeat->node_id,
+            .cluster = session->spec->cluster,
+            .timestamp = heartbeat->auth_timestamp,
+            .message = &message,
+        };
+        heartbeat->auth_hmac =
+            is_forged ? forged(session) : sign(session, session->auth, &tuple, session->mac);
+    }
+    encode(session, &message);
+}
+
+/* Peers that know no second MAC get it as a key that they ignore. */
+static void add_foreign_binding(struct conform_session *session, struct rp_view mac)
+{
+    char text[RP_SHA256_HEX + 32];
+    int length = snprintf(text, sizeof text, "\"bound_hmac\":\"%.*s\",", (int)mac.length_bytes,
+                          (const char *)mac.bytes);
+    session_spoil(session, rp_view_make(text, (size_t)length), rp_view_make(NULL, 0));
+}
+
+void session_fetch(struct conform_session *session, const struct session_fetch *fetch)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_FETCH_FILE};
+    struct rp_fetch_file *request = &message.as.fetch_file;
+    bool is_bound = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
+    request->path = fetch->path;
+    request->node_id = rp_view_text(CONFORM_NODE_ID);
+    request->nonce = new_nonce(session);
+    request->timestamp = port->wall_unix_s(port->state) - fetch->age_s;
+    request->byte_offset = fetch->byte_offset;
+    struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_FETCH,
+        .nonce = request->nonce,
+        .node_id = request->node_id,
+        .cluster = session->spec->cluster,
+        .timestamp = request->timestamp,
+        .path = request->path,
+        .addressee = rp_view_text(fetch->addressee != NULL ? fetch->addressee : session->peer_id),
+        .byte_offset = request->byte_offset,
+    };
+    request->hmac =
+        fetch->is_forged ? forged(session) : sign(session, session->auth, &tuple, session->mac);
+    tuple.kind = RP_AUTH_BOUND_FETCH;
+    if (!fetch->is_unbound) {
+        request->bound_hmac = sign(session, session->binder, &tuple, session->bound_mac);
+    }
+    encode(session, &message);
+    if (!is_bound && fetch->addressee != NULL) {
+        add_foreign_binding(session, request->bound_hmac);
+    }
+}
+
+void session_leave(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_LEAVE_NOTIFY};
+    struct rp_leave_notify *notice = &message.as.leave_notify;
+    notice->node_id = rp_view_text(CONFORM_NODE_ID);
+    notice->reason = rp_view_text("shutdown");
+    notice->auth_nonce = new_nonce(session);
+    notice->auth_timestamp = port->wall_unix_s(port->state);
+    const struct rp_auth_tuple tuple = {
+        .kind = RP_AUTH_LEAVE,
+        .nonce = notice->auth_nonce,
+        .node_id = notice->node_id,
+        .cluster = session->spec->cluster,
+        .timestamp = notice->auth_timestamp,
+        .message = &message,
+    };
+    notice->auth_hmac = sign(session, session->auth, &tuple, session->mac);
+    encode(session, &message);
+}
+
+void session_forged_join(struct conform_session *session, struct rp_view cluster)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
+    struct rp_join_request *request = &message.as.join_request;
+    request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
+    request->role = rp_view_text("reader");
+    request->cluster_name = cluster;
+    /* There is no consensus address, so a peer that overlooks the MAC has no voter to add. */
+    request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
+    request->version = rp_view_text("0");
+    request->core_count = 1;
+    request->auth_nonce = new_nonce(session);
+    request->auth_timestamp = port->wall_unix_s(port->state);
+    request->auth_hmac = forged(session);
+    encode(session, &message);
+}
+
+void session_forged_command(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
+    struct rp_forward_apply *request = &message.as.forward_apply;
+    request->command_json = (struct rp_bytes){rp_view_text("{}"), true};
+    request->node_id = rp_view_text(session->peer_id);
+    request->nonce = new_nonce(session);
+    request->timestamp = port->wall_unix_s(port->state);
+    request->hmac = forged(session);
+    encode(session, &message);
+}
+
+static void write_length(struct conform_session *session)
+{
+    size_t length = session->frame.length_bytes - (FRAME_HEAD_BYTES - 1);
+    for (int i = 0; i < FRAME_HEAD_BYTES - 1; i++) {
+        session->frame.bytes[i] = (uint8_t)(length >> (24 - 8 * i));
+    }
+}
+
+static void append(struct conform_session *session, struct rp_view bytes)
+{
+    if (session->error == 0) {
+        session->error = rp_buffer_append(&session->frame, bytes);
+    }
+}
+
+void session_raw(struct conform_session *session, uint8_t type, struct rp_view payload)
+{
+    const uint8_t head[FRAME_HEAD_BYTES] = {0, 0, 0, 0, type};
+    rp_buffer_reset(&session->frame);
+    append(session, rp_view_make(head, sizeof head));
+    append(session, payload);
+    if (session->error == 0) {
+        write_length(session);
+    }
+}
+
+void session_bytes(struct conform_session *session, struct rp_view bytes)
+{
+    rp_buffer_reset(&session->frame);
+    append(session, bytes);
+}
+
+void session_spoil(struct conform_session *session, struct rp_view inside, struct rp_view behind)
+{
+    struct rp_view whole;
+    if (session->error == 0) {
+        session->error = rp_arena_copy(&session->arena, rp_buffer_view(&session->frame), &whole);
+    }
+    if (session->error != 0) {
+        return;
+    }
+    session->frame.length_bytes = FRAME_HEAD_BYTES + 1; /* up to the first brace */
+    append(session, inside);
+    append(session, rp_view_make(whole.bytes + FRAME_HEAD_BYTES + 1,
+                                 whole.length_bytes - FRAME_HEAD_BYTES - 1));
+    append(session, behind);
+    if (session->error == 0) {
+        write_length(session);
+    }
+}
+
+/* ---- Asking ------------------------------------------------------------------------------------ */
+
+void session_hang_up(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    port->hang_up(port->state, session->connection);
+    session->connection = -1;
+}
+
+bool session_dial(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    session_hang_up(session);
+    rp_arena_reset(&session->arena);
+    rp_frame_reader_clear(&session->reader);
+    rp_frame_reader_init(&session->reader, session->spec->alloc);
+    session->heard = HEARD_NO_PEER;
+    session->rest = rp_view_make(NULL, 0);
+    session->connection = session->error == 0 ? port->dial(port->state) : -1;
+    return session->connection >= 0;
+}
+
+static enum session_heard take(struct conform_session *session, const struct rp_frame *frame)
+{
+    session->answer_bytes = FRAME_HEAD_BYTES + frame->payload.length_bytes;
+    return rp_message_decode(session->traits, frame->type, frame->payload, &session->arena,
+                             &session->answer) == 0
+               ? HEARD_MESSAGE
+               : HEARD_NONSENSE;
+}
+
+enum conform_received session_receive(struct conform_session *session, rp_time_ns until_ns)
+{
+    const struct conform_port *port = session->spec->port;
+    rp_time_ns now_ns = port->now_ns(port->state);
+    size_t length = 0;
+    enum conform_received received = CONFORM_SILENT;
+    if (now_ns < until_ns) {
+        received = port->receive(port->state, session->connection, until_ns - now_ns,
+                                 session->piece, sizeof session->piece, &length);
+    }
+    session->rest = rp_view_make(session->piece, length);
+    return received;
+}
+
+void session_listen(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    rp_time_ns until_ns = port->now_ns(port->state) + SESSION_PATIENCE_NS;
+    enum rp_frame_progress progress = RP_FRAME_NEED_MORE;
+    struct rp_frame frame;
+    bool is_out_of_memory = false, is_begun = false;
+    while (progress == RP_FRAME_NEED_MORE) {
+        enum conform_received received = session_receive(session, until_ns);
+        if (received != CONFORM_RECEIVED) {
+            session->heard = is_begun                     ? HEARD_NONSENSE
+                             : received == CONFORM_SILENT ? HEARD_SILENCE
+                                                          : HEARD_NOTHING;
+            return;
+        }
+        is_begun = true;
+        progress =
+            rp_frame_reader_take(&session->reader, &session->rest, &frame, &is_out_of_memory);
+    }
+    session->error = is_out_of_memory ? RP_ERR_NOMEM : session->error;
+    session->heard = progress == RP_FRAME_READY ? take(session, &frame) : HEARD_NONSENSE;
+}
+
+void session_ask(struct conform_session *session)
+{
+    const struct conform_port *port = session->spec->port;
+    if (session_dial(session)) {
+        /* A peer that closes early may have answered before. */
+        (void)port->send(port->state, session->connection, rp_buffer_view(&session->frame));
+        session_listen(session);
+    }
+}
+
+/* ---- Words ------------------------------------------------------------------------------------- */
+
+/* wire.md 7: without a code, two texts are as good as one. */
+struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
+{
+    if (ack->code.length_bytes > 0) {
+        return ack->code;
+    }
+    return rp_view_equal(ack->error, rp_view_text("file not in manifest"))
+               ? rp_view_text("manifest")
+           : rp_view_equal(ack->error, rp_view_text("file not found on local backend"))
+               ? rp_view_text("not_found")
+               : rp_view_make(NULL, 0);
+}
+
+/* The peer's own words, as far as a terminal and a report can show them. */
+static void copy_printable(struct rp_view text, char copy_out[80])
+{
+    size_t length = text.length_bytes < 79 ? text.length_bytes : 79;
+    for (size_t i = 0; i < length; i++) {
+        bool is_printable = text.bytes[i] >= ' ' && text.bytes[i] < 127;
+        memcpy(&copy_out[i], is_printable ? (const void *)&text.bytes[i] : "?", 1);
+    }
+    copy_out[length] = '\0';
+}
+
+static void describe_message(const struct rp_message *message, char text_out[CONFORM_NOTE_BYTES])
+{
+    struct rp_view code = {NULL, 0}, error = {NULL, 0};
+    char code_text[80], error_text[80];
+    if (message->type == RP_MSG_FETCH_FILE_ACK) {
+        code = message->as.fetch_file_ack.code;
+        error = message->as.fetch_file_ack.error;
+    } else if (message->type == RP_MSG_FORWARD_APPLY_ACK) {
+        code = message->as.forward_apply_ack.code;
+        error = message->as.forward_apply_ack.error;
+    } else if (message->type == RP_MSG_JOIN_RESPONSE) {
+        error = message->as.join_response.error;
+    }
+    copy_printable(code, code_text);
+    copy_printable(error, error_text);
+    (void)snprintf(text_out, CONFORM_NOTE_BYTES, "the peer answered with %s%s%s%s%s",
+                   rp_message_type_name((uint8_t)message->type), code_text[0] == '\0' ? "" : " ",
+                   code_text, error_text[0] == '\0' ? "" : ": ", error_text);
+}
+
+void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES])
+{
+    static const char *const TEXTS[] = {
+        [HEARD_NOTHING] = "the peer closed the connection without a word",
+        [HEARD_SILENCE] = "the peer neither answered nor closed the connection within 5 s",
+        [HEARD_NONSENSE] = "no whole message came from the peer",
+        [HEARD_NO_PEER] = "the peer takes no connection",
+    };
+    if (session->heard == HEARD_MESSAGE) {
+        describe_message(&session->answer, text_out);
+    } else {
+        (void)snprintf(text_out, CONFORM_NOTE_BYTES, "%s", TEXTS[session->heard]);
+    }
+}

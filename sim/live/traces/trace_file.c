@@ -1,0 +1,133 @@
+#include "sim/live/traces/trace_file.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "protocol/base/error.h"
+#include "protocol/limits.h"
+
+/* The longest line has a path, each byte of it as four signs, and less than as much again. */
+#define BUFFER_BYTES   (UINT64_C(16) * RP_PATH_BYTES_MAX)
+#define NODE_BYTES_MAX 512u
+
+static int refuse(const struct lag_trace_file *trace, int error,
+                  char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    snprintf(note_out, SIM_TRACE_NOTE_BYTES, "%.300s: %s", trace->path, strerror(errno));
+    return error;
+}
+
+int lag_trace_open(struct lag_trace_file *trace, const char *path, const struct rp_alloc *alloc,
+                   char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    struct stat about;
+    *trace = (struct lag_trace_file){.path = path, .file = fopen(path, "r")};
+    rp_arena_init(&trace->arena, alloc);
+    if (trace->file == NULL || fstat(fileno(trace->file), &about) != 0) {
+        return refuse(trace, RP_ERR_IO, note_out);
+    }
+    (void)setvbuf(trace->file, NULL, _IONBF, 0);
+    trace->size_bytes = trace->left_bytes = (uint64_t)about.st_size;
+    trace->buffer = malloc(BUFFER_BYTES);
+    return trace->buffer == NULL ? RP_ERR_NOMEM : 0;
+}
+
+void lag_trace_close(struct lag_trace_file *trace)
+{
+    if (trace->file != NULL) {
+        (void)fclose(trace->file);
+    }
+    free(trace->buffer);
+    rp_arena_clear(&trace->arena);
+    *trace = (struct lag_trace_file){.file = NULL};
+}
+
+int lag_trace_rewind(struct lag_trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    trace->begin = trace->end = 0;
+    trace->left_bytes = trace->size_bytes;
+    trace->line_number = trace->cut_count = 0;
+    return fseek(trace->file, 0, SEEK_SET) == 0 ? 0 : refuse(trace, RP_ERR_IO, note_out);
+}
+
+static int fill(struct lag_trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    memmove(trace->buffer, trace->buffer + trace->begin, trace->end - trace->begin);
+    trace->end -= trace->begin;
+    trace->begin = 0;
+    size_t room = BUFFER_BYTES - trace->end;
+    size_t wanted = trace->left_bytes < room ? (size_t)trace->left_bytes : room;
+    size_t count = fread(trace->buffer + trace->end, 1, wanted, trace->file);
+    if (ferror(trace->file)) {
+        return refuse(trace, RP_ERR_IO, note_out);
+    }
+    trace->end += count;
+    trace->left_bytes = count < wanted ? 0 : trace->left_bytes - count; /* cut down meanwhile */
+    return 0;
+}
+
+/* 1: a line without its end. The last one may have none. */
+static int next_line(struct lag_trace_file *trace, struct rp_view *line_out,
+                     char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    char *end = memchr(trace->buffer + trace->begin, '\n', trace->end - trace->begin);
+    if (end == NULL && trace->left_bytes > 0) {
+        int error = fill(trace, note_out);
+        if (error != 0) {
+            return error;
+        }
+        end = memchr(trace->buffer, '\n', trace->end);
+    }
+    size_t length =
+        end != NULL ? (size_t)(end - trace->buffer) - trace->begin : trace->end - trace->begin;
+    *line_out = rp_view_make(trace->buffer + trace->begin, length);
+    trace->begin += length + (end != NULL);
+    trace->line_number += 1;
+    return end != NULL || length > 0;
+}
+
+/* After a power loss a file may have zeros where a line should be. */
+static struct rp_view without_zeros(struct rp_view line)
+{
+    while (line.length_bytes > 0 && line.bytes[0] == '\0') {
+        line = rp_view_make(line.bytes + 1, line.length_bytes - 1);
+    }
+    return line;
+}
+
+static bool begins_as_line(struct rp_view line)
+{
+    static const char begin[] = "{\"time_ns\":";
+    size_t length = line.length_bytes < sizeof begin - 1 ? line.length_bytes : sizeof begin - 1;
+    return memcmp(line.bytes, begin, length) == 0;
+}
+
+int lag_trace_next(struct lag_trace_file *trace, struct sim_trace_entry *entry_out,
+                   char note_out[SIM_TRACE_NOTE_BYTES])
+{
+    struct rp_view line;
+    int status;
+    while ((status = next_line(trace, &line, note_out)) == 1) {
+        line = without_zeros(line);
+        if (line.length_bytes == 0) {
+            continue;
+        }
+        rp_arena_reset(&trace->arena);
+        int error = sim_trace_line_read(line, &trace->arena, entry_out);
+        if (error == 0 && entry_out->node.length_bytes <= NODE_BYTES_MAX) {
+            return 1;
+        }
+        if (error == RP_ERR_NOMEM) {
+            return error;
+        }
+        if (error != RP_ERR_SYNTAX || !begins_as_line(line)) {
+            snprintf(note_out, SIM_TRACE_NOTE_BYTES,
+                     "%.300s:%llu: is no line of a trace, as `replisim node --trace` writes them",
+                     trace->path, (unsigned long long)trace->line_number);
+            return RP_ERR_TYPE;
+        }
+        trace->cut_count += 1;
+    }
+    return status;
+}

@@ -1,0 +1,590 @@
+#include "sim/search/shrink/trial.h"
+
+#include <jansson.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/base/error.h"
+#include "sim/cluster/world.h"
+#include "sim/engine/trace.h"
+#include "sim/base/process/pool.h"
+#include "sim/result/failure_message.h"
+#include "sim/script/script.h"
+#include "sim/search/shrink/picture.h"
+#include "sim/search/shrink/witness.h"
+
+struct shrink_known {
+    uint64_t hash, length;
+    bool is_alike;
+};
+
+bool shrink_is_alike(const struct shrink_failure *left, const struct shrink_failure *right)
+{
+    if (left->is_crash || right->is_crash) {
+        return left->is_crash == right->is_crash && left->signal == right->signal;
+    }
+    return strcmp(left->property, right->property) == 0 && strcmp(left->place, right->place) == 0 &&
+           strcmp(left->what, right->what) == 0;
+}
+
+static bool is_digit(char byte)
+{
+    return byte >= '0' && byte <= '9';
+}
+
+/* Numbers are what becomes smaller: they part no messages. */
+void shrink_take_what(const char *place, const char *detail, char what_out[SHRINK_NAME_MAX])
+{
+    char message[SHRINK_NAME_MAX];
+    size_t length = 0;
+    sim_judgement_message(place, detail, message, sizeof message);
+    for (const char *at = message; *at != '\0'; at += 1) {
+        bool is_number = is_digit(*at) || (*at == '.' && is_digit(at[1]));
+        if (!is_number) {
+            what_out[length++] = *at;
+        }
+    }
+    what_out[length] = '\0';
+}
+
+/* ---- One run, in its child -------------------------------------------------------------------- */
+
+struct watched {
+    const struct shrink_failure *target; /* NULL: the run goes to its end */
+    struct sim_world *world;
+    uint64_t record_count, record_max;
+    struct shrink_witness *witness; /* NULL: not wanted */
+};
+
+static bool is_target(const struct shrink_failure *target, const struct sim_violation *violation)
+{
+    char what[SHRINK_NAME_MAX];
+    if (target->is_crash || strcmp(violation->property, target->property) != 0 ||
+        strcmp(violation->place, target->place) != 0) {
+        return false;
+    }
+    shrink_take_what(violation->place, violation->detail, what);
+    return strcmp(what, target->what) == 0;
+}
+
+/* What is seen stays seen: the rest of the run has nothing to add. */
+static void on_violated(void *context, struct sim_world *world,
+                        const struct sim_violation *violation)
+{
+    const struct watched *watched = context;
+    if (is_target(watched->target, violation)) {
+        sim_world_interrupt(world);
+    }
+}
+
+/* What grows out of bounds is no smaller scenario. Counted, not timed: everywhere the same. */
+static void on_record(void *context, const struct sim_trace_record *record)
+{
+    struct watched *watched = context;
+    watched->record_count += record->sort == SIM_TRACE_EVENT;
+    if (watched->record_max != 0 && watched->record_count > watched->record_max) {
+        sim_world_interrupt(watched->world);
+    }
+}
+
+static void world_begins(void *context, struct sim_world *world)
+{
+    struct watched *watched = context;
+    const struct sim_trace_listener listener = {watched, on_record};
+    watched->world = world;
+    watched->record_count = 0;
+    sim_trace_listen(sim_world_trace(world), &listener);
+    if (watched->witness != NULL) {
+        shrink_witness_begin(watched->witness, world);
+    }
+    if (watched->target != NULL) {
+        struct sim_run_watch watch = {.context = watched, .violated = on_violated};
+        sim_world_watch_run(world, &watch);
+    }
+}
+
+static void tell_violation(struct shrink_report *report, const struct sim_violation *violation)
+{
+    report->time_s = (double)violation->time_ns / 1e9;
+    (void)snprintf(report->node, sizeof report->node, "%s", violation->node);
+    (void)snprintf(report->detail, sizeof report->detail, "%s", violation->detail);
+}
+
+/* The first that fails the run and was asked for; who asks for losses means one, if there is any. NULL: none. */
+static const struct sim_violation *find_asked(const struct shrink_trials *trials,
+                                              const struct sim_result *result)
+{
+    const struct sim_violation *first = NULL;
+    for (size_t row = 0; row < result->violation_count; row += 1) {
+        const struct sim_violation *violation = &result->violations[row];
+        bool is_asked =
+            trials->property == NULL || strcmp(trials->property, violation->property) == 0;
+        if (violation->is_tolerated || !is_asked) {
+            continue;
+        }
+        if (trials->is_no_loss && sim_is_loss(violation->place)) {
+            return violation;
+        }
+        first = first == NULL ? violation : first;
+    }
+    return first;
+}
+
+static void tell_failure(struct shrink_report *report, const struct sim_violation *violation)
+{
+    struct shrink_failure *failure = &report->failure;
+    report->has_failure = true;
+    (void)snprintf(failure->property, sizeof failure->property, "%s", violation->property);
+    (void)snprintf(failure->place, sizeof failure->place, "%s", violation->place);
+    shrink_take_what(violation->place, violation->detail, failure->what);
+    tell_violation(report, violation);
+}
+
+static void tell_lost(const struct sim_result *result, struct shrink_report *report)
+{
+    report->lost_count = result->lost_count;
+    if (result->lost_count > 0) {
+        report->lost_s = result->lost[0].time_s;
+        (void)snprintf(report->lost, sizeof report->lost, "%s: %s", result->lost[0].path,
+                       result->lost[0].reason);
+    }
+}
+
+/* The violation names only the first lost file, but the target's file may be any of them. */
+static void find_target_loss(const struct shrink_failure *target, const struct sim_result *result,
+                             struct shrink_report *report)
+{
+    const char *cause = strchr(target->place, '-') + 1; /* "expect/lost-CAUSE" */
+    for (size_t row = 0; row < result->lost_listed_count; row += 1) {
+        const struct sim_lost *lost = &result->lost[row];
+        if (strcmp(lost->path, target->file) != 0 || strcmp(lost->cause, cause) != 0) {
+            continue;
+        }
+        if (row > 0) {
+            report->time_s = lost->time_s;
+            (void)snprintf(report->node, sizeof report->node, "%s", lost->node);
+            (void)snprintf(report->detail, sizeof report->detail, "%s is lost: %s", lost->path,
+                           lost->reason);
+        }
+        report->has_target = true;
+        return;
+    }
+    report->has_target = false;
+}
+
+static void tell_result(const struct shrink_trials *trials, const struct sim_result *result,
+                        struct shrink_report *report)
+{
+    const struct sim_violation *asked = find_asked(trials, result);
+    report->virtual_s = result->virtual_seconds;
+    tell_lost(result, report);
+    if (asked != NULL) {
+        tell_failure(report, asked);
+        if (sim_is_loss(asked->place)) {
+            (void)snprintf(report->failure.file, sizeof report->failure.file, "%s",
+                           result->lost[0].path);
+        }
+    }
+    for (size_t row = 0; row < result->violation_count; row += 1) {
+        const struct sim_violation *violation = &result->violations[row];
+        report->violation_count += !violation->is_tolerated;
+        if (!violation->is_tolerated && !report->has_target &&
+            is_target(&trials->target, violation)) {
+            report->has_target = true;
+            tell_violation(report, violation);
+        }
+    }
+    if (trials->target.file[0] != '\0') {
+        find_target_loss(&trials->target, result, report);
+    }
+}
+
+static void note_limit(const struct sim_expect *expect, struct shrink_report *report)
+{
+    const char *name = sim_limit_at(report->failure.place);
+    for (int measure = 0; name != NULL && measure < SIM_MEASURE_COUNT; measure += 1) {
+        if (strcmp(name, sim_measure_name((enum sim_measure)measure)) == 0) {
+            (void)snprintf(report->at_most, sizeof report->at_most, "[\"%.32s\"] = \"%s\"", name,
+                           expect->at_most[measure].text);
+        }
+    }
+}
+
+/* Drops the last warnings until the rest fits. */
+static void note_remarks(const struct sim_result *result, struct shrink_report *report)
+{
+    json_t *remarks = sim_result_remarks(result);
+    json_t *warnings = json_object_get(remarks, "warnings");
+    while (json_dumpb(remarks, NULL, 0, JSON_COMPACT) >= sizeof report->remarks) {
+        (void)json_array_remove(warnings, json_array_size(warnings) - 1);
+    }
+    (void)json_dumpb(remarks, report->remarks, sizeof report->remarks - 1, JSON_COMPACT);
+    json_decref(remarks);
+}
+
+struct runs {
+    const struct shrink_trials *trials;
+    struct shrink_report *report; /* of a run alone */
+};
+
+struct job {
+    const char *text;
+    const char *const *sets;
+    size_t set_count;
+    FILE *record;
+    bool is_cut;                    /* ends at the target */
+    struct shrink_witness *witness; /* NULL: not wanted */
+    FILE *lines, *picture;          /* what it writes to */
+};
+
+static void write_witness(const struct job *job)
+{
+    shrink_witness_end(job->witness);
+    shrink_witness_write(job->witness, job->lines);
+    if (job->picture != NULL) {
+        (void)shrink_picture_write(job->witness, job->picture);
+        (void)fflush(job->picture);
+    }
+}
+
+/* In this process. */
+static void run_text(const struct shrink_trials *trials, const struct job *job,
+                     struct shrink_report *report_out)
+{
+    struct script_outcome outcome;
+    struct watched watched = {.target = job->is_cut ? &trials->target : NULL,
+                              .record_max = job->is_cut ? trials->record_max : 0,
+                              .witness = job->witness};
+    struct script_options options = {
+        .path = trials->path,
+        .text = job->text,
+        .sets = job->sets,
+        .set_count = job->set_count,
+        .seed = trials->seed,
+        .is_no_loss = trials->is_no_loss && job->text == NULL,
+        .record = job->record,
+        .watch_context = &watched,
+        .world_begins = world_begins,
+    };
+    memset(report_out, 0, sizeof *report_out);
+    if (script_run_file(&options, &outcome) != 0) {
+        _Exit(3); /* out of memory */
+    }
+    report_out->is_complete = true;
+    report_out->end = (int)outcome.end;
+    (void)snprintf(report_out->error, sizeof report_out->error, "%s", outcome.error);
+    if (outcome.result != NULL) {
+        tell_result(trials, outcome.result, report_out);
+        note_limit(&outcome.expect, report_out);
+    }
+    if (outcome.result != NULL && job->record != NULL) {
+        note_remarks(outcome.result, report_out);
+    }
+    report_out->record_count = watched.record_count;
+    if (job->witness != NULL) {
+        write_witness(job);
+    }
+    if (trials->control_count > 0) {
+        script_outcome_clear(&outcome); /* others follow; else the process is over */
+    }
+}
+
+static enum shrink_standing standing_of(const struct shrink_trials *trials,
+                                        const struct shrink_report *report)
+{
+    bool is_judged = report->is_complete && report->record_count <= trials->record_max &&
+                     (report->end == SCRIPT_END_PASS || report->end == SCRIPT_END_FAIL);
+    if (!is_judged || report->has_target) {
+        return SHRINK_STANDS_BAD;
+    }
+    return report->end == SCRIPT_END_PASS ? SHRINK_STANDS_PASSING : SHRINK_STANDS_OTHER;
+}
+
+/* Does this control of the text end as well as that of the first text? Equal texts need no run. */
+static bool holds_control(const struct shrink_trials *trials, const struct shrink_control *control,
+                          const char *text, uint64_t *run_count)
+{
+    char *other = control->make(text);
+    bool is_same = strcmp(other, text) == 0; /* it fails, as is known */
+    bool is_holding = !is_same && strcmp(other, control->text) == 0;
+    if (!is_same && !is_holding) {
+        struct job job = {.text = other, .is_cut = true};
+        struct shrink_report report;
+        run_text(trials, &job, &report);
+        is_holding = standing_of(trials, &report) >= control->least;
+        *run_count += 1;
+    }
+    free(other);
+    return is_holding;
+}
+
+static int run_job(void *context, void *its_job, int result_file)
+{
+    const struct runs *runs = context;
+    const struct shrink_trials *trials = runs->trials;
+    const struct job *job = its_job;
+    struct shrink_report report;
+    run_text(trials, job, &report);
+    for (size_t row = 0; row < trials->control_count && job->is_cut && report.has_target;
+         row += 1) {
+        report.has_target =
+            holds_control(trials, &trials->controls[row], job->text, &report.control_count);
+    }
+    process_report(result_file, &report, sizeof report);
+    return 0;
+}
+
+/* ---- One after another ------------------------------------------------------------------------- */
+
+/* What a run did not tell is told by how its process ended. */
+static void take_end(const struct process_ended *ended, struct shrink_report *report)
+{
+    if (process_take_report(ended, report, sizeof *report) && report->is_complete) {
+        return;
+    }
+    memset(report, 0, sizeof *report);
+    bool is_ended = ended->is_signalled && ended->signal == SIGKILL;
+    report->has_failure = !is_ended;
+    report->failure.is_crash = true;
+    report->failure.signal = ended->signal;
+    (void)snprintf(report->error, sizeof report->error, "%s",
+                   ended->is_killed      ? "not finished in time"
+                   : is_ended            ? "ended from outside"
+                   : ended->is_signalled ? strsignal(ended->signal)
+                                         : "the program ended itself");
+}
+
+static struct process_pool *new_pool(struct runs *runs, unsigned jobs,
+                                     bool (*ended)(void *context, const struct process_ended *))
+{
+    const struct shrink_trials *trials = runs->trials;
+    const struct process_pool_spec spec = {
+        .jobs = jobs,
+        .kill_after_s = trials->timeout_s < 1 ? 1 : trials->timeout_s,
+        .now = trials->now,
+        .work = run_job,
+        .ended = ended,
+        .context = runs,
+    };
+    struct process_pool *pool = NULL;
+    return process_pool_new(&spec, &pool) == 0 ? pool : NULL;
+}
+
+static bool is_interrupted(const struct shrink_trials *trials)
+{
+    return trials->is_interrupted != NULL && trials->is_interrupted();
+}
+
+static bool end_alone(void *context, const struct process_ended *ended)
+{
+    struct runs *runs = context;
+    take_end(ended, runs->report);
+    return true;
+}
+
+static bool run_alone(const struct shrink_trials *trials, struct job *job,
+                      struct shrink_report *report_out)
+{
+    struct runs runs = {.trials = trials, .report = report_out};
+    char note[PROCESS_NOTE_BYTES] = "out of memory";
+    struct process_pool *pool = new_pool(&runs, 1, end_alone);
+    memset(report_out, 0, sizeof *report_out);
+    bool is_started = pool != NULL && process_pool_start(pool, job, note) == 0;
+    (void)snprintf(report_out->error, sizeof report_out->error, "%s",
+                   is_started ? "ended from outside" : note);
+    while (is_started && process_pool_running(pool) > 0 && !is_interrupted(trials)) {
+        (void)process_pool_wait(pool, 0.2);
+    }
+    process_pool_free(pool);
+    return is_started;
+}
+
+bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
+                      size_t set_count, FILE *record, struct shrink_report *report_out)
+{
+    struct job job = {.text = text, .sets = sets, .set_count = set_count, .record = record};
+    return run_alone(trials, &job, report_out);
+}
+
+bool shrink_trial_witness(const struct shrink_trials *trials, const char *text,
+                          const struct shrink_report *known, FILE *lines, FILE *picture,
+                          struct shrink_report *report_out)
+{
+    struct shrink_trials alone = *trials;
+    alone.control_count = 0;
+    alone.record_max = 0;
+    struct shrink_report failing = *known;
+    failing.failure = trials->target; /* others may have come before it */
+    struct shrink_witness *witness = shrink_witness_new(text, &failing);
+    struct job job = {
+        .text = text, .is_cut = true, .witness = witness, .lines = lines, .picture = picture};
+    bool is_run = run_alone(&alone, &job, report_out);
+    shrink_witness_free(witness);
+    return is_run;
+}
+
+enum shrink_standing shrink_trial_standing(struct shrink_trials *trials, const char *text)
+{
+    struct shrink_trials alone = *trials;
+    struct job job = {.text = text, .is_cut = true};
+    struct shrink_report report;
+    alone.control_count = 0;
+    trials->run_count += 1;
+    return run_alone(&alone, &job, &report) ? standing_of(trials, &report) : SHRINK_STANDS_BAD;
+}
+
+/* ---- Known texts ------------------------------------------------------------------------------ */
+
+static struct shrink_known hash_of(const char *text)
+{
+    struct shrink_known known = {UINT64_C(14695981039346656037), 0, false};
+    for (; text[known.length] != '\0'; known.length += 1) {
+        known.hash = (known.hash ^ (unsigned char)text[known.length]) * UINT64_C(1099511628211);
+    }
+    return known;
+}
+
+static const struct shrink_known *find_known(const struct shrink_trials *trials, const char *text)
+{
+    struct shrink_known wanted = hash_of(text);
+    for (size_t row = 0; row < trials->known_count; row += 1) {
+        const struct shrink_known *known = &trials->known[row];
+        if (known->hash == wanted.hash && known->length == wanted.length) {
+            return known;
+        }
+    }
+    return NULL;
+}
+
+/* Out of memory: it is not remembered, and may be tried again. */
+static void remember(struct shrink_trials *trials, const char *text, bool is_alike)
+{
+    if (trials->known_count == trials->known_max) {
+        size_t max = trials->known_max == 0 ? 256 : trials->known_max * 2;
+        struct shrink_known *grown = realloc(trials->known, max * sizeof *grown);
+        if (grown == NULL) {
+            return;
+        }
+        trials->known = grown;
+        trials->known_max = max;
+    }
+    trials->known[trials->known_count] = hash_of(text);
+    trials->known[trials->known_count++].is_alike = is_alike;
+}
+
+void shrink_trials_clear(struct shrink_trials *trials)
+{
+    for (size_t row = 0; row < trials->control_count; row += 1) {
+        free(trials->controls[row].text);
+    }
+    trials->control_count = 0;
+    free(trials->known);
+    trials->known = NULL;
+    trials->known_count = trials->known_max = 0;
+}
+
+/* ---- Side by side ----------------------------------------------------------------------------- */
+
+bool shrink_trials_are_over(const struct shrink_trials *trials)
+{
+    return is_interrupted(trials) ||
+           (trials->deadline_s > 0 && trials->now() > trials->deadline_s) ||
+           (trials->tries_max > 0 && trials->try_count >= trials->tries_max);
+}
+
+static bool is_stopped(const struct shrink_trials *trials)
+{
+    return is_interrupted(trials) || (trials->deadline_s > 0 && trials->now() > trials->deadline_s);
+}
+
+struct race {
+    struct runs runs; /* first: the pool's context is either */
+    struct shrink_trials *trials;
+    struct process_pool *pool;
+    char *const *texts;
+    size_t next;      /* to be started */
+    size_t first;     /* that fails alike, so far */
+    struct job *jobs; /* owned; one a text */
+};
+
+static bool is_alike(const struct shrink_trials *trials, const struct shrink_report *report)
+{
+    if (trials->target.is_crash) {
+        return report->has_failure && shrink_is_alike(&report->failure, &trials->target);
+    }
+    return report->is_complete && report->has_target;
+}
+
+static void settle(struct race *race, size_t number, bool is_found)
+{
+    if (is_found && number < race->first) {
+        race->first = number;
+    }
+}
+
+/* Starts what may still matter, until all places are taken. */
+static void start_some(struct race *race)
+{
+    struct shrink_trials *trials = race->trials;
+    char note[PROCESS_NOTE_BYTES];
+    while (process_pool_has_room(race->pool) && race->next < race->first) {
+        size_t number = race->next;
+        race->next += 1;
+        const struct shrink_known *known = find_known(trials, race->texts[number]);
+        race->jobs[number] = (struct job){.text = race->texts[number], .is_cut = true};
+        if (known != NULL) {
+            settle(race, number, known->is_alike);
+        } else if (process_pool_start(race->pool, &race->jobs[number], note) == 0) {
+            trials->run_count += 1;
+        }
+    }
+}
+
+static bool end_one(void *context, const struct process_ended *ended)
+{
+    struct race *race = context;
+    const struct job *job = ended->job;
+    size_t number = (size_t)(job - race->jobs);
+    struct shrink_report report;
+    take_end(ended, &report);
+    bool is_found = is_alike(race->trials, &report);
+    race->trials->run_count += report.control_count;
+    remember(race->trials, race->texts[number], is_found);
+    settle(race, number, is_found);
+    return true;
+}
+
+/* What stands behind the first one found needs no answer. */
+static bool is_late(void *context, const void *job)
+{
+    const struct race *race = context;
+    return (size_t)((const struct job *)job - race->jobs) > race->first;
+}
+
+size_t shrink_trials_first(struct shrink_trials *trials, char *const *texts, size_t count)
+{
+    struct race race = {.runs.trials = trials, .trials = trials, .texts = texts, .first = count};
+    race.jobs = calloc(count, sizeof *race.jobs);
+    race.pool = race.jobs == NULL ? NULL : new_pool(&race.runs, trials->jobs, end_one);
+    if (race.pool == NULL) {
+        free(race.jobs);
+        return count;
+    }
+    start_some(&race);
+    while (process_pool_running(race.pool) > 0 && !is_stopped(trials)) {
+        (void)process_pool_wait(race.pool, 0.2);
+        process_pool_drop(race.pool, is_late);
+        start_some(&race);
+        if (trials->progress != NULL) {
+            trials->progress(trials);
+        }
+    }
+    bool is_cut = process_pool_running(race.pool) > 0;
+    process_pool_free(race.pool);
+    free(race.jobs);
+    /* Counted as if one after another, so that a bound on tries cuts at the same place whatever the
+     * number of jobs. */
+    trials->try_count += race.first < count ? race.first + 1 : count;
+    return is_cut ? count : race.first;
+}

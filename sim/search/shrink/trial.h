@@ -1,0 +1,109 @@
+/* Trials: does this text, run as that scenario with that seed, still fail as the first run did? Each in a
+ * process of its own, so that a crash is an answer too, and several side by side. Which answers come
+ * first changes nothing about what is found. */
+#ifndef REPLISIM_SIM_SEARCH_SHRINK_TRIAL_H
+#define REPLISIM_SIM_SEARCH_SHRINK_TRIAL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define SHRINK_JOBS_MAX 64
+#define SHRINK_NAME_MAX 256
+
+/* How a run failed; two runs that fail alike have the same cause, as far as one can tell. */
+struct shrink_failure {
+    bool is_crash; /* of the program; then `signal`, 0: an exit code of its own */
+    int signal;
+    char property[SHRINK_NAME_MAX]; /* of the first violation that counts and was asked for */
+    char place[SHRINK_NAME_MAX];
+    char what[SHRINK_NAME_MAX]; /* of a judgement of the script's own: its message
+                                   (sim/result/failure_message.h) without digits; else "" */
+    char file[256];             /* of a loss: the file that must be lost; "": any */
+};
+
+/* What a run came to; flat, so that it goes through a pipe as it is. */
+struct shrink_report {
+    bool is_complete; /* the run ended by itself: all of this is valid */
+    int end;          /* enum script_end */
+    bool has_target;  /* a violation of the asked property at the asked place is among them */
+    bool has_failure;
+    struct shrink_failure failure;
+    double time_s; /* virtual; of the failure that was asked for, else of the first */
+    char node[SHRINK_NAME_MAX];
+    char detail[1024];
+    double virtual_s;
+    uint64_t record_count; /* events and observations */
+    uint64_t violation_count;
+    uint64_t control_count; /* controls that ran as well */
+    uint64_t lost_count;    /* files that no disk has any more, ... */
+    double lost_s;          /* ... when the first went, and which and why */
+    char lost[1024];
+    char error[1024];
+    char at_most
+        [128]; /* the exceeded limit as a field of `expect.at_most`; "": the failure is another one */
+    char remarks[16384]; /* sim_result_remarks as JSON; only a run that is recorded has them */
+};
+
+/* What a run says about the target; the higher, the better. */
+enum shrink_standing {
+    SHRINK_STANDS_BAD,   /* it fails as the target, or has no verdict */
+    SHRINK_STANDS_OTHER, /* it fails in another way */
+    SHRINK_STANDS_PASSING
+};
+
+/* control.h */
+struct shrink_control {
+    char *(*make)(const char *text); /* the control's text, of one that is tried */
+    char *text;                      /* owned; of the first text */
+    enum shrink_standing least;      /* how that one ended */
+};
+#define SHRINK_CONTROLS_MAX 2
+
+struct shrink_trials {
+    const char *path; /* of the scenario: where its `from` and `require` look */
+    uint64_t seed;
+    const char *property; /* the failure is its first violation; NULL: the first of any */
+    bool
+        is_no_loss; /* a lost file is a failure, and is meant before others; texts say so themselves */
+    struct shrink_failure target;
+    unsigned jobs;
+    uint64_t record_max; /* a run with more events and observations does not fail alike; 0: none */
+    double timeout_s;    /* real seconds a run; a run that takes longer does not fail alike */
+    double (*now)(void); /* seconds of a monotonic clock */
+    double deadline_s;   /* of that clock; 0: none */
+    uint64_t tries_max;
+    bool (*is_interrupted)(void); /* may be NULL */
+    /* A text counts only when each of its controls ends as well as that of the first text. */
+    struct shrink_control controls[SHRINK_CONTROLS_MAX];
+    size_t control_count;
+    void (*progress)(struct shrink_trials *trials);
+    void *progress_context;
+    double run_s; /* real seconds that the first run took up to its failure; 0: it is not over */
+    /* Kept here. */
+    uint64_t try_count, run_count;
+    struct shrink_known *known; /* owned: texts that were tried */
+    size_t known_count, known_max;
+};
+
+/* Runs once to the end; `text` NULL: the file itself, with the parameters. `record`: sim/script/script_record.h.
+ * A crash is told in `failure`. False: the system refused, told in report->error. */
+bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
+                      size_t set_count, FILE *record, struct shrink_report *report_out);
+/* Runs the text until it fails as the target, and tells what happened before (witness.h): lines for readers
+ * to `lines`, a diagram to `picture` (picture.h; NULL: none wanted). `known`: how the text fails. */
+bool shrink_trial_witness(const struct shrink_trials *trials, const char *text,
+                          const struct shrink_report *known, FILE *lines, FILE *picture,
+                          struct shrink_report *report_out);
+/* Runs the text once, with what bounds a trial. */
+enum shrink_standing shrink_trial_standing(struct shrink_trials *trials, const char *text);
+/* The number of the first text that fails as the target; `count`: none. */
+size_t shrink_trials_first(struct shrink_trials *trials, char *const *texts, size_t count);
+/* Interrupted, out of time or of tries. */
+bool shrink_trials_are_over(const struct shrink_trials *trials);
+bool shrink_is_alike(const struct shrink_failure *left, const struct shrink_failure *right);
+/* `what` of a failure, from a violation. */
+void shrink_take_what(const char *place, const char *detail, char what_out[SHRINK_NAME_MAX]);
+void shrink_trials_clear(struct shrink_trials *trials);
+
+#endif

@@ -1,0 +1,55 @@
+# Reads folders.txt, then one use per line, and prints each use that the order of the folders forbids.
+# A use is "FILE KIND TARGET [SYMBOL]", where KIND is include, library, require or call.
+
+BEGIN {
+    # These libraries may be included only in the folders that wrap them. Tests may include anything.
+    only["^raft"] = "^(protocol/(uv/)?raft|protocol/uv|sim/consensus)$"
+    only["^uv[.]h$"] = "^(protocol/uv|sim/live)"
+    only["^l(ua|auxlib|ualib)"] = "^(sim/script|sim/base/lua)"
+    only["^yaml"] = "^sim/import"
+    only["^jansson"] = "^(sim|reports)"
+    only["^(sys/socket|pthread|threads)[.]h$"] = "^(protocol/uv|sim/live|sim/cli)"
+}
+
+function folder_of(path)
+{
+    if (path ~ /^tests\//)
+        return "tests"
+    sub(/\/?[^\/]*$/, "", path)
+    return path
+}
+
+FNR == NR {
+    if ($0 !~ /^#/) {
+        level++
+        for (i = 1; i <= NF; i++)
+            level_of[$i] = level
+    }
+    next
+}
+
+{
+    file = $1
+    kind = $2
+    target = $3
+    from = folder_of(file)
+    if (!(from in level_of)) {
+        print file ": folders.txt has no folder " from
+        next
+    }
+    if (kind == "library") {
+        for (pattern in only)
+            if (target ~ pattern && from != "tests" && from !~ only[pattern])
+                print file ": <" target "> does not belong here"
+        next
+    }
+    if (kind == "require")
+        gsub(/[.]/, "/", target)
+    to = folder_of(target)
+    if (from == to || (from == "tests" && to in level_of))
+        next
+    if (!(to in level_of) || level_of[to] >= level_of[from])
+        print file ": " from " may not " kind " " (kind == "call" ? $4 " in " target : "\"" $3 "\"")
+    else if (target ~ /_internal[.]h$/)
+        print file ": \"" target "\" is private to " to
+}

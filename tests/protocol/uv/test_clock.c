@@ -1,0 +1,245 @@
+/* protocol/uv/ports/clock.c */
+#include <check.h>
+#include <stdlib.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/clock.h"
+#include "tests/lib/test_alloc.h"
+
+struct fixture {
+    struct test_alloc test;
+    uv_loop_t loop;
+    struct real_clock *clock;
+    struct rp_clock_port port;
+};
+
+struct waiter {
+    struct fixture *fixture;
+    struct rp_timer timer;
+    rp_time_ns deadline_ns;
+    rp_time_ns late_ns;
+    int fired_count;
+    int again_count; /* arms itself so often, without delay */
+};
+
+static void start(struct fixture *fixture)
+{
+    test_alloc_init(&fixture->test);
+    ck_assert_int_eq(uv_loop_init(&fixture->loop), 0);
+    ck_assert_int_eq(real_clock_new(&fixture->test.alloc, &fixture->loop, &fixture->clock), 0);
+    fixture->port = real_clock_port(fixture->clock);
+}
+
+static void run(struct fixture *fixture)
+{
+    ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
+}
+
+static void end(struct fixture *fixture)
+{
+    real_clock_close(fixture->clock);
+    run(fixture);
+    ck_assert_int_eq(uv_loop_close(&fixture->loop), 0);
+    ck_assert_uint_eq(fixture->test.live_count, 0);
+}
+
+static void arm(struct waiter *waiter, rp_time_ns delay_ns)
+{
+    struct rp_clock_port *port = &waiter->fixture->port;
+    waiter->deadline_ns = port->now_ns(port->state) + delay_ns;
+    port->arm(port->state, &waiter->timer, waiter->deadline_ns);
+}
+
+static void fire(void *context)
+{
+    struct waiter *waiter = context;
+    rp_time_ns now_ns = waiter->fixture->port.now_ns(waiter->fixture->port.state);
+    ck_assert(!rp_timer_is_armed(&waiter->timer));
+    ck_assert_uint_ge(now_ns, waiter->deadline_ns);
+    waiter->late_ns = now_ns - waiter->deadline_ns;
+    waiter->fired_count += 1;
+    if (waiter->again_count > 0) {
+        waiter->again_count -= 1;
+        arm(waiter, 0);
+    }
+}
+
+static void waiter_init(struct waiter *waiter, struct fixture *fixture)
+{
+    memset(waiter, 0, sizeof *waiter);
+    waiter->fixture = fixture;
+    waiter->timer.fire = fire;
+    waiter->timer.context = waiter;
+}
+
+/* Deadlines between two milliseconds, armed at any moment of the loop: none is met early (fire asserts it). */
+START_TEST(timers_never_fire_early)
+{
+    struct fixture fixture;
+    struct waiter waiters[500];
+    start(&fixture);
+    for (size_t i = 0; i < 500; i++) {
+        waiter_init(&waiters[i], &fixture);
+        arm(&waiters[i], (i * 7919 % 500) * 100 * RP_NS_PER_US);
+    }
+    run(&fixture);
+    rp_time_ns least_ns = RP_TIME_NEVER;
+    for (size_t i = 0; i < 500; i++) {
+        ck_assert_int_eq(waiters[i].fired_count, 1);
+        least_ns = waiters[i].late_ns < least_ns ? waiters[i].late_ns : least_ns;
+    }
+    ck_assert_uint_lt(least_ns, 20 * RP_NS_PER_MS);
+    end(&fixture);
+}
+END_TEST
+
+/* A passed deadline fires from the loop, not from within the call, and once. */
+START_TEST(passed_deadline_fires_later_and_once)
+{
+    struct fixture fixture;
+    struct waiter waiter;
+    start(&fixture);
+    waiter_init(&waiter, &fixture);
+    fixture.port.arm(fixture.port.state, &waiter.timer, 0);
+    ck_assert(rp_timer_is_armed(&waiter.timer));
+    ck_assert_int_eq(waiter.fired_count, 0);
+    run(&fixture);
+    ck_assert_int_eq(waiter.fired_count, 1);
+    end(&fixture);
+}
+END_TEST
+
+/* Arming again moves a timer, in both directions; what was disarmed never fires. */
+START_TEST(armed_timer_can_be_moved_and_disarmed)
+{
+    struct fixture fixture;
+    struct waiter waiters[3];
+    start(&fixture);
+    for (size_t i = 0; i < 3; i++) {
+        waiter_init(&waiters[i], &fixture);
+        arm(&waiters[i], i == 0 ? 3600 * RP_NS_PER_S : RP_NS_PER_MS);
+    }
+    arm(&waiters[0], 2 * RP_NS_PER_MS);
+    arm(&waiters[1], 10 * RP_NS_PER_MS);
+    fixture.port.disarm(fixture.port.state, &waiters[2].timer);
+    fixture.port.disarm(fixture.port.state, &waiters[2].timer);
+    run(&fixture);
+    ck_assert_int_eq(waiters[0].fired_count, 1);
+    ck_assert_int_eq(waiters[1].fired_count, 1);
+    ck_assert_int_eq(waiters[2].fired_count, 0);
+    end(&fixture);
+}
+END_TEST
+
+static void note_order(void *context)
+{
+    struct waiter *waiter = context;
+    static int turn;
+    waiter->fired_count = ++turn;
+}
+
+/* A timer that arms itself for now again and again lets those fire that were due with it. */
+START_TEST(timer_that_arms_itself_waits_its_turn)
+{
+    struct fixture fixture;
+    struct waiter eager, other;
+    start(&fixture);
+    waiter_init(&eager, &fixture);
+    waiter_init(&other, &fixture);
+    other.timer.fire = note_order;
+    eager.again_count = 1000;
+    arm(&eager, 0);
+    arm(&other, 0);
+    ck_assert_int_ne(uv_run(&fixture.loop, UV_RUN_NOWAIT), 0);
+    ck_assert_int_eq(other.fired_count, 1);
+    ck_assert_int_le(eager.fired_count, 2);
+    run(&fixture);
+    ck_assert_int_eq(eager.fired_count, 1001);
+    end(&fixture);
+}
+END_TEST
+
+/* A hundred thousand armed timers: each change costs far less than the 20 us that are allowed here, as a list that
+ * is searched would take 100 us. */
+START_TEST(many_timers_are_cheap)
+{
+    const size_t COUNT = 100000;
+    struct fixture fixture;
+    struct waiter *waiters = calloc(COUNT, sizeof *waiters);
+    ck_assert_ptr_nonnull(waiters);
+    start(&fixture);
+    rp_time_ns begin_ns = fixture.port.now_ns(fixture.port.state);
+    for (int turn = 0; turn < 2; turn++) {
+        for (size_t i = 0; i < COUNT; i++) {
+            waiter_init(&waiters[i], &fixture);
+            arm(&waiters[i], RP_NS_PER_S * (1000 + i * 7919 % COUNT));
+        }
+        for (size_t i = 0; i < COUNT; i++) {
+            fixture.port.disarm(fixture.port.state, &waiters[i * 7919 % COUNT].timer);
+        }
+    }
+    ck_assert_uint_lt(fixture.port.now_ns(fixture.port.state) - begin_ns,
+                      RP_NS_PER_US * 20 * 4 * COUNT);
+    end(&fixture);
+    free(waiters);
+}
+END_TEST
+
+static void close_clock(void *context)
+{
+    struct waiter *waiter = context;
+    waiter->fired_count += 1;
+    real_clock_close(waiter->fixture->clock);
+}
+
+/* Closed from within a timer, with others due: none of them fires, and arming has no effect. */
+START_TEST(nothing_fires_after_close)
+{
+    struct fixture fixture;
+    struct waiter waiters[2];
+    start(&fixture);
+    for (size_t i = 0; i < 2; i++) {
+        waiter_init(&waiters[i], &fixture);
+        arm(&waiters[i], 0);
+    }
+    waiters[0].timer.fire = close_clock;
+    run(&fixture);
+    ck_assert_int_eq(waiters[0].fired_count, 1);
+    ck_assert_int_eq(waiters[1].fired_count, 0);
+    ck_assert(!rp_timer_is_armed(&waiters[1].timer)); /* its owner may go before the loop runs */
+    ck_assert_int_eq(uv_loop_close(&fixture.loop), 0);
+    ck_assert_uint_eq(fixture.test.live_count, 0);
+}
+END_TEST
+
+/* The wall clock is the one that everybody sees. */
+START_TEST(wall_clock_is_the_system_s)
+{
+    struct fixture fixture;
+    start(&fixture);
+    int64_t before_s = (int64_t)time(NULL);
+    int64_t wall_s = fixture.port.wall_unix_ns(fixture.port.state) / (int64_t)RP_NS_PER_S;
+    ck_assert_int_ge(wall_s + 1, before_s);
+    ck_assert_int_le(wall_s, (int64_t)time(NULL) + 1);
+    end(&fixture);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("uv.clock");
+    TCase *tcase = tcase_create("clock");
+    tcase_add_test(tcase, timers_never_fire_early);
+    tcase_add_test(tcase, passed_deadline_fires_later_and_once);
+    tcase_add_test(tcase, armed_timer_can_be_moved_and_disarmed);
+    tcase_add_test(tcase, timer_that_arms_itself_waits_its_turn);
+    tcase_add_test(tcase, many_timers_are_cheap);
+    tcase_add_test(tcase, nothing_fires_after_close);
+    tcase_add_test(tcase, wall_clock_is_the_system_s);
+    suite_add_tcase(suite, tcase);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,531 @@
+/* protocol/uv/control*.c: a client over loopback, and a host that notes what it is asked. */
+#include <check.h>
+#include <openssl/sha.h>
+#include <signal.h>
+#include <time.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/clock.h"
+#include "protocol/uv/control/control.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/uv/ports/store.h"
+#include "protocol/wire/hasher.h"
+#include "tests/lib/scratch.h"
+#include "tests/lib/test_alloc.h"
+
+#define BODY_BYTES (3 * 262144 + 17)
+#define PATH       "/flush/db/cpu/2026/04/11/16/a.parquet"
+#define DELETION   "/delete/db/cpu/2026/04/11/16/a.parquet"
+
+/* ---- Fixture ----------------------------------------------------------------------------------- */
+
+static struct test_alloc memory;
+static uv_loop_t loop;
+static struct scratch scratch;
+static struct real_clock *timers;
+static struct rp_hasher *hasher;
+static struct real_store *store;
+static struct real_control *control;
+static struct real_net *client;
+static char address[64];
+static uint8_t body[BODY_BYTES];
+
+/* What the client heard, and what the host was asked. */
+static char heard[4096];
+static size_t heard_bytes;
+static bool is_over, is_host_ready, is_host_stopping;
+static int flush_error;
+static uint64_t flushed_bytes;
+static char flushed_path[128];
+static bool is_holding; /* the host answers later */
+static struct real_request *held;
+static struct rp_store_request publication;
+static uint64_t request_id;
+static int64_t begun_unix_s;
+static rp_time_ns leap_ns; /* by which the clock of the control address is ahead */
+
+static bool is_ready(void *context)
+{
+    (void)context;
+    return is_host_ready;
+}
+
+static bool is_stopping(void *context)
+{
+    (void)context;
+    return is_host_stopping;
+}
+
+static int write_metrics(void *context, struct rp_buffer *out)
+{
+    (void)context;
+    return rp_buffer_append_text(out, "replisim_ready 1\n");
+}
+
+static int write_status(void *context, struct rp_buffer *out)
+{
+    (void)context;
+    return rp_buffer_append_text(out, "{}\n");
+}
+
+static void on_published(struct rp_store_request *call, int error)
+{
+    static uint8_t stored[BODY_BYTES + 1];
+    struct real_request *request = call->context;
+    char name[512];
+    ck_assert_int_eq(error, 0);
+    (void)snprintf(name, sizeof name, "%s/%.*s", scratch.folder,
+                   (int)request->file.path.length_bytes, (const char *)request->file.path.bytes);
+    FILE *file = fopen(name, "rb");
+    ck_assert_ptr_nonnull(file);
+    flushed_bytes = fread(stored, 1, sizeof stored, file);
+    (void)fclose(file);
+    ck_assert_mem_eq(stored, body, flushed_bytes);
+    if (is_holding) {
+        held = request;
+        return;
+    }
+    request->done(request, 0);
+}
+
+/* Publishes the staged body, as a node does. */
+static void run(void *context, struct real_request *request)
+{
+    struct rp_flush_request *file = &request->file;
+    struct rp_store_port port = real_store_port(store);
+    (void)context;
+    request_id = file->request_id;
+    (void)snprintf(flushed_path, sizeof flushed_path, "%s%.*s %.*s %.*s",
+                   request->is_delete ? "delete " : "", (int)file->path.length_bytes,
+                   (const char *)file->path.bytes, (int)file->database.length_bytes,
+                   (const char *)file->database.bytes, (int)file->measurement.length_bytes,
+                   (const char *)file->measurement.bytes);
+    if (flush_error != 0 || request->is_delete) {
+        request->done(request, flush_error);
+        return;
+    }
+    publication = (struct rp_store_request){.done = on_published, .context = request};
+    port.stage_publish(port.state, &publication, file->staged);
+    file->staged = 0;
+}
+
+/* ---- A clock that can leap ------------------------------------------------------------------------ */
+
+static rp_time_ns leaping_now(void *state)
+{
+    return real_clock_port(state).now_ns(state) + leap_ns;
+}
+
+/* Every 20 ms, since it may leap at any time. */
+static void leaping_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
+{
+    struct rp_clock_port clock = real_clock_port(state);
+    (void)deadline_ns;
+    clock.arm(state, timer, clock.now_ns(state) + 20 * RP_NS_PER_MS);
+}
+
+static struct rp_clock_port leaping_clock(void)
+{
+    struct rp_clock_port clock = real_clock_port(timers);
+    clock.now_ns = leaping_now;
+    clock.arm = leaping_arm;
+    return clock;
+}
+
+/* ---- The client ----------------------------------------------------------------------------------- */
+
+static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
+{
+    (void)context;
+    (void)conn;
+    ck_assert_uint_lt(heard_bytes + chunk.length_bytes, sizeof heard);
+    memcpy(heard + heard_bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
+    heard_bytes += chunk.length_bytes;
+    heard[heard_bytes] = '\0';
+}
+
+static void on_ended(void *context, rp_conn conn, int error)
+{
+    struct rp_net_port port = real_net_port(client);
+    (void)context;
+    if (error == 0) {
+        port.close(port.state, conn);
+    }
+    is_over = true;
+}
+
+static struct rp_chunk asked; /* what the client has not sent yet */
+
+static void send_more(rp_conn conn)
+{
+    struct rp_net_port port = real_net_port(client);
+    size_t taken = port.send(port.state, conn, asked);
+    asked = rp_chunk_slice(asked, taken, asked.length_bytes - taken);
+}
+
+static void on_connected(void *context, rp_conn conn, int error)
+{
+    (void)context;
+    ck_assert_int_eq(error, 0);
+    send_more(conn);
+}
+
+static void on_writable(void *context, rp_conn conn)
+{
+    (void)context;
+    send_more(conn);
+}
+
+static void no_log(void *state, enum rp_log_level level, struct rp_view text)
+{
+    (void)state;
+    (void)level;
+    (void)text;
+}
+
+static void setup(void)
+{
+    (void)signal(SIGPIPE, SIG_IGN);
+    test_alloc_init(&memory);
+    scratch_make(&scratch);
+    for (size_t row = 0; row < BODY_BYTES; row += 1) {
+        body[row] = (uint8_t)(row * 7 + row / 251);
+    }
+    ck_assert_int_eq(uv_loop_init(&loop), 0);
+    ck_assert_int_eq(real_clock_new(&memory.alloc, &loop, &timers), 0);
+    ck_assert_int_eq(rp_hasher_new(&memory.alloc, &hasher), 0);
+    char note[160];
+    const struct real_store_spec disk = {.folder = scratch.folder,
+                                         .traits = rp_release_traits(RP_RELEASE_CURRENT)};
+    ck_assert_int_eq(real_store_new(&memory.alloc, &loop, &disk, &store, note), 0);
+    begun_unix_s = (int64_t)time(NULL);
+    const struct real_control_spec spec = {
+        .address = rp_view_text("127.0.0.1:0"),
+        .store = real_store_port(store),
+        .secret = rp_view_text("secret"),
+        .second_secret = rp_view_text("second"),
+        .cluster_name = rp_view_text("arc"),
+        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, run, NULL},
+        .clock = leaping_clock(),
+        .hash = rp_hasher_port(hasher),
+        .log = {NULL, no_log},
+    };
+    ck_assert_int_eq(real_control_new(&memory.alloc, &loop, &spec, &control), 0);
+    (void)snprintf(address, sizeof address, "127.0.0.1:%u", real_control_listen_port(control));
+    const struct real_net_spec dialler = {.log = {NULL, no_log}};
+    const struct rp_net_events events = {.connected = on_connected,
+                                         .received = on_received,
+                                         .writable = on_writable,
+                                         .ended = on_ended};
+    ck_assert_int_eq(real_net_new(&memory.alloc, &loop, &dialler, &client), 0);
+    real_net_attach(client, &events);
+}
+
+static void teardown(void)
+{
+    real_net_close(client);
+    real_control_close(control);
+    real_store_close(store);
+    real_clock_close(timers);
+    ck_assert_int_eq(uv_run(&loop, UV_RUN_DEFAULT), 0);
+    ck_assert_int_eq(uv_loop_close(&loop), 0);
+    rp_hasher_free(hasher);
+    ck_assert_uint_eq(memory.live_count, 0);
+    scratch_remove(&scratch); /* fails where a body was left behind and could not be removed */
+}
+
+static bool is_held(void)
+{
+    return held != NULL;
+}
+
+static bool is_answered(void)
+{
+    return is_over;
+}
+
+static void run_until(bool (*is_reached)(void))
+{
+    while (!is_reached()) {
+        ck_assert_int_ne(uv_run(&loop, UV_RUN_ONCE), 0);
+    }
+}
+
+/* One request, to the end of its answer, or until the host holds it. */
+static const char *ask(const char *head, size_t body_bytes)
+{
+    struct rp_net_port port = real_net_port(client);
+    struct rp_block *block = NULL;
+    uint8_t *bytes = NULL;
+    rp_conn conn = 0;
+    struct rp_view text = rp_view_make(head, strlen(head));
+    size_t length_bytes = text.length_bytes + body_bytes;
+    ck_assert_int_eq(rp_block_new(&memory.alloc, length_bytes, &block, &bytes), 0);
+    memcpy(bytes, head, text.length_bytes);
+    memcpy(bytes + text.length_bytes, body, body_bytes);
+    asked = rp_chunk_of(block);
+    heard_bytes = 0;
+    heard[0] = '\0';
+    is_over = false;
+    ck_assert_int_eq(port.dial(port.state, rp_view_text(address), &conn), 0);
+    run_until(is_holding ? is_held : is_answered);
+    rp_block_release(block);
+    return heard;
+}
+
+static void hash_of(size_t length, char hex_out[RP_SHA256_HEX + 1])
+{
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+    (void)SHA256(body, length, digest);
+    for (size_t row = 0; row < sizeof digest; row += 1) {
+        (void)snprintf(hex_out + 2 * row, 3, "%02x", digest[row]);
+    }
+}
+
+struct order {
+    const char *secret, *cluster_name, *target;
+    const char *nonce;
+    size_t signed_bytes, length_bytes;
+    int64_t late_s;
+};
+static const char *signed_target = PATH;
+
+static const char *ask_flush(const struct order *order)
+{
+    char hash[RP_SHA256_HEX + 1], header[REAL_CONTROL_AUTH_BYTES], head[1024];
+    struct real_control_key key = {rp_view_text(order->secret), rp_view_text(order->cluster_name)};
+    hash_of(order->signed_bytes, hash);
+    struct real_control_order signed_order = {.method = rp_view_text("POST"),
+                                              .target = rp_view_text(signed_target),
+                                              .length_bytes = order->length_bytes,
+                                              .sha256 = rp_view_text(hash),
+                                              .nonce = rp_view_text(order->nonce),
+                                              .time_unix_s = begun_unix_s - order->late_s};
+    ck_assert_int_eq(real_control_sign(&key, &signed_order, header), 0);
+    (void)snprintf(head, sizeof head,
+                   "POST %s HTTP/1.1\r\nContent-Length: %zu\r\nAuthorization: %s\r\n\r\n",
+                   order->target, order->length_bytes, header);
+    return ask(head, order->length_bytes);
+}
+
+#define NONCE "0123456789abcdef0123456789abcdef"
+static const struct order RIGHT = {"secret", "arc", PATH, NONCE, BODY_BYTES, BODY_BYTES, 0};
+
+/* ---- Tests ------------------------------------------------------------------------------------- */
+
+START_TEST(probes_are_answered)
+{
+    ck_assert_ptr_nonnull(strstr(ask("GET /healthz HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(ask("GET /readyz HTTP/1.1\r\n\r\n", 0), "503 "));
+    is_host_ready = true;
+    ck_assert_ptr_nonnull(strstr(ask("GET /readyz HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(
+        strstr(ask("GET /metrics HTTP/1.1\r\n\r\n", 0), "\r\n\r\nreplisim_ready 1\n"));
+    ck_assert_ptr_nonnull(strstr(ask("GET /status HTTP/1.1\r\n\r\n", 0), "\r\n\r\n{}\n"));
+    ck_assert_ptr_nonnull(strstr(ask("GET /other HTTP/1.1\r\n\r\n", 0), "404 "));
+    ck_assert_ptr_nonnull(strstr(ask("DELETE /healthz HTTP/1.1\r\n\r\n", 0), "405 "));
+    ck_assert_ptr_nonnull(strstr(ask("nonsense\r\n\r\n", 0), "400 "));
+}
+END_TEST
+
+static const struct {
+    const char *request, *ending;
+} PROBES[] = {
+    {"HEAD /healthz HTTP/1.1\r\n\r\n", "Content-Length: 3\r\nConnection: close\r\n\r\n"},
+    {"OPTIONS /healthz HTTP/1.0\r\n\r\n", "\r\n\r\nok\n"},
+    {"GET /readyz?verbose&exclude=a/ HTTP/1.0\n\n", "\r\n\r\nready\n"},
+    {"GET /readyz/ HTTP/1.1\r\n\r\n", "\r\n\r\nready\n"},
+    {"GET http://node:9300/metrics? HTTP/1.1\r\n\r\n", "\r\n\r\nreplisim_ready 1\n"},
+};
+
+/* wget --spider, HAProxy, and clients behind a proxy do not send a plain GET. */
+START_TEST(common_forms_of_probes_are_answered)
+{
+    is_host_ready = true;
+    const char *answer = ask(PROBES[_i].request, 0);
+    ck_assert_msg(strncmp(answer, "HTTP/1.1 200 ", 13) == 0, "%s: %s", PROBES[_i].request, answer);
+    ck_assert_str_eq(answer + heard_bytes - strlen(PROBES[_i].ending), PROBES[_i].ending);
+}
+END_TEST
+
+/* Arc's /ready ignores catch-up and fails from SIGTERM on. Its /health never fails. */
+START_TEST(arc_probes_ignore_catch_up)
+{
+    is_host_ready = false;
+    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    is_host_stopping = true;
+    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "503 "));
+    ck_assert_ptr_nonnull(strstr(ask("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
+}
+END_TEST
+
+/* The host gets exactly the body, however it was cut on the way. */
+START_TEST(signed_file_reaches_the_host)
+{
+    char hash[RP_SHA256_HEX + 1];
+    hash_of(BODY_BYTES, hash);
+    const char *answer = ask_flush(&RIGHT);
+    ck_assert_msg(strstr(answer, "200 OK") != NULL && strstr(answer, hash) != NULL, "%s", answer);
+    ck_assert_str_eq(flushed_path, "db/cpu/2026/04/11/16/a.parquet db cpu");
+    ck_assert_uint_eq(flushed_bytes, BODY_BYTES);
+
+    struct order empty = RIGHT;
+    empty.nonce = "1123456789abcdef0123456789abcdef";
+    empty.signed_bytes = empty.length_bytes = 0;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&empty), "200 OK"));
+    ck_assert_uint_eq(flushed_bytes, 0);
+}
+END_TEST
+
+/* A node may take minutes to store a large file. A client that says nothing itself is cut off. */
+START_TEST(client_may_wait_and_not_dawdle)
+{
+    struct rp_net_port port = real_net_port(client);
+    rp_conn idle = 0;
+    is_holding = true;
+    asked = (struct rp_chunk){.block = NULL};
+    ck_assert_int_eq(port.dial(port.state, rp_view_text(address), &idle), 0);
+    (void)ask_flush(&RIGHT);
+    leap_ns = 2 * REAL_CONTROL_IDLE_NS;
+    run_until(is_answered); /* the idle one */
+    ck_assert_uint_eq(heard_bytes, 0);
+    is_over = false;
+    held->done(held, 0);
+    run_until(is_answered);
+    ck_assert_ptr_nonnull(strstr(heard, "200 OK"));
+}
+END_TEST
+
+START_TEST(host_says_why_it_refuses)
+{
+    flush_error = RP_ERR_NO_SPACE;
+    const char *answer = ask_flush(&RIGHT);
+    ck_assert_msg(strstr(answer, "507 ") != NULL && strstr(answer, "no space left") != NULL, "%s",
+                  answer);
+}
+END_TEST
+
+/* Without the secret nothing reaches the host, and no file can be put in the place of another. */
+START_TEST(orders_of_others_are_refused)
+{
+    static const struct {
+        struct order order;
+        const char *status, *reason;
+    } rows[] = {
+        {{"other", "arc", PATH, NONCE, 10, 10, 0}, "403 ", "not signed with the secret"},
+        {{"secret", "other", PATH, NONCE, 10, 10, 0}, "403 ", "not signed with the secret"},
+        {{"secret", "arc", "/flush/db/cpu/2026/04/11/16/b.parquet", NONCE, 10, 10, 0},
+         "403 ",
+         "not signed with the secret"},
+        {{"secret", "arc", DELETION, NONCE, 0, 0, 0}, "403 ", "not signed with the secret"},
+        {{"secret", "arc", PATH, NONCE, 10, 10, 1000}, "403 ", "five minutes"},
+        {{"secret", "arc", PATH, NONCE, 11, 10, 0}, "400 ", "not the one that was signed"},
+    };
+    const char *answer = ask_flush(&rows[_i].order);
+    ck_assert_msg(strstr(answer, rows[_i].status) != NULL &&
+                      strstr(answer, rows[_i].reason) != NULL,
+                  "%s", answer);
+    ck_assert_str_eq(flushed_path, "");
+}
+END_TEST
+
+START_TEST(order_counts_once)
+{
+    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
+    ck_assert_ptr_nonnull(
+        strstr(ask("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
+}
+END_TEST
+
+/* A client repeats its nonce with a later time after 503. The cluster must see one request in both. */
+START_TEST(retry_is_the_same_request)
+{
+    struct order order = RIGHT;
+    flush_error = RP_ERR_NO_LEADER;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "503 "));
+    const uint64_t first_id = request_id;
+    flush_error = 0;
+    order.late_s = -1;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_uint_eq(request_id, first_id);
+    order.nonce = "0123456789abcdef0123456789abcde0";
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_uint_ne(request_id, first_id);
+}
+END_TEST
+
+START_TEST(deletion_reaches_the_host)
+{
+    struct order order = {"secret", "arc", DELETION, NONCE, 0, 0, 0};
+    signed_target = DELETION;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_str_eq(flushed_path, "delete db/cpu/2026/04/11/16/a.parquet db cpu");
+    order.late_s = 1;
+    order.signed_bytes = order.length_bytes = 3;
+    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "a deletion has no body"));
+}
+END_TEST
+
+static const struct {
+    const char *name, *reason;
+} BAD_NAMES[] = {
+    {"gr%F6%DFe.parquet", "not valid UTF-8"},
+    {"%ED%A0%80.parquet", "not valid UTF-8"}, /* a surrogate */
+    {"%C0%AF.parquet", "not valid UTF-8"},    /* an overlong slash */
+    {"12:30.parquet", "colon"},
+    {"_tmp.parquet", "underscore"},
+    {"a%5C..%5Cb.parquet", "two dots"},
+    {"a.csv", "ends in .parquet"},
+};
+
+START_TEST(bad_name_is_refused_with_its_reason)
+{
+    char target[128];
+    (void)snprintf(target, sizeof target, "/flush/db/cpu/2026/04/11/16/%s", BAD_NAMES[_i].name);
+    const struct order order = {"secret", "arc", target, NONCE, 0, 0, 0};
+    signed_target = target;
+    const char *answer = ask_flush(&order);
+    ck_assert_msg(strstr(answer, "400 ") != NULL && strstr(answer, BAD_NAMES[_i].reason) != NULL,
+                  "%s: %s", BAD_NAMES[_i].name, answer);
+    ck_assert_str_eq(flushed_path, "");
+}
+END_TEST
+
+/* One memory of nonces serves both secrets. */
+START_TEST(second_secret_gives_orders_once)
+{
+    struct order second = RIGHT;
+    second.secret = "second";
+    ck_assert_ptr_nonnull(strstr(ask_flush(&second), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(ask_flush(&second), "was sent before"));
+    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("uv.control");
+    TCase *tests = tcase_create("control");
+    tcase_add_checked_fixture(tests, setup, teardown);
+    tcase_add_test(tests, probes_are_answered);
+    tcase_add_loop_test(tests, common_forms_of_probes_are_answered, 0,
+                        (int)(sizeof PROBES / sizeof PROBES[0]));
+    tcase_add_test(tests, arc_probes_ignore_catch_up);
+    tcase_add_test(tests, signed_file_reaches_the_host);
+    tcase_add_test(tests, client_may_wait_and_not_dawdle);
+    tcase_add_test(tests, host_says_why_it_refuses);
+    tcase_add_loop_test(tests, orders_of_others_are_refused, 0, 6);
+    tcase_add_test(tests, retry_is_the_same_request);
+    tcase_add_test(tests, deletion_reaches_the_host);
+    tcase_add_loop_test(tests, bad_name_is_refused_with_its_reason, 0,
+                        (int)(sizeof BAD_NAMES / sizeof BAD_NAMES[0]));
+    tcase_add_test(tests, order_counts_once);
+    tcase_add_test(tests, second_secret_gives_orders_once);
+    suite_add_tcase(suite, tests);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? 0 : 1;
+}

@@ -1,0 +1,195 @@
+/* The golden data of the reference over real sockets: a node with the ports of a real process answers the recorded
+ * requests, and takes the recorded answers. */
+#include <check.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+
+#include "tests/lib/transcripts.h"
+#include "tests/protocol/uv/golden_fetch.h"
+#include "tests/protocol/uv/golden_node.h"
+
+/* ---- Requests ------------------------------------------------------------------------------------- */
+
+/* A server for all cases of one release. */
+struct served {
+    struct scratch scratch;
+    struct golden_node golden;
+    const struct rp_traits *traits; /* NULL: no node yet */
+};
+
+static void make_folders(char *path)
+{
+    for (char *slash = strchr(path + 1, '/'); slash != NULL; slash = strchr(slash + 1, '/')) {
+        *slash = '\0';
+        ck_assert(mkdir(path, 0777) == 0 || errno == EEXIST);
+        *slash = '/';
+    }
+}
+
+static void put(const char *folder, const struct bench_object *object)
+{
+    char path[512];
+    (void)snprintf(path, sizeof path, "%s/%.*s", folder, (int)object->path.length_bytes,
+                   (const char *)object->path.bytes);
+    make_folders(path);
+    if (object->is_directory) {
+        ck_assert_int_eq(mkdir(path, 0777), 0);
+        return;
+    }
+    FILE *file = fopen(path, "wb");
+    ck_assert_ptr_nonnull(file);
+    ck_assert_uint_eq(fwrite(object->bytes.bytes, 1, object->bytes.length_bytes, file),
+                      object->bytes.length_bytes);
+    ck_assert_int_eq(fclose(file), 0);
+}
+
+static void begin_release(struct served *served, const struct transcripts *transcripts,
+                          const struct transcript_call *call)
+{
+    if (served->traits != NULL) {
+        golden_node_close(&served->golden);
+    }
+    served->traits = call->traits;
+    const struct golden_node_spec spec = {.release = call->release,
+                                          .node_id = transcripts->node_id,
+                                          .cluster = transcripts->cluster,
+                                          .secret = call->secret,
+                                          .wall_unix_s = transcripts->wall_unix_s,
+                                          .folder = served->scratch.folder};
+    golden_node_open(&served->golden, &spec);
+    for (size_t i = 0; i < transcripts->entry_count; i++) {
+        (void)golden_node_register(&served->golden, i + 1, &transcripts->entries[i]);
+    }
+}
+
+/* Who asks: sends all, says that no more will come, and hears the server out. */
+struct asker {
+    uv_tcp_t socket;
+    uv_connect_t connecting;
+    uv_write_t writing;
+    uv_shutdown_t ending;
+    struct rp_view request;
+    struct rp_buffer *received;
+    char room[65536];
+    bool is_over;
+};
+
+static void give_room(uv_handle_t *handle, size_t hint, uv_buf_t *room_out)
+{
+    struct asker *asker = handle->data;
+    (void)hint;
+    *room_out = uv_buf_init(asker->room, sizeof asker->room);
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct asker *asker = handle->data;
+    asker->is_over = true;
+}
+
+static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *room)
+{
+    struct asker *asker = stream->data;
+    if (length < 0) {
+        uv_close((uv_handle_t *)stream, on_closed);
+        return;
+    }
+    ck_assert_int_eq(
+        rp_buffer_append(asker->received, rp_view_make((uint8_t *)room->base, (size_t)length)), 0);
+}
+
+static void on_connected(uv_connect_t *connecting, int status)
+{
+    struct asker *asker = connecting->data;
+    uv_stream_t *stream = (uv_stream_t *)&asker->socket;
+    ck_assert_int_eq(status, 0);
+    uv_buf_t bytes =
+        uv_buf_init((char *)(uintptr_t)asker->request.bytes, (unsigned)asker->request.length_bytes);
+    ck_assert_int_eq(uv_read_start(stream, give_room, on_read), 0);
+    ck_assert_int_eq(uv_write(&asker->writing, stream, &bytes, 1, NULL), 0);
+    ck_assert_int_eq(uv_shutdown(&asker->ending, stream, NULL), 0);
+}
+
+static void answer(void *context, struct transcripts *transcripts,
+                   const struct transcript_call *call, struct transcript_answer *answer_out)
+{
+    struct served *served = context;
+    if (served->traits != call->traits) {
+        begin_release(served, transcripts, call);
+    }
+    struct golden_node *golden = &served->golden;
+    struct asker asker = {.request = call->request, .received = &answer_out->received};
+    const struct sockaddr_in address = {.sin_family = AF_INET,
+                                        .sin_port = htons((uint16_t)golden_node_port(golden)),
+                                        .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    golden_node_forget(golden);
+    ck_assert_int_eq(uv_tcp_init(&golden->loop, &asker.socket), 0);
+    asker.socket.data = asker.connecting.data = &asker;
+    ck_assert_int_eq(uv_tcp_connect(&asker.connecting, &asker.socket,
+                                    (const struct sockaddr *)&address, on_connected),
+                     0);
+    while (!asker.is_over) {
+        (void)uv_run(&golden->loop, UV_RUN_ONCE);
+    }
+    answer_out->refusal = golden->refusal;
+}
+
+/* A process never runs without a secret, or with only some of its parts. */
+static bool can_answer(const struct transcript_call *call)
+{
+    return call->secret.length_bytes > 0 && !transcript_has_flag(call->one_case, "no_raft") &&
+           !transcript_has_flag(call->one_case, "no_fsm") &&
+           !transcript_has_flag(call->one_case, "no_backend");
+}
+
+/* Byte for byte what the reference answered, from files on a disk. */
+START_TEST(recorded_requests_are_answered_alike)
+{
+    static const size_t PIECES[] = {0};
+    static struct served served;
+    const struct transcript_server server = {&served, can_answer, NULL, answer};
+    struct transcripts transcripts;
+    transcripts_open(&transcripts);
+    scratch_make(&served.scratch);
+    for (size_t i = 0; i < transcripts.object_count; i++) {
+        put(served.scratch.folder, &transcripts.objects[i]);
+    }
+    ck_assert_uint_gt(transcripts_replay(&transcripts, &server, PIECES, 1), 500);
+    golden_node_close(&served.golden);
+    scratch_remove(&served.scratch);
+    transcripts_close(&transcripts);
+}
+END_TEST
+
+/* ---- Answers ------------------------------------------------------------------------------------- */
+
+/* The recorded verdicts, and the bytes that reached the disk (row 0); the recorded requests (row 1). */
+START_TEST(recorded_answers_are_taken_alike)
+{
+    static const size_t PIECES[] = {0};
+    static struct golden_fetching fetching;
+    const struct fetcher fetcher = {&fetching, golden_fetch};
+    golden_fetch_begin(&fetching);
+    if (_i == 0) {
+        ck_assert_uint_gt(recorded_answers_replay(&fetcher, PIECES, 1), 300);
+    } else {
+        ck_assert_uint_gt(recorded_requests_replay(&fetcher, PIECES, 1), 20);
+    }
+    golden_fetch_end(&fetching);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("uv.golden");
+    TCase *tcase = tcase_create("golden");
+    tcase_set_timeout(tcase, 60);
+    tcase_add_test(tcase, recorded_requests_are_answered_alike);
+    tcase_add_loop_test(tcase, recorded_answers_are_taken_alike, 0, 2);
+    suite_add_tcase(suite, tcase);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,211 @@
+/* protocol/uv/ports/log.c */
+#include <check.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/log.h"
+#include "tests/lib/test_alloc.h"
+
+struct fixture {
+    struct test_alloc test;
+    uv_loop_t loop;
+    int ends[2]; /* of a pipe: we read at 0 */
+    struct real_log *log;
+    struct rp_log_port port;
+    char text[2 * REAL_LOG_WAITING_BYTES_MAX]; /* all that was read */
+    size_t length;
+};
+
+static void start(struct fixture *fixture)
+{
+    memset(fixture, 0, sizeof *fixture);
+    test_alloc_init(&fixture->test);
+    (void)signal(SIGPIPE, SIG_IGN);
+    ck_assert_int_eq(uv_loop_init(&fixture->loop), 0);
+    ck_assert_int_eq(pipe(fixture->ends), 0);
+    ck_assert_int_eq(fcntl(fixture->ends[0], F_SETFL, O_NONBLOCK), 0);
+    struct real_log_spec spec = {fixture->ends[1], rp_view_text("reader-1"), RP_LOG_INFO};
+    ck_assert_int_eq(real_log_new(&fixture->test.alloc, &fixture->loop, &spec, &fixture->log), 0);
+    fixture->port = real_log_port(fixture->log);
+}
+
+static void end(struct fixture *fixture)
+{
+    real_log_close(fixture->log);
+    ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
+    ck_assert_int_eq(uv_loop_close(&fixture->loop), 0);
+    ck_assert_uint_eq(fixture->test.live_count, 0);
+    (void)close(fixture->ends[1]);
+}
+
+static void read_all(struct fixture *fixture)
+{
+    ssize_t got;
+    do {
+        got = read(fixture->ends[0], fixture->text + fixture->length,
+                   sizeof fixture->text - fixture->length);
+        fixture->length += got > 0 ? (size_t)got : 0;
+    } while (got > 0);
+}
+
+/* The next line as JSON; NULL at the end. */
+static json_t *next_line(struct fixture *fixture, size_t *at)
+{
+    const char *begin = fixture->text + *at;
+    const char *stop = memchr(begin, '\n', fixture->length - *at);
+    if (stop == NULL) {
+        return NULL;
+    }
+    json_t *line = json_loadb(begin, (size_t)(stop - begin), 0, NULL);
+    ck_assert_ptr_nonnull(line);
+    *at += (size_t)(stop - begin) + 1;
+    return line;
+}
+
+static const char *text_of(json_t *line, const char *key)
+{
+    return json_string_value(json_object_get(line, key));
+}
+
+static void write_line(struct fixture *fixture, enum rp_log_level level, const char *text)
+{
+    fixture->port.write(fixture->port.state, level, rp_view_text(text));
+}
+
+/* Whatever a text holds, a line is one JSON object, and says when, how grave, and which node. */
+START_TEST(each_event_is_one_line_of_json)
+{
+    struct fixture *fixture = malloc(sizeof *fixture);
+    size_t at = 0;
+    start(fixture);
+    write_line(fixture, RP_LOG_DEBUG, "below the level");
+    write_line(fixture, RP_LOG_WARN, "a \"path\"\nwith \x01 and \xff bytes");
+    write_line(fixture, RP_LOG_ERROR, "second");
+    read_all(fixture);
+    json_t *line = next_line(fixture, &at);
+    ck_assert_str_eq(text_of(line, "level"), "warn");
+    ck_assert_str_eq(text_of(line, "node"), "reader-1");
+    ck_assert_str_eq(text_of(line, "text"), "a \"path\"\nwith \x01 and \xef\xbf\xbd bytes");
+    ck_assert_str_eq(text_of(line, "time") + strlen(text_of(line, "time")) - 1, "Z");
+    json_decref(line);
+    line = next_line(fixture, &at);
+    ck_assert_str_eq(text_of(line, "level"), "error");
+    json_decref(line);
+    ck_assert_uint_eq(at, fixture->length);
+    end(fixture);
+    free(fixture);
+}
+END_TEST
+
+static void close_timer(uv_timer_t *timer)
+{
+    uv_close((uv_handle_t *)timer, NULL);
+}
+
+static void run_for_a_moment(struct fixture *fixture)
+{
+    uv_timer_t moment;
+    ck_assert_int_eq(uv_timer_init(&fixture->loop, &moment), 0);
+    ck_assert_int_eq(uv_timer_start(&moment, close_timer, 150, 0), 0);
+    ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
+}
+
+/* Nobody reads: writing returns all the same. Once somebody does, the first lines come whole and in order, and then
+ * how many were lost. */
+START_TEST(blocked_reader_costs_lines_and_no_time)
+{
+    enum { COUNT = 20000 };
+    struct fixture *fixture = malloc(sizeof *fixture);
+    char text[32];
+    size_t at = 0;
+    start(fixture);
+    for (int i = 0; i < COUNT; i++) {
+        (void)snprintf(text, sizeof text, "%d", i);
+        write_line(fixture, RP_LOG_INFO, text);
+    }
+    for (int turn = 0; turn < 8; turn++) {
+        read_all(fixture);
+        run_for_a_moment(fixture);
+    }
+    int number = 0;
+    json_t *line = next_line(fixture, &at);
+    while (strcmp(text_of(line, "level"), "info") == 0) {
+        (void)snprintf(text, sizeof text, "%d", number++);
+        ck_assert_str_eq(text_of(line, "text"), text);
+        json_decref(line);
+        line = next_line(fixture, &at);
+        ck_assert_ptr_nonnull(line);
+    }
+    ck_assert_int_gt(number, 2000);
+    ck_assert_int_eq(atoi(text_of(line, "text")), COUNT - number);
+    json_decref(line);
+    ck_assert_ptr_null(next_line(fixture, &at));
+    end(fixture);
+    free(fixture);
+}
+END_TEST
+
+/* The reader is gone for good: lines go nowhere, and nothing piles up. */
+START_TEST(lost_reader_is_no_error)
+{
+    struct fixture *fixture = malloc(sizeof *fixture);
+    start(fixture);
+    (void)close(fixture->ends[0]);
+    for (int i = 0; i < 10000; i++) {
+        write_line(fixture, RP_LOG_INFO, "nobody hears it");
+    }
+    end(fixture);
+    free(fixture);
+}
+END_TEST
+
+/* A persistent fault is logged in a burst, and hides neither another cause nor informational lines. */
+START_TEST(each_kind_of_warning_has_its_own_limit)
+{
+    struct fixture *fixture = malloc(sizeof *fixture);
+    size_t at = 0;
+    unsigned count = 0;
+    start(fixture);
+    fixture->port = real_log_limited_port(fixture->log);
+    for (int i = 0; i < 40; i++) {
+        real_log_printf(&fixture->port, RP_LOG_ERROR,
+                        "cannot write %c.parquet: %d bytes are missing", 'A' + i, i);
+        write_line(fixture, RP_LOG_INFO, "ready");
+    }
+    write_line(fixture, RP_LOG_ERROR, "cannot write a.parquet: Input/output error");
+    write_line(fixture, RP_LOG_ERROR, "cannot read a.parquet: 1 bytes are missing");
+    fixture->loop.time += REAL_LOG_REPEAT_MS;
+    write_line(fixture, RP_LOG_ERROR, "cannot write b.parquet: 1 bytes are missing");
+    write_line(fixture, RP_LOG_ERROR, "cannot write c.parquet: 1 bytes are missing");
+    read_all(fixture);
+    json_int_t suppressed_count = 0;
+    for (json_t *line; (line = next_line(fixture, &at)) != NULL; json_decref(line)) {
+        suppressed_count += json_integer_value(json_object_get(line, "suppressed"));
+        count += 1;
+    }
+    ck_assert_uint_eq(count, REAL_LOG_BURST_COUNT + 40 + 3);
+    ck_assert_int_eq(suppressed_count, 40 - REAL_LOG_BURST_COUNT);
+    end(fixture);
+    free(fixture);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("uv.log");
+    TCase *tcase = tcase_create("log");
+    tcase_add_test(tcase, each_event_is_one_line_of_json);
+    tcase_add_test(tcase, blocked_reader_costs_lines_and_no_time);
+    tcase_add_test(tcase, lost_reader_is_no_error);
+    tcase_add_test(tcase, each_kind_of_warning_has_its_own_limit);
+    suite_add_tcase(suite, tcase);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,890 @@
+/* protocol/uv/net*.c and tls.c: two ends in one process, over loopback. */
+#include <arpa/inet.h>
+#include <check.h>
+#include <errno.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <time.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/net.h"
+#include "tests/lib/certificates.h"
+#include "tests/lib/scratch.h"
+#include "tests/lib/test_alloc.h"
+
+/* One node's side of the port: notes what it hears. */
+struct end {
+    struct real_net *net;
+    struct rp_net_port port;
+    struct real_tls_context *tls;
+    rp_conn conn; /* the last that was accepted or connected */
+    int accepted_count, connected_count, writable_count, ended_count;
+    int connected_error, ended_error, received_count;
+    uint64_t received_bytes;
+    uint8_t next;          /* of the pattern that is expected */
+    struct rp_block *kept; /* the last piece, where is_keeping */
+    bool is_keeping, is_counting;
+    rp_conn closed; /* no event may come for it */
+    char log[600];
+};
+
+struct fixture {
+    struct test_alloc test;
+    uv_loop_t loop;
+    uv_timer_t guard;
+    struct scratch scratch;
+    struct end server, client;
+    char address[64]; /* of the server */
+};
+
+/* ---- Fixture ---------------------------------------------------------------------------------- */
+
+static void on_accepted(void *context, rp_conn conn)
+{
+    struct end *end = context;
+    end->conn = conn;
+    end->accepted_count += 1;
+}
+
+static void on_connected(void *context, rp_conn conn, int error)
+{
+    struct end *end = context;
+    ck_assert_uint_ne(conn, end->closed);
+    ck_assert_uint_eq(conn, end->conn);
+    end->connected_error = error;
+    end->connected_count += 1;
+}
+
+static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
+{
+    struct end *end = context;
+    ck_assert_uint_ne(conn, end->closed);
+    ck_assert_uint_gt(chunk.length_bytes, 0);
+    for (size_t i = 0; i < chunk.length_bytes && !end->is_counting; i++) {
+        ck_assert_uint_eq(rp_chunk_view(chunk).bytes[i], end->next);
+        end->next = (uint8_t)(end->next + 1);
+    }
+    end->received_bytes += chunk.length_bytes;
+    end->received_count += 1;
+    if (end->is_keeping) {
+        rp_block_release(end->kept);
+        end->kept = rp_block_retain(chunk.block);
+    }
+}
+
+static void on_writable(void *context, rp_conn conn)
+{
+    struct end *end = context;
+    ck_assert_uint_ne(conn, end->closed);
+    end->writable_count += 1;
+}
+
+static void on_ended(void *context, rp_conn conn, int error)
+{
+    struct end *end = context;
+    ck_assert_uint_ne(conn, end->closed);
+    end->ended_count += 1;
+    end->ended_error = error;
+}
+
+static void on_log(void *state, enum rp_log_level level, struct rp_view text)
+{
+    struct end *end = state;
+    (void)level;
+    (void)snprintf(end->log, sizeof end->log, "%.*s", (int)text.length_bytes,
+                   (const char *)text.bytes);
+}
+
+static void end_start(struct fixture *fixture, struct end *end, const char *address)
+{
+    struct real_net_spec spec = {rp_view_text(address), end->tls, {end, on_log}};
+    struct rp_net_events events = {end,         on_accepted, on_connected,
+                                   on_received, on_writable, on_ended};
+    ck_assert_int_eq(real_net_new(&fixture->test.alloc, &fixture->loop, &spec, &end->net), 0);
+    real_net_attach(end->net, &events);
+    end->port = real_net_port(end->net);
+    ck_assert_int_eq(end->port.listen(end->port.state), 0);
+}
+
+static void give_tls(struct fixture *fixture, struct end *end, const char *name, const char *ca)
+{
+    char paths[3][256] = {"", "", ""};
+    char note[160] = "";
+    (void)snprintf(paths[0], sizeof paths[0], "%s/%s.crt", fixture->scratch.folder, name);
+    (void)snprintf(paths[1], sizeof paths[1], "%s/%s.key", fixture->scratch.folder, name);
+    if (ca != NULL) {
+        (void)snprintf(paths[2], sizeof paths[2], "%s/%s.crt", fixture->scratch.folder, ca);
+    }
+    struct real_tls_files files = {paths[0], paths[1], paths[2]};
+    int error = real_tls_context_new(&fixture->test.alloc, &files, &end->tls, note);
+    ck_assert_msg(error == 0, "%s", note);
+}
+
+static void prepare(struct fixture *fixture)
+{
+    memset(fixture, 0, sizeof *fixture);
+    test_alloc_init(&fixture->test);
+    scratch_make(&fixture->scratch);
+    (void)signal(SIGPIPE, SIG_IGN);
+    ck_assert_int_eq(uv_loop_init(&fixture->loop), 0);
+    ck_assert_int_eq(uv_timer_init(&fixture->loop, &fixture->guard), 0);
+}
+
+static void begin(struct fixture *fixture)
+{
+    end_start(fixture, &fixture->server, "127.0.0.1:0");
+    end_start(fixture, &fixture->client, "");
+    (void)snprintf(fixture->address, sizeof fixture->address, "127.0.0.1:%u",
+                   real_net_listen_port(fixture->server.net));
+}
+
+/* Row 1 of each test that runs over both: TLS with certificates of one authority. */
+static void start(struct fixture *fixture, int is_tls)
+{
+    prepare(fixture);
+    if (is_tls) {
+        struct certificate ca = certificate_make(fixture->scratch.folder, "ca", NULL, NULL);
+        struct certificate node =
+            certificate_make(fixture->scratch.folder, "node", "DNS:localhost,IP:127.0.0.1", &ca);
+        give_tls(fixture, &fixture->server, "node", "ca");
+        give_tls(fixture, &fixture->client, "node", "ca");
+        certificate_clear(&ca);
+        certificate_clear(&node);
+    }
+    begin(fixture);
+}
+
+static void finish(struct fixture *fixture)
+{
+    struct end *ends[] = {&fixture->server, &fixture->client};
+    for (int i = 0; i < 2; i++) {
+        real_net_close(ends[i]->net);
+        rp_block_release(ends[i]->kept);
+        real_tls_context_free(ends[i]->tls);
+    }
+    uv_close((uv_handle_t *)&fixture->guard, NULL);
+    ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
+    ck_assert_int_eq(uv_loop_close(&fixture->loop), 0);
+    ck_assert_uint_eq(fixture->test.live_count, 0);
+    scratch_remove(&fixture->scratch);
+}
+
+static void nothing(uv_timer_t *timer)
+{
+    (void)timer;
+}
+
+/* Runs the loop until `*count` is `wanted`, for ten seconds at most. */
+static void wait_for(struct fixture *fixture, const int *count, int wanted)
+{
+    uint64_t begin_ms = uv_hrtime() / 1000000;
+    ck_assert_int_eq(uv_timer_start(&fixture->guard, nothing, 20, 20), 0);
+    while (*count < wanted) {
+        (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+        ck_assert_uint_lt(uv_hrtime() / 1000000 - begin_ms, 10000);
+    }
+    ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
+}
+
+static void run_for(struct fixture *fixture, uint64_t span_ms)
+{
+    uint64_t begin_ms = uv_hrtime() / 1000000;
+    ck_assert_int_eq(uv_timer_start(&fixture->guard, nothing, 10, 10), 0);
+    while (uv_hrtime() / 1000000 - begin_ms < span_ms) {
+        (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+    }
+    ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
+}
+
+static void dial(struct fixture *fixture, const char *address)
+{
+    struct end *client = &fixture->client;
+    ck_assert_int_eq(client->port.dial(client->port.state, rp_view_text(address), &client->conn),
+                     0);
+    ck_assert_int_eq(client->connected_count, 0); /* not inside the call */
+}
+
+static void connect_ends(struct fixture *fixture)
+{
+    dial(fixture, fixture->address);
+    wait_for(fixture, &fixture->client.connected_count, 1);
+    ck_assert_int_eq(fixture->client.connected_error, 0);
+    wait_for(fixture, &fixture->server.accepted_count, 1);
+}
+
+/* The bytes 0, 1, ... 255, 0, ... from `*sent` on, as much as is taken. */
+static bool send_pattern(struct fixture *fixture, struct end *end, uint64_t *sent, uint64_t total)
+{
+    struct rp_block *block;
+    uint8_t *bytes;
+    ck_assert_int_eq(rp_block_new(&fixture->test.alloc, 262144, &block, &bytes), 0);
+    for (size_t i = 0; i < 262144; i++) {
+        bytes[i] = (uint8_t)i;
+    }
+    bool is_room = true;
+    while (is_room && *sent < total) {
+        size_t at = *sent % 256;
+        size_t length = total - *sent < 262144 - at ? (size_t)(total - *sent) : 262144 - at;
+        struct rp_chunk chunk = rp_chunk_slice(rp_chunk_of(block), at, length);
+        size_t taken = end->port.send(end->port.state, end->conn, chunk);
+        *sent += taken;
+        is_room = taken == length;
+    }
+    rp_block_release(block);
+    return is_room;
+}
+
+static void send_all(struct fixture *fixture, struct end *end, uint64_t total)
+{
+    uint64_t sent = 0;
+    while (!send_pattern(fixture, end, &sent, total)) {
+        wait_for(fixture, &end->writable_count, end->writable_count + 1);
+    }
+}
+
+static void wait_for_bytes(struct fixture *fixture, const struct end *end, uint64_t bytes)
+{
+    for (int turn = 0; end->received_bytes < bytes; turn++) {
+        ck_assert_int_lt(turn, 1000);
+        run_for(fixture, 10);
+    }
+    ck_assert_uint_eq(end->received_bytes, bytes);
+}
+
+/* ---- Tests ------------------------------------------------------------------------------------ */
+
+/* Bytes of both directions come whole and in order, also when the receiver keeps pieces. */
+START_TEST(bytes_pass_in_order)
+{
+    struct fixture fixture;
+    start(&fixture, _i);
+    fixture.server.is_keeping = true;
+    connect_ends(&fixture);
+    send_all(&fixture, &fixture.client, 5000001);
+    send_all(&fixture, &fixture.server, 3000000);
+    wait_for_bytes(&fixture, &fixture.server, 5000001);
+    wait_for_bytes(&fixture, &fixture.client, 3000000);
+    ck_assert_uint_eq(
+        fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
+    finish(&fixture);
+}
+END_TEST
+
+/* A paused receiver holds the sender up, and hears nothing before it goes on. */
+START_TEST(paused_receiver_holds_the_sender_up)
+{
+    struct fixture fixture;
+    uint64_t sent = 0;
+    start(&fixture, _i);
+    connect_ends(&fixture);
+    struct end *server = &fixture.server;
+    server->port.pause(server->port.state, server->conn, true);
+    for (int turn = 0; turn < 20; turn++) {
+        (void)send_pattern(&fixture, &fixture.client, &sent, UINT64_C(1) << 30);
+        run_for(&fixture, 10);
+    }
+    ck_assert_uint_eq(server->received_bytes, 0);
+    ck_assert_uint_lt(sent, 32u << 20); /* what the system's buffers take */
+    ck_assert_uint_gt(
+        fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
+    server->port.pause(server->port.state, server->conn, false);
+    wait_for_bytes(&fixture, server, sent);
+    finish(&fixture);
+}
+END_TEST
+
+/* What was taken before a close arrives, though the closer has unread bytes; then the stream ends. */
+START_TEST(close_delivers_what_was_taken)
+{
+    struct fixture fixture;
+    uint64_t sent = 0;
+    start(&fixture, _i);
+    connect_ends(&fixture);
+    struct end *server = &fixture.server;
+    server->port.pause(server->port.state, server->conn, true);
+    send_all(&fixture, &fixture.client, 100000);
+    run_for(&fixture, 20);
+    (void)send_pattern(&fixture, server, &sent, 20000000);
+    ck_assert_uint_gt(sent, 200000);
+    server->port.close(server->port.state, server->conn);
+    server->closed = server->conn;
+    ck_assert_uint_eq(server->port.unsent_bytes(server->port.state, server->conn), 0);
+    wait_for(&fixture, &fixture.client.ended_count, 1);
+    ck_assert_int_eq(fixture.client.ended_error, 0);
+    ck_assert_uint_eq(fixture.client.received_bytes, sent);
+    finish(&fixture);
+}
+END_TEST
+
+/* The node may close while it is being told something; nothing more comes then, and both ends go away. */
+START_TEST(abort_resets_the_peer)
+{
+    struct fixture fixture;
+    start(&fixture, _i);
+    connect_ends(&fixture);
+    struct end *server = &fixture.server;
+    server->port.abort(server->port.state, server->conn);
+    server->closed = server->conn;
+    wait_for(&fixture, &fixture.client.ended_count, 1);
+    ck_assert_int_eq(fixture.client.ended_error, RP_ERR_RESET);
+    uint64_t sent = 0; /* a dead handle takes everything, and means nobody */
+    ck_assert(send_pattern(&fixture, &fixture.client, &sent, 1000000));
+    fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
+    finish(&fixture);
+}
+END_TEST
+
+/* Nothing is heard of a dial that was closed before its end, and the next handle is another one. */
+START_TEST(closed_dial_is_silent)
+{
+    struct fixture fixture;
+    static const char *const HOSTS[] = {"127.0.0.1", "localhost"};
+    start(&fixture, _i);
+    for (int i = 0; i < 2; i++) {
+        struct end *client = &fixture.client;
+        rp_conn before = client->closed;
+        (void)snprintf(fixture.address, sizeof fixture.address, "%s:%u", HOSTS[i],
+                       real_net_listen_port(fixture.server.net));
+        dial(&fixture, fixture.address);
+        ck_assert_uint_ne(client->conn, before);
+        client->closed = client->conn;
+        client->port.close(client->port.state, client->conn);
+        run_for(&fixture, 50);
+        ck_assert_int_eq(client->connected_count, 0);
+    }
+    finish(&fixture);
+}
+END_TEST
+
+static const struct {
+    const char *address; /* "%u" stands for the server's port */
+    int dial_error, connected_error;
+} ADDRESSES[] = {
+    {"localhost:%u", 0, 0},
+    {"127.0.0.1:%u", 0, 0},
+    {"[::1]:%u", 0, RP_ERR_REFUSED}, /* or there is no IPv6 */
+    {"127.0.0.1", RP_ERR_INVALID, 0},
+    {"::1:%u", RP_ERR_INVALID, 0},
+    {":%u", RP_ERR_INVALID, 0},
+    {"127.0.0.1:99999", RP_ERR_INVALID, 0},
+    {"127.0.0.1:-1", RP_ERR_INVALID, 0},
+    {"", RP_ERR_INVALID, 0},
+};
+
+/* Addresses as users write them, and what is wrong with others. */
+START_TEST(dialled_address_is_judged)
+{
+    struct fixture fixture;
+    char address[64];
+    start(&fixture, 0);
+    struct end *client = &fixture.client;
+    (void)snprintf(address, sizeof address, "%s", ADDRESSES[_i].address);
+    char *port = strstr(address, "%u");
+    if (port != NULL) {
+        (void)snprintf(port, 8, "%u", real_net_listen_port(fixture.server.net));
+    }
+    ck_assert_int_eq(client->port.dial(client->port.state, rp_view_text(address), &client->conn),
+                     ADDRESSES[_i].dial_error);
+    if (ADDRESSES[_i].dial_error == 0) {
+        wait_for(&fixture, &client->connected_count, 1);
+        ck_assert(client->connected_error == ADDRESSES[_i].connected_error ||
+                  (address[0] == '[' && client->connected_error == RP_ERR_UNREACHABLE));
+    }
+    finish(&fixture);
+}
+END_TEST
+
+/* ":0" hears IPv4 as well; a port that is taken is an error, and says so. */
+START_TEST(listener_tells_what_is_wrong)
+{
+    struct fixture fixture;
+    prepare(&fixture);
+    end_start(&fixture, &fixture.server, ":0");
+    end_start(&fixture, &fixture.client, "");
+    (void)snprintf(fixture.address, sizeof fixture.address, "127.0.0.1:%u",
+                   real_net_listen_port(fixture.server.net));
+    connect_ends(&fixture);
+    struct end second = {0};
+    struct real_net_spec spec = {rp_view_text(fixture.address), NULL, {&second, on_log}};
+    ck_assert_int_eq(real_net_new(&fixture.test.alloc, &fixture.loop, &spec, &second.net), 0);
+    second.port = real_net_port(second.net);
+    ck_assert_int_eq(second.port.listen(second.port.state), RP_ERR_IO);
+    ck_assert_ptr_nonnull(strstr(second.log, "address already in use"));
+    real_net_close(second.net);
+    spec.listen_address = rp_view_text("no port");
+    ck_assert_int_eq(real_net_new(&fixture.test.alloc, &fixture.loop, &spec, &second.net),
+                     RP_ERR_INVALID);
+    finish(&fixture);
+}
+END_TEST
+
+/* Nobody listens there any more. */
+START_TEST(stopped_listener_refuses)
+{
+    struct fixture fixture;
+    start(&fixture, _i);
+    fixture.server.port.listen_stop(fixture.server.port.state);
+    dial(&fixture, fixture.address);
+    wait_for(&fixture, &fixture.client.connected_count, 1);
+    ck_assert_int_eq(fixture.client.connected_error, RP_ERR_REFUSED);
+    finish(&fixture);
+}
+END_TEST
+
+/* Where "localhost" is ::1 before it is 127.0.0.1, nobody answers at the first: its listener accepts no one. */
+START_TEST(silent_address_is_left_for_the_next)
+{
+    struct fixture fixture;
+    struct sockaddr_in6 first = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
+    int fds[4];
+    start(&fixture, 0);
+    unsigned port = real_net_listen_port(fixture.server.net);
+    first.sin6_port = htons((uint16_t)port);
+    for (int i = 0; i < 4; i++) {
+        fds[i] = socket(AF_INET6, SOCK_STREAM, 0);
+        if (i == 0 && (bind(fds[0], (struct sockaddr *)&first, sizeof first) != 0 ||
+                       listen(fds[0], 0) != 0)) {
+            finish(&fixture); /* no IPv6 here */
+            return;
+        }
+        (void)fcntl(fds[i], F_SETFL, O_NONBLOCK);
+        (void)(i == 0 ? 0 : connect(fds[i], (struct sockaddr *)&first, sizeof first));
+    }
+    (void)snprintf(fixture.address, sizeof fixture.address, "localhost:%u", port);
+    connect_ends(&fixture);
+    for (int i = 0; i < 4; i++) {
+        (void)close(fds[i]);
+    }
+    finish(&fixture);
+}
+END_TEST
+
+/* Each allocation of an exchange fails once: that may cost the connection, and the next one works. */
+START_TEST(missing_memory_costs_a_connection)
+{
+    struct fixture fixture;
+    bool is_over = false;
+    start(&fixture, _i);
+    struct end *client = &fixture.client, *server = &fixture.server;
+    for (size_t fail_at = 1; !is_over; fail_at++) {
+        for (int turn = 0; turn < 2; turn++) {
+            client->connected_count = server->accepted_count = server->ended_count = 0;
+            client->next = server->next = 0;
+            server->received_bytes = 0;
+            fixture.test.call_count = 0;
+            fixture.test.fail_at = turn == 0 ? fail_at : 0;
+            int error =
+                client->port.dial(client->port.state, rp_view_text(fixture.address), &client->conn);
+            ck_assert(error == 0 || (turn == 0 && error == RP_ERR_FULL));
+            if (turn == 0) {
+                run_for(&fixture, 5);
+                is_over = fixture.test.call_count < fail_at;
+                fixture.test.fail_at = 0;
+            } else {
+                wait_for(&fixture, &server->accepted_count, 1);
+                wait_for(&fixture, &client->connected_count, 1);
+                ck_assert_int_eq(client->connected_error, 0);
+                send_all(&fixture, client, 1000);
+                wait_for_bytes(&fixture, server, 1000);
+            }
+            client->port.close(client->port.state, error == 0 ? client->conn : 0);
+            wait_for(&fixture, &server->ended_count, turn);
+            server->port.close(server->port.state, server->conn);
+        }
+    }
+    finish(&fixture);
+}
+END_TEST
+
+/* A socket of the system, for what the port itself never does. */
+static int raw_dial(const struct fixture *fixture)
+{
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_port =
+                                      htons((uint16_t)real_net_listen_port(fixture->server.net)),
+                                  .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    ck_assert_int_ge(fd, 0);
+    ck_assert_int_eq(connect(fd, (struct sockaddr *)&address, sizeof address), 0);
+    return fd;
+}
+
+/* A peer that sends no more can still be answered. */
+START_TEST(half_closed_peer_is_answered)
+{
+    struct fixture fixture;
+    uint8_t answer[2000];
+    start(&fixture, 0);
+    int fd = raw_dial(&fixture);
+    ck_assert_int_eq(shutdown(fd, SHUT_WR), 0);
+    wait_for(&fixture, &fixture.server.ended_count, 1);
+    ck_assert_int_eq(fixture.server.ended_error, 0);
+    send_all(&fixture, &fixture.server, sizeof answer);
+    fixture.server.port.close(fixture.server.port.state, fixture.server.conn);
+    run_for(&fixture, 50);
+    ck_assert_int_eq(recv(fd, answer, sizeof answer, MSG_WAITALL), sizeof answer);
+    ck_assert_int_eq(recv(fd, answer, sizeof answer, 0), 0);
+    (void)close(fd);
+    finish(&fixture);
+}
+END_TEST
+
+/* What is sent within one turn comes in one piece, and the end of the stream with it: each piece costs both sides more
+ * than a small file. */
+START_TEST(small_pieces_come_together)
+{
+    struct fixture fixture;
+    start(&fixture, 0);
+    connect_ends(&fixture);
+    for (int i = 0; i < 3; i++) {
+        uint64_t sent = (uint64_t)i * 10;
+        ck_assert(send_pattern(&fixture, &fixture.client, &sent, sent + 10));
+    }
+    fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
+    wait_for(&fixture, &fixture.server.ended_count, 1);
+    ck_assert_int_eq(fixture.server.ended_error, 0);
+    ck_assert_uint_eq(fixture.server.received_bytes, 30);
+    ck_assert_int_eq(fixture.server.received_count, 1);
+    finish(&fixture);
+}
+END_TEST
+
+/* A process that may open no more files lets its callers wait, without turning in circles, and takes them later. */
+START_TEST(callers_wait_for_a_free_file)
+{
+    struct fixture fixture;
+    struct rlimit files, few;
+    start(&fixture, 0);
+    int fd = raw_dial(&fixture);
+    ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
+    few = files;
+    few.rlim_cur = 3;
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
+    unsigned turns = 0;
+    for (uint64_t begin_ms = uv_hrtime() / 1000000; uv_hrtime() / 1000000 - begin_ms < 100;) {
+        ck_assert_int_eq(uv_timer_start(&fixture.guard, nothing, 20, 0), 0);
+        (void)uv_run(&fixture.loop, UV_RUN_ONCE);
+        turns += 1;
+    }
+    ck_assert_uint_lt(turns, 20);
+    ck_assert_int_eq(fixture.server.accepted_count, 0);
+    ck_assert_ptr_nonnull(strstr(fixture.server.log, "open files"));
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
+    wait_for(&fixture, &fixture.server.accepted_count, 1);
+    (void)close(fd);
+    finish(&fixture);
+}
+END_TEST
+
+/* With all descriptors in use, the first caller gets the reserve, and the next one replaces it while it is idle. */
+START_TEST(reserve_lets_callers_in_without_a_free_file)
+{
+    struct fixture fixture;
+    struct rlimit files, few;
+    start(&fixture, 0);
+    int first = raw_dial(&fixture), second = raw_dial(&fixture);
+    int lowest_free = dup(first);
+    ck_assert_int_eq(close(lowest_free), 0);
+    ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
+    few = files;
+    few.rlim_cur = (rlim_t)lowest_free;
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
+    wait_for(&fixture, &fixture.server.accepted_count, 2);
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
+    ck_assert_ptr_nonnull(strstr(fixture.server.log, "idle connections"));
+    (void)close(first);
+    (void)close(second);
+    finish(&fixture);
+}
+END_TEST
+
+/* ---- TLS -------------------------------------------------------------------------------------- */
+
+static const struct {
+    const char *name;
+    const char *server, *client;       /* whose certificate */
+    const char *server_ca, *client_ca; /* whom they trust */
+    const char *host;
+    bool is_dialled; /* does the dial succeed? */
+    bool is_accepted;
+    const char *reason; /* in the dialler's log */
+} TRUSTS[] = {
+    {"mutual", "node", "other", "ca", "ca", "127.0.0.1", true, true, ""},
+    {"by name", "node", "other", "ca", "ca", "localhost", true, true, ""},
+    {"for another name", "other", "node", "ca", "ca", "localhost", false, false,
+     "ostname mismatch"},
+    {"for another address", "other", "node", "ca", "ca", "127.0.0.1", false, false,
+     "address mismatch"},
+    {"server of a stranger", "stranger", "node", "ca", "ca", "localhost", false, false,
+     "certificate"},
+    /* TLS 1.3 lets the dialler begin before it is judged; it then hears a reset. */
+    {"client of a stranger", "node", "stranger", "ca", "ca", "localhost", true, false, ""},
+    {"no authority but the system's", "node", "other", NULL, NULL, "localhost", false, false,
+     "certificate"},
+};
+
+static void make_certificates(const struct fixture *fixture)
+{
+    const char *folder = fixture->scratch.folder;
+    struct certificate ca = certificate_make(folder, "ca", NULL, NULL);
+    struct certificate made[] = {
+        certificate_make(folder, "node", "DNS:localhost,IP:127.0.0.1", &ca),
+        certificate_make(folder, "other", "DNS:other.example,IP:127.0.0.9", &ca),
+        certificate_make(folder, "stranger", "DNS:localhost,IP:127.0.0.1", NULL),
+    };
+    for (size_t i = 0; i < 3; i++) {
+        certificate_clear(&made[i]);
+    }
+    certificate_clear(&ca);
+}
+
+/* Who is let in, by whose certificate. */
+START_TEST(certificates_decide)
+{
+    struct fixture fixture;
+    prepare(&fixture);
+    make_certificates(&fixture);
+    give_tls(&fixture, &fixture.server, TRUSTS[_i].server, TRUSTS[_i].server_ca);
+    give_tls(&fixture, &fixture.client, TRUSTS[_i].client, TRUSTS[_i].client_ca);
+    begin(&fixture);
+    (void)snprintf(fixture.address, sizeof fixture.address, "%s:%u", TRUSTS[_i].host,
+                   real_net_listen_port(fixture.server.net));
+    dial(&fixture, fixture.address);
+    wait_for(&fixture, &fixture.client.connected_count, 1);
+    ck_assert_msg((fixture.client.connected_error == 0) == TRUSTS[_i].is_dialled, "%s: %s",
+                  TRUSTS[_i].name, fixture.client.log);
+    run_for(&fixture, 50);
+    ck_assert_msg(fixture.server.accepted_count == TRUSTS[_i].is_accepted, "%s", TRUSTS[_i].name);
+    ck_assert_int_eq(fixture.client.ended_count, TRUSTS[_i].is_dialled && !TRUSTS[_i].is_accepted);
+    ck_assert_msg(strstr(fixture.client.log, TRUSTS[_i].reason) != NULL, "%s: %s", TRUSTS[_i].name,
+                  fixture.client.log);
+    finish(&fixture);
+}
+END_TEST
+
+/* Files that cannot be used are named, with the reason. */
+START_TEST(unusable_files_are_named)
+{
+    struct fixture fixture;
+    struct real_tls_context *tls = NULL;
+    char cert[256], key[256], note[160];
+    prepare(&fixture);
+    make_certificates(&fixture);
+    (void)snprintf(cert, sizeof cert, "%s/node.crt", fixture.scratch.folder);
+    (void)snprintf(key, sizeof key, "%s/other.key", fixture.scratch.folder);
+    struct real_tls_files files = {"/no/such.crt", key, ""};
+    ck_assert_int_eq(real_tls_context_new(&fixture.test.alloc, &files, &tls, note), RP_ERR_INVALID);
+    ck_assert_str_eq(note, "tls_cert_file /no/such.crt: No such file or directory");
+    files.cert_file = cert;
+    ck_assert_int_eq(real_tls_context_new(&fixture.test.alloc, &files, &tls, note), RP_ERR_INVALID);
+    ck_assert_ptr_nonnull(strstr(note, "tls_key_file"));
+    ck_assert_ptr_nonnull(strstr(note, "key values mismatch"));
+    begin(&fixture);
+    finish(&fixture);
+}
+END_TEST
+
+/* Processor time: all is done by one thread, and the machine may be busy with other tests. */
+static double used_ms(void)
+{
+    return (double)clock() * 1000 / CLOCKS_PER_SEC;
+}
+
+/* The time of so many dials, one after another, each with a byte to and fro. */
+static double time_dials(struct fixture *fixture, int count)
+{
+    double begin_ms = used_ms();
+    for (int i = 0; i < count; i++) {
+        struct end *client = &fixture->client, *server = &fixture->server;
+        client->connected_count = server->accepted_count = 0;
+        client->next = server->next = 0;
+        client->received_bytes = server->received_bytes = 0;
+        connect_ends(fixture);
+        send_all(fixture, client, 1);
+        while (server->received_bytes == 0) {
+            (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+        }
+        send_all(fixture, server, 1);
+        while (client->received_bytes == 0) {
+            (void)uv_run(&fixture->loop, UV_RUN_ONCE);
+        }
+        server->port.close(server->port.state, server->conn);
+        client->port.close(client->port.state, client->conn);
+    }
+    return used_ms() - begin_ms;
+}
+
+static bool is_reset(int fd)
+{
+    char byte;
+    return recv(fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
+}
+
+/* A thousand peers that say nothing, or garbage, or begin a handshake and stop, hold no honest one up, and cost little
+ * memory. None of them is ever seen by the node. */
+START_TEST(strangers_do_not_delay_others)
+{
+    enum { COUNT = 1000 };
+    static const char *const SAYINGS[] = {"", "GET / HTTP/1.0\r\n\r\n", "\x16\x03\x01\x40\x00\x01"};
+    struct fixture fixture;
+    static int fds[COUNT];
+    struct rlimit files;
+    ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
+    files.rlim_cur = files.rlim_max; /* both ends are in this process */
+    ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
+    start(&fixture, 1);
+    (void)time_dials(&fixture, 20);
+    double alone_ms = time_dials(&fixture, 100);
+    size_t before_bytes = 0;
+    ck_assert_int_eq(uv_resident_set_memory(&before_bytes), 0);
+    for (int i = 0; i < COUNT; i++) {
+        const char *saying = SAYINGS[i % 3];
+        fds[i] = raw_dial(&fixture);
+        ck_assert_int_eq(send(fds[i], saying, strlen(saying), 0), (ssize_t)strlen(saying));
+        if (i % 100 == 99) {
+            run_for(&fixture, 5);
+        }
+    }
+    double among_ms = time_dials(&fixture, 100);
+    size_t grown_bytes = 0;
+    ck_assert_int_eq(uv_resident_set_memory(&grown_bytes), 0);
+    grown_bytes -= before_bytes;
+    printf("100 dials: %.1f ms alone, %.1f ms among strangers, who take %zu KiB\n", alone_ms,
+           among_ms, grown_bytes / 1024);
+    ck_assert_double_lt(among_ms, alone_ms * 2);
+    ck_assert(is_reset(fds[0])); /* the oldest made room for others */
+    ck_assert(!is_reset(fds[COUNT - 1]));
+#ifndef IS_SANITIZED /* the sanitizers keep what is freed */
+    ck_assert_uint_lt(grown_bytes, 32u << 20);
+#endif
+    for (int i = 0; i < COUNT; i++) {
+        (void)close(fds[i]);
+    }
+    finish(&fixture);
+}
+END_TEST
+
+/* Who never ends its handshake is reset; so is who never reads what it was sent before the node closed. */
+START_TEST(silent_peers_are_given_up)
+{
+    struct fixture shaking, reading;
+    uint64_t sent = 0;
+    start(&shaking, 1);
+    start(&reading, 0);
+    int stranger = raw_dial(&shaking), peer = raw_dial(&reading);
+    wait_for(&reading, &reading.server.accepted_count, 1);
+    (void)send_pattern(&reading, &reading.server, &sent, UINT64_C(1) << 30);
+    reading.server.port.close(reading.server.port.state, reading.server.conn);
+    for (unsigned turn = 0; turn < REAL_NET_SHAKE_MS / 100 - 10; turn++) {
+        run_for(&shaking, 50);
+        run_for(&reading, 50);
+    }
+    ck_assert(!is_reset(stranger));
+    for (int turn = 0; turn < 25; turn++) {
+        run_for(&shaking, 50);
+        run_for(&reading, 50);
+    }
+    ck_assert(is_reset(stranger));
+    char bytes[65536];
+    ssize_t got;
+    do {
+        got = recv(peer, bytes, sizeof bytes, 0);
+    } while (got > 0);
+    ck_assert_int_eq(got, -1);
+    ck_assert_int_eq(errno, ECONNRESET);
+    (void)close(stranger);
+    (void)close(peer);
+    finish(&shaking);
+    finish(&reading);
+}
+END_TEST
+
+/* By hand: test_uv_net speed */
+static int measure(void)
+{
+    for (int is_tls = 0; is_tls < 2; is_tls++) {
+        struct fixture fixture;
+        const uint64_t total = UINT64_C(4) << 30;
+        start(&fixture, is_tls);
+        fixture.server.is_counting = true;
+        connect_ends(&fixture);
+        uint64_t begin_ns = uv_hrtime(), sent = 0;
+        double begin_ms = used_ms();
+        while (fixture.server.received_bytes < total) {
+            (void)send_pattern(&fixture, &fixture.client, &sent, total);
+            (void)uv_run(&fixture.loop, UV_RUN_ONCE);
+        }
+        printf("%s: %.2f GB/s; %.2f GB in a second of the processor, both ends\n",
+               is_tls ? "TLS" : "TCP", (double)total / (double)(uv_hrtime() - begin_ns),
+               (double)total / 1e6 / (used_ms() - begin_ms));
+        finish(&fixture);
+    }
+    return EXIT_SUCCESS;
+}
+
+static TCase *slow_tests(void)
+{
+    TCase *tcase = tcase_create("slow");
+    tcase_set_timeout(tcase, 60);
+    tcase_add_test(tcase, silent_peers_are_given_up);
+    return tcase;
+}
+
+static TCase *quick_tests(void)
+{
+    TCase *tcase = tcase_create("net");
+    tcase_add_loop_test(tcase, bytes_pass_in_order, 0, 2);
+    tcase_add_loop_test(tcase, paused_receiver_holds_the_sender_up, 0, 2);
+    tcase_add_loop_test(tcase, close_delivers_what_was_taken, 0, 2);
+    tcase_add_loop_test(tcase, abort_resets_the_peer, 0, 2);
+    tcase_add_loop_test(tcase, closed_dial_is_silent, 0, 2);
+    tcase_add_loop_test(tcase, dialled_address_is_judged, 0,
+                        sizeof ADDRESSES / sizeof ADDRESSES[0]);
+    tcase_add_test(tcase, listener_tells_what_is_wrong);
+    tcase_add_loop_test(tcase, stopped_listener_refuses, 0, 2);
+    tcase_add_test(tcase, silent_address_is_left_for_the_next);
+    tcase_add_loop_test(tcase, missing_memory_costs_a_connection, 0, 2);
+    tcase_add_test(tcase, half_closed_peer_is_answered);
+    tcase_add_test(tcase, small_pieces_come_together);
+    tcase_add_test(tcase, callers_wait_for_a_free_file);
+    tcase_add_test(tcase, reserve_lets_callers_in_without_a_free_file);
+    tcase_add_loop_test(tcase, certificates_decide, 0, sizeof TRUSTS / sizeof TRUSTS[0]);
+    tcase_add_test(tcase, unusable_files_are_named);
+    tcase_add_test(tcase, strangers_do_not_delay_others);
+    return tcase;
+}
+
+/* Some machines have no /etc/hosts. */
+static bool knows_localhost(void)
+{
+    struct addrinfo *found = NULL;
+    bool is_known = getaddrinfo("localhost", NULL, NULL, &found) == 0;
+    if (is_known) {
+        freeaddrinfo(found);
+    }
+    return is_known;
+}
+
+int main(int argc, char **argv)
+{
+    if (!knows_localhost()) {
+        puts("SKIPPED: nothing here says where localhost is");
+        return 77;
+    }
+    if (argc == 2 && strcmp(argv[1], "speed") == 0) {
+        return measure();
+    }
+    Suite *suite = suite_create("uv.net");
+    suite_add_tcase(suite,
+                    argc == 2 && strcmp(argv[1], "slow") == 0 ? slow_tests() : quick_tests());
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,646 @@
+/* protocol/uv/store*.c and disk*.c. Tests that take _i run over the simulator's store (0) and the real one (1). */
+#include <check.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <time.h>
+
+#include "tests/protocol/uv/store_world.h"
+
+static const struct rp_traits *current(void)
+{
+    return rp_release_traits(RP_RELEASE_CURRENT);
+}
+
+/* ---- Calls that are waited for ----------------------------------------------------------------- */
+
+static int finish(struct store_world *world, const struct store_call *call)
+{
+    ck_assert_int_eq(call->done_count, 0); /* never inside the call */
+    store_world_run(world);
+    ck_assert_int_eq(call->done_count, 1);
+    return call->error;
+}
+
+static int stage(struct store_world *world, const char *path, enum rp_stage_mode mode,
+                 struct store_call *call)
+{
+    world->port.stage_open(world->port.state, store_call_begin(call), rp_view_text(path),
+                           rp_view_text("00"), mode);
+    return finish(world, call);
+}
+
+static struct rp_chunk chunk_of(const char *text, size_t length_bytes)
+{
+    struct rp_block *block;
+    uint8_t *bytes;
+    ck_assert_int_eq(rp_block_new(sim_libc_alloc(), length_bytes, &block, &bytes), 0);
+    for (size_t i = 0; i < length_bytes; i++) {
+        bytes[i] = (uint8_t)text[i % strlen(text)];
+    }
+    return rp_chunk_of(block);
+}
+
+static int write_some(struct store_world *world, rp_store_handle writer, const char *text,
+                      size_t length_bytes, struct store_call *call)
+{
+    struct rp_chunk chunk = chunk_of(text, length_bytes);
+    world->port.stage_write(world->port.state, store_call_begin(call), writer, chunk);
+    rp_block_release(chunk.block);
+    return finish(world, call);
+}
+
+static void write_all(struct store_world *world, rp_store_handle writer, const char *text,
+                      size_t length_bytes)
+{
+    struct store_call call;
+    ck_assert_int_eq(write_some(world, writer, text, length_bytes, &call), 0);
+    ck_assert_uint_eq(call.request.taken_bytes, length_bytes);
+}
+
+static int publish(struct store_world *world, rp_store_handle writer, struct store_call *call)
+{
+    world->port.stage_publish(world->port.state, store_call_begin(call), writer);
+    return finish(world, call);
+}
+
+static struct rp_store_stat put(struct store_world *world, const char *path, const char *text)
+{
+    struct store_call call;
+    ck_assert_int_eq(stage(world, path, RP_STAGE_TRUNCATE, &call), 0);
+    rp_store_handle writer = call.request.handle;
+    write_all(world, writer, text, strlen(text));
+    ck_assert_int_eq(publish(world, writer, &call), 0);
+    return call.request.stat;
+}
+
+static struct rp_store_stat stat_of(struct store_world *world, const char *path)
+{
+    struct store_call call;
+    world->port.stat(world->port.state, store_call_begin(&call), rp_view_text(path));
+    ck_assert_int_eq(finish(world, &call), 0);
+    return call.request.stat;
+}
+
+static int remove_path(struct store_world *world, const char *path)
+{
+    struct store_call call;
+    world->port.remove(world->port.state, store_call_begin(&call), rp_view_text(path));
+    return finish(world, &call);
+}
+
+static int open_reader(struct store_world *world, const char *path, struct store_call *call)
+{
+    world->port.read_open(world->port.state, store_call_begin(call), rp_view_text(path));
+    return finish(world, call);
+}
+
+static void expect_text(struct store_world *world, rp_store_handle reader, const char *text)
+{
+    struct store_call call;
+    world->port.read(world->port.state, store_call_begin(&call), reader, 0, 1000);
+    ck_assert_int_eq(finish(world, &call), 0);
+    ck_assert_str_eq(call.text, text);
+}
+
+static void expect_object(struct store_world *world, const char *path, const char *text)
+{
+    struct store_call call;
+    ck_assert_int_eq(open_reader(world, path, &call), 0);
+    ck_assert_uint_eq(call.request.size_bytes, strlen(text));
+    expect_text(world, call.request.handle, text);
+    world->port.read_close(world->port.state, call.request.handle);
+}
+
+static void list(struct store_world *world, const char *prefix, const char *cursor, size_t item_max,
+                 struct store_call *call)
+{
+    world->port.list(world->port.state, store_call_begin(call), rp_view_text(prefix),
+                     rp_view_text(cursor), item_max);
+    ck_assert_int_eq(finish(world, call), 0);
+}
+
+/* ---- What the port promises ---------------------------------------------------------------------- */
+
+/* Staged bytes are seen by nobody; published they are all there, under a new identity. A reader keeps what it opened. */
+START_TEST(object_is_replaced_in_one_step)
+{
+    struct store_world world;
+    struct store_call call, reader;
+    store_world_make(&world, _i, current());
+    struct rp_store_stat first = put(&world, "db/cpu/a.parquet", "first");
+    ck_assert_int_eq(open_reader(&world, "db/cpu/a.parquet", &reader), 0);
+    ck_assert_int_eq(stage(&world, "db/cpu/a.parquet", RP_STAGE_TRUNCATE, &call), 0);
+    rp_store_handle writer = call.request.handle;
+    ck_assert_int_eq(stage(&world, "db/cpu/a.parquet", RP_STAGE_TRUNCATE, &call), RP_ERR_BUSY);
+    write_all(&world, writer, "second", 6);
+    ck_assert_uint_eq(stat_of(&world, "db/cpu/a.parquet").identity, first.identity);
+    expect_object(&world, "db/cpu/a.parquet", "first");
+    ck_assert_int_eq(publish(&world, writer, &call), 0);
+    struct rp_store_stat second = stat_of(&world, "db/cpu/a.parquet");
+    ck_assert(second.is_present);
+    ck_assert_uint_eq(second.size_bytes, 6);
+    ck_assert_uint_eq(second.identity, call.request.stat.identity);
+    ck_assert_int_eq(second.mtime_unix_ns, call.request.stat.mtime_unix_ns);
+    ck_assert_uint_ne(second.identity, first.identity);
+    expect_text(&world, reader.request.handle, "first");
+    expect_object(&world, "db/cpu/a.parquet", "second");
+    ck_assert_int_eq(remove_path(&world, "db/cpu/a.parquet"), 0);
+    ck_assert(!stat_of(&world, "db/cpu/a.parquet").is_present);
+    ck_assert_int_eq(remove_path(&world, "db/cpu/a.parquet"), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(open_reader(&world, "db/cpu/a.parquet", &call), RP_ERR_NOT_FOUND);
+    expect_text(&world, reader.request.handle, "first");
+    world.port.read_close(world.port.state, reader.request.handle);
+    ck_assert_int_eq(publish(&world, writer, &call), RP_ERR_IO); /* it is gone */
+    store_world_clear(&world);
+}
+END_TEST
+
+static const char *const SORTED[] = {"a!b/x", "a-b/x",   "a.parquet", "a/b!/c",
+                                     "a/b/c", "a/b/d/e", "a/b0",      "b"};
+#define SORTED_COUNT (sizeof SORTED / sizeof SORTED[0])
+
+/* Pages of any size, joined, are all names in bytewise order, across folders. */
+START_TEST(pages_join_to_the_sorted_list)
+{
+    struct store_world world;
+    store_world_make(&world, _i, current());
+    for (size_t i = 0; i < SORTED_COUNT; i++) {
+        (void)put(&world, SORTED[(i * 3 + 1) % SORTED_COUNT], "x");
+    }
+    for (size_t item_max = 1; item_max <= SORTED_COUNT + 1; item_max++) {
+        char cursor[32] = "";
+        struct store_call call;
+        size_t at = 0;
+        do {
+            list(&world, "", cursor, item_max, &call);
+            char *rest = call.text;
+            for (size_t i = 0; i < call.request.item_count; i++) {
+                const char *name = strtok_r(rest, " ", &rest);
+                ck_assert_str_eq(name, SORTED[at++]);
+                (void)snprintf(cursor, sizeof cursor, "%s", name);
+            }
+        } while (call.request.has_more);
+        ck_assert_uint_eq(at, SORTED_COUNT);
+    }
+    store_world_clear(&world);
+}
+END_TEST
+
+static const struct {
+    const char *prefix, *cursor, *names;
+} PAGES[] = {
+    {"a/", "", "a/b!/c a/b/c a/b/d/e a/b0 "},
+    {"a/b", "a/b/c", "a/b/d/e a/b0 "},
+    {"a/b/", "a/b/c", "a/b/d/e "},
+    {"a/b0", "", "a/b0 "},
+    {"a/b/d/e", "a", "a/b/d/e "},
+    {"a.", "", "a.parquet "},
+    {"a/", "z", ""},
+    {"no/such/", "", ""},
+    {"../", "", ""},
+    {"/", "", ""},
+    {"", "a/zz", "b "},
+};
+
+/* A prefix may end within a name, and the cursor need not exist. */
+START_TEST(list_begins_behind_the_cursor)
+{
+    struct store_world world;
+    struct store_call call;
+    store_world_make(&world, _i % 2, current());
+    for (size_t i = 0; i < SORTED_COUNT; i++) {
+        (void)put(&world, SORTED[i], "x");
+    }
+    list(&world, PAGES[_i / 2].prefix, PAGES[_i / 2].cursor, 100, &call);
+    ck_assert_str_eq(call.text, PAGES[_i / 2].names);
+    ck_assert(!call.request.has_more);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* Nobody waits for an answer, and still each call sees what those before it did. */
+START_TEST(calls_take_effect_in_order)
+{
+    struct store_world world;
+    struct store_call calls[40], opened;
+    size_t count = 0;
+    store_world_make(&world, _i, current());
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_TRUNCATE, &opened), 0);
+    struct rp_chunk chunk = chunk_of("0123456789", 30000);
+    for (; count < 30; count++) {
+        world.port.stage_write(world.port.state, store_call_begin(&calls[count]),
+                               opened.request.handle, chunk);
+    }
+    rp_block_release(chunk.block);
+    world.port.stage_publish(world.port.state, store_call_begin(&calls[count++]),
+                             opened.request.handle);
+    world.port.stat(world.port.state, store_call_begin(&calls[count++]), rp_view_text("db/a"));
+    world.port.remove(world.port.state, store_call_begin(&calls[count++]), rp_view_text("db/a"));
+    world.port.stat(world.port.state, store_call_begin(&calls[count++]), rp_view_text("db/a"));
+    store_world_run(&world);
+    for (size_t i = 0; i < count; i++) {
+        ck_assert_int_eq(calls[i].done_count, 1);
+        ck_assert_int_eq(calls[i].error, 0);
+    }
+    ck_assert_uint_eq(calls[count - 3].request.stat.size_bytes, 900000);
+    ck_assert(!calls[count - 1].request.stat.is_present);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* Each call ends once, cancelled or not; a publication that was cancelled leaves nothing. */
+START_TEST(cancelled_call_ends_once)
+{
+    struct store_world world;
+    struct store_call call, opened;
+    store_world_make(&world, _i, current());
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_TRUNCATE, &opened), 0);
+    write_all(&world, opened.request.handle, "x", 100000);
+    world.port.stage_publish(world.port.state, store_call_begin(&call), opened.request.handle);
+    world.port.cancel(world.port.state, &call.request);
+    world.port.cancel(world.port.state, &call.request);
+    ck_assert_int_eq(finish(&world, &call), RP_ERR_CANCELLED);
+    world.port.cancel(world.port.state, &call.request);
+    ck_assert(!stat_of(&world, "db/a").is_present);
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_APPEND, &opened), 0);
+    ck_assert_uint_eq(opened.request.size_bytes, 0);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* An empty path names nothing. */
+START_TEST(empty_path_is_refused)
+{
+    struct store_world world;
+    struct store_call call;
+    store_world_make(&world, _i, current());
+    ck_assert(!stat_of(&world, "").is_present);
+    ck_assert_int_eq(stage(&world, "", RP_STAGE_TRUNCATE, &call), RP_ERR_INVALID);
+    ck_assert_int_eq(open_reader(&world, "", &call), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(remove_path(&world, ""), RP_ERR_NOT_FOUND);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* Plain files are objects while they grow, and are renamed over others. */
+START_TEST(plain_file_grows_and_is_renamed)
+{
+    struct store_world world;
+    struct store_call call;
+    store_world_make(&world, _i, rp_release_traits(RP_RELEASE_ARC));
+    (void)put(&world, "db/a", "old");
+    world.port.file_open(world.port.state, store_call_begin(&call), rp_view_text("db/a.part"),
+                         RP_STAGE_APPEND);
+    ck_assert_int_eq(finish(&world, &call), RP_ERR_NOT_FOUND);
+    for (int i = 0; i < 2; i++) {
+        world.port.file_open(world.port.state, store_call_begin(&call), rp_view_text("db/a.part"),
+                             i == 0 ? RP_STAGE_TRUNCATE : RP_STAGE_APPEND);
+        ck_assert_int_eq(finish(&world, &call), 0);
+        ck_assert_uint_eq(call.request.size_bytes, i == 0 ? 0 : 5);
+        rp_store_handle writer = call.request.handle;
+        write_all(&world, writer, i == 0 ? "first" : "later", 5);
+        world.port.file_close(world.port.state, writer);
+    }
+    expect_object(&world, "db/a.part", "firstlater");
+    world.port.file_rename(world.port.state, store_call_begin(&call), rp_view_text("db/a.part"),
+                           rp_view_text("db/a"));
+    ck_assert_int_eq(finish(&world, &call), 0);
+    ck_assert_uint_eq(call.request.stat.size_bytes, 10);
+    expect_object(&world, "db/a", "firstlater");
+    ck_assert(!stat_of(&world, "db/a.part").is_present);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* The reference keeps `a..b` as `a_b`, and its lists leave hidden files out. */
+START_TEST(reference_s_names_are_kept)
+{
+    struct store_world world;
+    struct store_call call;
+    store_world_make(&world, _i, rp_release_traits(RP_RELEASE_ARC));
+    (void)put(&world, "db/a..b", "x");
+    (void)put(&world, "db/.hidden", "x");
+    ck_assert(stat_of(&world, "db/a_b").is_present);
+    ck_assert(stat_of(&world, "db/.hidden").is_present);
+    list(&world, "", "", 100, &call);
+    ck_assert_str_eq(call.text, "db/a_b ");
+    store_world_clear(&world);
+}
+END_TEST
+
+/* ---- On a real disk ------------------------------------------------------------------------------- */
+
+static void path_in(const struct store_world *world, const char *name, char path_out[400])
+{
+    (void)snprintf(path_out, 400, "%s/%s", world->scratch.folder, name);
+}
+
+static void write_file(const struct store_world *world, const char *name, const char *text)
+{
+    char path[400];
+    path_in(world, name, path);
+    FILE *file = fopen(path, "w");
+    ck_assert_ptr_nonnull(file);
+    ck_assert_int_ge(fputs(text, file), 0);
+    ck_assert_int_eq(fclose(file), 0);
+}
+
+/* Other tools find the files under their names, and files that they put there are objects. */
+START_TEST(files_lie_under_their_names)
+{
+    struct store_world world;
+    struct store_call call;
+    char path[400], text[8] = "";
+    store_world_make(&world, true, current());
+    (void)put(&world, "db/cpu/2026/04/a.parquet", "PAR1");
+    path_in(&world, "db/cpu/2026/04/a.parquet", path);
+    FILE *file = fopen(path, "r");
+    ck_assert_ptr_nonnull(file);
+    ck_assert_ptr_nonnull(fgets(text, sizeof text, file));
+    ck_assert_str_eq(text, "PAR1");
+    (void)fclose(file);
+    write_file(&world, "db/cpu/mine.parquet", "mine");
+    expect_object(&world, "db/cpu/mine.parquet", "mine");
+    struct rp_store_stat before = stat_of(&world, "db/cpu/mine.parquet");
+    write_file(&world, "db/cpu/mine.parquet", "other");
+    ck_assert_uint_ne(stat_of(&world, "db/cpu/mine.parquet").identity, before.identity);
+    list(&world, "", "", 100, &call);
+    ck_assert_str_eq(call.text, "db/cpu/2026/04/a.parquet db/cpu/mine.parquet ");
+    /* The folders go with their last file. */
+    ck_assert_int_eq(remove_path(&world, "db/cpu/2026/04/a.parquet"), 0);
+    path_in(&world, "db/cpu/2026", path);
+    ck_assert_int_ne(access(path, F_OK), 0);
+    expect_object(&world, "db/cpu/mine.parquet", "other");
+    store_world_clear(&world);
+}
+END_TEST
+
+static char long_part[300], long_path[5000];
+
+static const char *const REFUSED[] = {
+    "../outside", "db/../../outside",    "/etc/x", "db//a",   "db/./a", "db/", ".",
+    "..",         ".replisim/staging/x", "link/a", "db/link", "file/a", "db",  long_part,
+    long_path,
+};
+
+/* No name leads out of the folder, or to what is the store's own; nor do links. What a file system cannot hold is
+ * refused as well. */
+START_TEST(odd_names_are_refused)
+{
+    struct store_world world;
+    struct store_call call;
+    char path[400];
+    memset(long_part, 'x', sizeof long_part - 1);
+    for (size_t i = 0; i < sizeof long_path - 1; i++) {
+        long_path[i] = i % 100 == 99 ? '/' : 'x';
+    }
+    store_world_make(&world, true, current());
+    (void)put(&world, "db/a", "x");
+    write_file(&world, "file", "x");
+    path_in(&world, "link", path);
+    ck_assert_int_eq(symlink(world.scratch.folder, path), 0);
+    path_in(&world, "db/link", path);
+    ck_assert_int_eq(symlink("a", path), 0);
+    ck_assert(!stat_of(&world, REFUSED[_i]).is_present);
+    ck_assert_int_eq(open_reader(&world, REFUSED[_i], &call), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(remove_path(&world, REFUSED[_i]), RP_ERR_NOT_FOUND);
+    if (strcmp(REFUSED[_i], "db/link") != 0) { /* a link is replaced like a file */
+        int error = stage(&world, REFUSED[_i], RP_STAGE_TRUNCATE, &call);
+        ck_assert_int_eq(error != 0 ? error : publish(&world, call.request.handle, &call),
+                         RP_ERR_INVALID);
+    }
+    list(&world, "", "", 100, &call);
+    ck_assert_str_eq(call.text, "db/a file ");
+    store_world_clear(&world);
+}
+END_TEST
+
+/* The next life goes on with what was staged, or sweeps it away. Published files have nothing left behind. */
+START_TEST(staged_bytes_outlive_the_process)
+{
+    struct store_world world;
+    struct store_call call;
+    char path[400];
+    store_world_make(&world, true, current());
+    (void)put(&world, "db/done", "x");
+    for (int i = 0; i < 2; i++) {
+        ck_assert_int_eq(stage(&world, i == 0 ? "db/a" : "db/b", RP_STAGE_TRUNCATE, &call), 0);
+        write_all(&world, call.request.handle, "0123456789", 200000);
+    }
+    store_world_close(&world);
+    store_world_open(&world);
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_APPEND, &call), 0);
+    ck_assert_uint_eq(call.request.size_bytes, 200000);
+    rp_store_handle writer = call.request.handle;
+    world.port.stage_sweep(world.port.state, store_call_begin(&call));
+    ck_assert_int_eq(finish(&world, &call), 0);
+    write_all(&world, writer, "end", 3);
+    ck_assert_int_eq(publish(&world, writer, &call), 0);
+    ck_assert_uint_eq(call.request.stat.size_bytes, 200003);
+    path_in(&world, ".replisim/staging", path);
+    ck_assert_int_eq(rmdir(path), 0); /* empty */
+    store_world_clear(&world);
+}
+END_TEST
+
+/* A removed path takes along what earlier lives staged for it. */
+START_TEST(removal_takes_leftovers_along)
+{
+    struct store_world world;
+    struct store_call call;
+    store_world_make(&world, true, current());
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_TRUNCATE, &call), 0);
+    write_all(&world, call.request.handle, "x", 100000);
+    store_world_close(&world);
+    store_world_open(&world);
+    ck_assert_int_eq(remove_path(&world, "db/a"), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_APPEND, &call), 0);
+    ck_assert_uint_eq(call.request.size_bytes, 0);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* A disk that takes no more says how much it took, and then that there is no space. Nothing half is ever shown. */
+START_TEST(full_disk_is_told)
+{
+    struct store_world world;
+    struct store_call call, opened;
+    struct rlimit limit = {100000, 100000};
+    store_world_make(&world, true, current());
+    (void)signal(SIGXFSZ, SIG_IGN);
+    ck_assert_int_eq(setrlimit(RLIMIT_FSIZE, &limit), 0); /* as full as a disk gets without root */
+    ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_TRUNCATE, &opened), 0);
+    ck_assert_int_eq(write_some(&world, opened.request.handle, "x", 150000, &call), 0);
+    ck_assert_uint_eq(call.request.taken_bytes, 100000);
+    ck_assert_int_eq(write_some(&world, opened.request.handle, "x", 150000, &call),
+                     RP_ERR_NO_SPACE);
+    ck_assert_uint_eq(call.request.taken_bytes, 0);
+    ck_assert_int_eq(write_some(&world, opened.request.handle, "x", 10, &call), 0);
+    ck_assert_int_eq(publish(&world, opened.request.handle, &call), RP_ERR_NO_SPACE);
+    ck_assert(!stat_of(&world, "db/a").is_present);
+    world.port.space(world.port.state, store_call_begin(&call));
+    ck_assert_int_eq(finish(&world, &call), 0);
+    ck_assert_uint_gt(call.request.free_bytes, 0);
+    store_world_clear(&world);
+}
+END_TEST
+
+/* Two processes would overwrite each other's files. */
+START_TEST(folder_belongs_to_one_process)
+{
+    struct store_world world;
+    struct real_store *second;
+    char note[160];
+    store_world_make(&world, true, current());
+    struct real_store_spec spec = {world.scratch.folder, current(), {0}};
+    ck_assert_int_eq(real_store_new(sim_libc_alloc(), &world.loop, &spec, &second, note),
+                     RP_ERR_IO);
+    ck_assert_ptr_nonnull(strstr(note, "another process uses this folder"));
+    store_world_clear(&world);
+}
+END_TEST
+
+/* Closed with calls in every state: none completes. */
+START_TEST(nothing_completes_after_close)
+{
+    enum { COUNT = 200 };
+    struct store_world world;
+    static struct store_call calls[COUNT];
+    store_world_make(&world, true, current());
+    (void)put(&world, "db/a", "x");
+    for (int i = 0; i < COUNT; i++) {
+        world.port.stat(world.port.state, store_call_begin(&calls[i]), rp_view_text("db/a"));
+        if (i == COUNT / 2) {
+            (void)uv_run(&world.loop, UV_RUN_NOWAIT);
+        }
+    }
+    int done_count = 0;
+    for (int i = 0; i < COUNT; i++) {
+        done_count += calls[i].done_count;
+    }
+    store_world_close(&world);
+    for (int i = 0; i < COUNT; i++) {
+        done_count -= calls[i].done_count;
+    }
+    ck_assert_int_eq(done_count, 0);
+    scratch_remove(&world.scratch);
+}
+END_TEST
+
+/* ---- Speed ---------------------------------------------------------------------------------------- */
+
+struct chain {
+    struct store_world *world;
+    struct rp_store_request request;
+    struct rp_chunk chunk;
+    rp_store_handle writer;
+    size_t at, step, end; /* numbers of files */
+    size_t written_bytes, file_bytes;
+    int stage;
+};
+
+static void chain_next(struct rp_store_request *request, int error)
+{
+    struct chain *chain = request->context;
+    struct rp_store_port *port = &chain->world->port;
+    char path[64];
+    ck_assert_int_eq(error, 0);
+    if (chain->stage == 1) {
+        chain->writer = request->handle;
+        chain->written_bytes = 0;
+        chain->stage = 2;
+    } else if (chain->stage == 2) {
+        chain->written_bytes += request->taken_bytes;
+    } else {
+        chain->at += chain->step;
+        chain->stage = 1;
+        if (chain->at < chain->end) {
+            (void)snprintf(path, sizeof path, "db/cpu/2026/04/%02zu/%zu.parquet", chain->at / 1000,
+                           chain->at);
+            port->stage_open(port->state, request, rp_view_text(path), rp_view_text("00"),
+                             RP_STAGE_TRUNCATE);
+        }
+        return;
+    }
+    if (chain->written_bytes < chain->file_bytes) {
+        port->stage_write(port->state, request, chain->writer, chain->chunk);
+    } else {
+        chain->stage = 3;
+        port->stage_publish(port->state, request, chain->writer);
+    }
+}
+
+/* Writes so many files, `width` at a time. */
+static void time_files(struct store_world *world, size_t count, size_t file_bytes, size_t width)
+{
+    struct chain chains[64] = {0};
+    size_t piece_bytes = file_bytes < 262144 ? file_bytes : 262144;
+    uint64_t begin_ns = uv_hrtime();
+    clock_t begin = clock();
+    for (size_t i = 0; i < width; i++) {
+        chains[i] = (struct chain){.world = world,
+                                   .chunk = chunk_of("0123456789", piece_bytes),
+                                   .at = i,
+                                   .step = width,
+                                   .end = count,
+                                   .file_bytes = file_bytes};
+        chains[i].at -= width; /* the first step makes it i */
+        chains[i].request.done = chain_next;
+        chains[i].request.context = &chains[i];
+        chain_next(&chains[i].request, 0);
+    }
+    store_world_run(world);
+    double seconds = (double)(uv_hrtime() - begin_ns) / 1e9;
+    double used = (double)(clock() - begin) / CLOCKS_PER_SEC;
+    printf("%zu files of %zu bytes, %zu at a time: %.3f s, %.2f GB/s; processor %.3f s\n", count,
+           file_bytes, width, seconds, (double)count * (double)file_bytes / seconds / 1e9, used);
+    for (size_t i = 0; i < width; i++) {
+        rp_block_release(chains[i].chunk.block);
+    }
+}
+
+/* By hand: TMPDIR=/dev/shm test_uv_store speed */
+static int measure(void)
+{
+    static const size_t WIDTHS[] = {1, 4, 64};
+    for (size_t i = 0; i < 3; i++) {
+        struct store_world world;
+        store_world_make(&world, true, current());
+        time_files(&world, 10000, 4096, WIDTHS[i]);
+        time_files(&world, 1000, 1 << 20, WIDTHS[i]);
+        store_world_clear(&world);
+    }
+    return EXIT_SUCCESS;
+}
+
+int main(int argc, char **argv)
+{
+    if (argc == 2 && strcmp(argv[1], "speed") == 0) {
+        return measure();
+    }
+    Suite *suite = suite_create("uv.store");
+    TCase *tcase = tcase_create("store");
+    tcase_add_loop_test(tcase, object_is_replaced_in_one_step, 0, 2);
+    tcase_add_loop_test(tcase, pages_join_to_the_sorted_list, 0, 2);
+    tcase_add_loop_test(tcase, list_begins_behind_the_cursor, 0,
+                        2 * (int)(sizeof PAGES / sizeof PAGES[0]));
+    tcase_add_loop_test(tcase, calls_take_effect_in_order, 0, 2);
+    tcase_add_loop_test(tcase, cancelled_call_ends_once, 0, 2);
+    tcase_add_loop_test(tcase, empty_path_is_refused, 0, 2);
+    tcase_add_loop_test(tcase, plain_file_grows_and_is_renamed, 0, 2);
+    tcase_add_loop_test(tcase, reference_s_names_are_kept, 0, 2);
+    tcase_add_test(tcase, files_lie_under_their_names);
+    tcase_add_loop_test(tcase, odd_names_are_refused, 0, (int)(sizeof REFUSED / sizeof REFUSED[0]));
+    tcase_add_test(tcase, staged_bytes_outlive_the_process);
+    tcase_add_test(tcase, removal_takes_leftovers_along);
+    tcase_add_test(tcase, full_disk_is_told);
+    tcase_add_test(tcase, folder_belongs_to_one_process);
+    tcase_add_test(tcase, nothing_completes_after_close);
+    suite_add_tcase(suite, tcase);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

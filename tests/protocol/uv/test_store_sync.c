@@ -1,0 +1,163 @@
+/* protocol/uv/ports/disk.c and store_trip.c when fsync fails. The linker routes fsync to this file. */
+#include <check.h>
+#include <errno.h>
+
+#include "protocol/uv/ports/disk.h"
+#include "tests/protocol/uv/store_world.h"
+
+#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
+#define PATH        "db/cpu/2026/a.parquet"
+
+/* ---- Fixture ----------------------------------------------------------------------------------- */
+
+static struct store_world world;
+static const char *failing; /* fsync fails for this folder, relative to the store; NULL: for none */
+static unsigned sync_count;
+
+static const char *whole_name(const char *name, char text[400])
+{
+    (void)snprintf(text, 400, "%s/%s", world.scratch.folder, name);
+    return text;
+}
+
+/* NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+int __wrap_fsync(int fd);
+int __wrap_fsync(int fd)
+{
+    char text[400];
+    struct stat synced, named;
+    sync_count += 1;
+    if (failing != NULL && fstat(fd, &synced) == 0 &&
+        stat(whole_name(failing, text), &named) == 0 && synced.st_ino == named.st_ino) {
+        errno = EIO;
+        return -1;
+    }
+    return 0;
+}
+/* NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp) */
+
+static void setup(void)
+{
+    store_world_make(&world, true, rp_release_traits(RP_RELEASE_CURRENT));
+}
+
+static void teardown(void)
+{
+    store_world_clear(&world);
+}
+
+static int publish(const char *content)
+{
+    struct store_call call;
+    struct rp_block *block = NULL;
+    uint8_t *bytes = NULL;
+    const struct rp_view text = rp_view_text(content);
+    ck_assert_int_eq(rp_block_new(sim_libc_alloc(), text.length_bytes, &block, &bytes), 0);
+    memcpy(bytes, text.bytes, text.length_bytes);
+    world.port.stage_open(world.port.state, store_call_begin(&call), rp_view_text(PATH), text,
+                          RP_STAGE_TRUNCATE);
+    store_world_run(&world);
+    rp_store_handle writer = call.request.handle;
+    world.port.stage_write(world.port.state, store_call_begin(&call), writer, rp_chunk_of(block));
+    store_world_run(&world);
+    rp_block_release(block);
+    world.port.stage_publish(world.port.state, store_call_begin(&call), writer);
+    store_world_run(&world);
+    return call.error;
+}
+
+static void expect_content(const char *expected)
+{
+    char text[400], content[16] = "";
+    int fd = open(whole_name(PATH, text), O_RDONLY);
+    ck_assert(fd < 0 || (read(fd, content, sizeof content - 1) > 0 && close(fd) == 0));
+    ck_assert_str_eq(content, expected);
+}
+
+/* The store skips the syncs of files and of their own folder on tmpfs. */
+static bool is_in_memory(void)
+{
+    char text[400];
+    struct disk disk;
+    ck_assert_int_eq(disk_open(whole_name("other", text), &disk), 0);
+    disk_close(&disk);
+    return disk.is_memory;
+}
+
+/* ---- Tests ------------------------------------------------------------------------------------- */
+
+static const char *const ANCESTORS[] = {"db", "db/cpu", "."};
+
+/* The second attempt finds the new folder, and so does the next process. Neither may trust it. */
+START_TEST(file_below_an_unsynced_folder_is_not_published)
+{
+    failing = ANCESTORS[_i];
+    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    store_world_close(&world);
+    failing = NULL;
+    store_world_open(&world);
+    failing = ANCESTORS[_i];
+    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    expect_content("");
+    failing = NULL;
+    ck_assert_int_eq(publish("rows"), 0);
+    sync_count = 0;
+    ck_assert_int_eq(publish("more"), 0);
+    ck_assert_uint_le(sync_count, 2); /* the file and its own folder */
+}
+END_TEST
+
+START_TEST(folder_that_is_made_again_is_synced_again)
+{
+    struct store_call call;
+    ck_assert_int_eq(publish("rows"), 0);
+    world.port.remove(world.port.state, store_call_begin(&call), rp_view_text(PATH));
+    store_world_run(&world);
+    failing = "db";
+    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+}
+END_TEST
+
+/* A file that stayed would pass the next check as a durable copy. */
+START_TEST(rename_is_undone_when_its_folder_cannot_be_synced)
+{
+    if (is_in_memory()) {
+        return;
+    }
+    failing = "db/cpu/2026";
+    ck_assert_int_eq(publish("first"), RP_ERR_IO);
+    expect_content("");
+    failing = NULL;
+    ck_assert_int_eq(publish("confirmed"), 0);
+    failing = "db/cpu/2026";
+    ck_assert_int_eq(publish("refused"), RP_ERR_IO);
+    expect_content("confirmed");
+}
+END_TEST
+
+START_TEST(new_data_folder_is_synced)
+{
+    char text[400];
+    failing = ".";
+    ck_assert_int_eq(disk_make_folders(whole_name("data/raft", text)), EIO);
+    ck_assert_int_eq(disk_make_folders(text), EIO);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("uv.store_sync");
+    TCase *tests = tcase_create("store_sync");
+    tcase_add_checked_fixture(tests, setup, teardown);
+    tcase_add_loop_test(tests, file_below_an_unsynced_folder_is_not_published, 0, ROWS(ANCESTORS));
+    tcase_add_test(tests, folder_that_is_made_again_is_synced_again);
+    tcase_add_test(tests, rename_is_undone_when_its_folder_cannot_be_synced);
+    tcase_add_test(tests, new_data_folder_is_synced);
+    suite_add_tcase(suite, tests);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? 0 : 1;
+}

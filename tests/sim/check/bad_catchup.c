@@ -1,0 +1,147 @@
+/* Stories that break what is said of the walk while the manifest changes, of its pace, and of the order of pulls. */
+#include "protocol/base/error.h"
+#include "protocol/limits.h"
+#include "tests/sim/check/bad_story.h"
+
+static void walk_over(struct sim_world *world, const struct fake_file *file,
+                      enum rp_announce_result result)
+{
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, file, result, RP_ANNOUNCE_WALK);
+}
+
+/* ---- Changes that overtake the walk ----------------------------------------------------------- */
+
+/* The log has announced the new version, and a deletion makes the numbers add up. */
+static void rewritten_file_passed_over(struct sim_world *world)
+{
+    (void)story_flushed(world, "db/cpu/a");
+    const struct fake_file *other = story_flushed(world, "db/cpu/b");
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 2, 2);
+    walk_over(world, other, RP_ANNOUNCE_DUPLICATE);
+    fake_delete(world, "db/cpu/b");
+    story_announce(world, READER, story_flushed(world, "db/cpu/a"));
+    fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
+}
+
+static void new_file_announced_by_nobody(struct sim_world *world)
+{
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
+    (void)story_flushed(world, "db/cpu/a");
+    fake_see_value(world, READER, RP_SEE_WALK_END, 0, 1);
+}
+
+static void old_version_announced_alone(struct sim_world *world)
+{
+    const struct fake_file *old = story_flushed(world, "db/cpu/a");
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 1, 1);
+    (void)story_flushed(world, "db/cpu/a");
+    walk_over(world, old, RP_ANNOUNCE_DUPLICATE);
+    fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
+}
+
+/* ---- When it begins, and how it goes on ------------------------------------------------------- */
+
+static void walk_before_the_barrier(struct sim_world *world)
+{
+    fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
+    fake_see_value(world, READER, RP_SEE_LEADER, 1, 0);
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
+}
+
+static void walk_without_waiting_for_a_leader(struct sim_world *world)
+{
+    struct rp_observation failed = {.kind = RP_SEE_BARRIER_END, .error = RP_ERR_NOT_LEADER};
+    fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
+    fake_pass(world, RP_WALK_LEADER_WAIT_NS - 1);
+    fake_see(world, READER, &failed);
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
+}
+
+static void walk_beyond_the_mark(struct sim_world *world)
+{
+    static const char *const PATHS[] = {"db/cpu/a", "db/cpu/b", "db/cpu/c", "db/cpu/d"};
+    world->pods[READER].config.replication_queue_size = 4;
+    world->pods[READER].config.replication_catchup_queue_high_water_ppm = 500000;
+    for (size_t row = 0; row < 4; row += 1) {
+        world->pods[READER].node.inspection.catchup.queue_depth += 1;
+        walk_over(world, story_flushed(world, PATHS[row]), RP_ANNOUNCE_QUEUED);
+    }
+}
+
+static void manifest_copied_for_each_page(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    const uint64_t count = UINT64_C(2) * RP_WALK_PAGE_MAX + 1;
+    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 1, count);
+    for (uint64_t row = 0; row < count; row += 1) {
+        world->asked_bytes += row % RP_WALK_PAGE_MAX == 0 ? count * sizeof(void *) : 0;
+        walk_over(world, file, RP_ANNOUNCE_DUPLICATE);
+    }
+    fake_see_value(world, READER, RP_SEE_WALK_END, count, 1);
+}
+
+/* ---- Pulls ------------------------------------------------------------------------------------ */
+
+/* The queue is far from full. */
+static void newest_first(struct sim_world *world)
+{
+    static const char *const LATER[] = {"db/cpu/b", "db/cpu/c", "db/cpu/d"};
+    world->pods[READER].config.replication_pull_workers = 1;
+    const struct fake_file *first = story_flushed(world, "db/cpu/a");
+    story_announce(world, READER, first);
+    for (size_t row = 0; row < 3; row += 1) {
+        story_pull(world, READER, story_flushed(world, LATER[row]));
+    }
+    story_pull_begin(world, READER, first);
+}
+
+static void next_peer_after_a_success(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_fetch(world, READER, file);
+    fake_see_file(world, READER, RP_SEE_PUBLISH_BEGIN, file, 0, 0);
+    fake_publish(world, READER, file);
+    fake_see_file(world, READER, RP_SEE_PUBLISHED, file, 0, 0);
+    story_try_peer(world, READER, file, "reader-2", 1, RP_FETCH_OK);
+}
+
+static void former_version_pulled(struct sim_world *world)
+{
+    const struct fake_file *old = story_flushed(world, "db/cpu/a");
+    (void)story_flushed(world, "db/cpu/a");
+    story_announce(world, READER, old);
+    story_pull_begin(world, READER, old);
+}
+
+static void peer_asked_for_a_deleted_file(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_first_attempt(world, READER, file);
+    fake_delete(world, "db/cpu/a");
+    story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
+}
+
+static void left_to_a_deleted_pull(struct sim_world *world)
+{
+    story_first_attempt(world, READER, story_flushed(world, "db/cpu/a"));
+    fake_delete(world, "db/cpu/a");
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
+                  RP_ANNOUNCE_DUPLICATE, RP_ANNOUNCE_APPLIED);
+}
+
+const struct bad_story bad_of_catchup[] = {
+    {"rewritten file passed over", SIM_PROP_WALK_COMPLETE, rewritten_file_passed_over},
+    {"new file announced by nobody", SIM_PROP_WALK_COMPLETE, new_file_announced_by_nobody},
+    {"old version announced alone", SIM_PROP_WALK_COMPLETE, old_version_announced_alone},
+    {"walk before the barrier", SIM_PROP_WALK_COMPLETE, walk_before_the_barrier},
+    {"walk without waiting for a leader", SIM_PROP_WALK_COMPLETE,
+     walk_without_waiting_for_a_leader},
+    {"walk beyond the mark", SIM_PROP_BOUNDED_STATE, walk_beyond_the_mark},
+    {"manifest copied for each page", SIM_PROP_STEP_BUDGET, manifest_copied_for_each_page},
+    {"newest first", SIM_PROP_NO_STARVATION, newest_first},
+    {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, next_peer_after_a_success},
+    {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, former_version_pulled},
+    {"peer asked for a deleted file", SIM_PROP_CANCEL_STOPS_WORK, peer_asked_for_a_deleted_file},
+    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, left_to_a_deleted_pull},
+};
+const size_t bad_of_catchup_count = sizeof bad_of_catchup / sizeof bad_of_catchup[0];

@@ -1,0 +1,169 @@
+/* Random trouble for members alone: sick disks, processes and hosts that die, links that fail in one direction or
+ * both, cut logs, and leaders that give way. What was acknowledged is there in the end, everybody has the same, and
+ * everything goes on. Cheap: hundreds of seeds take seconds (usage: test [FIRST LAST]). */
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "protocol/base/error.h"
+#include "tests/sim/consensus/consensus_harness.h"
+
+#define NODES  4
+#define ROUNDS 150
+#define BURST  20
+
+struct story {
+    struct cluster cluster;
+    struct sim_rng random;
+    struct outcome outcomes[ROUNDS], bursts[ROUNDS][BURST];
+};
+
+static struct node *any_node(struct story *story)
+{
+    return &story->cluster.nodes[sim_rng_below(&story->random, NODES)];
+}
+
+static struct rp_bridge *bridge_of(const struct node *node)
+{
+    return sim_consensus_raft_bridge(node->member);
+}
+
+/* One of a few faults, or none. */
+static void trouble_disk(struct story *story, struct node *node)
+{
+    struct sim_rng *random = &story->random;
+    const struct fault_disk_spec rows[] = {
+        {.is_full = false},
+        {.is_full = true},
+        {.slow_ns = sim_rng_below(random, 2 * RP_NS_PER_S)},
+        {.stuck_ns = sim_rng_below(random, 10 * RP_NS_PER_S)},
+        {.write_error = FAULT_CHANCE_ALWAYS / 2},
+        {.sync_error = FAULT_CHANCE_ALWAYS / 4, .slow_ns = 100 * RP_NS_PER_MS},
+    };
+    node_set_disk(node, rows[sim_rng_below(random, sizeof rows / sizeof rows[0])]);
+}
+
+static void trouble_process(struct story *story, struct node *node)
+{
+    if (node->member == NULL) {
+        node_start(node);
+    } else if (sim_rng_below(&story->random, 3) == 0) {
+        node_kill(node, sim_rng_below(&story->random, 2) == 0);
+    }
+}
+
+static void connect_all(struct cluster *cluster)
+{
+    for (unsigned at = 0; at < NODES; at += 1) {
+        cluster->nodes[at].is_isolated = false;
+        cluster->nodes[at].is_mute = false;
+    }
+}
+
+static void trouble_network(struct story *story, struct node *node)
+{
+    switch (sim_rng_below(&story->random, 6)) {
+    case 0: node->is_isolated = !node->is_isolated; break;
+    case 1: node->is_mute = !node->is_mute; break;
+    case 2:
+        story->cluster.latency_ns.high = (1 + sim_rng_below(&story->random, 40)) * RP_NS_PER_MS;
+        break;
+    case 3: connect_all(&story->cluster); break;
+    default: break;
+    }
+}
+
+static void trouble_log(struct story *story, struct node *node, unsigned round)
+{
+    struct node *leader = cluster_leader(&story->cluster);
+    switch (sim_rng_below(&story->random, 8)) {
+    case 0:
+        if (node->member != NULL) {
+            rp_bridge_snapshot_soon(bridge_of(node), (uint32_t)sim_rng_below(&story->random, 4));
+        }
+        break;
+    case 1:
+        if (leader != NULL) { /* refused: nothing changes */
+            int error = rp_bridge_hand_over(bridge_of(leader), 0);
+            (void)error;
+        }
+        break;
+    case 2:
+        for (unsigned at = 0; at < BURST && leader != NULL; at += 1) {
+            outcome_propose(leader, &story->bursts[round][at], "burst");
+        }
+        break;
+    default: break;
+    }
+}
+
+static void heal(struct cluster *cluster)
+{
+    connect_all(cluster);
+    for (unsigned at = 0; at < NODES; at += 1) {
+        node_set_disk(&cluster->nodes[at], (struct fault_disk_spec){.is_full = false});
+        if (cluster->nodes[at].member == NULL) {
+            node_start(&cluster->nodes[at]);
+        }
+    }
+}
+
+static void assert_nothing_acknowledged_is_lost(struct story *story)
+{
+    for (unsigned round = 0; round < ROUNDS; round += 1) {
+        const struct outcome *outcome = &story->outcomes[round];
+        char text[HARNESS_COMMAND_MAX];
+        snprintf(text, sizeof text, "file %u", round);
+        if (outcome->is_done && outcome->error == 0) {
+            ck_assert(node_has(&story->cluster.nodes[0], outcome->request.index,
+                               harness_hash(text, strlen(text), 0)));
+        }
+    }
+}
+
+START_TEST(nothing_acknowledged_is_lost)
+{
+    struct story *story = calloc(1, sizeof *story);
+    struct cluster *cluster = &story->cluster;
+    sim_rng_init(&story->random, (uint64_t)_i, "trouble", rp_view_text(""), 0);
+    cluster_open(cluster, (uint64_t)_i, 3);
+    cluster->config.raft_snapshot_threshold = 15;
+    cluster_boot(cluster, NODES);
+    for (unsigned round = 0; round < ROUNDS; round += 1) {
+        char text[HARNESS_COMMAND_MAX];
+        snprintf(text, sizeof text, "file %u", round);
+        trouble_disk(story, any_node(story));
+        trouble_process(story, any_node(story));
+        trouble_network(story, any_node(story));
+        trouble_log(story, any_node(story), round);
+        if (cluster_leader(cluster) != NULL) {
+            outcome_propose(cluster_leader(cluster), &story->outcomes[round], text);
+        }
+        cluster_run(cluster, sim_rng_below(&story->random, 2 * RP_NS_PER_S));
+    }
+    heal(cluster);
+    cluster_run(cluster, 5 * RP_NS_PER_S);
+    ck_assert(cluster_run_until(cluster, cluster_has_leader, 30 * RP_NS_PER_S));
+    cluster_commit(cluster, "again");
+    ck_assert(cluster_run_until(cluster, cluster_is_level, 30 * RP_NS_PER_S));
+    assert_nothing_acknowledged_is_lost(story);
+    cluster_close(cluster);
+    free(story);
+}
+END_TEST
+
+int main(int argc, char **argv)
+{
+    const int first = argc > 2 ? atoi(argv[1]) : 1;
+    const int last = argc > 2 ? atoi(argv[2]) : 60;
+    Suite *suite = suite_create("consensus_storm");
+    TCase *tc = tcase_create("consensus_storm");
+    tcase_set_timeout(tc, 60);
+    tcase_add_loop_test(tc, nothing_acknowledged_is_lost, first, last + 1);
+    suite_add_tcase(suite, tc);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}

@@ -1,0 +1,565 @@
+/* protocol/raft/libraft_guards.c: what libraft gets wrong, by the numbers given there. Each test fails when its guard
+ * is taken out. */
+#include <check.h>
+
+#include "protocol/base/error.h"
+#include "protocol/raft/bridge_internal.h"
+#include "sim/consensus/raft_wire.h"
+#include "tests/sim/consensus/consensus_harness.h"
+
+#define MEMBERS_MAX 16
+#define STEP_NS     (10 * RP_NS_PER_US)
+
+/* ---- Helpers --------------------------------------------------------------------------------- */
+
+static struct rp_bridge *bridge_of(const struct node *node)
+{
+    return sim_consensus_raft_bridge(node->member);
+}
+
+static struct node *follower_of(struct cluster *cluster)
+{
+    return &cluster->nodes[cluster_leader(cluster) == &cluster->nodes[2] ? 1 : 2];
+}
+
+static void open_settled(struct cluster *cluster, int seed, unsigned count)
+{
+    cluster_open(cluster, (uint64_t)seed, count);
+    cluster_boot(cluster, count);
+    cluster_run(cluster, 3 * RP_NS_PER_S);
+    cluster_commit(cluster, "settled");
+    cluster_run(cluster, RP_NS_PER_S);
+}
+
+static void commit_many(struct cluster *cluster, unsigned count)
+{
+    for (unsigned at = 0; at < count; at += 1) {
+        cluster_commit(cluster, "file");
+    }
+}
+
+/* Drops what the others have in their logs, so that this node needs a snapshot. */
+static void cut_logs_of_others(struct cluster *cluster, const struct node *node)
+{
+    for (unsigned at = 0; at < cluster->node_count; at += 1) {
+        if (&cluster->nodes[at] != node) {
+            rp_bridge_snapshot_soon(bridge_of(&cluster->nodes[at]), 0);
+        }
+    }
+    cluster_commit(cluster, "cut");
+    cluster_run(cluster, 300 * RP_NS_PER_MS);
+}
+
+static void assert_same_members(const struct node *left, const struct node *right)
+{
+    struct rp_member_view views[2][MEMBERS_MAX] = {0};
+    const size_t count = rp_bridge_members(bridge_of(left), views[0], MEMBERS_MAX);
+    ck_assert_uint_eq(rp_bridge_members(bridge_of(right), views[1], MEMBERS_MAX), count);
+    ck_assert_mem_eq(views[0], views[1], sizeof views[0]);
+}
+
+static void assert_gets_level(struct cluster *cluster)
+{
+    cluster_commit(cluster, "together");
+    ck_assert(cluster_run_until(cluster, cluster_is_level, 5 * RP_NS_PER_S));
+}
+
+/* ---- Writes and commits ---------------------------------------------------------------------- */
+
+/* 1: what a follower could not write it does not have, and it says so; healed, it has everything, also after a
+ * restart. */
+START_TEST(failed_write_is_no_write)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    const uint64_t before = rp_bridge_last_index(bridge_of(follower));
+    node_set_disk(follower, (struct fault_disk_spec){.write_error = FAULT_CHANCE_ALWAYS});
+    commit_many(&cluster, 3);
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    ck_assert_uint_eq(rp_bridge_last_index(bridge_of(follower)), before);
+    node_set_disk(follower, (struct fault_disk_spec){.write_error = 0});
+    assert_gets_level(&cluster);
+    node_kill(follower, true);
+    node_start(follower);
+    cluster_run(&cluster, 2 * RP_NS_PER_S);
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 2: a follower whose answers are lost falls behind what its leader still has in its log, and is told of the
+ * leader's snapshot again and again. What it knows to be committed stays committed. */
+START_TEST(commit_index_never_falls)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    follower->is_mute = true;
+    commit_many(&cluster, 4);
+    rp_bridge_snapshot_soon(bridge_of(leader), 0);
+    commit_many(&cluster, 7);
+    uint64_t known = 0;
+    for (int at = 0; at < 400 && cluster_leader(&cluster) == leader; at += 1) {
+        cluster_commit(&cluster, "file");
+        cluster_run(&cluster, 2 * RP_NS_PER_MS);
+        const uint64_t now = rp_bridge_commit_index(bridge_of(follower));
+        ck_assert_uint_ge(now, known);
+        known = now;
+    }
+    follower->is_mute = false;
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 12: a leader that heard nothing of a follower goes back in its log, from what the follower has cut already to the
+ * first entry. */
+START_TEST(entries_of_a_snapshot_are_known)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), 0), 0);
+    follower->is_mute = true;
+    cluster_run(&cluster, 500 * RP_NS_PER_MS);
+    ck_assert_ptr_ne(cluster_leader(&cluster), follower);
+    commit_many(&cluster, 5);
+    cluster_run(&cluster, 300 * RP_NS_PER_MS);
+    rp_bridge_snapshot_soon(bridge_of(follower), 0);
+    commit_many(&cluster, 5);
+    cluster_run(&cluster, 300 * RP_NS_PER_MS);
+    follower->is_mute = false;
+    const uint64_t cut_index = sim_raft_folder_first_index(follower->folder);
+    ck_assert_uint_gt(cut_index, 1);
+    cluster_run(&cluster, RP_NS_PER_S);
+    assert_gets_level(&cluster);
+    ck_assert_uint_eq(sim_raft_folder_first_index(follower->folder), cut_index);
+    ck_assert_uint_eq(sim_raft_folder_last_index(follower->folder),
+                      sim_raft_folder_last_index(cluster_leader(&cluster)->folder));
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* ---- Changes of the members ------------------------------------------------------------------ */
+
+/* 3: a follower that was away hears of a new member behind other entries, in one message. It can lead and take in
+ * another one. */
+START_TEST(change_behind_an_entry_counts)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    follower->is_isolated = true;
+    commit_many(&cluster, 2);
+    node_start(cluster_add(&cluster, "reader"));
+    cluster_run(&cluster, 700 * RP_NS_PER_MS);
+    cluster_commit(&cluster, "behind the change");
+    follower->is_isolated = false;
+    cluster_run(&cluster, 10 * RP_NS_PER_S);
+    if (cluster_leader(&cluster) != follower) {
+        const uint64_t raft_id = sim_raft_folder_raft_id(follower->folder);
+        ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), raft_id), 0);
+        cluster_run(&cluster, RP_NS_PER_S);
+    }
+    ck_assert_ptr_eq(cluster_leader(&cluster), follower);
+    node_start(cluster_add(&cluster, "reader"));
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    struct rp_member_view views[MEMBERS_MAX];
+    ck_assert_uint_eq(rp_bridge_members(bridge_of(follower), views, MEMBERS_MAX), 5);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 3: a follower hears that a change is committed together with the next change, which is given up later. The first
+ * one stays. */
+START_TEST(change_before_one_given_up_stays)
+{
+    struct cluster cluster;
+    struct outcome admit = {.error = 0};
+    open_settled(&cluster, _i, 5);
+    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    const struct rp_member member = {.node_id = rp_view_text("nowhere"),
+                                     .raft_address = rp_view_text("10.0.77.1:9200"),
+                                     .role = rp_view_text("reader"),
+                                     .raft_id = 4711,
+                                     .is_reached = true};
+    const uint64_t before = rp_bridge_commit_index(bridge_of(leader));
+    admit.request = (struct rp_consensus_request){.done = outcome_done, .context = &admit};
+    leader->port.admit(leader->port.state, &admit.request, &member,
+                       sim_clock_now(leader->clock) + RP_NS_PER_S);
+    while (rp_bridge_commit_index(bridge_of(leader)) == before) {
+        cluster_run(&cluster, STEP_NS);
+    }
+    for (unsigned at = 0; at < 5; at += 1) {
+        struct node *node = &cluster.nodes[at];
+        node->is_isolated = node != leader && node != follower;
+    }
+    cluster_run(&cluster, 50 * RP_NS_PER_MS);
+    ck_assert_uint_eq(rp_bridge_last_index(bridge_of(follower)), before + 2);
+    for (unsigned at = 0; at < 5; at += 1) {
+        cluster.nodes[at].is_isolated = !cluster.nodes[at].is_isolated;
+    }
+    while (cluster_leader(&cluster) == NULL || cluster_leader(&cluster) == leader) {
+        cluster_run(&cluster, 10 * RP_NS_PER_MS);
+    }
+    cluster_commit(&cluster, "in place of the second change");
+    leader->is_isolated = false;
+    follower->is_isolated = false;
+    cluster_run(&cluster, 500 * RP_NS_PER_MS);
+    assert_same_members(cluster_leader(&cluster), follower);
+    assert_same_members(cluster_leader(&cluster), leader);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 9: after a start all changes in the log turn out to be committed at once, and a snapshot is due. It holds the last
+ * members. */
+START_TEST(snapshot_holds_the_last_members)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    node_kill(follower, false);
+    node_start(follower);
+    rp_bridge_snapshot_soon(bridge_of(follower), 0);
+    cluster_run(&cluster, RP_NS_PER_S);
+    ck_assert_uint_gt(sim_raft_folder_snapshot_index(follower->folder), 0);
+    node_kill(follower, false);
+    follower->is_isolated = true;
+    node_start(follower);
+    cluster_run(&cluster, 100 * RP_NS_PER_MS);
+    assert_same_members(cluster_leader(&cluster), follower);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* ---- Snapshots on their way ------------------------------------------------------------------ */
+
+/* 4: a leader's snapshot comes while the follower stores one of its own. */
+START_TEST(snapshots_may_meet)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    node_set_disk(follower, (struct fault_disk_spec){.slow_ns = 3 * RP_NS_PER_S});
+    rp_bridge_snapshot_soon(bridge_of(follower), 0);
+    cluster_commit(&cluster, "for a snapshot");
+    cluster_run(&cluster, 200 * RP_NS_PER_MS);
+    follower->is_isolated = true;
+    commit_many(&cluster, 3);
+    cut_logs_of_others(&cluster, follower);
+    follower->is_isolated = false;
+    cluster_run(&cluster, RP_NS_PER_S);
+    ck_assert_uint_eq(sim_raft_folder_snapshot_index(follower->folder), 0);
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    node_set_disk(follower, (struct fault_disk_spec){.slow_ns = 0});
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    assert_gets_level(&cluster);
+    ck_assert_uint_gt(follower->restore_count, 0);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 6: a snapshot is lost on its way, and the leader takes the next one before it hears of the follower again. */
+START_TEST(lost_snapshot_is_sent_again)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    follower->is_isolated = true;
+    commit_many(&cluster, 3);
+    cut_logs_of_others(&cluster, follower);
+    cluster.lost_kind = RP_RAFT_SNAPSHOT;
+    follower->is_isolated = false;
+    while (cluster.lost_kind != 0) {
+        cluster_run(&cluster, STEP_NS);
+    }
+    follower->is_mute = true;
+    rp_bridge_snapshot_soon(bridge_of(cluster_leader(&cluster)), 0);
+    commit_many(&cluster, 2);
+    cluster_run(&cluster, 5 * RP_NS_PER_MS);
+    follower->is_mute = false;
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 8: a leader reads a snapshot of an earlier term for a follower, and what it gets is one of its own term that it has
+ * just stored. */
+START_TEST(snapshot_has_its_own_term)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *follower = follower_of(&cluster);
+    follower->is_isolated = true;
+    commit_many(&cluster, 3);
+    cut_logs_of_others(&cluster, follower);
+    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), 0), 0);
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    struct node *leader = cluster_leader(&cluster);
+    commit_many(&cluster, 2);
+    rp_bridge_snapshot_soon(bridge_of(leader), 0);
+    cluster_commit(&cluster, "in the new term");
+    node_set_disk(leader, (struct fault_disk_spec){.slow_ns = 400 * RP_NS_PER_MS});
+    follower->is_isolated = false;
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    node_set_disk(leader, (struct fault_disk_spec){.slow_ns = 0});
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 10: a leader dies while it reads a snapshot for a follower. */
+START_TEST(reader_of_a_snapshot_may_die)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    follower->is_isolated = true;
+    commit_many(&cluster, 3);
+    cut_logs_of_others(&cluster, follower);
+    node_set_disk(leader, (struct fault_disk_spec){.stuck_ns = 3600 * RP_NS_PER_S});
+    follower->is_isolated = false;
+    cluster_run(&cluster, 500 * RP_NS_PER_MS);
+    node_kill(leader, false);
+    node_set_disk(leader, (struct fault_disk_spec){.stuck_ns = 0});
+    node_start(leader);
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* ---- Terms ----------------------------------------------------------------------------------- */
+
+static int refuse_term(struct raft_io *io, raft_term term)
+{
+    (void)io;
+    (void)term;
+    return RAFT_IOERR;
+}
+
+/* From nobody, with that term: an answer makes a leader step down, a vote asked for moves a follower on. */
+static void tell_later_term(struct cluster *cluster, const struct node *node,
+                            enum rp_raft_kind kind, uint64_t term)
+{
+    struct sim_raft_message *message;
+    const struct sim_raft_arrival arrival = {.is_authentic = true, .session = node->life};
+    ck_assert_int_eq(sim_raft_message_forge(&cluster->test.alloc, kind, 4711,
+                                            sim_raft_folder_raft_id(node->folder), "10.0.77.1:9200",
+                                            "test", &message),
+                     0);
+    for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
+        const char *name = sim_raft_field_name(message, field);
+        if (strcmp(name, "term") == 0 || strcmp(name, "disrupt_leader") == 0) {
+            sim_raft_field_set(message, field, term);
+        }
+    }
+    (void)sim_consensus_raft_deliver(node->member, message, &arrival, true);
+    sim_raft_message_release(message);
+}
+
+/* 11: an only voter that led, and leads again, does so in a term of its own; and not before it could write that
+ * down. */
+START_TEST(only_voter_begins_a_term)
+{
+    struct cluster cluster;
+    cluster_open(&cluster, (uint64_t)_i, 1);
+    cluster_boot(&cluster, 2);
+    struct node *voter = cluster_leader(&cluster);
+    struct raft_io *io = bridge_of(voter)->params.io;
+    int (*set_term)(struct raft_io *, raft_term) = io->set_term;
+    tell_later_term(&cluster, voter, RP_RAFT_APPEND_RESULT, 100);
+    ck_assert_ptr_null(cluster_leader(&cluster));
+    io->set_term = refuse_term;
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    ck_assert_ptr_null(cluster_leader(&cluster));
+    io->set_term = set_term;
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    ck_assert_ptr_eq(cluster_leader(&cluster), voter);
+    ck_assert_uint_eq(voter->port.status(voter->port.state).term, 101);
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 13: the member with the longest log has the lowest term, and the one with the shortest the highest. */
+START_TEST(longest_log_learns_the_term)
+{
+    struct cluster cluster;
+    struct outcome outcome;
+    open_settled(&cluster, _i, 3);
+    struct node *longest = cluster_leader(&cluster), *shortest = follower_of(&cluster);
+    shortest->is_isolated = true;
+    cluster_commit(&cluster, "on two of three");
+    cluster_run(&cluster, 200 * RP_NS_PER_MS);
+    longest->is_isolated = true;
+    outcome_propose(longest, &outcome, "on one");
+    for (unsigned at = 0; at < 3; at += 1) {
+        struct node *node = &cluster.nodes[at];
+        if (node != longest) {
+            tell_later_term(&cluster, node, RP_RAFT_VOTE, node == shortest ? 200 : 100);
+            node->is_isolated = true;
+        }
+    }
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    ck_assert_ptr_null(cluster_leader(&cluster));
+    for (unsigned at = 0; at < 3; at += 1) {
+        cluster.nodes[at].is_isolated = false;
+    }
+    ck_assert(cluster_run_until(&cluster, cluster_has_leader, 20 * RP_NS_PER_S));
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* Starts one more node, and cuts it off as soon as the leader counts its vote. */
+static struct node *add_voter_unawares(struct cluster *cluster)
+{
+    const unsigned voter_count = cluster_count(cluster, RP_MEMBER_VOTER);
+    struct node *node = cluster_add(cluster, "writer");
+    node_start(node);
+    while (cluster_count(cluster, RP_MEMBER_VOTER) == voter_count) {
+        cluster_run(cluster, STEP_NS);
+    }
+    node->is_isolated = true;
+    return node;
+}
+
+/* 19: a member has not heard of its vote, and that is needed: as the second of two voters, or as the fourth when the
+ * third is down. */
+START_TEST(new_voter_votes_before_it_knows)
+{
+    struct cluster cluster;
+    const unsigned count = _i % 2 == 0 ? 1 : 3;
+    cluster_open(&cluster, (uint64_t)_i, 5);
+    cluster_boot(&cluster, count);
+    cluster_run(&cluster, 3 * RP_NS_PER_S);
+    struct node *node = add_voter_unawares(&cluster);
+    if (count == 3) {
+        node_kill(follower_of(&cluster), false);
+    }
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    ck_assert_ptr_null(cluster_leader(&cluster));
+    node->is_isolated = false;
+    ck_assert(cluster_run_until(&cluster, cluster_has_leader, 20 * RP_NS_PER_S));
+    assert_gets_level(&cluster);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 19: while it hears its leader, a member without a vote is not moved by a candidate. */
+START_TEST(standby_stays_with_its_leader)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct node *standby = cluster_add(&cluster, "reader");
+    node_start(standby);
+    cluster_run(&cluster, 5 * RP_NS_PER_S);
+    ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_STANDBY), 1);
+    struct rp_bridge *bridge = bridge_of(standby);
+    const raft_term term = bridge->raft.current_term;
+    const raft_id candidate = bridge_of(follower_of(&cluster))->raft.id;
+    struct raft_message message = {
+        .type = RAFT_REQUEST_VOTE,
+        .server_id = candidate,
+        .server_address = "10.9.9.9:9200",
+        .request_vote = {.version = 2, .term = term + 1, .candidate_id = candidate},
+    };
+    rp_guards_receive(&bridge->guards, &message);
+    ck_assert_uint_eq(bridge->raft.current_term, term);
+    assert_same_members(cluster_leader(&cluster), standby);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* ---- Pace ------------------------------------------------------------------------------------ */
+
+/* 5: a command after an idle moment takes a round trip and two writes, and waits for no heartbeat. */
+START_TEST(idle_leader_commits_at_once)
+{
+    enum { COUNT = 40 };
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    unsigned slow_count = 0;
+    for (unsigned at = 0; at < COUNT; at += 1) {
+        cluster_run(&cluster, (300 + at * 7 % 100) * RP_NS_PER_MS);
+        const rp_time_ns began_ns = sim_event_queue_now(cluster.queue);
+        cluster_commit(&cluster, "file");
+        slow_count += sim_event_queue_now(cluster.queue) - began_ns > 10 * RP_NS_PER_MS;
+    }
+    ck_assert_uint_le(slow_count, COUNT / 5);
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 7: many commands at once over a long line need few round trips. */
+START_TEST(burst_needs_few_round_trips)
+{
+    enum { COUNT = 4000 };
+    static struct outcome outcomes[COUNT];
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    cluster.latency_ns = (struct sim_range){22 * RP_NS_PER_MS, 23 * RP_NS_PER_MS};
+    cluster_run(&cluster, RP_NS_PER_S);
+    for (unsigned at = 0; at < COUNT; at += 1) {
+        outcome_propose(cluster_leader(&cluster), &outcomes[at], "file");
+    }
+    ck_assert(cluster_await(&cluster, &outcomes[COUNT - 1], RP_NS_PER_S));
+    cluster_close(&cluster);
+}
+END_TEST
+
+/* 15: a follower hears of a vote for its former candidacy. Whether that was in the first round it would read from the
+ * address of its leader. */
+START_TEST(late_vote_changes_no_term)
+{
+    struct cluster cluster;
+    open_settled(&cluster, _i, 3);
+    struct rp_bridge *bridge = bridge_of(follower_of(&cluster));
+    struct raft *raft = &bridge->raft;
+    char *address = raft->follower_state.current_leader.address;
+    const raft_term term = raft->current_term;
+    struct raft_message message = {
+        .type = RAFT_REQUEST_VOTE_RESULT,
+        .server_id = raft->follower_state.current_leader.id,
+        .server_address = "10.9.9.9:9200",
+        .request_vote_result = {.version = 1, .term = term + 1, .pre_vote = true},
+    };
+    raft->follower_state.current_leader.address = NULL; /* a byte of it is the answer */
+    rp_guards_receive(&bridge->guards, &message);
+    raft->follower_state.current_leader.address = address;
+    ck_assert_uint_eq(raft->current_term, term);
+    cluster_close(&cluster);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("libraft_guards");
+    TCase *tc = tcase_create("libraft_guards");
+    tcase_set_timeout(tc, 60);
+    tcase_add_loop_test(tc, failed_write_is_no_write, 1, 4);
+    tcase_add_loop_test(tc, commit_index_never_falls, 1, 4);
+    tcase_add_loop_test(tc, entries_of_a_snapshot_are_known, 1, 5);
+    tcase_add_loop_test(tc, change_behind_an_entry_counts, 1, 5);
+    tcase_add_loop_test(tc, change_before_one_given_up_stays, 1, 5);
+    tcase_add_loop_test(tc, snapshot_holds_the_last_members, 1, 4);
+    tcase_add_loop_test(tc, snapshots_may_meet, 1, 5);
+    tcase_add_loop_test(tc, lost_snapshot_is_sent_again, 1, 4);
+    tcase_add_loop_test(tc, snapshot_has_its_own_term, 1, 5);
+    tcase_add_loop_test(tc, reader_of_a_snapshot_may_die, 1, 4);
+    tcase_add_loop_test(tc, only_voter_begins_a_term, 1, 3);
+    tcase_add_loop_test(tc, longest_log_learns_the_term, 1, 5);
+    tcase_add_loop_test(tc, new_voter_votes_before_it_knows, 1, 5);
+    tcase_add_loop_test(tc, standby_stays_with_its_leader, 1, 2);
+    tcase_add_loop_test(tc, idle_leader_commits_at_once, 1, 3);
+    tcase_add_loop_test(tc, burst_needs_few_round_trips, 1, 3);
+    tcase_add_loop_test(tc, late_vote_changes_no_term, 1, 3);
+    suite_add_tcase(suite, tc);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}

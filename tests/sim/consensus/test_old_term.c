@@ -1,0 +1,134 @@
+/* Figure 8 of the Raft paper: an entry of an older term is on most disks, and another one can still replace it. So it
+ * is not committed by counting copies, but together with an entry of the leader's own term. */
+#include <check.h>
+
+#include "protocol/base/error.h"
+#include "tests/sim/consensus/consensus_harness.h"
+
+#define NODES   5
+#define STEP_NS (10 * RP_NS_PER_US)
+
+struct story {
+    struct cluster cluster;
+    struct node *first, *second; /* led, in that order */
+};
+
+static struct rp_bridge *bridge_of(const struct node *node)
+{
+    return sim_consensus_raft_bridge(node->member);
+}
+
+static void isolate_all_but(struct story *story, const struct node *left, const struct node *right)
+{
+    for (unsigned at = 0; at < NODES; at += 1) {
+        struct node *node = &story->cluster.nodes[at];
+        node->is_isolated = node != left && node != right;
+    }
+}
+
+static void isolate_only(struct story *story, const struct node *one)
+{
+    for (unsigned at = 0; at < NODES; at += 1) {
+        story->cluster.nodes[at].is_isolated = &story->cluster.nodes[at] == one;
+    }
+}
+
+static struct node *await_leader_among_connected(struct story *story)
+{
+    struct cluster *cluster = &story->cluster;
+    while (cluster_leader(cluster) == NULL || cluster_leader(cluster)->is_isolated) {
+        cluster_run(cluster, RP_NS_PER_MS);
+    }
+    return cluster_leader(cluster);
+}
+
+static bool has_old_entry(const struct node *node)
+{
+    const uint64_t hash = harness_hash("old", 3, 0);
+    bool is_found = false;
+    for (size_t row = 0; row < node->row_count; row += 1) {
+        is_found = is_found || node->rows[row].hash == hash;
+    }
+    return is_found;
+}
+
+/* The founder is in nobody's table until it joins another one that leads. */
+static void open_five(struct story *story, uint64_t seed)
+{
+    struct cluster *cluster = &story->cluster;
+    cluster_open(cluster, seed, NODES);
+    cluster_boot(cluster, NODES);
+    cluster_run(cluster, RP_NS_PER_S);
+    const uint64_t heir = sim_raft_folder_raft_id(cluster->nodes[1].folder);
+    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(&cluster->nodes[0]), heir), 0);
+    cluster_run(cluster, 10 * RP_NS_PER_S);
+    ck_assert_uint_eq(cluster_count(cluster, RP_MEMBER_VOTER), NODES);
+}
+
+/* (a) The first leader has an entry on two disks. (b) The second one, elected by the other three, has another entry at
+ * the same index, on its own. */
+static void leave_two_entries(struct story *story, struct outcome outcomes[2])
+{
+    struct cluster *cluster = &story->cluster;
+    story->first = cluster_leader(cluster);
+    struct node *follower = &cluster->nodes[story->first == &cluster->nodes[2] ? 3 : 2];
+    isolate_all_but(story, story->first, follower);
+    outcome_propose(story->first, &outcomes[0], "old");
+    cluster_run(cluster, 20 * RP_NS_PER_MS);
+    for (unsigned at = 0; at < NODES; at += 1) {
+        cluster->nodes[at].is_isolated = !cluster->nodes[at].is_isolated;
+    }
+    story->second = await_leader_among_connected(story);
+    isolate_all_but(story, story->second, NULL);
+    outcome_propose(story->second, &outcomes[1], "other");
+    cluster_run(cluster, 20 * RP_NS_PER_MS);
+}
+
+/* (c) A third leader copies the old entry to a majority. By the time anybody applies it, the leader has an entry of its
+ * own term behind it on as many disks, so (d) nobody without it can be elected: whoever leads next has it. */
+START_TEST(old_entry_is_not_committed_by_counting)
+{
+    struct story story = {.first = NULL};
+    struct outcome outcomes[2];
+    struct cluster *cluster = &story.cluster;
+    open_five(&story, (uint64_t)_i);
+    leave_two_entries(&story, outcomes);
+    isolate_only(&story, story.second);
+    const struct node *leader = await_leader_among_connected(&story);
+    const uint64_t old_index = rp_bridge_last_index(bridge_of(story.second));
+    while (!has_old_entry(leader)) {
+        cluster_run(cluster, STEP_NS);
+        ck_assert(cluster_leader(cluster) == leader);
+    }
+    unsigned copy_count = 0;
+    for (unsigned at = 0; at < NODES; at += 1) {
+        const struct sim_raft_end end = sim_raft_folder_end(cluster->nodes[at].folder);
+        const uint64_t term = leader->port.status(leader->port.state).term;
+        copy_count += end.index > old_index && end.term == term;
+    }
+    ck_assert_uint_ge(copy_count, NODES / 2 + 1);
+    isolate_only(&story, leader);
+    (void)await_leader_among_connected(&story);
+    cluster_commit(cluster, "new");
+    isolate_only(&story, NULL);
+    cluster_run(cluster, 5 * RP_NS_PER_S);
+    cluster_commit(cluster, "together");
+    ck_assert(cluster_run_until(cluster, cluster_is_level, 5 * RP_NS_PER_S));
+    ck_assert(has_old_entry(story.second));
+    cluster_close(cluster);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("old_term");
+    TCase *tc = tcase_create("old_term");
+    tcase_set_timeout(tc, 60);
+    tcase_add_loop_test(tc, old_entry_is_not_committed_by_counting, 1, 9);
+    suite_add_tcase(suite, tc);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}

@@ -1,0 +1,533 @@
+#include "sim/lag/copies.h"
+
+#include <check.h>
+#include <jansson.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "protocol/replication/fetch_client.h"
+#include "sim/base/alloc.h"
+
+static char *copied(const char *text)
+{
+    char *copy = strdup(text);
+    ck_assert_ptr_nonnull(copy);
+    return copy;
+}
+
+static void *rows(size_t count, size_t size_bytes)
+{
+    void *list = calloc(count, size_bytes);
+    ck_assert_ptr_nonnull(list);
+    return list;
+}
+
+/* ---- The report as JSON ------------------------------------------------------------------------ */
+
+/* Compares a member with the JSON that it must be. */
+static void assert_member(const struct sim_lag_report *report, const char *key,
+                          const char *expected)
+{
+    json_t *members = sim_lag_report_json(report);
+    json_t *wanted = json_loads(expected, 0, NULL);
+    ck_assert_ptr_nonnull(wanted);
+    char *found = json_dumps(json_object_get(members, key), JSON_COMPACT);
+    ck_assert_msg(json_equal(json_object_get(members, key), wanted), "%s: %s", key, found);
+    free(found);
+    json_decref(wanted);
+    json_decref(members);
+}
+
+/* Of a run without copies every list is there, and no quantile is a number. */
+START_TEST(nothing_measured_has_every_key_and_no_zero_lag)
+{
+    struct sim_lag_report report = {
+        .all = {.p50_s = NAN, .p90_s = NAN, .p99_s = NAN, .max_s = NAN},
+    };
+    assert_member(&report, "lag_seconds",
+                  "{\"count\":0,\"unbounded\":0,\"p50\":null,\"p90\":null,\"p99\":null,"
+                  "\"max\":null,\"arrived\":0,\"after_story\":0,\"superseded\":0,\"deleted\":0,"
+                  "\"missing\":0,\"retired\":0}");
+    assert_member(&report, "staleness", "{}");
+    static const char *const lists[] = {"windows", "lag_parts", "transfers", "stages",
+                                        "slow_copies"};
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i += 1) {
+        assert_member(&report, lists[i], "[]");
+    }
+}
+END_TEST
+
+/* One row of each kind; a copy that never arrived has no server, and is infinitely late. */
+START_TEST(rows_have_the_keys_of_the_contract)
+{
+    struct sim_lag_report report = {.window_count = 2,
+                                    .part_count = 1,
+                                    .staleness_count = 1,
+                                    .transfer_count = 1,
+                                    .stage_count = 1,
+                                    .slow_copy_count = 1};
+    report.windows = rows(2, sizeof report.windows[0]);
+    report.windows[0] = (struct sim_lag_window){copied(""), 0, 9};
+    report.windows[1] = (struct sim_lag_window){copied("update"), 4, 9};
+    report.parts = rows(1, sizeof report.parts[0]);
+    report.parts[0] = (struct sim_lag_part){
+        .window = 1,
+        .node = copied("reader-1"),
+        .kind = SIM_LAG_FILL,
+        .sums = {.ends = {[SIM_LAG_ARRIVED] = 2, [SIM_LAG_MISSING] = 1},
+                 .p50_s = 0.5,
+                 .p90_s = INFINITY,
+                 .p99_s = INFINITY,
+                 .max_s = INFINITY},
+        .buckets = rows(1, sizeof(struct sim_lag_bucket)),
+        .bucket_count = 1,
+    };
+    report.parts[0].buckets[0] = (struct sim_lag_bucket){0.5, 2};
+    report.staleness = rows(1, sizeof report.staleness[0]);
+    report.staleness[0] = (struct sim_lag_staleness){copied("reader-1"), 3, 8, 1.5, 2, 1, 0.5};
+    report.transfers = rows(1, sizeof report.transfers[0]);
+    report.transfers[0] =
+        (struct sim_lag_transfer){copied("writer-1"), copied("reader-1"), 2, 2048, 24, 1, 2, 3};
+    report.stages = rows(1, sizeof report.stages[0]);
+    report.stages[0] = (struct sim_lag_stage_sum){1, copied("reader-1"), SIM_LAG_QUEUED, 2, 0.25};
+    report.slow_copies = rows(1, sizeof report.slow_copies[0]);
+    report.slow_copies[0] = (struct sim_lag_slow_copy){
+        .node = copied("reader-1"),
+        .path = copied("db/\xff"),
+        .committed_s = 4.5,
+        .lag_s = INFINITY,
+        .attempts = 3,
+        .last_code = copied("file_not_on_peer"),
+        .stages_s = {0, 1, 2, 3, 4, 5},
+    };
+    assert_member(&report, "windows",
+                  "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":9.0},"
+                  "{\"name\":\"update\",\"from_s\":4.0,\"to_s\":9.0}]");
+    assert_member(&report, "lag_parts",
+                  "[{\"window\":\"update\",\"node\":\"reader-1\",\"kind\":\"fill\",\"arrived\":2,"
+                  "\"after_story\":0,\"superseded\":0,\"deleted\":0,\"missing\":1,\"retired\":0,"
+                  "\"p50\":0.5,\"p90\":null,\"p99\":null,\"max\":null,\"buckets\":[[0.5,2]]}]");
+    assert_member(&report, "staleness",
+                  "{\"reader-1\":{\"max\":3.0,\"max_at\":8.0,\"ready_max\":1.5,\"behind\":2.0,"
+                  "\"not_ready\":1.0,"
+                  "\"down\":0.5}}");
+    assert_member(&report, "transfers",
+                  "[{\"server\":\"writer-1\",\"puller\":\"reader-1\",\"files\":2,\"bytes\":2048,"
+                  "\"wasted_bytes\":24,\"refused\":1,\"broken\":2,\"retries\":3}]");
+    assert_member(&report, "stages",
+                  "[{\"window\":\"update\",\"node\":\"reader-1\",\"stage\":\"queued\",\"copies\":2,"
+                  "\"seconds\":0.25}]");
+    assert_member(&report, "slow_copies",
+                  "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
+                  "\"lag_s\":null,\"server\":null,\"attempts\":3,"
+                  "\"last_code\":\"file_not_on_peer\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
+                  "\"failed\":3.0,\"transfer\":4.0,\"verify\":5.0}]");
+    sim_lag_report_clear(&report);
+    ck_assert_uint_eq(report.part_count, 0);
+}
+END_TEST
+
+/* ---- Copies ------------------------------------------------------------------------------------ */
+
+enum { WRITER, READER, LATER };
+
+struct record {
+    struct sim_paths *paths;
+    struct sim_lag_copies *copies;
+    const struct sim_lag_version *version; /* the last one that was committed */
+    uint64_t index;
+};
+
+static rp_time_ns s(double seconds)
+{
+    return (rp_time_ns)(seconds * 1e9);
+}
+
+static void born(struct record *record, uint64_t node, const char *id, double at_s)
+{
+    struct rp_view name = rp_view_text(id);
+    ck_assert(sim_lag_life_begins(record->copies, node, name, name, s(at_s)));
+}
+
+/* A writer and a reader; the story begins at 10 s. */
+static struct record begun(void)
+{
+    struct record record = {.paths = malloc(sizeof *record.paths), .index = 1};
+    ck_assert_ptr_nonnull(record.paths);
+    sim_paths_init(record.paths, sim_libc_alloc());
+    ck_assert_int_eq(sim_lag_copies_new(sim_libc_alloc(), record.paths, &record.copies), 0);
+    born(&record, WRITER, "writer-1", 1);
+    born(&record, READER, "reader-1", 1);
+    sim_lag_story_begins(record.copies, s(10));
+    return record;
+}
+
+static void see(struct record *record, uint64_t node, enum rp_observation_kind kind,
+                const char *path, uint64_t value, double at_s)
+{
+    struct rp_observation seen = {.kind = kind,
+                                  .path = rp_view_text(path),
+                                  .peer_id = rp_view_text("writer-1"),
+                                  .code = rp_view_text(value == RP_FETCH_OK ? "" : "refused"),
+                                  .value = value};
+    sim_lag_sees(record->copies, node, &seen, s(at_s));
+}
+
+/* The writer made it, the reader owes it, and so does who joined later. */
+static void commits(struct record *record, const char *path, double at_s)
+{
+    struct rp_view name = rp_view_text(path);
+    record->index += 1;
+    record->version = sim_lag_commits(record->copies, name, record->index, s(at_s));
+    for (uint64_t node = READER; node <= LATER; node += 1) {
+        sim_lag_lapses(record->copies, name, node, SIM_LAG_SUPERSEDED);
+        sim_lag_owes(record->copies, record->version, node, s(at_s));
+    }
+}
+
+static void arrives(struct record *record, const char *path, uint64_t node, double at_s)
+{
+    sim_lag_arrives(record->copies, rp_view_text(path), node, s(at_s));
+}
+
+/* The story ended at 100 s, and all came to rest at 200 s. */
+static struct sim_lag_report closed(struct record *record)
+{
+    struct sim_lag_report report = {0};
+    sim_lag_closes(record->copies, s(200));
+    sim_lag_copies_report(record->copies, &report);
+    return report;
+}
+
+static void done(struct record *record, struct sim_lag_report *report)
+{
+    sim_lag_report_clear(report);
+    sim_lag_copies_free(record->copies);
+    sim_paths_clear(record->paths);
+    free(record->paths);
+}
+
+static void assert_csv(const struct record *record, const char *rows)
+{
+    char *text = NULL, expected[2048];
+    size_t length = 0;
+    FILE *file = open_memstream(&text, &length);
+    ck_assert_int_eq(sim_lag_write_csv(record->copies, file), 0);
+    fclose(file);
+    snprintf(expected, sizeof expected,
+             "node,path,committed_s,lag_s,from_s,kind,end,down,unheard,queued,failed,transfer,"
+             "verify\n%s",
+             rows);
+    ck_assert_str_eq(text, expected);
+    free(text);
+}
+
+static const struct sim_lag_part *part_of(const struct sim_lag_report *report, size_t window,
+                                          const char *node, enum sim_lag_kind kind)
+{
+    for (size_t row = 0; row < report->part_count; row += 1) {
+        const struct sim_lag_part *part = &report->parts[row];
+        if (part->window == window && part->kind == kind && strcmp(part->node, node) == 0) {
+            return part;
+        }
+    }
+    ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_key(kind), node, window);
+}
+
+/* One copy for each way to end. The missing one is infinitely late, and so is the maximum. */
+START_TEST(each_copy_ends_in_one_way)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    arrives(&record, "a", READER, 11.5);
+    commits(&record, "b", 12);
+    commits(&record, "b", 13); /* before the first one arrived */
+    arrives(&record, "b", READER, 13.25);
+    commits(&record, "c", 14);
+    sim_lag_lapses(record.copies, rp_view_text("c"), READER, SIM_LAG_DELETED);
+    commits(&record, "d", 15);
+    commits(&record, "e", 16);
+    sim_lag_story_ends(record.copies, s(100));
+    arrives(&record, "e", READER, 101);
+    struct sim_lag_report report = closed(&record);
+    static const uint64_t ends[SIM_LAG_END_COUNT] = {
+        [SIM_LAG_ARRIVED] = 2, [SIM_LAG_AFTER_STORY] = 1, [SIM_LAG_SUPERSEDED] = 1,
+        [SIM_LAG_DELETED] = 1, [SIM_LAG_MISSING] = 1,
+    };
+    for (size_t end = 0; end < SIM_LAG_END_COUNT; end += 1) {
+        ck_assert_uint_eq(report.all.ends[end], ends[end]);
+    }
+    ck_assert_double_eq(report.all.p50_s, 0.5);
+    ck_assert_double_infinite(report.all.p99_s);
+    ck_assert_double_infinite(report.all.max_s);
+    assert_csv(&record, "reader-1,a,1.000000000,0.500000000,1.000000000,lag,arrived,0.000000000,0."
+                        "500000000,0.000000000,0.000000000,0.000000000,0.000000000\n"
+                        "reader-1,b,2.000000000,,2.000000000,lag,superseded,,,,,,\n"
+                        "reader-1,b,3.000000000,0.250000000,3.000000000,lag,arrived,0.000000000,0."
+                        "250000000,0.000000000,0.000000000,0.000000000,0.000000000\n"
+                        "reader-1,c,4.000000000,,4.000000000,lag,deleted,,,,,,\n"
+                        "reader-1,d,5.000000000,,5.000000000,lag,missing,,,,,,\n"
+                        "reader-1,e,6.000000000,85.000000000,6.000000000,lag,after_story,0."
+                        "000000000,85.000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
+    done(&record, &report);
+}
+END_TEST
+
+/* A node that joins later owes what is there since its own birth, and nothing from before. */
+START_TEST(filling_counts_from_birth)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    arrives(&record, "a", READER, 11);
+    born(&record, LATER, "reader-2", 50);
+    sim_lag_lacks(record.copies, record.version, LATER, s(50));
+    arrives(&record, "a", LATER, 52);
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    ck_assert_double_eq(part_of(&report, 0, "reader-2", SIM_LAG_FILL)->sums.max_s, 2);
+    ck_assert_double_eq(report.all.max_s, 2);
+    done(&record, &report);
+}
+END_TEST
+
+/* A node loses its disk while it is down: the refill counts from its next start, and the copy is not counted twice. */
+START_TEST(lost_disk_is_refilled_and_counted_apart)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    arrives(&record, "a", READER, 12);
+    sim_lag_life_ends(record.copies, READER, s(20));
+    sim_lag_lacks(record.copies, record.version, READER, s(20));
+    ck_assert(sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
+                                  rp_view_text("reader-1"), s(30)));
+    sim_lag_lacks(record.copies, record.version, READER, s(30));
+    arrives(&record, "a", READER, 33);
+    sim_lag_life_ends(record.copies, READER, s(40)); /* this time the disk stays */
+    ck_assert(!sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
+                                   rp_view_text("reader-1"), s(41)));
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    const struct sim_lag_part *refill = part_of(&report, 0, "reader-1", SIM_LAG_REFILL);
+    ck_assert_uint_eq(refill->sums.ends[SIM_LAG_ARRIVED], 1);
+    ck_assert_double_eq(refill->sums.max_s, 3);
+    ck_assert_uint_eq(sim_lag_count(&report.all), 1);
+    ck_assert_double_eq(report.all.max_s, 1);
+    assert_csv(&record, "reader-1,a,1.000000000,1.000000000,1.000000000,lag,arrived,0.000000000,1."
+                        "000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
+    done(&record, &report);
+}
+END_TEST
+
+/* A node is stopped and never starts again: what it had not got is its end, not a loss, and it owes nothing new. */
+START_TEST(node_stopped_for_good_owes_nothing_more)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    sim_lag_life_ends(record.copies, READER, s(12));
+    commits(&record, "b", 13);
+    sim_lag_story_ends(record.copies, s(100));
+    sim_lag_retires(record.copies, READER);
+    struct sim_lag_report report = closed(&record);
+    ck_assert_uint_eq(report.all.ends[SIM_LAG_RETIRED], 1);
+    ck_assert_uint_eq(sim_lag_count(&report.all), 1);
+    ck_assert(isnan(report.all.p50_s));
+    done(&record, &report);
+}
+END_TEST
+
+/* What was committed in a window, or fell due in it, is in its part, and in that of the whole story. */
+START_TEST(windows_divide_the_story)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    arrives(&record, "a", READER, 12);
+    sim_lag_window_begins(record.copies, "update", s(20));
+    commits(&record, "b", 20);
+    arrives(&record, "b", READER, 23);
+    sim_lag_window_begins(record.copies, "after", s(30));
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    ck_assert_uint_eq(report.window_count, 3);
+    ck_assert_str_eq(report.windows[1].name, "update");
+    ck_assert(report.windows[0].from_s == 0 && report.windows[0].to_s == 90);
+    ck_assert(report.windows[1].from_s == 10 && report.windows[1].to_s == 20);
+    ck_assert(report.windows[2].from_s == 20 && report.windows[2].to_s == 90);
+    ck_assert_uint_eq(part_of(&report, 0, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 2);
+    ck_assert_uint_eq(part_of(&report, 1, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 1);
+    ck_assert_uint_eq(report.part_count, 2);
+    done(&record, &report);
+}
+END_TEST
+
+/* A refused attempt, a restart and a second attempt: each second is in one stage, and they add up. */
+START_TEST(stages_add_up_to_the_lag)
+{
+    struct record record = begun();
+    commits(&record, "a", 11);
+    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 11.5); /* of a former version */
+    see(&record, READER, RP_SEE_DIAL, "a", 1, 11.5);
+    see(&record, READER, RP_SEE_FILE_REGISTERED, "a", record.index, 12);
+    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 14);
+    see(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 14);
+    see(&record, READER, RP_SEE_DIAL, "a", 1, 14);
+    see(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_NOT_ON_PEER, 15);
+    sim_lag_life_ends(record.copies, READER, s(17));
+    (void)sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
+                              rp_view_text("reader-1"), s(27));
+    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 28);
+    see(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 28);
+    see(&record, READER, RP_SEE_DIAL, "a", 1, 28);
+    see(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_OK, 32);
+    arrives(&record, "a", READER, 32.5);
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    static const double stages_s[SIM_LAG_STAGE_COUNT] = {
+        [SIM_LAG_DOWN] = 10,  [SIM_LAG_UNHEARD] = 1,  [SIM_LAG_QUEUED] = 2,
+        [SIM_LAG_FAILED] = 4, [SIM_LAG_TRANSFER] = 4, [SIM_LAG_VERIFY] = 0.5,
+    };
+    ck_assert_uint_eq(report.slow_copy_count, 1);
+    ck_assert_uint_eq(report.stage_count, SIM_LAG_STAGE_COUNT);
+    const struct sim_lag_slow_copy *slow = report.slow_copies;
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+        ck_assert_double_eq(slow->stages_s[stage], stages_s[stage]);
+        ck_assert_double_eq(report.stages[stage].seconds, stages_s[stage]);
+    }
+    ck_assert_double_eq(slow->lag_s, 21.5);
+    ck_assert_str_eq(slow->server, "writer-1");
+    ck_assert_str_eq(slow->last_code, "refused");
+    ck_assert_uint_eq(slow->attempts, 2);
+    done(&record, &report);
+}
+END_TEST
+
+/* Thirty copies, each later than the one before, and one that is missing: it comes first. */
+START_TEST(slowest_copies_come_first)
+{
+    struct record record = begun();
+    char paths[31][8];
+    for (int i = 0; i <= 30; i += 1) {
+        snprintf(paths[i], sizeof paths[i], "%d", i);
+        commits(&record, paths[i], 11);
+        if (i < 30) {
+            arrives(&record, paths[i], READER, 12 + i);
+        }
+    }
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    ck_assert_uint_eq(report.slow_copy_count, 20);
+    ck_assert_str_eq(report.slow_copies[0].path, "30");
+    ck_assert_double_infinite(report.slow_copies[0].lag_s);
+    for (int i = 1; i < 20; i += 1) {
+        ck_assert_double_eq(report.slow_copies[i].lag_s, 31 - i);
+    }
+    done(&record, &report);
+}
+END_TEST
+
+/* Rows come by commit, node and path; commas, quotes and line ends do not break a row. */
+START_TEST(csv_is_sorted_and_quoted)
+{
+    struct record record = begun();
+    born(&record, LATER, "reader-0", 10);
+    commits(&record, "db/z", 11.25);
+    commits(&record, "db/a,b\"c\n", 11.25);
+    arrives(&record, "db/z", READER, 11.25);
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    assert_csv(&record, "reader-0,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
+                        "reader-0,db/z,1.250000000,,1.250000000,lag,missing,,,,,,\n"
+                        "reader-1,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
+                        "reader-1,db/"
+                        "z,1.250000000,0.000000000,1.250000000,lag,arrived,0.000000000,0.000000000,"
+                        "0.000000000,0.000000000,0.000000000,0.000000000\n");
+    done(&record, &report);
+}
+END_TEST
+
+/* ---- Quantiles and buckets --------------------------------------------------------------------- */
+
+struct quantile_row {
+    const char *name;
+    size_t count;
+    double p50_s, p90_s, p99_s, max_s;
+};
+
+static const struct quantile_row quantile_rows[] = {
+    {"one copy is every quantile", 1, 1, 1, 1, 1},
+    {"two: the median is the lower one", 2, 1, 2, 2, 2},
+    {"ten", 10, 5, 9, 10, 10},
+    {"a hundred", 100, 50, 90, 99, 100},
+    {"a hundred and one", 101, 51, 91, 100, 101},
+    {"a thousand", 1000, 500, 900, 990, 1000},
+};
+
+/* Quantiles are the nearest rank, checked by counting on consecutive whole numbers. */
+START_TEST(quantiles_are_nearest_rank)
+{
+    const struct quantile_row *row = &quantile_rows[_i];
+    double *lags_s = rows(row->count, sizeof *lags_s);
+    for (size_t i = 0; i < row->count; i += 1) {
+        lags_s[i] = (double)(i + 1);
+    }
+    ck_assert_msg(sim_lag_quantile(lags_s, row->count, 50) == row->p50_s &&
+                      sim_lag_quantile(lags_s, row->count, 90) == row->p90_s &&
+                      sim_lag_quantile(lags_s, row->count, 99) == row->p99_s &&
+                      sim_lag_quantile(lags_s, row->count, 100) == row->max_s,
+                  "%s (%d)", row->name, _i);
+    free(lags_s);
+}
+END_TEST
+
+/* 32 buckets an octave: each copy is in the first one whose bound is not below its lag, and that is 2.2 % above it at most. */
+START_TEST(buckets_are_narrow_and_complete)
+{
+    struct record record = begun();
+    char paths[200][8];
+    double lag_s = 1e-3;
+    for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
+        snprintf(paths[i], sizeof paths[i], "%d", i);
+        commits(&record, paths[i], 11);
+        arrives(&record, paths[i], READER, 11 + lag_s);
+    }
+    sim_lag_story_ends(record.copies, s(100));
+    struct sim_lag_report report = closed(&record);
+    const struct sim_lag_part *part = part_of(&report, 0, "reader-1", SIM_LAG_ORDINARY);
+    ck_assert_uint_eq(part->bucket_count, 200); /* 5 % apart, so each has its own */
+    lag_s = 1e-3;
+    for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
+        double bound_s = part->buckets[i].bound_s;
+        ck_assert_uint_eq(part->buckets[i].count, 1);
+        ck_assert_msg(bound_s >= lag_s * 0.999999 && bound_s <= lag_s * 1.022, "%d: %g, %g", i,
+                      lag_s, bound_s);
+    }
+    done(&record, &report);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("lag");
+    TCase *json = tcase_create("json");
+    tcase_add_test(json, nothing_measured_has_every_key_and_no_zero_lag);
+    tcase_add_test(json, rows_have_the_keys_of_the_contract);
+    suite_add_tcase(suite, json);
+    TCase *copies = tcase_create("copies");
+    tcase_add_test(copies, each_copy_ends_in_one_way);
+    tcase_add_test(copies, filling_counts_from_birth);
+    tcase_add_test(copies, lost_disk_is_refilled_and_counted_apart);
+    tcase_add_test(copies, node_stopped_for_good_owes_nothing_more);
+    tcase_add_test(copies, windows_divide_the_story);
+    tcase_add_test(copies, stages_add_up_to_the_lag);
+    tcase_add_test(copies, slowest_copies_come_first);
+    tcase_add_test(copies, csv_is_sorted_and_quoted);
+    tcase_add_loop_test(copies, quantiles_are_nearest_rank, 0,
+                        (int)(sizeof quantile_rows / sizeof quantile_rows[0]));
+    tcase_add_test(copies, buckets_are_narrow_and_complete);
+    suite_add_tcase(suite, copies);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? 0 : 1;
+}

@@ -1,0 +1,372 @@
+/* sim/lag/staleness.c and sim/lag/faults.c: what counts as behind, and the files. The stories of tests/sim/stories/behind.lua show the same
+ * in whole runs, with who served whom. */
+#include "sim/lag/staleness.h"
+
+#include <check.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/base/alloc.h"
+#include "sim/lag/faults.h"
+#include "sim/script/script.h"
+
+#define S             RP_NS_PER_S
+#define ROWS(table)   ((int)(sizeof(table) / sizeof(table)[0]))
+#define CURVE_HEADER  "node,time_s,staleness_s\n"
+#define LANES_HEADER  "node,from_s,to_s,state\n"
+#define STEP_ROWS_MAX 12
+
+/* ---- One node, step by step ------------------------------------------------------------------------- */
+
+enum step_kind { END, LACKS, HAS, SAYS, RETIRES };
+
+struct step {
+    enum step_kind kind;
+    uint32_t at_s;
+    uint32_t what; /* file, or what it says */
+};
+
+static const struct {
+    const char *name;
+    struct step steps[STEP_ROWS_MAX]; /* the story ends 20 s after its beginning */
+    double max_s, max_at_s, ready_max_s, behind_s, not_ready_s, down_s;
+    const char *curve; /* times without their zeros */
+} rows[] = {
+    {"it grows with the oldest file, whatever comes later",
+     {{SAYS, 0, SIM_NODE_READY}, {LACKS, 2, 7}, {LACKS, 4, 3}, {HAS, 6, 3}, {HAS, 9, 7}},
+     .max_s = 7,
+     .max_at_s = 9,
+     .ready_max_s = 7,
+     .behind_s = 6,
+     .curve = "0,0 2,0 9,7 9,0 20,0"},
+    {"the next oldest takes over",
+     {{SAYS, 0, SIM_NODE_READY}, {LACKS, 2, 0}, {LACKS, 4, 1}, {HAS, 6, 0}, {HAS, 9, 1}},
+     .max_s = 5,
+     .max_at_s = 9,
+     .ready_max_s = 5,
+     .behind_s = 6,
+     .curve = "0,0 2,0 6,4 6,2 9,5 9,0 20,0"},
+    {"a newer version of what is lacking changes nothing",
+     {{SAYS, 0, SIM_NODE_READY}, {LACKS, 2, 0}, {LACKS, 5, 0}, {HAS, 6, 0}},
+     .max_s = 4,
+     .max_at_s = 6,
+     .ready_max_s = 4,
+     .behind_s = 3,
+     .curve = "0,0 2,0 6,4 6,0 20,0"},
+    {"nobody lacks anything before birth",
+     {{LACKS, 0, 0},
+      {LACKS, 1, 1},
+      {SAYS, 10, SIM_NODE_NOT_READY},
+      {HAS, 12, 0},
+      {HAS, 13, 1},
+      {SAYS, 13, SIM_NODE_READY}},
+     .max_s = 3,
+     .max_at_s = 13,
+     .not_ready_s = 3,
+     .curve = "10,0 13,3 13,0 20,0"},
+    {"down and not ready is not behind",
+     {{SAYS, 0, SIM_NODE_READY},
+      {SAYS, 1, SIM_NODE_DOWN},
+      {LACKS, 2, 0},
+      {SAYS, 8, SIM_NODE_NOT_READY},
+      {HAS, 10, 0},
+      {SAYS, 11, SIM_NODE_READY}},
+     .max_s = 8,
+     .max_at_s = 10,
+     .not_ready_s = 3,
+     .down_s = 7,
+     .curve = "0,0 2,0 10,8 10,0 20,0"},
+    {"what comes in the moment of readiness is not behind",
+     {{SAYS, 0, SIM_NODE_NOT_READY}, {LACKS, 1, 0}, {SAYS, 8, SIM_NODE_READY}, {HAS, 9, 0}},
+     .max_s = 8,
+     .max_at_s = 9,
+     .ready_max_s = 1,
+     .not_ready_s = 8,
+     .curve = "0,0 1,0 9,8 9,0 20,0"},
+    {"what was lacking before counts from readiness on",
+     {{SAYS, 0, SIM_NODE_NOT_READY},
+      {LACKS, 1, 0},
+      {LACKS, 2, 1},
+      {SAYS, 8, SIM_NODE_READY},
+      {HAS, 9, 0},
+      {HAS, 12, 1}},
+     .max_s = 10,
+     .max_at_s = 12,
+     .ready_max_s = 4,
+     .behind_s = 3,
+     .not_ready_s = 8,
+     .curve = "0,0 1,0 9,8 9,7 12,10 12,0 20,0"},
+    {"who is stopped for good is absent from then on",
+     {{SAYS, 0, SIM_NODE_READY},
+      {LACKS, 1, 0},
+      {HAS, 2, 0},
+      {SAYS, 5, SIM_NODE_DOWN},
+      {LACKS, 6, 0},
+      {LACKS, 7, 1},
+      {RETIRES, 0, 0}},
+     .max_s = 1,
+     .max_at_s = 2,
+     .ready_max_s = 1,
+     .curve = "0,0 1,0 2,1 2,0 5,0"},
+    {"what never comes counts to the end of the story",
+     {{SAYS, 0, SIM_NODE_READY}, {LACKS, 5, 0}},
+     .max_s = 15,
+     .max_at_s = 20,
+     .ready_max_s = 15,
+     .behind_s = 14,
+     .curve = "0,0 5,0 20,15"},
+    {"what lasts for no time is not there",
+     {{SAYS, 0, SIM_NODE_READY}, {LACKS, 5, 0}, {HAS, 5, 0}},
+     .max_at_s = NAN,
+     .curve = "0,0 20,0"},
+};
+
+static struct sim_staleness *record(const struct step *steps)
+{
+    struct sim_staleness *stale = NULL;
+    ck_assert_int_eq(sim_staleness_new(sim_libc_alloc(), &stale), 0);
+    for (const struct step *step = steps; step->kind != END; step += 1) {
+        if (step->kind == SAYS) {
+            sim_staleness_says(stale, 0, (enum sim_node_says)step->what, step->at_s * S);
+        } else if (step->kind == RETIRES) {
+            sim_staleness_retire(stale, 0);
+        } else {
+            sim_staleness_lacks(stale, 0, step->what, step->kind == LACKS, step->at_s * S);
+        }
+    }
+    sim_staleness_end(stale, 20 * S);
+    sim_staleness_lacks(stale, 0, 9, true, 25 * S); /* too late to count */
+    return stale;
+}
+
+/* Its corners as "TIME,STALENESS ...". Owned by the caller. */
+static char *curve_of(const struct sim_staleness *stale)
+{
+    const struct rp_view name = rp_view_text("n");
+    char *text = NULL, *short_text = NULL;
+    size_t length = 0;
+    FILE *file = open_memstream(&text, &length);
+    ck_assert_int_eq(sim_staleness_write_curves(stale, &name, file), 0);
+    ck_assert_int_eq(fclose(file), 0);
+    ck_assert_int_eq(strncmp(text, CURVE_HEADER, strlen(CURVE_HEADER)), 0);
+    file = open_memstream(&short_text, &length);
+    double time_s, value_s;
+    int taken = 0;
+    const char *before = "";
+    for (const char *at = text + strlen(CURVE_HEADER);
+         sscanf(at, "n,%lf,%lf\n%n", &time_s, &value_s, &taken) == 2; at += taken) {
+        (void)fprintf(file, "%s%g,%g", before, time_s, value_s);
+        before = " ";
+    }
+    ck_assert_int_eq(fclose(file), 0);
+    free(text);
+    return short_text;
+}
+
+START_TEST(staleness_is_that_of_the_oldest_file)
+{
+    struct sim_staleness *stale = record(rows[_i].steps);
+    struct sim_lag_report report = {.staleness_count = 0};
+    const struct rp_view name = rp_view_text("n");
+    sim_staleness_report(stale, &name, &report);
+    ck_assert_uint_eq(report.staleness_count, 1);
+    const struct sim_lag_staleness *found = &report.staleness[0];
+    ck_assert_msg(
+        found->max_s == rows[_i].max_s && found->ready_max_s == rows[_i].ready_max_s &&
+            found->behind_s == rows[_i].behind_s && found->not_ready_s == rows[_i].not_ready_s &&
+            found->down_s == rows[_i].down_s,
+        "%s: %g s, %g s when ready, %g s behind, %g s not ready, %g s down", rows[_i].name,
+        found->max_s, found->ready_max_s, found->behind_s, found->not_ready_s, found->down_s);
+    ck_assert_msg(found->max_at_s == rows[_i].max_at_s || found->max_s == 0, "%s: at %g s",
+                  rows[_i].name, found->max_at_s);
+    char *curve = curve_of(stale);
+    ck_assert_msg(strcmp(curve, rows[_i].curve) == 0, "%s: %s", rows[_i].name, curve);
+    free(curve);
+    sim_lag_report_clear(&report);
+    sim_staleness_free(stale);
+}
+END_TEST
+
+/* All four states, each stretch once; a name is text, whatever is in it. */
+START_TEST(lanes_say_what_a_node_said)
+{
+    static const struct step steps[] = {
+        {SAYS, 1, SIM_NODE_NOT_READY},
+        {SAYS, 2, SIM_NODE_READY},
+        {LACKS, 3, 0},
+        {LACKS, 5, 1},
+        {HAS, 6, 0},
+        {HAS, 8, 1},
+        {SAYS, 9, SIM_NODE_DOWN},
+        {SAYS, 10, SIM_NODE_READY},
+        {END, 0, 0},
+    };
+    struct sim_staleness *stale = record(steps);
+    const struct rp_view name = rp_view_text("a,b");
+    char *text = NULL;
+    size_t length = 0;
+    FILE *file = open_memstream(&text, &length);
+    ck_assert_int_eq(sim_staleness_write_lanes(stale, &name, file), 0);
+    ck_assert_int_eq(fclose(file), 0);
+    ck_assert_str_eq(text, LANES_HEADER "\"a,b\",1.000000000,2.000000000,not-ready\n"
+                                        "\"a,b\",2.000000000,4.000000000,ready\n"
+                                        "\"a,b\",4.000000000,8.000000000,behind\n"
+                                        "\"a,b\",8.000000000,9.000000000,ready\n"
+                                        "\"a,b\",9.000000000,10.000000000,down\n"
+                                        "\"a,b\",10.000000000,20.000000000,ready\n");
+    free(text);
+    sim_staleness_free(stale);
+}
+END_TEST
+
+/* Any order of coming and going: the same as looking through all files. */
+START_TEST(the_oldest_is_found_among_many)
+{
+    enum { FILES = 40, STEPS = 4000 };
+    uint64_t since[FILES] = {0}, random = 1;
+    struct sim_staleness *stale = NULL;
+    ck_assert_int_eq(sim_staleness_new(sim_libc_alloc(), &stale), 0);
+    sim_staleness_says(stale, 0, SIM_NODE_READY, 0);
+    double max_s = 0;
+    for (uint64_t now = 1; now <= STEPS; now += 1) {
+        uint64_t oldest = now;
+        for (size_t file = 0; file < FILES; file += 1) {
+            oldest = since[file] != 0 && since[file] < oldest ? since[file] : oldest;
+        }
+        max_s = (double)(now - oldest) > max_s ? (double)(now - oldest) : max_s;
+        random = random * UINT64_C(6364136223846793005) + 1442695040888963407u;
+        uint32_t file = (uint32_t)(random >> 33) % FILES;
+        since[file] = since[file] == 0 ? now : 0;
+        sim_staleness_lacks(stale, 0, file, since[file] != 0, now * S);
+    }
+    sim_staleness_end(stale, STEPS * S);
+    struct sim_lag_report report = {.staleness_count = 0};
+    const struct rp_view name = rp_view_text("n");
+    sim_staleness_report(stale, &name, &report);
+    ck_assert_double_eq(report.staleness[0].max_s, max_s);
+    sim_lag_report_clear(&report);
+    sim_staleness_free(stale);
+}
+END_TEST
+
+/* ---- Faults ------------------------------------------------------------------------------------------ */
+
+/* Two partitions are two faults; a disk that is set twice is bad once; what is not over ends with the story. */
+START_TEST(faults_last_until_their_end)
+{
+    static const struct {
+        const char *name, *node, *text;
+        uint64_t at_s;
+    } marks[] = {
+        {"disk", "a", "", 1},      {"partition", "", "a | b", 2}, {"partition", "", "a, b | c", 3},
+        {"disk", "a", "", 4},      {"partition-over", "", "", 5}, {"isolate", "b", "", 6},
+        {"link", "a", "b", 7},     {"disk-right", "b", "", 8},    {"disk-right", "a", "", 9},
+        {"pause", "a", "", 10},    {"pause", "b", "", 11},        {"heal", "", "", 12},
+        {"kill", "a", "host", 13}, {"clock", "c", "", 14},        {"phase", "", "story", 15},
+    };
+    struct sim_faults *faults = NULL;
+    char *text = NULL;
+    size_t length = 0;
+    ck_assert_int_eq(sim_faults_new(sim_libc_alloc(), &faults), 0);
+    for (size_t row = 0; row < sizeof marks / sizeof marks[0]; row += 1) {
+        sim_faults_mark(faults, marks[row].name, rp_view_text(marks[row].node),
+                        rp_view_text(marks[row].text), marks[row].at_s * S);
+    }
+    sim_faults_end(faults, 20 * S);
+    sim_faults_mark(faults, "clock", rp_view_text("b"), rp_view_text(""), 21 * S);
+    FILE *file = open_memstream(&text, &length);
+    ck_assert_int_eq(sim_faults_write(faults, file), 0);
+    ck_assert_int_eq(fclose(file), 0);
+    ck_assert_str_eq(text, "fault,node,detail,from_s,to_s\n"
+                           "disk,a,\"\",1.000000000,9.000000000\n"
+                           "partition,\"\",a | b,2.000000000,12.000000000\n"
+                           "partition,\"\",\"a, b | c\",3.000000000,5.000000000\n"
+                           "isolate,b,\"\",6.000000000,12.000000000\n"
+                           "pause,a,\"\",10.000000000,13.000000000\n"
+                           "pause,b,\"\",11.000000000,20.000000000\n"
+                           "clock,c,\"\",14.000000000,20.000000000\n");
+    free(text);
+    sim_faults_free(faults);
+}
+END_TEST
+
+/* ---- Whole runs -------------------------------------------------------------------------------------- */
+
+static void run(const char *story, struct script_outcome *outcome)
+{
+    char word[64];
+    const char *sets[1] = {word};
+    struct script_options options;
+    memset(&options, 0, sizeof options);
+    (void)snprintf(word, sizeof word, "story=%s", story);
+    options.path = REPLISIM_SOURCE_DIR "/tests/sim/stories/behind.lua";
+    options.sets = sets;
+    options.set_count = 1;
+    options.seed = 1;
+    ck_assert_int_eq(script_run_file(&options, outcome), 0);
+    ck_assert_msg(outcome->result != NULL, "%s: %s", story, outcome->error);
+}
+
+/* NULL: the node did not live in the story. */
+static const struct sim_lag_staleness *staleness_of(const struct sim_result *result,
+                                                    const char *node)
+{
+    for (size_t row = 0; row < result->lag.staleness_count; row += 1) {
+        if (strcmp(result->lag.staleness[row].node, node) == 0) {
+            return &result->lag.staleness[row];
+        }
+    }
+    return NULL;
+}
+
+/* Bounds for the node that the story is about. */
+static const struct {
+    const char *story, *node;
+    double max_low_s, max_high_s, behind_low_s, behind_high_s, down_low_s, down_high_s;
+} story_rows[] = {
+    {"rewritten", "reader-2", 600, 602, 599, 601, 0, 0},
+    {"rewritten", "reader-1", 0, 0.2, 0, 0, 0, 0},
+    {"rewrites_alone", "writer-1", 0, 1, 0, 0, 0, 0},
+    {"joins_late", "reader-3", 0, 1, 0, 0, 0, 0},
+    {"restarted", "reader-2", 20, 21, 0, 0, 29, 31},
+    {"stopped_for_good", "reader-2", 0, 0.2, 0, 0, 0, 0},
+    {"loses_its_disk", "reader-2", 10, 11, 0, 0, 10, 11},
+};
+
+START_TEST(run_tells_how_far_each_node_was_behind)
+{
+    struct script_outcome outcome;
+    run(story_rows[_i].story, &outcome);
+    const struct sim_lag_staleness *found = staleness_of(outcome.result, story_rows[_i].node);
+    ck_assert_ptr_nonnull(found);
+    bool is_right =
+        found->max_s >= story_rows[_i].max_low_s && found->max_s <= story_rows[_i].max_high_s &&
+        found->behind_s >= story_rows[_i].behind_low_s &&
+        found->behind_s <= story_rows[_i].behind_high_s &&
+        found->down_s >= story_rows[_i].down_low_s && found->down_s <= story_rows[_i].down_high_s;
+    ck_assert_msg(is_right, "%s, %s: %g s, %g s behind, %g s down", story_rows[_i].story,
+                  story_rows[_i].node, found->max_s, found->behind_s, found->down_s);
+    script_outcome_clear(&outcome);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("staleness");
+    TCase *steps = tcase_create("steps");
+    tcase_add_loop_test(steps, staleness_is_that_of_the_oldest_file, 0, ROWS(rows));
+    tcase_add_test(steps, lanes_say_what_a_node_said);
+    tcase_add_test(steps, the_oldest_is_found_among_many);
+    tcase_add_test(steps, faults_last_until_their_end);
+    suite_add_tcase(suite, steps);
+    TCase *runs = tcase_create("runs");
+    tcase_set_timeout(runs, 60);
+    tcase_add_loop_test(runs, run_tells_how_far_each_node_was_behind, 0, ROWS(story_rows));
+    suite_add_tcase(suite, runs);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

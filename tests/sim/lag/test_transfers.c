@@ -1,0 +1,230 @@
+/* sim/lag/transfers.c: who served whom, by what is seen of the puller. */
+#include "sim/lag/transfers.h"
+
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "protocol/replication/fetch_client.h"
+#include "sim/base/alloc.h"
+#include "sim/script/script.h"
+
+#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+
+/* ---- Attempts, one by one ---------------------------------------------------------------------------- */
+
+static struct sim_paths paths, pullers; /* the latter numbers them */
+
+static void see(struct sim_transfers *transfers, const char *puller,
+                const struct rp_observation *seen)
+{
+    const struct sim_path *named = sim_paths_get(&pullers, rp_view_text(puller));
+    sim_transfers_see(transfers, named->number, named->text, seen);
+}
+
+static void dial(struct sim_transfers *transfers, const char *puller, const char *server,
+                 const char *path, uint64_t offset)
+{
+    const struct rp_observation seen = {.kind = RP_SEE_DIAL,
+                                        .path = rp_view_text(path),
+                                        .peer_id = rp_view_text(server),
+                                        .value2 = offset};
+    see(transfers, puller, &seen);
+}
+
+static void end(struct sim_transfers *transfers, const char *puller, const char *server,
+                const char *path, enum rp_fetch_class class, uint64_t bytes)
+{
+    static const enum rp_fetch_outcome outcomes[] = {
+#define OUTCOME(name, text, outcome) [name] = (outcome),
+        RP_FETCH_CLASS_TABLE(OUTCOME)
+#undef OUTCOME
+    };
+    const struct rp_observation seen = {.kind = RP_SEE_FETCH_END,
+                                        .path = rp_view_text(path),
+                                        .peer_id = rp_view_text(server),
+                                        .code = rp_view_text(rp_fetch_class_name(class)),
+                                        .value = (uint64_t)outcomes[class],
+                                        .value2 = bytes};
+    see(transfers, puller, &seen);
+}
+
+static void publish(struct sim_transfers *transfers, const char *puller, const char *path)
+{
+    const struct rp_observation seen = {.kind = RP_SEE_PUBLISHED, .path = rp_view_text(path)};
+    see(transfers, puller, &seen);
+}
+
+static struct sim_transfers *make(void)
+{
+    struct sim_transfers *transfers = NULL;
+    sim_paths_init(&paths, sim_libc_alloc());
+    sim_paths_init(&pullers, sim_libc_alloc());
+    ck_assert_int_eq(sim_transfers_new(sim_libc_alloc(), &paths, &transfers), 0);
+    return transfers;
+}
+
+static void done(struct sim_transfers *transfers)
+{
+    sim_transfers_free(transfers);
+    sim_paths_clear(&paths);
+    sim_paths_clear(&pullers);
+}
+
+/* `wanted`: files, bytes, wasted bytes, refused, broken, retries. */
+static void assert_row(const struct sim_lag_report *report, size_t row, const char *server,
+                       const char *puller, const uint64_t wanted[6])
+{
+    ck_assert_uint_lt(row, report->transfer_count);
+    const struct sim_lag_transfer *found = &report->transfers[row];
+    ck_assert_str_eq(found->server, server);
+    ck_assert_str_eq(found->puller, puller);
+    ck_assert_uint_eq(found->files, wanted[0]);
+    ck_assert_uint_eq(found->bytes, wanted[1]);
+    ck_assert_uint_eq(found->wasted_bytes, wanted[2]);
+    ck_assert_uint_eq(found->refused, wanted[3]);
+    ck_assert_uint_eq(found->broken, wanted[4]);
+    ck_assert_uint_eq(found->retries, wanted[5]);
+}
+
+/* 60 bytes of `a`, of which `b` goes on behind 50; 10 more, and then all anew from `c`. */
+START_TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
+{
+    struct sim_transfers *transfers = make();
+    struct sim_lag_report report = {.transfer_count = 0};
+    dial(transfers, "n", "a", "p", 0);
+    end(transfers, "n", "a", "p", RP_FETCH_CLASS_BODY_STREAM, 60);
+    dial(transfers, "n", "b", "p", 50);
+    end(transfers, "n", "b", "p", RP_FETCH_CLASS_OK, 50);
+    publish(transfers, "n", "p");
+    dial(transfers, "n", "a", "q", 0);
+    end(transfers, "n", "a", "q", RP_FETCH_CLASS_BODY_STREAM, 20);
+    dial(transfers, "n", "b", "q", 20);
+    end(transfers, "n", "b", "q", RP_FETCH_CLASS_CHECKSUM, 80);
+    dial(transfers, "n", "c", "q", 0);
+    end(transfers, "n", "c", "q", RP_FETCH_CLASS_OK, 100);
+    publish(transfers, "n", "q");
+    sim_transfers_report(transfers, &report);
+    ck_assert_uint_eq(report.transfer_count, 3);
+    assert_row(&report, 0, "b", "n", (const uint64_t[6]){1, 130, 80, 0, 1, 2});
+    assert_row(&report, 1, "c", "n", (const uint64_t[6]){1, 100, 0, 0, 0, 1});
+    assert_row(&report, 2, "a", "n", (const uint64_t[6]){0, 80, 30, 0, 2, 0});
+    sim_lag_report_clear(&report);
+    done(transfers);
+}
+END_TEST
+
+/* What was begun and never published is wasted; a refusal is no broken transfer. */
+START_TEST(an_attempt_ends_in_one_way)
+{
+    struct sim_transfers *transfers = make();
+    struct sim_lag_report report = {.transfer_count = 0};
+    static const enum rp_fetch_class ends[] = {
+        RP_FETCH_CLASS_NOT_ON_PEER, RP_FETCH_CLASS_REJECTED, RP_FETCH_CLASS_BAD_OFFSET,
+        RP_FETCH_CLASS_DIAL,        RP_FETCH_CLASS_CHECKSUM,
+    };
+    for (size_t row = 0; row < sizeof ends / sizeof ends[0]; row += 1) {
+        dial(transfers, "staging/n", "a", "p", 0);
+        end(transfers, "staging/n", "a", "p", ends[row], ends[row] == RP_FETCH_CLASS_CHECKSUM);
+    }
+    sim_transfers_report(transfers, &report);
+    ck_assert_uint_eq(report.transfer_count, 1);
+    assert_row(&report, 0, "staging/a", "staging/n", (const uint64_t[6]){0, 1, 1, 3, 2, 4});
+    sim_lag_report_clear(&report);
+    done(transfers);
+}
+END_TEST
+
+/* The largest pairs keep their names, and nothing is lost of the others. */
+START_TEST(pairs_beyond_the_largest_are_one_row)
+{
+    struct sim_transfers *transfers = make();
+    struct sim_lag_report report = {.transfer_count = 0};
+    uint64_t bytes = 0;
+    for (uint64_t number = 1; number <= SIM_TRANSFER_ROWS_MAX + 3; number += 1) {
+        char server[32];
+        (void)snprintf(server, sizeof server, "s%llu", (unsigned long long)number);
+        dial(transfers, "n", server, "p", 0);
+        end(transfers, "n", server, "p", RP_FETCH_CLASS_OK, number);
+        publish(transfers, "n", "p");
+    }
+    sim_transfers_report(transfers, &report);
+    ck_assert_uint_eq(report.transfer_count, SIM_TRANSFER_ROWS_MAX + 1);
+    assert_row(&report, SIM_TRANSFER_ROWS_MAX, "", "", (const uint64_t[6]){3, 6, 0, 0, 0, 0});
+    for (size_t row = 0; row < report.transfer_count; row += 1) {
+        bytes += report.transfers[row].bytes;
+    }
+    ck_assert_uint_eq(bytes, (SIM_TRANSFER_ROWS_MAX + 3) * (SIM_TRANSFER_ROWS_MAX + 4) / 2);
+    sim_lag_report_clear(&report);
+    done(transfers);
+}
+END_TEST
+
+/* ---- Whole runs ---------------------------------------------------------------------------------------- */
+
+/* Stories of tests/sim/stories/behind.lua, and what the writer did for reader-1 in them. */
+static const struct {
+    const char *story;
+    uint64_t files, wasted_bytes_min, wasted_bytes_max, broken_min;
+} rows[] = {
+    {"rewritten", 55, 0, 0, 0},
+    {"broken_off", 1, 0, 0, 1},
+    {"wrong_bytes", 1, 1 << 20, UINT64_MAX, 1},
+};
+
+/* Every byte that nodes downloaded has a server and a puller. */
+START_TEST(bytes_add_up_to_those_of_the_run)
+{
+    char word[64];
+    const char *sets[1] = {word};
+    struct script_options options;
+    struct script_outcome outcome;
+    memset(&options, 0, sizeof options);
+    (void)snprintf(word, sizeof word, "story=%s", rows[_i].story);
+    options.path = REPLISIM_SOURCE_DIR "/tests/sim/stories/behind.lua";
+    options.sets = sets;
+    options.set_count = 1;
+    options.seed = 1;
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_msg(outcome.result != NULL, "%s: %s", rows[_i].story, outcome.error);
+    const struct sim_lag_report *lag = &outcome.result->lag;
+    uint64_t bytes = 0;
+    size_t place = lag->transfer_count;
+    for (size_t row = 0; row < lag->transfer_count; row += 1) {
+        bytes += lag->transfers[row].bytes;
+        if (strcmp(lag->transfers[row].server, "writer-1") == 0 &&
+            strcmp(lag->transfers[row].puller, "reader-1") == 0) {
+            place = row;
+        }
+    }
+    ck_assert_uint_eq(bytes, outcome.result->bytes_replicated);
+    ck_assert_uint_lt(place, lag->transfer_count);
+    const struct sim_lag_transfer *pair = &lag->transfers[place];
+    ck_assert_msg(
+        pair->files == rows[_i].files && pair->wasted_bytes >= rows[_i].wasted_bytes_min &&
+            pair->wasted_bytes <= rows[_i].wasted_bytes_max && pair->broken >= rows[_i].broken_min,
+        "%s: %llu files, %llu bytes wasted, %llu broken", rows[_i].story,
+        (unsigned long long)pair->files, (unsigned long long)pair->wasted_bytes,
+        (unsigned long long)pair->broken);
+    script_outcome_clear(&outcome);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("transfers");
+    TCase *attempts = tcase_create("attempts");
+    tcase_add_test(attempts, bytes_are_wasted_when_no_later_attempt_goes_on_with_them);
+    tcase_add_test(attempts, an_attempt_ends_in_one_way);
+    tcase_add_test(attempts, pairs_beyond_the_largest_are_one_row);
+    suite_add_tcase(suite, attempts);
+    TCase *runs = tcase_create("runs");
+    tcase_set_timeout(runs, 60);
+    tcase_add_loop_test(runs, bytes_add_up_to_those_of_the_run, 0, ROWS(rows));
+    suite_add_tcase(suite, runs);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

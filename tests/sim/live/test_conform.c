@@ -1,0 +1,153 @@
+/* sim/live/conform/: the suite itself, on virtual time, with peers that behave badly. */
+#include <check.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "sim/live/conform/conform.h"
+#include "sim/base/alloc.h"
+
+/* Gives the beginning of its answer at once, and then a byte a second for an hour. */
+struct slow_peer {
+    uint8_t answer[512];
+    size_t answer_bytes, given_bytes;
+    rp_time_ns now_ns;
+};
+
+static int dial(void *state)
+{
+    ((struct slow_peer *)state)->given_bytes = 0;
+    return 1;
+}
+
+static void hang_up(void *state, int connection)
+{
+    (void)state;
+    (void)connection;
+}
+
+static bool take(void *state, int connection, struct rp_view bytes)
+{
+    (void)state;
+    (void)connection;
+    (void)bytes;
+    return true;
+}
+
+static enum conform_received give(void *state, int connection, rp_time_ns patience_ns,
+                                  uint8_t *room, size_t room_bytes, size_t *length_out)
+{
+    struct slow_peer *peer = state;
+    (void)connection;
+    *length_out = 0;
+    if (peer->given_bytes == 0) {
+        ck_assert_uint_ge(room_bytes, peer->answer_bytes);
+        memcpy(room, peer->answer, peer->answer_bytes);
+        *length_out = peer->given_bytes = peer->answer_bytes;
+        return CONFORM_RECEIVED;
+    }
+    peer->now_ns += patience_ns < RP_NS_PER_S ? patience_ns : RP_NS_PER_S;
+    if (patience_ns < RP_NS_PER_S) {
+        return CONFORM_SILENT;
+    }
+    if (peer->now_ns > 3600 * RP_NS_PER_S) {
+        return CONFORM_ENDED;
+    }
+    room[0] = ' ';
+    *length_out = 1;
+    return CONFORM_RECEIVED;
+}
+
+static void pause_for(void *state, rp_time_ns span_ns)
+{
+    ((struct slow_peer *)state)->now_ns += span_ns;
+}
+
+static rp_time_ns now_ns(void *state)
+{
+    return ((struct slow_peer *)state)->now_ns;
+}
+
+static int64_t wall_unix_s(void *state)
+{
+    (void)state;
+    return 1800000000;
+}
+
+static void fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes, size_t length_bytes)
+{
+    (void)state;
+    (void)purpose;
+    memset(bytes, 7, length_bytes);
+}
+
+/* `length_bytes` is what the frame says of itself. */
+static void answer_with(struct slow_peer *peer, uint8_t type, const char *json, size_t length_bytes)
+{
+    const uint8_t head[] = {(uint8_t)(length_bytes >> 24), (uint8_t)(length_bytes >> 16),
+                            (uint8_t)(length_bytes >> 8), (uint8_t)length_bytes, type};
+    memcpy(peer->answer, head, sizeof head);
+    memcpy(peer->answer + sizeof head, json, strlen(json) + 1);
+    peer->answer_bytes = sizeof head + strlen(json);
+}
+
+static void check_item(struct slow_peer *peer, const char *name, struct conform_result *result)
+{
+    const struct conform_port port = {peer,      dial,   hang_up,     take,        give,
+                                      pause_for, now_ns, wall_unix_s, {NULL, fill}};
+    const struct conform_spec spec = {.alloc = sim_libc_alloc(),
+                                      .port = &port,
+                                      .release = RP_RELEASE_CURRENT,
+                                      .secret = rp_view_text("secret"),
+                                      .cluster = rp_view_text("cluster"),
+                                      .file = {"db/a.parquet", NULL, -1}};
+    struct conform_session *session = NULL;
+    size_t index = 0;
+    while (strcmp(conform_at(index)->name, name) != 0) {
+        index += 1;
+    }
+    ck_assert_int_eq(conform_session_new(&spec, &session), 0);
+    ck_assert_int_eq(conform_check(session, index, result), 0);
+    conform_session_free(session);
+}
+
+/* An answer that trickles in costs the suite 5 s, not the hours that a frame of 1 MiB could take. */
+START_TEST(a_trickling_answer_is_given_up)
+{
+    struct slow_peer peer = {.now_ns = 0};
+    struct conform_result result;
+    answer_with(&peer, 0x05, "{", 1048576);
+    check_item(&peer, "heartbeat", &result);
+    ck_assert_int_eq(result.verdict, CONFORM_FAILED);
+    ck_assert_uint_le(result.took_ns, 6 * RP_NS_PER_S);
+}
+END_TEST
+
+/* So does a body, within the time that a puller has for all of it. */
+START_TEST(a_trickling_body_is_given_up)
+{
+    struct slow_peer peer = {.now_ns = 0};
+    struct conform_result result;
+    char json[256];
+    (void)snprintf(json, sizeof json,
+                   "{\"status\":\"ok\",\"size_bytes\":1000000,\"sha256\":\"%064d\"}", 0);
+    answer_with(&peer, 0x21, json, strlen(json) + 1);
+    check_item(&peer, "fetch-body", &result);
+    ck_assert_int_eq(result.verdict, CONFORM_FAILED);
+    ck_assert_ptr_nonnull(strstr(result.note, "fewer bytes came within 60 s"));
+    ck_assert_uint_le(result.took_ns, 61 * RP_NS_PER_S);
+}
+END_TEST
+
+int main(void)
+{
+    Suite *suite = suite_create("sim.conform");
+    TCase *tcase = tcase_create("slow peers");
+    tcase_add_test(tcase, a_trickling_answer_is_given_up);
+    tcase_add_test(tcase, a_trickling_body_is_given_up);
+    suite_add_tcase(suite, tcase);
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
