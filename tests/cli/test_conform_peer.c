@@ -1,9 +1,9 @@
 /* sim/cli/conform_peer.c: which addresses the suite may dial. Nothing here dials; names are resolved by the test itself. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/cli/conform_peer.h"
+#include "tests/lib/test.h"
 
 /* A name and the addresses that it has here. */
 static const struct name {
@@ -46,7 +46,7 @@ static int resolve(const char *host, const char *port, const struct addrinfo *hi
 }
 
 /* One address that is not of this machine is enough to refuse the name, wherever it stands. */
-START_TEST(only_loopback_is_found)
+TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
     const struct name *name = &NAMES[_i];
     struct cli_peer peer;
@@ -58,9 +58,8 @@ START_TEST(only_loopback_is_found)
     ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL, name->found == CLI_PEER_FOREIGN);
     cli_peer_clear(&peer);
 }
-END_TEST
 
-START_TEST(what_is_no_address_is_told)
+TEST(what_is_no_address_is_told)
 {
     static const char *const WRONG[] = {"",          ":9100",          "own.test",
                                         "own.test:", "own.test:99999", "unheard-of.test:9100"};
@@ -72,19 +71,4 @@ START_TEST(what_is_no_address_is_told)
         ck_assert_ptr_null(peer.addresses);
         ck_assert_str_ne(note, "");
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("cli.conform_peer");
-    TCase *tcase = tcase_create("peer");
-    tcase_add_loop_test(tcase, only_loopback_is_found, 0, NAME_COUNT);
-    tcase_add_test(tcase, what_is_no_address_is_told);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,13 +1,11 @@
 /* The wrong clock over a right one that moves when told (docs/scenario-api.md, n:clock). */
 #include "fault/clock.h"
 
-#include <check.h>
-
 #include "tests/fault/fake_clock.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define WALL        INT64_C(1775916000000000000)
+#define WALL INT64_C(1775916000000000000)
 
 static struct test_alloc memory;
 static struct fake_clock right;
@@ -55,7 +53,7 @@ static void arm(struct wake *wake, rp_time_ns wait_ns)
 }
 
 /* Without a fault it shows what the clock under it shows, also when that wall clock is set anew. */
-START_TEST(right_clock_is_shown_as_it_is)
+TEST(right_clock_is_shown_as_it_is)
 {
     struct wake wake;
     setup();
@@ -69,10 +67,9 @@ START_TEST(right_clock_is_shown_as_it_is)
     ck_assert_uint_eq(port->now_ns(port->state), 9000);
     teardown();
 }
-END_TEST
 
 /* Skew is a state and ends; a jump is for good; neither touches the monotonic clock. */
-START_TEST(wall_clock_is_skewed_and_jumps)
+TEST(wall_clock_is_skewed_and_jumps)
 {
     setup();
     fault_clock_set_skew(wrong, -300);
@@ -85,10 +82,9 @@ START_TEST(wall_clock_is_skewed_and_jumps)
     ck_assert_uint_eq(port->now_ns(port->state), 5000);
     teardown();
 }
-END_TEST
 
 /* Jumps add up to a century either way and no further: the sum stays a number, and way back is left. */
-START_TEST(jumps_add_up_to_a_bound)
+TEST(jumps_add_up_to_a_bound)
 {
     setup();
     for (int time = 0; time < 4; time += 1) {
@@ -103,7 +99,6 @@ START_TEST(jumps_add_up_to_a_bound)
     ck_assert_int_eq(port->wall_unix_ns(port->state), WALL + 5000 - FAULT_CLOCK_OFF_MAX_NS);
     teardown();
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -119,7 +114,7 @@ static const struct {
 
 /* A drift moves both clocks alike; a timer fires when the wrong clock shows its deadline, not before,
  * whether it was armed under the drift or before it. */
-START_TEST(drift_moves_timers_and_both_clocks)
+TEST(drift_moves_timers_and_both_clocks, .end = ROWS(drifts))
 {
     struct wake before, after;
     setup();
@@ -134,10 +129,9 @@ START_TEST(drift_moves_timers_and_both_clocks)
     ck_assert_int_eq(port->wall_unix_ns(port->state), WALL + (int64_t)port->now_ns(port->state));
     teardown();
 }
-END_TEST
 
 /* The monotonic clock never steps: not when a drift begins, changes or ends. */
-START_TEST(change_of_drift_is_no_step)
+TEST(change_of_drift_is_no_step)
 {
     static const int64_t ppm[] = {50000, -50000, 0, 999999, -999999, 0};
     setup();
@@ -153,10 +147,9 @@ START_TEST(change_of_drift_is_no_step)
     ck_assert_uint_eq(port->now_ns(port->state), own_ns + 12345);
     teardown();
 }
-END_TEST
 
 /* Arming again moves a timer, disarming ends it, and their memory is used again. */
-START_TEST(timers_are_moved_disarmed_and_reused)
+TEST(timers_are_moved_disarmed_and_reused)
 {
     struct wake wake, other;
     setup();
@@ -176,10 +169,9 @@ START_TEST(timers_are_moved_disarmed_and_reused)
     ck_assert_uint_eq(memory.call_count, asked);
     teardown();
 }
-END_TEST
 
 /* A clock that goes while timers are armed takes them along. */
-START_TEST(freed_clock_fires_nothing)
+TEST(freed_clock_fires_nothing)
 {
     struct wake wake, other;
     setup();
@@ -190,10 +182,9 @@ START_TEST(freed_clock_fires_nothing)
     fake_clock_advance(&right, 90000);
     ck_assert_int_eq(wake.fired_count + other.fired_count, 0);
 }
-END_TEST
 
 /* What lies beyond all time is not wrapped into the past. */
-START_TEST(far_deadlines_stay_far)
+TEST(far_deadlines_stay_far)
 {
     struct fault_clock_face face;
     fault_clock_face_init(&face, 1000);
@@ -203,25 +194,4 @@ START_TEST(far_deadlines_stay_far)
         ck_assert_uint_lt(fault_clock_face_when(&face, 1000, RP_TIME_NEVER), RP_TIME_NEVER);
         ck_assert_uint_eq(fault_clock_face_when(&face, 1000, 10), 1000);
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("clock");
-    TCase *tcase = tcase_create("clock");
-    tcase_add_test(tcase, right_clock_is_shown_as_it_is);
-    tcase_add_test(tcase, wall_clock_is_skewed_and_jumps);
-    tcase_add_test(tcase, jumps_add_up_to_a_bound);
-    tcase_add_loop_test(tcase, drift_moves_timers_and_both_clocks, 0, ROWS(drifts));
-    tcase_add_test(tcase, change_of_drift_is_no_step);
-    tcase_add_test(tcase, timers_are_moved_disarmed_and_reused);
-    tcase_add_test(tcase, freed_clock_fires_nothing);
-    tcase_add_test(tcase, far_deadlines_stay_far);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

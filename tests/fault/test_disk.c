@@ -2,13 +2,11 @@
  * stays behind (docs/scenario-api.md, n:disk). */
 #include "fault/disk.h"
 
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "tests/fault/fake_clock.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
 #define WRITE_BYTES ((size_t)1000)
 
 /* ---- The port under it --------------------------------------------------------------------------- */
@@ -373,7 +371,7 @@ static bool has_result(const struct call *call, enum fake_kind kind)
 /* ---- Without a fault ------------------------------------------------------------------------------- */
 
 /* Every call passes with its result, at once, and costs neither memory nor a timer. */
-START_TEST(healthy_disk_costs_nothing)
+TEST(healthy_disk_costs_nothing, .end = FAKE_KIND_COUNT)
 {
     struct call call;
     setup();
@@ -390,10 +388,9 @@ START_TEST(healthy_disk_costs_nothing)
     tidy(&call, (enum fake_kind)_i);
     teardown();
 }
-END_TEST
 
 /* A fault of something else leaves a call its arguments and its result, and chances of 0 draw nothing. */
-START_TEST(call_without_its_fault_passes_whole)
+TEST(call_without_its_fault_passes_whole, .end = FAKE_KIND_COUNT)
 {
     struct call call;
     setup();
@@ -416,7 +413,6 @@ START_TEST(call_without_its_fault_passes_whole)
     tidy(&call, (enum fake_kind)_i);
     teardown();
 }
-END_TEST
 
 /* ---- Each fault -------------------------------------------------------------------------------------- */
 
@@ -445,7 +441,7 @@ static const struct {
 
 /* A call that is to fail takes the port's time, leaves no trace there, and tells the error alone; once
  * the fault is over the same call succeeds. */
-START_TEST(fault_changes_the_outcome_and_ends)
+TEST(fault_changes_the_outcome_and_ends, .end = ROWS(failing))
 {
     struct call call;
     setup();
@@ -468,10 +464,9 @@ START_TEST(fault_changes_the_outcome_and_ends)
     tidy(&call, failing[_i].kind);
     teardown();
 }
-END_TEST
 
 /* A chance of a half fails some calls and not others. */
-START_TEST(chance_is_drawn_for_each_call)
+TEST(chance_is_drawn_for_each_call)
 {
     int failed = 0;
     setup();
@@ -486,10 +481,9 @@ START_TEST(chance_is_drawn_for_each_call)
     ck_assert_int_lt(failed, 32);
     teardown();
 }
-END_TEST
 
 /* A short write offers a part to the port, of one byte at least. */
-START_TEST(short_write_offers_a_part)
+TEST(short_write_offers_a_part)
 {
     setup();
     set((struct fault_disk_spec){.short_write = FAULT_CHANCE_ALWAYS});
@@ -503,11 +497,10 @@ START_TEST(short_write_offers_a_part)
     }
     teardown();
 }
-END_TEST
 
 /* `free` counts what the medium has from the moment it is set: writes use it up, also those under way
  * at once, and what goes from the medium comes back. */
-START_TEST(free_bytes_count_down_and_up)
+TEST(free_bytes_count_down_and_up)
 {
     struct call first, second, third, space;
     setup();
@@ -532,10 +525,9 @@ START_TEST(free_bytes_count_down_and_up)
     ck_assert_uint_eq(first.request.taken_bytes, WRITE_BYTES);
     teardown();
 }
-END_TEST
 
 /* A full disk says so, and counts no less than it denies. */
-START_TEST(full_disk_has_no_room)
+TEST(full_disk_has_no_room)
 {
     struct call space;
     setup();
@@ -546,12 +538,11 @@ START_TEST(full_disk_has_no_room)
     ck_assert_uint_eq(fault_disk_left(disk, 77), 77);
     teardown();
 }
-END_TEST
 
 /* ---- Waiting ------------------------------------------------------------------------------------------- */
 
 /* A stuck disk lets go of everything when its time is over, in the order of calls. */
-START_TEST(stuck_disk_goes_on_by_itself)
+TEST(stuck_disk_goes_on_by_itself)
 {
     struct call calls[5];
     setup();
@@ -572,10 +563,9 @@ START_TEST(stuck_disk_goes_on_by_itself)
     run();
     teardown();
 }
-END_TEST
 
 /* Each call that a stuck disk holds back is told of once, whether it waited before or came after. */
-START_TEST(held_calls_are_told_of_when_the_disk_gets_stuck)
+TEST(held_calls_are_told_of_when_the_disk_gets_stuck)
 {
     struct call before, after;
     setup();
@@ -591,10 +581,9 @@ START_TEST(held_calls_are_told_of_when_the_disk_gets_stuck)
     ck_assert_int_eq(before.done_count + after.done_count, 2);
     teardown();
 }
-END_TEST
 
 /* Taking back `stuck` or `slow` lets go at once; the same `stuck` again does not count anew. */
-START_TEST(waiting_ends_with_its_fault)
+TEST(waiting_ends_with_its_fault, .end = 2)
 {
     static const struct fault_disk_spec rows[] = {{.stuck_ns = 1000}, {.slow_ns = 1000}};
     struct call call;
@@ -618,10 +607,9 @@ START_TEST(waiting_ends_with_its_fault)
     ck_assert_int_eq(call.done_count, 1);
     teardown();
 }
-END_TEST
 
 /* A call that comes after the fault is over does not overtake one that waits. */
-START_TEST(later_call_waits_behind_a_held_one)
+TEST(later_call_waits_behind_a_held_one)
 {
     struct call first, second;
     setup();
@@ -636,12 +624,11 @@ START_TEST(later_call_waits_behind_a_held_one)
     ck_assert_uint_eq(first.request.taken_bytes, WRITE_BYTES);
     teardown();
 }
-END_TEST
 
 /* ---- Ends ------------------------------------------------------------------------------------------------ */
 
 /* Whatever a call is waiting for, a cancel ends it once, as cancelled, and the others go on. */
-START_TEST(cancel_ends_a_call_wherever_it_is)
+TEST(cancel_ends_a_call_wherever_it_is)
 {
     static const struct {
         const char *name;
@@ -675,10 +662,9 @@ START_TEST(cancel_ends_a_call_wherever_it_is)
         teardown();
     }
 }
-END_TEST
 
 /* The call is not cut short, and tells what it did. That holds for one that began before the fault ended. */
-START_TEST(uninterruptible_call_outlasts_its_cancel)
+TEST(uninterruptible_call_outlasts_its_cancel)
 {
     struct call call;
     setup();
@@ -695,11 +681,10 @@ START_TEST(uninterruptible_call_outlasts_its_cancel)
     ck_assert_uint_gt(call.request.taken_bytes, 0);
     teardown();
 }
-END_TEST
 
 /* A life that ends in the middle of everything: nothing completes, nothing leaks, and the next life
  * meets the same faults. */
-START_TEST(drop_forgets_what_is_under_way)
+TEST(drop_forgets_what_is_under_way)
 {
     struct call held, asked, passed, again;
     setup();
@@ -719,7 +704,6 @@ START_TEST(drop_forgets_what_is_under_way)
     begin(&held, FAKE_STAT);
     teardown();
 }
-END_TEST
 
 static void on_come(void *context)
 {
@@ -727,7 +711,7 @@ static void on_come(void *context)
 }
 
 /* Who writes beside the port waits as calls do, and fails as writes do. */
-START_TEST(turn_comes_in_the_order_of_calls)
+TEST(turn_comes_in_the_order_of_calls)
 {
     rp_time_ns come_ns = 0;
     struct call call;
@@ -751,10 +735,9 @@ START_TEST(turn_comes_in_the_order_of_calls)
     ck_assert_uint_eq(come_ns, 1001);
     teardown();
 }
-END_TEST
 
 /* Short of memory a call passes without its fault, and a turn is refused. */
-START_TEST(without_memory_a_call_passes)
+TEST(without_memory_a_call_passes)
 {
     struct call call;
     setup();
@@ -766,33 +749,4 @@ START_TEST(without_memory_a_call_passes)
     memory.fail_at = memory.call_count + 1;
     ck_assert_int_eq(fault_disk_wait_turn(disk, on_come, NULL), RP_ERR_NOMEM);
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("disk");
-    TCase *tcase = tcase_create("disk");
-    tcase_add_loop_test(tcase, healthy_disk_costs_nothing, 0, FAKE_KIND_COUNT);
-    tcase_add_loop_test(tcase, call_without_its_fault_passes_whole, 0, FAKE_KIND_COUNT);
-    tcase_add_loop_test(tcase, fault_changes_the_outcome_and_ends, 0, ROWS(failing));
-    tcase_add_test(tcase, chance_is_drawn_for_each_call);
-    tcase_add_test(tcase, short_write_offers_a_part);
-    tcase_add_test(tcase, free_bytes_count_down_and_up);
-    tcase_add_test(tcase, full_disk_has_no_room);
-    tcase_add_test(tcase, stuck_disk_goes_on_by_itself);
-    tcase_add_test(tcase, held_calls_are_told_of_when_the_disk_gets_stuck);
-    tcase_add_loop_test(tcase, waiting_ends_with_its_fault, 0, 2);
-    tcase_add_test(tcase, later_call_waits_behind_a_held_one);
-    tcase_add_test(tcase, cancel_ends_a_call_wherever_it_is);
-    tcase_add_test(tcase, uninterruptible_call_outlasts_its_cancel);
-    tcase_add_test(tcase, drop_forgets_what_is_under_way);
-    tcase_add_test(tcase, turn_comes_in_the_order_of_calls);
-    tcase_add_test(tcase, without_memory_a_call_passes);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

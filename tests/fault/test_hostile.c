@@ -2,16 +2,15 @@
  * of an honest answer, in any segmentation, under any shortage (docs/scenario-api.md, hostile peers). */
 #include "fault/hostile.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/wire/message.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define BODY_SIZE   100000
-#define NOW         INT64_C(1775916000)
-#define CONN        77
+#define BODY_SIZE 100000
+#define NOW       INT64_C(1775916000)
+#define CONN      77
 
 /* ---- Fixture ------------------------------------------------------------------------------------- */
 
@@ -426,7 +425,7 @@ static const struct {
 } CUTS[] = {{0, 0}, {0, 1000}, {777, 0}, {1, 0}, {4096, 333}};
 
 /* Each misdeed ends the client's fetch as its kind says, in any segmentation, and is told once. */
-START_TEST(each_kind_ends_the_fetch_in_its_own_way)
+TEST(each_kind_ends_the_fetch_in_its_own_way, .end = ROWS(ENDS))
 {
     enum fault_hostile_kind kind = ENDS[_i].kind;
     for (int cut = 0; cut < ROWS(CUTS); cut += 1) {
@@ -441,10 +440,9 @@ START_TEST(each_kind_ends_the_fetch_in_its_own_way)
         teardown();
     }
 }
-END_TEST
 
 /* The number of a frame is another: known ones are no acks, and one is known to nobody. */
-START_TEST(wrong_type_is_no_ack)
+TEST(wrong_type_is_no_ack)
 {
     for (uint64_t seed = 0; seed < 20; seed += 1) {
         setup(RP_RELEASE_CURRENT, BODY_SIZE);
@@ -456,7 +454,6 @@ START_TEST(wrong_type_is_no_ack)
         teardown();
     }
 }
-END_TEST
 
 /* Nothing set, taken back, never by chance, or meant for another path: every byte passes unchanged. */
 static bool is_never(void *context, struct rp_view path)
@@ -466,7 +463,7 @@ static bool is_never(void *context, struct rp_view path)
     return false;
 }
 
-START_TEST(without_a_misdeed_every_byte_passes)
+TEST(without_a_misdeed_every_byte_passes, .end = 4)
 {
     struct fault_hostile_spec none = {.kind = FAULT_HOSTILE_WRONG_HASH};
     struct fault_hostile_spec other = {
@@ -486,10 +483,9 @@ START_TEST(without_a_misdeed_every_byte_passes)
     ck_assert(rp_view_equal(rp_buffer_view(&client.sunk), rp_view_make(body, BODY_SIZE)));
     teardown();
 }
-END_TEST
 
 /* An empty file leaves most misdeeds of the body nothing to do; none of them hangs or is told. */
-START_TEST(empty_body_leaves_the_body_kinds_nothing)
+TEST(empty_body_leaves_the_body_kinds_nothing)
 {
     static const enum fault_hostile_kind kinds[] = {FAULT_HOSTILE_CORRUPT_BODY,
                                                     FAULT_HOSTILE_SHORT_BODY, FAULT_HOSTILE_STALL,
@@ -503,12 +499,11 @@ START_TEST(empty_body_leaves_the_body_kinds_nothing)
         teardown();
     }
 }
-END_TEST
 
 /* ---- The place of the misdeed ----------------------------------------------------------------------------- */
 
 /* Bytes before `after_bytes` are honest; what follows is not, or does not come. */
-START_TEST(misdeed_begins_after_so_many_bytes)
+TEST(misdeed_begins_after_so_many_bytes, .end = 6)
 {
     static const struct {
         enum fault_hostile_kind kind;
@@ -535,10 +530,9 @@ START_TEST(misdeed_begins_after_so_many_bytes)
         teardown();
     }
 }
-END_TEST
 
 /* A place beyond the body: nothing happens at all. */
-START_TEST(place_beyond_the_body_is_honest)
+TEST(place_beyond_the_body_is_honest)
 {
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
     set_placed(FAULT_HOSTILE_STALL, BODY_SIZE + 1);
@@ -547,10 +541,9 @@ START_TEST(place_beyond_the_body_is_honest)
     ck_assert_uint_eq(noted_count, 0);
     teardown();
 }
-END_TEST
 
 /* Five bytes a second: the time-out comes after some hundreds, all of them right. */
-START_TEST(drip_is_slow_and_honest)
+TEST(drip_is_slow_and_honest)
 {
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
     set_kind(FAULT_HOSTILE_SLOW_DRIP);
@@ -560,12 +553,11 @@ START_TEST(drip_is_slow_and_honest)
     ck_assert_int_eq(memcmp(client.sunk.bytes, body, client.sunk.length_bytes), 0);
     teardown();
 }
-END_TEST
 
 /* ---- What an ack says -------------------------------------------------------------------------------------- */
 
 /* A forgery holds together: the hash in its ack is that of its body, and not the file's. */
-START_TEST(forgery_agrees_with_itself)
+TEST(forgery_agrees_with_itself)
 {
     setup(RP_RELEASE_ARC, BODY_SIZE);
     set_kind(FAULT_HOSTILE_FORGERY);
@@ -598,10 +590,9 @@ START_TEST(forgery_agrees_with_itself)
     rp_buffer_clear(&all);
     teardown();
 }
-END_TEST
 
 /* The oldest release has no codes: a lie of its node has none either. */
-START_TEST(lie_speaks_the_words_of_the_release)
+TEST(lie_speaks_the_words_of_the_release, .end = 2)
 {
     setup(_i == 0 ? RP_RELEASE_PHASE2 : RP_RELEASE_ARC, BODY_SIZE);
     set_kind(FAULT_HOSTILE_NOT_FOUND_LIE);
@@ -615,12 +606,11 @@ START_TEST(lie_speaks_the_words_of_the_release)
     ck_assert_int_eq(strstr(text, "\"code\"") != NULL, _i == 1);
     teardown();
 }
-END_TEST
 
 /* ---- Ends ------------------------------------------------------------------------------------------------- */
 
 /* A held connection outlives the node's close, and is closed when the misdeed is taken back. */
-START_TEST(held_connection_ends_with_the_misdeed)
+TEST(held_connection_ends_with_the_misdeed)
 {
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
     set_kind(FAULT_HOSTILE_NEVER_ACK);
@@ -637,10 +627,9 @@ START_TEST(held_connection_ends_with_the_misdeed)
     client_bench_end(&client, 0);
     teardown();
 }
-END_TEST
 
 /* A connection that is cut early tells the node, once, that it is gone. */
-START_TEST(node_hears_of_an_early_end)
+TEST(node_hears_of_an_early_end)
 {
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
     set_kind(FAULT_HOSTILE_RESET);
@@ -657,10 +646,9 @@ START_TEST(node_hears_of_an_early_end)
     client_bench_end(&client, RP_ERR_RESET);
     teardown();
 }
-END_TEST
 
 /* A life may end in the middle of anything: nothing is left. */
-START_TEST(free_in_the_middle_leaves_nothing)
+TEST(free_in_the_middle_leaves_nothing, .first = 1, .end = FAULT_HOSTILE_KIND_COUNT)
 {
     enum fault_hostile_kind kind = (enum fault_hostile_kind)_i;
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
@@ -677,10 +665,9 @@ START_TEST(free_in_the_middle_leaves_nothing)
     }
     teardown();
 }
-END_TEST
 
 /* Out of memory at any call: the fetch ends somehow, nothing leaks and nothing stays open. */
-START_TEST(lack_of_memory_is_survived)
+TEST(lack_of_memory_is_survived, .first = 1, .end = FAULT_HOSTILE_KIND_COUNT)
 {
     enum fault_hostile_kind kind = (enum fault_hostile_kind)_i;
     for (size_t fail_at = 1; fail_at < 20; fail_at += 1) {
@@ -694,10 +681,9 @@ START_TEST(lack_of_memory_is_survived)
         teardown();
     }
 }
-END_TEST
 
 /* Dials and listening are no business of the decorator. */
-START_TEST(other_calls_pass)
+TEST(other_calls_pass)
 {
     rp_conn conn = 0;
     setup(RP_RELEASE_CURRENT, BODY_SIZE);
@@ -717,12 +703,11 @@ START_TEST(other_calls_pass)
     client_bench_end(&client, RP_ERR_RESET);
     teardown();
 }
-END_TEST
 
 /* ---- Names -------------------------------------------------------------------------------------------------- */
 
 /* Every kind is found by its name, and nothing else is. */
-START_TEST(names_are_known)
+TEST(names_are_known)
 {
     enum fault_hostile_kind kind = FAULT_HOSTILE_NONE;
     for (int index = FAULT_HOSTILE_NONE + 1; index < FAULT_HOSTILE_KIND_COUNT; index += 1) {
@@ -733,32 +718,5 @@ START_TEST(names_are_known)
     ck_assert(!fault_hostile_parse(rp_view_text("none"), &kind));
     ck_assert(!fault_hostile_parse(rp_view_text("stall "), &kind));
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("fault.hostile");
-    TCase *tc = tcase_create("hostile");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, each_kind_ends_the_fetch_in_its_own_way, 0, ROWS(ENDS));
-    tcase_add_test(tc, wrong_type_is_no_ack);
-    tcase_add_loop_test(tc, without_a_misdeed_every_byte_passes, 0, 4);
-    tcase_add_test(tc, empty_body_leaves_the_body_kinds_nothing);
-    tcase_add_loop_test(tc, misdeed_begins_after_so_many_bytes, 0, 6);
-    tcase_add_test(tc, place_beyond_the_body_is_honest);
-    tcase_add_test(tc, drip_is_slow_and_honest);
-    tcase_add_test(tc, forgery_agrees_with_itself);
-    tcase_add_loop_test(tc, lie_speaks_the_words_of_the_release, 0, 2);
-    tcase_add_test(tc, held_connection_ends_with_the_misdeed);
-    tcase_add_test(tc, node_hears_of_an_early_end);
-    tcase_add_loop_test(tc, free_in_the_middle_leaves_nothing, 1, FAULT_HOSTILE_KIND_COUNT);
-    tcase_add_loop_test(tc, lack_of_memory_is_survived, 1, FAULT_HOSTILE_KIND_COUNT);
-    tcase_add_test(tc, other_calls_pass);
-    tcase_add_test(tc, names_are_known);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

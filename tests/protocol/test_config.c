@@ -1,11 +1,9 @@
-#include <check.h>
 #include <math.h>
 
 #include "protocol/base/error.h"
 #include "protocol/config.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -53,7 +51,7 @@ static struct rp_config_value words(const char *text)
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* The defaults of behaviour.md 14 and 12.3. */
-START_TEST(defaults_are_the_documented_ones)
+TEST(defaults_are_the_documented_ones)
 {
     ck_assert(!config.is_enabled && !config.is_replication_enabled && !config.is_tls_enabled);
     ck_assert(config.is_replication_catchup_enabled && !config.is_query_gate_on_catchup);
@@ -95,10 +93,9 @@ START_TEST(defaults_are_the_documented_ones)
     ck_assert_uint_eq(config.nonce_count_max, 1000000);
     ck_assert_str_eq(config.zone, "");
 }
-END_TEST
 
 /* config-highwater-unclamped: anything that is no share of the queue gives the default. */
-START_TEST(high_water_outside_the_queue_is_the_default)
+TEST(high_water_outside_the_queue_is_the_default)
 {
     static const struct {
         const char *text;
@@ -124,10 +121,9 @@ START_TEST(high_water_outside_the_queue_is_the_default)
         ck_assert_uint_eq(config.replication_catchup_queue_high_water_ppm, 800000);
     }
 }
-END_TEST
 
 /* Non-positive counts and times give the default (behaviour.md 14, rules). */
-START_TEST(non_positive_numbers_are_the_default)
+TEST(non_positive_numbers_are_the_default)
 {
     const int64_t odd[] = {0, -1, INT64_MIN};
     for (int row = 0; row < ROWS(odd); row += 1) {
@@ -149,10 +145,9 @@ START_TEST(non_positive_numbers_are_the_default)
     ck_assert_int_eq(set("scrub_interval", "-1"), 0);
     ck_assert_uint_eq(config.scrub_interval_ns, 86400 * RP_NS_PER_S);
 }
-END_TEST
 
 /* Times have the documented unit, or the one that is written. */
-START_TEST(times_have_their_unit)
+TEST(times_have_their_unit)
 {
     ck_assert_int_eq(set_value("health_check_interval", integer(7)), 0);
     ck_assert_uint_eq(config.health_check_interval_ns, 7 * RP_NS_PER_S);
@@ -171,10 +166,9 @@ START_TEST(times_have_their_unit)
     ck_assert_int_eq(set("reconciliation.grace_window_hours", "0"), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 24 * 3600 * RP_NS_PER_S);
 }
-END_TEST
 
 /* Every other name leads to a key, whose default it gives where the value is none. */
-START_TEST(other_names_have_the_default_of_their_key)
+TEST(other_names_have_the_default_of_their_key)
 {
     size_t row = 0;
     for (; rp_config_alias_at(row) != NULL; row += 1) {
@@ -199,11 +193,10 @@ START_TEST(other_names_have_the_default_of_their_key)
     ck_assert_uint_gt(row, 0);
     ck_assert_ptr_null(rp_config_key_find(rp_view_text("reconciliation.nosuch")));
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: a bad schedule is an error of the configuration that names the field; an
  * empty one is the default. */
-START_TEST(bad_schedule_is_refused_where_it_is_set)
+TEST(bad_schedule_is_refused_where_it_is_set)
 {
     ck_assert_int_eq(set("reconciliation.schedule", "*/5 1-3 * * mon"), 0);
     ck_assert_str_eq(config.reconciliation_schedule, "*/5 1-3 * * mon");
@@ -214,7 +207,6 @@ START_TEST(bad_schedule_is_refused_where_it_is_set)
     ck_assert_int_eq(set("reconciliation.schedule", ""), 0);
     ck_assert_str_eq(config.reconciliation_schedule, "17 4 * * *");
 }
-END_TEST
 
 static const struct {
     const char *key, *text;
@@ -241,7 +233,7 @@ static const struct {
 };
 
 /* Unknown keys and unfit values are errors with the key's name, and change nothing. */
-START_TEST(unfit_values_are_refused_by_name)
+TEST(unfit_values_are_refused_by_name, .end = ROWS(REFUSED))
 {
     ck_assert_msg(set(REFUSED[_i].key, REFUSED[_i].text) == REFUSED[_i].error, "%s=%s",
                   REFUSED[_i].key, REFUSED[_i].text);
@@ -249,10 +241,9 @@ START_TEST(unfit_values_are_refused_by_name)
     ck_assert_uint_eq(config.replication_pull_workers, 4);
     ck_assert_uint_eq(config.health_check_interval_ns, 5 * RP_NS_PER_S);
 }
-END_TEST
 
 /* Each key takes its kind of value as people write it, as a text too. */
-START_TEST(texts_are_read_as_the_keys_kind)
+TEST(texts_are_read_as_the_keys_kind)
 {
     ck_assert_int_eq(set_value("replication_pull_workers", words("8")), 0);
     ck_assert_uint_eq(config.replication_pull_workers, 8);
@@ -267,10 +258,9 @@ START_TEST(texts_are_read_as_the_keys_kind)
     ck_assert_int_eq(set_value("enabled", words("true")), 0);
     ck_assert(config.is_enabled);
 }
-END_TEST
 
 /* One error tells the key, the value and what would be accepted. */
-START_TEST(refusals_name_value_and_forms)
+TEST(refusals_name_value_and_forms)
 {
     ck_assert_int_eq(set("health_check_interval", "5M"), RP_ERR_TYPE);
     ck_assert_str_eq(note, "health_check_interval: '5M' is not a duration such as \"200ms\", "
@@ -280,10 +270,9 @@ START_TEST(refusals_name_value_and_forms)
     ck_assert_int_eq(set("enabled", "maybe"), RP_ERR_TYPE);
     ck_assert_str_eq(note, "enabled: 'maybe' is not true or false");
 }
-END_TEST
 
 /* A value of another kind is an author's slip and not converted. */
-START_TEST(kinds_are_not_mixed)
+TEST(kinds_are_not_mixed)
 {
     struct rp_config_value text = words("4");
     struct rp_config_value boolean = {.kind = RP_CONFIG_BOOL, .boolean = true};
@@ -297,10 +286,9 @@ START_TEST(kinds_are_not_mixed)
     ck_assert_int_eq(set_value("node_id", text), RP_ERR_TYPE);
     ck_assert_str_eq(config.node_id, "");
 }
-END_TEST
 
 /* A hostile key of any bytes and length fits the note. */
-START_TEST(notes_are_bounded_and_printable)
+TEST(notes_are_bounded_and_printable)
 {
     static char key[1000];
     memset(key, '\n', sizeof key);
@@ -310,10 +298,9 @@ START_TEST(notes_are_bounded_and_printable)
     ck_assert_ptr_null(strchr(note, '\n'));
     ck_assert_ptr_nonnull(strstr(note, "no such configuration key"));
 }
-END_TEST
 
 /* behaviour.md 4: older releases take an unknown role for standalone. */
-START_TEST(unknown_role_does_not_start)
+TEST(unknown_role_does_not_start, .end = RP_RELEASE_COUNT)
 {
     config.is_enabled = true;
     ck_assert_int_eq(set("shared_secret", "s"), 0);
@@ -323,7 +310,6 @@ START_TEST(unknown_role_does_not_start)
                      is_older ? RP_CONFIG_RUN : RP_CONFIG_FATAL);
     ck_assert(is_older || strstr(note, "\"admiral\"") != NULL);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -352,7 +338,7 @@ static const struct {
 };
 
 /* wire.md 8.10: blanks are no secret, and older releases have no second one. */
-START_TEST(second_secret_is_of_current_alone)
+TEST(second_secret_is_of_current_alone, .end = RP_RELEASE_COUNT)
 {
     const struct rp_traits *traits = rp_release_traits((enum rp_release)_i);
     ck_assert_int_eq(set("second_shared_secret", " \t"), 0);
@@ -361,10 +347,9 @@ START_TEST(second_secret_is_of_current_alone)
     ck_assert_uint_eq(rp_config_second_secret(&config, traits).length_bytes,
                       _i == RP_RELEASE_CURRENT ? 4 : 0);
 }
-END_TEST
 
 /* Startup and Gating (S), config-empty-secret, config-license-bypass: license, then secret. */
-START_TEST(start_is_judged_license_first)
+TEST(start_is_judged_license_first, .end = ROWS(STARTS))
 {
     config.is_enabled = STARTS[_i].is_enabled;
     config.is_replication_enabled = STARTS[_i].is_replicating;
@@ -375,10 +360,9 @@ START_TEST(start_is_judged_license_first)
                   "%s", STARTS[_i].name);
     ck_assert((note[0] == '\0') == (STARTS[_i].judgement == RP_CONFIG_RUN));
 }
-END_TEST
 
 /* One default is the release's. */
-START_TEST(barrier_has_the_time_of_its_release)
+TEST(barrier_has_the_time_of_its_release)
 {
     const struct rp_traits *now = rp_release_traits(RP_RELEASE_CURRENT);
     const struct rp_traits *former = rp_release_traits(RP_RELEASE_ARC_26_09);
@@ -389,10 +373,9 @@ START_TEST(barrier_has_the_time_of_its_release)
     ck_assert_int_eq(set("replication_catchup_barrier_timeout_ms", "-1"), 0);
     ck_assert_uint_eq(rp_config_barrier_timeout(&config, former), 30 * RP_NS_PER_S);
 }
-END_TEST
 
 /* The table that users are shown: every default, set by its text, changes nothing. */
-START_TEST(shown_defaults_are_the_real_ones)
+TEST(shown_defaults_are_the_real_ones)
 {
     struct rp_config before = config;
     for (size_t index = 0; index < rp_config_key_count(); index += 1) {
@@ -407,10 +390,9 @@ START_TEST(shown_defaults_are_the_real_ones)
     ck_assert_uint_eq(before.raft_snapshot_interval_ns, config.raft_snapshot_interval_ns);
     ck_assert_str_eq(config.cluster_name, "arc-cluster");
 }
-END_TEST
 
 /* A copy is independent, and complete or absent when memory fails at the k-th call. */
-START_TEST(copies_are_whole_and_their_own)
+TEST(copies_are_whole_and_their_own)
 {
     struct rp_config copy;
     int error = RP_ERR_NOMEM;
@@ -428,10 +410,9 @@ START_TEST(copies_are_whole_and_their_own)
     rp_config_clear(&copy);
     ck_assert_str_eq(config.shared_secret, "other");
 }
-END_TEST
 
 /* Memory fails at the k-th call of init: nothing is left behind. */
-START_TEST(failed_init_leaves_nothing)
+TEST(failed_init_leaves_nothing)
 {
     struct rp_config other;
     int error = RP_ERR_NOMEM;
@@ -445,37 +426,5 @@ START_TEST(failed_init_leaves_nothing)
     }
     rp_config_clear(&other);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.config");
-    TCase *tc = tcase_create("config");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, defaults_are_the_documented_ones);
-    tcase_add_test(tc, high_water_outside_the_queue_is_the_default);
-    tcase_add_test(tc, non_positive_numbers_are_the_default);
-    tcase_add_test(tc, times_have_their_unit);
-    tcase_add_test(tc, other_names_have_the_default_of_their_key);
-    tcase_add_test(tc, bad_schedule_is_refused_where_it_is_set);
-    tcase_add_loop_test(tc, unfit_values_are_refused_by_name, 0, ROWS(REFUSED));
-    tcase_add_test(tc, texts_are_read_as_the_keys_kind);
-    tcase_add_test(tc, refusals_name_value_and_forms);
-    tcase_add_test(tc, kinds_are_not_mixed);
-    tcase_add_test(tc, notes_are_bounded_and_printable);
-    tcase_add_loop_test(tc, unknown_role_does_not_start, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, start_is_judged_license_first, 0, ROWS(STARTS));
-    tcase_add_loop_test(tc, second_secret_is_of_current_alone, 0, RP_RELEASE_COUNT);
-    tcase_add_test(tc, barrier_has_the_time_of_its_release);
-    tcase_add_test(tc, shown_defaults_are_the_real_ones);
-    tcase_add_test(tc, copies_are_whole_and_their_own);
-    tcase_add_test(tc, failed_init_leaves_nothing);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

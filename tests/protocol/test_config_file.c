@@ -1,9 +1,9 @@
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/config_arc.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- Fixture ----------------------------------------------------------------------------------- */
@@ -32,7 +32,7 @@ static int apply(const char *text)
 /* ---- Files ------------------------------------------------------------------------------------- */
 
 /* An arc.toml with all that a cluster has, and much that replication does not need. */
-START_TEST(file_of_a_database_is_read)
+TEST(file_of_a_database_is_read)
 {
     ck_assert_int_eq(apply("[server]\n"
                            "port = 8000\n"
@@ -75,9 +75,8 @@ START_TEST(file_of_a_database_is_read)
     ck_assert_uint_eq(config.reconciliation_grace_ns, 3600 * RP_NS_PER_S);
     ck_assert_uint_eq(config.shutdown_timeout_ns, 40 * RP_NS_PER_S);
 }
-END_TEST
 
-START_TEST(foreign_sections_may_hold_any_toml)
+TEST(foreign_sections_may_hold_any_toml)
 {
     ck_assert_int_eq(apply("cluster = { role = 'reader', replication_pull_workers = 3 }\n"
                            "reconciliation.\"schedule\" = 'CRON_TZ=Asia/Tokyo 5 1 * * ?'\n"
@@ -91,10 +90,9 @@ START_TEST(foreign_sections_may_hold_any_toml)
     ck_assert_uint_eq(config.replication_pull_workers, 3);
     ck_assert_str_eq(config.reconciliation_schedule, "CRON_TZ=Asia/Tokyo 5 1 * * ?");
 }
-END_TEST
 
 /* A slip would leave a default in force without a word. */
-START_TEST(slips_are_told_by_line)
+TEST(slips_are_told_by_line, .end = 12)
 {
     static const struct {
         const char *text, *note;
@@ -122,10 +120,9 @@ START_TEST(slips_are_told_by_line)
     ck_assert_int_ne(apply(rows[_i].text), 0);
     ck_assert_str_eq(note, rows[_i].note);
 }
-END_TEST
 
 /* The k-th allocation fails, until all goes well. */
-START_TEST(failed_allocation_is_an_error)
+TEST(failed_allocation_is_an_error)
 {
     int error = RP_ERR_NOMEM;
     for (uint64_t call = 1; error != 0; call += 1) {
@@ -136,7 +133,6 @@ START_TEST(failed_allocation_is_an_error)
     }
     ck_assert_str_eq(config.node_id, "a");
 }
-END_TEST
 
 /* ---- The environment --------------------------------------------------------------------------- */
 
@@ -156,7 +152,7 @@ static int apply_variable(const char *name, const char *value)
     return rp_config_environment_apply(&config, look_up, note);
 }
 
-START_TEST(variables_have_the_names_of_the_database)
+TEST(variables_have_the_names_of_the_database)
 {
     ck_assert_int_eq(apply("[cluster]\nshared_secret = 'of the file'"), 0);
     ck_assert_int_eq(apply_variable("ARC_CLUSTER_SHARED_SECRET", ""), 0);
@@ -174,7 +170,6 @@ START_TEST(variables_have_the_names_of_the_database)
     ck_assert_int_ne(apply_variable("ARC_CLUSTER_ENABLED", "maybe"), 0);
     ck_assert_str_eq(note, "ARC_CLUSTER_ENABLED: enabled: 'maybe' is not true or false");
 }
-END_TEST
 
 /* ---- Arc's reading ------------------------------------------------------------------------------ */
 
@@ -241,7 +236,7 @@ static const struct {
 };
 
 /* The expected values follow from ToIntE, ToBoolE, ToFloat64E and ToStringE of spf13/cast 1.6.0. */
-START_TEST(file_is_read_as_arc_reads_it)
+TEST(file_is_read_as_arc_reads_it, .end = ROWS(arc_rows))
 {
     char shown[SHOWN_BYTES] = "";
     ck_assert_int_eq(
@@ -249,9 +244,8 @@ START_TEST(file_is_read_as_arc_reads_it)
         0);
     ck_assert_str_eq(shown, arc_rows[_i].shown);
 }
-END_TEST
 
-START_TEST(variables_are_read_as_arc_reads_them)
+TEST(variables_are_read_as_arc_reads_them)
 {
     struct rp_arc_setting setting;
     char shown[SHOWN_BYTES];
@@ -264,25 +258,5 @@ START_TEST(variables_are_read_as_arc_reads_them)
     show_setting(shown, &setting);
     ck_assert_str_eq(shown, "enabled=false|enabled: Arc reads \"on\" as false");
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("config_file");
-    TCase *tests = tcase_create("config_file");
-    tcase_add_checked_fixture(tests, setup, teardown);
-    tcase_add_test(tests, file_of_a_database_is_read);
-    tcase_add_loop_test(tests, slips_are_told_by_line, 0, 12);
-    tcase_add_test(tests, foreign_sections_may_hold_any_toml);
-    tcase_add_loop_test(tests, file_is_read_as_arc_reads_it, 0,
-                        (int)(sizeof arc_rows / sizeof arc_rows[0]));
-    tcase_add_test(tests, variables_are_read_as_arc_reads_them);
-    tcase_add_test(tests, failed_allocation_is_an_error);
-    tcase_add_test(tests, variables_have_the_names_of_the_database);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,11 +1,11 @@
 /* Verdicts of a comparison are honest: what changed is found, what did not is not, and too little is said to be. */
-#include <check.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "reports/lag/limits.h"
+#include "tests/lib/test.h"
 
 #define RUNS_MAX 200
 
@@ -91,7 +91,7 @@ static const struct {
 };
 
 /* 40 pairs, of which each new run is slower by a random factor of its own. Seeds differ by far more than that. */
-START_TEST(only_a_real_change_is_one)
+TEST(only_a_real_change_is_one, .end = ROWS(repetitions))
 {
     struct side old, new;
     uint64_t state = 1;
@@ -105,10 +105,9 @@ START_TEST(only_a_real_change_is_one)
     ck_assert_msg(found >= repetitions[_i].at_least && found <= repetitions[_i].at_most,
                   "%s: %d of 100", repetitions[_i].name, found);
 }
-END_TEST
 
 /* Other seeds of the same program: only the spread of seeds can be told apart, and no change. */
-START_TEST(other_seeds_of_one_program_are_not_slower)
+TEST(other_seeds_of_one_program_are_not_slower)
 {
     struct side old, new;
     int slower = 0, faster = 0;
@@ -124,7 +123,6 @@ START_TEST(other_seeds_of_one_program_are_not_slower)
     change(&new, 100, 0.1, &(uint64_t){1});
     ck_assert_int_eq(compare(&old, &new, "lag.p99=5%", true).verdict, MANY_SLOWER);
 }
-END_TEST
 
 static const struct {
     const char *name, *gate;
@@ -142,7 +140,7 @@ static const struct {
     {"never", "lag.max=50%", INFINITY, 0, 20, MANY_SLOWER},
 };
 
-START_TEST(a_limit_decides)
+TEST(a_limit_decides, .end = ROWS(cases))
 {
     struct side old, new;
     make(&old, cases[_i].count, 1, 7);
@@ -158,10 +156,9 @@ START_TEST(a_limit_decides)
     ck_assert(found.is_closed == (found.verdict == MANY_SLOWER));
     ck_assert(found.verdict != MANY_CANNOT_TELL || found.seeds_needed >= MANY_SEEDS_MIN);
 }
-END_TEST
 
 /* "Cannot tell" names a number of seeds, and with so many it can be told. */
-START_TEST(as_many_seeds_as_it_says_will_do)
+TEST(as_many_seeds_as_it_says_will_do)
 {
     struct side old, new;
     uint64_t state = 3;
@@ -184,10 +181,9 @@ START_TEST(as_many_seeds_as_it_says_will_do)
     }
     ck_assert_msg(asked >= 10 && told * 2 >= asked, "%d of %d", told, asked);
 }
-END_TEST
 
 /* One more copy that never arrives closes each gate, whatever else may have got better. */
-START_TEST(a_missing_copy_closes_every_gate)
+TEST(a_missing_copy_closes_every_gate)
 {
     struct side old, new;
     struct many_gate gate;
@@ -207,9 +203,8 @@ START_TEST(a_missing_copy_closes_every_gate)
     ck_assert(compare(&old, &new, "missing=0", false).is_closed);
     ck_assert(!compare(&old, &new, "missing=1", false).is_closed);
 }
-END_TEST
 
-START_TEST(strangers_are_not_compared)
+TEST(strangers_are_not_compared)
 {
     struct side old, new;
     struct many_comparison comparison;
@@ -236,7 +231,6 @@ START_TEST(strangers_are_not_compared)
     ck_assert_uint_eq(comparison.changes[0].seeds_needed, 0);
     many_comparison_clear(&comparison);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -281,7 +275,7 @@ static void set(struct side *side, struct many_setting settings[2], const char *
 }
 
 /* Whatever was set otherwise is the question, and never an obstacle. */
-START_TEST(other_settings_are_compared_and_named)
+TEST(other_settings_are_compared_and_named, .end = ROWS(differences))
 {
     struct side old, new;
     struct many_comparison comparison;
@@ -306,7 +300,6 @@ START_TEST(other_settings_are_compared_and_named)
         free(i == 0 ? before[1].value : now[1].value);
     }
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -318,7 +311,7 @@ static const struct {
             {"from nothing to seconds", 0, 2, MANY_SLOWER, 2}};
 
 /* A microsecond more of several seconds is not told, where 200 ms would do. */
-START_TEST(next_to_no_difference_is_none)
+TEST(next_to_no_difference_is_none)
 {
     struct side old, new;
     make(&old, 8, 1, 7);
@@ -331,10 +324,9 @@ START_TEST(next_to_no_difference_is_none)
     ck_assert_double_gt(compare(&old, &new, "lag.p50=0ms", false).change.high, 0);
     ck_assert(compare(&old, &new, "lag.p50=0ms", false).is_closed);
 }
-END_TEST
 
 /* 0.05 ms to 0.5 ms is no "+900 %", and 0 to 2 s no "2,000,000 times". */
-START_TEST(next_to_nothing_has_no_percentage)
+TEST(next_to_nothing_has_no_percentage, .end = ROWS(tiny))
 {
     struct side old, new;
     make(&old, 8, 1, 7);
@@ -349,10 +341,9 @@ START_TEST(next_to_nothing_has_no_percentage)
     ck_assert_double_eq_tol(found.change.value, tiny[_i].change, 1e-12);
     ck_assert_double_eq_tol(found.before.value, tiny[_i].before_s, 1e-12);
 }
-END_TEST
 
 /* A limit needs no other results. One run above it is enough, and a copy that never came is above any. */
-START_TEST(no_run_may_be_above_a_limit)
+TEST(no_run_may_be_above_a_limit, .end = 5)
 {
     static const struct {
         const char *text;
@@ -384,7 +375,6 @@ START_TEST(no_run_may_be_above_a_limit)
     ck_assert(!many_limit_read("lag.max=5%", &limit, note));
     ck_assert_str_eq(note, "--at-most lag.max=5%: the limit is not a duration such as 200ms");
 }
-END_TEST
 
 static const struct {
     const char *text, *word; /* NULL: it is a gate */
@@ -400,19 +390,18 @@ static const struct {
              {"lag.p99=5%%", "neither a percentage"},
              {"bytes=5s", "nor a size"}};
 
-START_TEST(a_wrong_gate_is_told)
+TEST(a_wrong_gate_is_told, .end = ROWS(gates))
 {
     struct many_gate gate;
     bool is_good = many_gate_read(gates[_i].text, &gate, note);
     ck_assert_msg(is_good == (gates[_i].word == NULL), "%s", gates[_i].text);
     ck_assert_msg(is_good || strstr(note, gates[_i].word) != NULL, "%s", note);
 }
-END_TEST
 
 /* ---- What it stands on ------------------------------------------------------------------------- */
 
 /* Values from tables of the tests' authors: signs of 1 to 6 all positive, 2 / 2^6; one of 1 to 8 negative. */
-START_TEST(probabilities_are_those_of_all_flips)
+TEST(probabilities_are_those_of_all_flips)
 {
     double up[] = {1, 2, 3, 4, 5, 6}, mixed[] = {-1, 2, 3, 4, 5, 6, 7, 8};
     double ties[] = {1, 1, 1, 1, 1, 1, 0, 0};
@@ -429,10 +418,9 @@ START_TEST(probabilities_are_those_of_all_flips)
     ck_assert_double_eq_tol(probabilities[1], 0.03, 1e-12);
     ck_assert_double_eq_tol(probabilities[2], 0.06, 1e-12);
 }
-END_TEST
 
 /* The interval of a median holds the true one in 95 of 100 cases, whatever the shape. */
-START_TEST(an_interval_holds_what_it_promises)
+TEST(an_interval_holds_what_it_promises, .end = 3)
 {
     static const size_t counts[] = {6, 20, 101};
     uint64_t state = 5;
@@ -448,32 +436,5 @@ START_TEST(an_interval_holds_what_it_promises)
     }
     ck_assert_msg(held >= 1880 && held < 2000, "%d of 2000 with %zu", held, counts[_i]);
 }
-END_TEST
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-
-int main(void)
-{
-    TCase *tcase = tcase_create("compare");
-    tcase_set_timeout(tcase, 20);
-    tcase_add_loop_test(tcase, only_a_real_change_is_one, 0, ROWS(repetitions));
-    tcase_add_test(tcase, other_seeds_of_one_program_are_not_slower);
-    tcase_add_loop_test(tcase, a_limit_decides, 0, ROWS(cases));
-    tcase_add_test(tcase, as_many_seeds_as_it_says_will_do);
-    tcase_add_test(tcase, a_missing_copy_closes_every_gate);
-    tcase_add_test(tcase, strangers_are_not_compared);
-    tcase_add_loop_test(tcase, other_settings_are_compared_and_named, 0, ROWS(differences));
-    tcase_add_test(tcase, next_to_no_difference_is_none);
-    tcase_add_loop_test(tcase, next_to_nothing_has_no_percentage, 0, ROWS(tiny));
-    tcase_add_loop_test(tcase, no_run_may_be_above_a_limit, 0, 5);
-    tcase_add_loop_test(tcase, a_wrong_gate_is_told, 0, ROWS(gates));
-    tcase_add_test(tcase, probabilities_are_those_of_all_flips);
-    tcase_add_loop_test(tcase, an_interval_holds_what_it_promises, 0, 3);
-    Suite *suite = suite_create("many_compare");
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 20)

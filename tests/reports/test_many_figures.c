@@ -1,5 +1,4 @@
 /* Figures over many runs: what is read from databases, and how far it can be trusted. */
-#include <check.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,6 +6,7 @@
 #include <unistd.h>
 
 #include "reports/lag/report.h"
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_files.h"
 
 static const struct many_query whole_story = {.fresh_s = 1};
@@ -51,7 +51,7 @@ static void draw_group(struct many_set *set, struct many_group *group, struct ma
 }
 
 /* 6,000 copies are 30 experiments, not 6,000: an interval that forgot it would miss the truth more often than not. */
-START_TEST(an_interval_over_copies_allows_for_runs)
+TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 {
     static struct many_run runs[RUNS];
     static struct many_slot slots[RUNS * COPIES];
@@ -71,7 +71,6 @@ START_TEST(an_interval_over_copies_allows_for_runs)
     /* 95 % are promised; at the far end of a distribution 30 runs promise a little too much. */
     ck_assert_msg(held >= (_i == 2 ? 260 : 275), "%d of 300", held);
 }
-END_TEST
 
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
@@ -82,7 +81,7 @@ static void change_db(const char *path, const char *sql)
 }
 
 /* Made runs have 40 copies, 39 of which arrived, and a window with ten. */
-START_TEST(a_database_is_read_as_it_is_written)
+TEST(a_database_is_read_as_it_is_written)
 {
     struct many_set set;
     struct many_report report;
@@ -111,10 +110,9 @@ START_TEST(a_database_is_read_as_it_is_written)
     ck_assert_uint_eq(set.runs[0].copies, 10);
     many_clear(&set);
 }
-END_TEST
 
 /* What never arrived was left out of the percentiles of older results; here it is not. */
-START_TEST(older_results_count_what_is_missing)
+TEST(older_results_count_what_is_missing)
 {
     struct many_set set;
     fill("a.db", 1, 1);
@@ -128,10 +126,9 @@ START_TEST(older_results_count_what_is_missing)
     ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_MAX]));
     many_clear(&set);
 }
-END_TEST
 
 /* Two files may share runs, as shards that overlap do; but not two results of one. */
-START_TEST(a_run_counts_once)
+TEST(a_run_counts_once)
 {
     static const char *const paths[] = {"a.db", "b.db"};
     struct many_set set;
@@ -148,10 +145,9 @@ START_TEST(a_run_counts_once)
         "%s", note);
     many_clear(&set);
 }
-END_TEST
 
 /* A database may come from anywhere, and its pages are not checked before they are read. */
-START_TEST(changed_bytes_never_crash)
+TEST(changed_bytes_never_crash)
 {
     size_t size_bytes;
     uint32_t state = 7;
@@ -179,23 +175,5 @@ START_TEST(changed_bytes_never_crash)
     fclose(nowhere);
     free(bytes);
 }
-END_TEST
 
-int main(void)
-{
-    TCase *tcase = tcase_create("figures");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_checked_fixture(tcase, setup, teardown);
-    tcase_add_loop_test(tcase, an_interval_over_copies_allows_for_runs, 0, 3);
-    tcase_add_test(tcase, a_database_is_read_as_it_is_written);
-    tcase_add_test(tcase, older_results_count_what_is_missing);
-    tcase_add_test(tcase, a_run_counts_once);
-    tcase_add_test(tcase, changed_bytes_never_crash);
-    Suite *suite = suite_create("many_figures");
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)

@@ -1,6 +1,5 @@
 #include "reports/run/report.h"
 
-#include <check.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 
 #include "reports/run/format.h"
 #include "reports/run/read.h"
+#include "tests/lib/test.h"
 
 #define PLOTS REPLISIM_SOURCE_DIR "/reports/plots"
 
@@ -125,7 +125,7 @@ static const struct page_row page_rows[] = {
 };
 
 /* Whatever a well-formed file says, the page shows it, escaped, and plots follow the samples. */
-START_TEST(page_shows_the_run)
+TEST(page_shows_the_run, .end = ROWS(page_rows))
 {
     const struct page_row *row = &page_rows[_i];
     char note[REPORT_NOTE_BYTES], lag[1024];
@@ -148,11 +148,10 @@ START_TEST(page_shows_the_run)
     ck_assert_int_ne(access("pwned", F_OK), 0);
     free(page);
 }
-END_TEST
 
 /* A version that was replaced before it arrived is no loss; one that is missing is, also of a file from before the
  * story. */
-START_TEST(copy_that_was_replaced_is_not_missing)
+TEST(copy_that_was_replaced_is_not_missing)
 {
     char note[REPORT_NOTE_BYTES];
     write_text("result.json", "{}");
@@ -164,10 +163,9 @@ START_TEST(copy_that_was_replaced_is_not_missing)
     ck_assert_ptr_nonnull(strstr(page, "gone"));
     free(page);
 }
-END_TEST
 
 /* The page is one file: it fetches nothing and runs nothing. */
-START_TEST(page_stands_alone)
+TEST(page_stands_alone)
 {
     char note[REPORT_NOTE_BYTES];
     write_text("result.json", "{}");
@@ -180,10 +178,9 @@ START_TEST(page_stands_alone)
     }
     free(page);
 }
-END_TEST
 
 /* A machine without gnuplot gets the page, and one line that says what is missing. */
-START_TEST(missing_gnuplot_is_one_line)
+TEST(missing_gnuplot_is_one_line)
 {
     char note[REPORT_NOTE_BYTES];
     write_text("result.json", "{}");
@@ -196,7 +193,6 @@ START_TEST(missing_gnuplot_is_one_line)
     ck_assert_ptr_nonnull(strstr(page, "gnuplot is not installed"));
     free(page);
 }
-END_TEST
 
 /* ---- Staleness ------------------------------------------------------------------------------- */
 
@@ -216,7 +212,7 @@ static const struct {
 };
 
 /* The first sentence answers the first question. */
-START_TEST(page_says_who_was_behind)
+TEST(page_says_who_was_behind, .end = ROWS(answer_rows))
 {
     char result[1024], note[REPORT_NOTE_BYTES];
     snprintf(result, sizeof result, "{\"staleness\":{%s}}", answer_rows[_i].staleness);
@@ -228,7 +224,6 @@ START_TEST(page_says_who_was_behind)
                   strstr(page, "class=\"answer\""));
     free(page);
 }
-END_TEST
 
 /* Curves and lanes of so many nodes; the last one alone is behind. */
 static void write_nodes(int count)
@@ -256,7 +251,7 @@ static void write_nodes(int count)
 }
 
 /* Few nodes have a lane each; of many the most remarkable ones have, whatever their place. */
-START_TEST(stalest_nodes_are_drawn)
+TEST(stalest_nodes_are_drawn, .end = 3)
 {
     static const struct {
         int count;
@@ -281,7 +276,6 @@ START_TEST(stalest_nodes_are_drawn)
     ck_assert_ptr_null(strstr(page, rows[_i].left_out));
     free(page);
 }
-END_TEST
 
 static const struct {
     const char *faults, *shown;
@@ -292,7 +286,7 @@ static const struct {
     {"disk,a-node-whose-name-needs-more-room,,1,2\n", "bar: a fault;"},
 };
 
-START_TEST(bar_names_the_faults)
+TEST(bar_names_the_faults, .end = ROWS(fault_rows))
 {
     char note[REPORT_NOTE_BYTES], faults[256];
     if (!has_gnuplot()) {
@@ -308,17 +302,15 @@ START_TEST(bar_names_the_faults)
     ck_assert_msg(strstr(page, fault_rows[_i].shown) != NULL, "no %s", fault_rows[_i].shown);
     free(page);
 }
-END_TEST
 
-START_TEST(a_full_disk_is_named_as_the_cause)
+TEST(a_full_disk_is_named_as_the_cause)
 {
     ck_assert_str_eq(report_failure_text("sink"), "own disk");
     ck_assert_str_eq(report_failure_text("not_found"), "not_found");
 }
-END_TEST
 
 /* What a plot says of a node, it says in one colour. */
-START_TEST(node_has_one_colour)
+TEST(node_has_one_colour)
 {
     static const char colour[] = "<path stroke='rgb(";
     char note[REPORT_NOTE_BYTES], path[128];
@@ -339,7 +331,6 @@ START_TEST(node_has_one_colour)
     ck_assert_msg(strncmp(stroke + strlen(colour), " 11, 111, 164)", 14) == 0, "%.40s", stroke);
     free(plot);
 }
-END_TEST
 
 /* Texts in the middle of a tic reach to both sides of it. */
 static void check_labels_fit(const char *name)
@@ -366,7 +357,7 @@ static void check_labels_fit(const char *name)
     free(plot);
 }
 
-START_TEST(labels_fit_at_the_right_edge)
+TEST(labels_fit_at_the_right_edge)
 {
     char note[REPORT_NOTE_BYTES];
     if (!has_gnuplot()) {
@@ -382,10 +373,9 @@ START_TEST(labels_fit_at_the_right_edge)
     check_labels_fit("staleness");
     check_labels_fit("stages");
 }
-END_TEST
 
 /* Who lost files reads of that first: which, when, where and why. */
-START_TEST(loss_comes_first)
+TEST(loss_comes_first)
 {
     char note[REPORT_NOTE_BYTES];
     write_text(
@@ -404,10 +394,9 @@ START_TEST(loss_comes_first)
     ck_assert(loss < first && first < lateness);
     free(page);
 }
-END_TEST
 
 /* Results that the first release stored make their page in every later one. */
-START_TEST(stored_result_of_the_first_release_makes_its_page)
+TEST(stored_result_of_the_first_release_makes_its_page)
 {
     static const char *const names[] = {"result.json", "lag.csv"};
     char note[REPORT_NOTE_BYTES];
@@ -430,7 +419,6 @@ START_TEST(stored_result_of_the_first_release_makes_its_page)
     }
     free(page);
 }
-END_TEST
 
 /* ---- Stages ---------------------------------------------------------------------------------- */
 
@@ -438,7 +426,7 @@ END_TEST
     "node,path,committed_s,lag_s,from_s,kind,end,down,unheard,queued,failed,transfer,verify\n"
 
 /* Shares of the fast half and of the others; what was owed no more is neither late nor missing. */
-START_TEST(page_says_where_the_time_went)
+TEST(page_says_where_the_time_went)
 {
     char note[REPORT_NOTE_BYTES];
     write_text("result.json", "{}");
@@ -460,7 +448,6 @@ START_TEST(page_says_where_the_time_went)
     ck_assert(has_file("stages.svg") == has_gnuplot());
     free(page);
 }
-END_TEST
 
 /* ---- Hostile input --------------------------------------------------------------------------- */
 
@@ -499,7 +486,7 @@ static const struct bad_row bad_rows[] = {
 };
 
 /* A malformed file is one error with its name and place, and no page is written. */
-START_TEST(malformed_file_is_named)
+TEST(malformed_file_is_named, .end = ROWS(bad_rows))
 {
     const struct bad_row *row = &bad_rows[_i];
     char note[REPORT_NOTE_BYTES];
@@ -514,7 +501,6 @@ START_TEST(malformed_file_is_named)
     ck_assert_msg(strstr(note, row->said) != NULL, "%s (%d): %s", row->name, _i, note);
     ck_assert(!has_file("index.html"));
 }
-END_TEST
 
 static const struct {
     const char *file, *text, *said;
@@ -526,7 +512,7 @@ static const struct {
     {"faults.csv", "fault,node,detail,from_s,to_s\ndisk,a,,2,\n", "faults.csv: row 2"},
 };
 
-START_TEST(malformed_staleness_is_named)
+TEST(malformed_staleness_is_named, .end = ROWS(bad_staleness_rows))
 {
     char note[REPORT_NOTE_BYTES];
     write_text("result.json", "{}");
@@ -535,10 +521,9 @@ START_TEST(malformed_staleness_is_named)
     ck_assert_int_eq(report_run_write(folder, PLOTS, note), REPORT_ERR_READ);
     ck_assert_msg(strstr(note, bad_staleness_rows[_i].said) != NULL, "%s", note);
 }
-END_TEST
 
 /* What lies behind a NUL byte is not dropped in silence. */
-START_TEST(nul_byte_is_malformed)
+TEST(nul_byte_is_malformed)
 {
     char note[REPORT_NOTE_BYTES];
     static const char lag[] = "node,path,committed_s,lag_s\na,p,1,2\n\0a,p,1,2\n";
@@ -546,41 +531,5 @@ START_TEST(nul_byte_is_malformed)
     write_file("lag.csv", lag, sizeof lag - 1);
     ck_assert_int_eq(report_run_write(folder, PLOTS, note), REPORT_ERR_READ);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("report");
-    TCase *pages = tcase_create("pages");
-    tcase_add_checked_fixture(pages, set_up, tear_down);
-    tcase_add_loop_test(pages, page_shows_the_run, 0,
-                        (int)(sizeof page_rows / sizeof page_rows[0]));
-    tcase_add_test(pages, copy_that_was_replaced_is_not_missing);
-    tcase_add_test(pages, page_stands_alone);
-    tcase_add_test(pages, missing_gnuplot_is_one_line);
-    tcase_add_test(pages, stored_result_of_the_first_release_makes_its_page);
-    tcase_add_loop_test(pages, page_says_who_was_behind, 0,
-                        (int)(sizeof answer_rows / sizeof answer_rows[0]));
-    tcase_add_loop_test(pages, stalest_nodes_are_drawn, 0, 3);
-    tcase_add_loop_test(pages, bar_names_the_faults, 0,
-                        (int)(sizeof fault_rows / sizeof fault_rows[0]));
-    tcase_add_test(pages, a_full_disk_is_named_as_the_cause);
-    tcase_add_test(pages, node_has_one_colour);
-    tcase_add_test(pages, labels_fit_at_the_right_edge);
-    tcase_add_test(pages, loss_comes_first);
-    tcase_add_test(pages, page_says_where_the_time_went);
-    suite_add_tcase(suite, pages);
-    TCase *bad = tcase_create("bad input");
-    tcase_add_checked_fixture(bad, set_up, tear_down);
-    tcase_add_loop_test(bad, malformed_file_is_named, 0,
-                        (int)(sizeof bad_rows / sizeof bad_rows[0]));
-    tcase_add_loop_test(bad, malformed_staleness_is_named, 0,
-                        (int)(sizeof bad_staleness_rows / sizeof bad_staleness_rows[0]));
-    tcase_add_test(bad, nul_byte_is_malformed);
-    suite_add_tcase(suite, bad);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -1,8 +1,8 @@
 /* Tests of the space-time diagram: what is drawn is there, in its place and order, and no text of a user acts
  * in the page. */
 #include "reports/run/spacetime.h"
+#include "tests/lib/test.h"
 
-#include <check.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -46,7 +46,7 @@ static size_t count_of(const char *text, const char *part)
 /* ---- Time --------------------------------------------------------------------------------------- */
 
 /* Rows go down with time, whatever the order in which they are given; a long quiet stretch says how long. */
-START_TEST(later_is_lower_and_quiet_time_is_named)
+TEST(later_is_lower_and_quiet_time_is_named)
 {
     const struct spacetime_point points[] = {
         {1, 601.002, "last", false}, {0, 1, "first", false},      {1, 1.001, "second", false},
@@ -69,10 +69,9 @@ START_TEST(later_is_lower_and_quiet_time_is_named)
     ck_assert_uint_eq(count_of(svg, " pass</text>"), 1);
     free(svg);
 }
-END_TEST
 
 /* Words of one column at one time stand below each other. */
-START_TEST(words_do_not_lie_on_each_other)
+TEST(words_do_not_lie_on_each_other)
 {
     struct spacetime_point points[20];
     char words[20][16];
@@ -93,10 +92,9 @@ START_TEST(words_do_not_lie_on_each_other)
     }
     free(svg);
 }
-END_TEST
 
 /* The words of a violation stay within the picture: no line is longer than the others leave room for. */
-START_TEST(a_long_violation_takes_several_lines)
+TEST(a_long_violation_takes_several_lines)
 {
     char violation[300] = "";
     for (int word = 0; word < 30; word += 1) {
@@ -125,11 +123,10 @@ START_TEST(a_long_violation_takes_several_lines)
     ck_assert_uint_eq(count_of(svg, "class=\"violated\""), 4);
     free(svg);
 }
-END_TEST
 
 /* ---- Messages and faults -------------------------------------------------------------------------- */
 
-START_TEST(a_lost_message_ends_in_a_cross)
+TEST(a_lost_message_ends_in_a_cross)
 {
     const struct spacetime_arrow arrows[] = {
         {.from = 0, .to = 1, .sent_s = 1, .arrived_s = 1.5, .label = "here"},
@@ -161,11 +158,10 @@ START_TEST(a_lost_message_ends_in_a_cross)
     ck_assert_ptr_nonnull(strstr(svg, "lost message"));
     free(svg);
 }
-END_TEST
 
 /* ---- Texts ------------------------------------------------------------------------------------------ */
 
-START_TEST(no_text_acts)
+TEST(no_text_acts)
 {
     static const char evil[] = "</text><script>alert('1')</script>\"&\x01";
     const char *const columns[] = {evil};
@@ -186,29 +182,9 @@ START_TEST(no_text_acts)
     ck_assert_uint_eq(count_of(svg, "&lt;script&gt;alert(&#39;1&#39;)"), 5);
     free(svg);
 }
-END_TEST
 
-START_TEST(nothing_is_drawn_of_nobody)
+TEST(nothing_is_drawn_of_nobody)
 {
     const struct spacetime diagram = {.columns = three, .violation = "x"};
     ck_assert(!spacetime_write(&diagram, stderr));
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("spacetime");
-    TCase *drawing = tcase_create("drawing");
-    tcase_add_test(drawing, later_is_lower_and_quiet_time_is_named);
-    tcase_add_test(drawing, words_do_not_lie_on_each_other);
-    tcase_add_test(drawing, a_long_violation_takes_several_lines);
-    tcase_add_test(drawing, a_lost_message_ends_in_a_cross);
-    tcase_add_test(drawing, no_text_acts);
-    tcase_add_test(drawing, nothing_is_drawn_of_nobody);
-    suite_add_tcase(suite, drawing);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,13 +1,13 @@
 /* protocol/base/buffer.c */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* Bytes appended in pieces come out in order, whatever the growth. */
-START_TEST(appended_pieces_come_out_in_order)
+TEST(appended_pieces_come_out_in_order)
 {
     struct test_alloc test;
     struct rp_buffer buffer;
@@ -25,10 +25,9 @@ START_TEST(appended_pieces_come_out_in_order)
     rp_buffer_clear(&buffer);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 /* The bound may be met exactly; one byte more is refused and changes nothing. */
-START_TEST(bound_is_met_exactly_and_never_passed)
+TEST(bound_is_met_exactly_and_never_passed)
 {
     struct test_alloc test;
     struct rp_buffer buffer;
@@ -44,10 +43,9 @@ START_TEST(bound_is_met_exactly_and_never_passed)
     ck_assert_uint_le(buffer.capacity_bytes, 100);
     rp_buffer_clear(&buffer);
 }
-END_TEST
 
 /* Out of memory appends nothing, and the buffer goes on afterwards. */
-START_TEST(append_without_memory_changes_nothing)
+TEST(append_without_memory_changes_nothing)
 {
     struct test_alloc test;
     struct rp_buffer buffer;
@@ -63,10 +61,9 @@ START_TEST(append_without_memory_changes_nothing)
     rp_buffer_clear(&buffer);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 /* Reset keeps the memory: a second message of the same size allocates nothing. */
-START_TEST(reset_buffer_allocates_no_more)
+TEST(reset_buffer_allocates_no_more)
 {
     struct test_alloc test;
     struct rp_buffer buffer;
@@ -80,10 +77,9 @@ START_TEST(reset_buffer_allocates_no_more)
     ck_assert_uint_eq(test.call_count, calls);
     rp_buffer_clear(&buffer);
 }
-END_TEST
 
 /* Arena memory is aligned for any type, distinct, and all freed in one go. */
-START_TEST(arena_gives_aligned_memory_of_its_own)
+TEST(arena_gives_aligned_memory_of_its_own)
 {
     struct test_alloc test;
     struct rp_arena arena;
@@ -104,10 +100,9 @@ START_TEST(arena_gives_aligned_memory_of_its_own)
     rp_arena_clear(&arena);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 /* After a reset one block stays, and a huge one does not. */
-START_TEST(reset_arena_keeps_one_modest_block)
+TEST(reset_arena_keeps_one_modest_block)
 {
     struct test_alloc test;
     struct rp_arena arena;
@@ -127,10 +122,9 @@ START_TEST(reset_arena_keeps_one_modest_block)
     ck_assert_uint_eq(test.live_count, 0);
     rp_arena_clear(&arena);
 }
-END_TEST
 
 /* Copies are copies, empty ones need no memory, and running out is told. */
-START_TEST(arena_copies_or_tells_that_it_cannot)
+TEST(arena_copies_or_tells_that_it_cannot)
 {
     struct test_alloc test;
     struct rp_arena arena;
@@ -148,24 +142,4 @@ START_TEST(arena_copies_or_tells_that_it_cannot)
     ck_assert_ptr_null(rp_arena_allocate(&arena, SIZE_MAX));
     rp_arena_clear(&arena);
     ck_assert_uint_eq(test.live_count, 0);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.buffer");
-    TCase *tcase = tcase_create("buffer and arena");
-    tcase_add_test(tcase, appended_pieces_come_out_in_order);
-    tcase_add_test(tcase, bound_is_met_exactly_and_never_passed);
-    tcase_add_test(tcase, append_without_memory_changes_nothing);
-    tcase_add_test(tcase, reset_buffer_allocates_no_more);
-    tcase_add_test(tcase, arena_gives_aligned_memory_of_its_own);
-    tcase_add_test(tcase, reset_arena_keeps_one_modest_block);
-    tcase_add_test(tcase, arena_copies_or_tells_that_it_cannot);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,7 +1,7 @@
 /* Dates and days against each other, and against dates that everybody knows. */
 #include "protocol/base/calendar.h"
+#include "tests/lib/test.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 static const struct {
@@ -13,7 +13,7 @@ static const struct {
     {-719528, {0, 1, 1}},  {2932896, {9999, 12, 31}}, {-719529, {-1, 12, 31}},
 };
 
-START_TEST(known_dates_are_right)
+TEST(known_dates_are_right, .end = ROWS(known))
 {
     struct rp_date date = rp_date_of_days(known[_i].days);
     ck_assert_int_eq(date.year, known[_i].date.year);
@@ -21,10 +21,9 @@ START_TEST(known_dates_are_right)
     ck_assert_int_eq(date.day, known[_i].date.day);
     ck_assert_int_eq(rp_days_of_date(date), known[_i].days);
 }
-END_TEST
 
 /* Two eras of 400 years, across year 0: each day follows the one before. */
-START_TEST(days_follow_each_other)
+TEST(days_follow_each_other)
 {
     struct rp_date last = rp_date_of_days(-719529 - 146097);
     for (int64_t days = -719528 - 146097; days < -719528 + 146097; days++) {
@@ -36,19 +35,4 @@ START_TEST(days_follow_each_other)
         ck_assert_int_eq(rp_days_of_date(date), days);
         last = date;
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("calendar");
-    TCase *tcase = tcase_create("calendar");
-    tcase_add_loop_test(tcase, known_dates_are_right, 0, (int)(sizeof known / sizeof known[0]));
-    tcase_add_test(tcase, days_follow_each_other);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

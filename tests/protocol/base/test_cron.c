@@ -1,13 +1,12 @@
 /* The schedule of reconciliation: what cron means, in UTC. */
 #include "protocol/base/cron.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define DAY         INT64_C(86400)
+#define DAY INT64_C(86400)
 /* 2026-04-11 16:00:00 UTC, a Saturday. */
 #define SATURDAY INT64_C(1775923200)
 
@@ -48,7 +47,7 @@ static const struct {
 };
 
 /* reference-tests.md, Scheduler: the time of the next run, from any moment. */
-START_TEST(next_is_the_first_time_after)
+TEST(next_is_the_first_time_after, .end = ROWS(next_rows))
 {
     struct rp_schedule schedule;
     char note[160] = "";
@@ -58,7 +57,6 @@ START_TEST(next_is_the_first_time_after)
     ck_assert_msg(next == next_rows[_i].next_unix_s, "%s (%d): got %lld", next_rows[_i].name, _i,
                   (long long)next);
 }
-END_TEST
 
 /* ---- Bad schedules ------------------------------------------------------------------------------- */
 
@@ -86,7 +84,7 @@ static const struct {
 };
 
 /* reference-tests.md, Scheduler: bad schedule. The note names the field. */
-START_TEST(bad_schedule_is_refused_by_field)
+TEST(bad_schedule_is_refused_by_field, .end = ROWS(bad_rows))
 {
     struct rp_schedule schedule = {.minutes = 42};
     char note[160] = "";
@@ -97,19 +95,4 @@ START_TEST(bad_schedule_is_refused_by_field)
     ck_assert_uint_eq(schedule.minutes, 42);
     ck_assert_int_eq(rp_schedule_parse(rp_view_text(bad_rows[_i].text), &schedule, NULL),
                      RP_ERR_SYNTAX);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("schedule");
-    TCase *tests = tcase_create("schedule");
-    tcase_add_loop_test(tests, next_is_the_first_time_after, 0, ROWS(next_rows));
-    tcase_add_loop_test(tests, bad_schedule_is_refused_by_field, 0, ROWS(bad_rows));
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,9 +1,8 @@
-#include <check.h>
-
 #include "protocol/base/digest.h"
+#include "tests/lib/test.h"
 
 /* A view is its length and then its bytes, eight to a number, the first one lowest. */
-START_TEST(view_is_mixed_as_its_numbers)
+TEST(view_is_mixed_as_its_numbers)
 {
     static const char TEXT[] = "db/cpu/2026/04/11/14/\xff\x80.parquet";
     for (size_t length = 0; length < sizeof TEXT; length += 1) {
@@ -21,18 +20,4 @@ START_TEST(view_is_mixed_as_its_numbers)
         rp_mixer_view(&whole, rp_view_make(TEXT, length));
         ck_assert_msg(whole.low == plain.low && whole.high == plain.high, "length %zu", length);
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.digest");
-    TCase *tcase = tcase_create("digest");
-    tcase_add_test(tcase, view_is_mixed_as_its_numbers);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
 }

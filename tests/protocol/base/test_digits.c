@@ -1,8 +1,8 @@
-#include <check.h>
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "protocol/base/digits.h"
+#include "tests/lib/test.h"
 
 static void assert_decimal(uint64_t value)
 {
@@ -16,7 +16,7 @@ static void assert_decimal(uint64_t value)
 }
 
 /* Every pair of digits, both sides of every power of ten, and the ends of both types. */
-START_TEST(decimals_agree_with_printf)
+TEST(decimals_agree_with_printf)
 {
     for (uint64_t value = 0; value < 200; value += 1) {
         assert_decimal(value);
@@ -33,10 +33,9 @@ START_TEST(decimals_agree_with_printf)
     assert_decimal(INT64_MAX);
     assert_decimal((uint64_t)INT64_MIN);
 }
-END_TEST
 
 /* Every value of a byte. */
-START_TEST(hex_agrees_with_printf_and_is_read_back)
+TEST(hex_agrees_with_printf_and_is_read_back)
 {
     uint8_t bytes[RP_SHA256_SIZE], read[RP_SHA256_SIZE];
     char hex[RP_SHA256_HEX], wanted[RP_SHA256_HEX + 1];
@@ -53,10 +52,9 @@ START_TEST(hex_agrees_with_printf_and_is_read_back)
         ck_assert(!rp_hex_read(rp_view_make(wanted, sizeof hex + 1), read));
     }
 }
-END_TEST
 
 /* Every character at every place. */
-START_TEST(only_hex_digits_are_read)
+TEST(only_hex_digits_are_read)
 {
     static const char DIGITS[] = "0123456789abcdefABCDEF";
     uint8_t hex[RP_SHA256_HEX], read[RP_SHA256_SIZE];
@@ -75,20 +73,4 @@ START_TEST(only_hex_digits_are_read)
         }
         ck_assert_msg(wrong_count == 0, "at %zu", at);
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.digits");
-    TCase *tcase = tcase_create("digits");
-    tcase_add_test(tcase, decimals_agree_with_printf);
-    tcase_add_test(tcase, hex_agrees_with_printf_and_is_read_back);
-    tcase_add_test(tcase, only_hex_digits_are_read);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
 }

@@ -1,14 +1,13 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "protocol/base/handles.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define ENTRY_COUNT 300
 
 /* Numbers that differ in their low or their high half come and go, and now and then memory runs out. After each
  * step every number is asked for. */
-START_TEST(finds_what_a_plain_list_has)
+TEST(finds_what_a_plain_list_has)
 {
     struct test_alloc memory;
     struct rp_handles handles;
@@ -54,18 +53,4 @@ START_TEST(finds_what_a_plain_list_has)
     rp_handles_clear(&handles);
     ck_assert_ptr_null(rp_handles_find(&handles, entries[0].number));
     ck_assert_uint_eq(memory.live_count, 0);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.handles");
-    TCase *tcase = tcase_create("handles");
-    tcase_add_test(tcase, finds_what_a_plain_list_has);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
 }

@@ -1,8 +1,8 @@
 /* protocol/base/multimap.c, against a plain array. */
-#include <check.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/multimap.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define ITEM_COUNT 40
@@ -67,7 +67,7 @@ static bool agrees(uint8_t key)
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* Items come and go at random: the latest, the oldest and those between. */
-START_TEST(items_of_a_key_come_latest_first)
+TEST(items_of_a_key_come_latest_first)
 {
     uint32_t random = 1;
     for (unsigned number = 1; number <= 2000; number++) {
@@ -87,29 +87,12 @@ START_TEST(items_of_a_key_come_latest_first)
         ck_assert_uint_eq(key, KEY_COUNT);
     }
 }
-END_TEST
 
-START_TEST(lack_of_memory_adds_nothing)
+TEST(lack_of_memory_adds_nothing)
 {
     memory.fail_at = 1;
     ck_assert_int_eq(add(&items[0], 7), RP_ERR_NOMEM);
     ck_assert(agrees(7));
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.multimap");
-    TCase *tc = tcase_create("multimap");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, items_of_a_key_come_latest_first);
-    tcase_add_test(tc, lack_of_memory_adds_nothing);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,8 +1,8 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/table.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
@@ -49,7 +49,7 @@ static void drop(int index)
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* A table that never held anything answers like one whose pairs are gone. */
-START_TEST(empty_table_finds_nothing)
+TEST(empty_table_finds_nothing)
 {
     size_t cursor = 0;
     ck_assert_ptr_null(rp_table_get(&table, rp_view_text("a")));
@@ -57,10 +57,9 @@ START_TEST(empty_table_finds_nothing)
     ck_assert_ptr_null(rp_table_next(&table, &cursor));
     ck_assert_uint_eq(memory.call_count, 0);
 }
-END_TEST
 
 /* Growth, holes and packing keep every pair and the order of insertion. */
-START_TEST(churn_keeps_pairs_and_their_order)
+TEST(churn_keeps_pairs_and_their_order)
 {
     for (int index = 0; index < ITEM_COUNT; index += 1) {
         put(index);
@@ -81,10 +80,9 @@ START_TEST(churn_keeps_pairs_and_their_order)
         ck_assert_ptr_eq(rp_table_get(&table, rp_view_text(items[index].name)), expected);
     }
 }
-END_TEST
 
 /* A table in which as much dies as is born does not grow without end. */
-START_TEST(steady_churn_stays_small)
+TEST(steady_churn_stays_small)
 {
     for (int index = 0; index < ITEM_COUNT; index += 1) {
         put(index);
@@ -95,10 +93,9 @@ START_TEST(steady_churn_stays_small)
     ck_assert_uint_eq(rp_table_count(&table), 10);
     ck_assert_uint_le(table.pair_capacity, 32);
 }
-END_TEST
 
 /* Keys have lengths: a NUL is a byte like any other, and the empty key is a key. */
-START_TEST(keys_differ_behind_a_nul)
+TEST(keys_differ_behind_a_nul)
 {
     struct rp_view keys[] = {rp_view_make("a\0b", 3), rp_view_make("a\0c", 3), rp_view_make("a", 1),
                              rp_view_make(NULL, 0), rp_view_make("\0", 1)};
@@ -110,10 +107,9 @@ START_TEST(keys_differ_behind_a_nul)
         ck_assert_ptr_eq(rp_table_get(&table, keys[index]), &items[index]);
     }
 }
-END_TEST
 
 /* Putting an equal key hands the former value back and keeps its place. */
-START_TEST(replacing_keeps_the_place)
+TEST(replacing_keeps_the_place)
 {
     char again[] = "item-0";
     void *replaced = NULL;
@@ -126,10 +122,9 @@ START_TEST(replacing_keeps_the_place)
     ck_assert_ptr_eq(rp_table_next(&table, &cursor), &items[7]);
     ck_assert_ptr_eq(rp_table_next(&table, &cursor), &items[1]);
 }
-END_TEST
 
 /* The current pair may go while the table is walked. */
-START_TEST(removing_while_walking_visits_the_rest)
+TEST(removing_while_walking_visits_the_rest)
 {
     size_t cursor = 0, seen = 0;
     for (int index = 0; index < 100; index += 1) {
@@ -141,10 +136,9 @@ START_TEST(removing_while_walking_visits_the_rest)
     ck_assert_uint_eq(seen, 100);
     ck_assert_uint_eq(rp_table_count(&table), 0);
 }
-END_TEST
 
 /* The k-th allocation fails: the put says so, and the table is as before. */
-START_TEST(failed_growth_changes_nothing)
+TEST(failed_growth_changes_nothing)
 {
     size_t failures = 0;
     for (int index = 0; index < 100; index += 1) {
@@ -164,26 +158,5 @@ START_TEST(failed_growth_changes_nothing)
         ck_assert_ptr_eq(rp_table_get(&table, rp_view_text(items[index].name)), &items[index]);
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.table");
-    TCase *tc = tcase_create("table");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, empty_table_finds_nothing);
-    tcase_add_test(tc, churn_keeps_pairs_and_their_order);
-    tcase_add_test(tc, steady_churn_stays_small);
-    tcase_add_test(tc, keys_differ_behind_a_nul);
-    tcase_add_test(tc, replacing_keeps_the_place);
-    tcase_add_test(tc, removing_while_walking_visits_the_rest);
-    tcase_add_test(tc, failed_growth_changes_nothing);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

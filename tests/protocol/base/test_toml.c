@@ -1,11 +1,9 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/toml.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 /* ---- Helpers ----------------------------------------------------------------------------------- */
 
@@ -58,7 +56,7 @@ static void check_reading(const struct reading *row)
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
 /* What configuration files have in them. */
-START_TEST(assignments_are_read_with_their_table)
+TEST(assignments_are_read_with_their_table, .end = 18)
 {
     static const struct reading rows[] = {
         {"", ""},
@@ -89,10 +87,9 @@ START_TEST(assignments_are_read_with_their_table)
     };
     check_reading(&rows[_i]);
 }
-END_TEST
 
 /* A file may have been saved by any editor. */
-START_TEST(forms_of_saving_mean_nothing)
+TEST(forms_of_saving_mean_nothing, .end = 3)
 {
     static const struct reading rows[] = {
         {"\xef\xbb\xbf[a]\r\nb\t=\t1\t\r\nc = 2", "2 a.b=1|3 a.c=2|"},
@@ -101,10 +98,9 @@ START_TEST(forms_of_saving_mean_nothing)
     };
     check_reading(&rows[_i]);
 }
-END_TEST
 
 /* Invalid TOML is refused with line and cause. The message does not quote the value, which may be a secret. */
-START_TEST(the_rest_is_refused_by_line_and_cause)
+TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
 {
     static const char VALUE[] = "expected a value: a string in quotes, a number, true or false";
     static const struct {
@@ -148,10 +144,9 @@ START_TEST(the_rest_is_refused_by_line_and_cause)
     ck_assert_msg(mark != NULL && strcmp(mark, expected) == 0, "%s\ngave      %s\nexpected  %s",
                   rows[_i].text, told, expected);
 }
-END_TEST
 
 /* However a text ends, it is read within its bytes (the sanitizers watch), and memory comes back. */
-START_TEST(any_beginning_of_a_text_ends_well)
+TEST(any_beginning_of_a_text_ends_well)
 {
     static const char WHOLE[] =
         "\xef\xbb\xbf[a.\"b\"]\r\nc = \"\\u00e9\\t\"\r\nd = '''\r\nx''y'''\r\ne = [ 0x1f, 'z', # "
@@ -164,9 +159,8 @@ START_TEST(any_beginning_of_a_text_ends_well)
     }
     ck_assert_str_eq(told, "2 a.b.c=\xc3\xa9\t|3 a.b.d=x''y|5 a.b.e=31,z|7 a.b.f=g|");
 }
-END_TEST
 
-START_TEST(failed_allocation_is_an_error)
+TEST(failed_allocation_is_an_error)
 {
     struct rp_toml toml;
     for (uint64_t call = 1; call <= 2; call += 1) {
@@ -176,22 +170,5 @@ START_TEST(failed_allocation_is_an_error)
         ck_assert_uint_eq(memory.live_count, 0);
     }
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("toml");
-    TCase *tests = tcase_create("toml");
-    tcase_add_checked_fixture(tests, setup, NULL);
-    tcase_add_loop_test(tests, assignments_are_read_with_their_table, 0, 18);
-    tcase_add_loop_test(tests, forms_of_saving_mean_nothing, 0, 3);
-    tcase_add_loop_test(tests, the_rest_is_refused_by_line_and_cause, 0, 23);
-    tcase_add_test(tests, any_beginning_of_a_text_ends_well);
-    tcase_add_test(tests, failed_allocation_is_an_error);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup)

@@ -1,5 +1,4 @@
 /* protocol/maintenance/completion.c, compaction.c: behaviour.md 12.2, 3 */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -7,11 +6,11 @@
 #include "protocol/limits.h"
 #include "protocol/maintenance/compaction.h"
 #include "protocol/manifest/command_decode.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
-#define HASH        "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
-#define OTHER_HASH  "fedcba9876543210fedcba9876543210fedcba9876543210fedcba9876543210"
+#define HASH       "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+#define OTHER_HASH "fedcba9876543210fedcba9876543210fedcba9876543210fedcba9876543210"
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -212,7 +211,7 @@ static const char *look(bool is_current, int error)
 /* ---- Completion files ------------------------------------------------------------------------ */
 
 /* Everything that was written is read back. */
-START_TEST(file_survives_the_round_trip)
+TEST(file_survives_the_round_trip, .end = 3)
 {
     struct rp_arena arena;
     struct rp_buffer json;
@@ -244,7 +243,6 @@ START_TEST(file_survives_the_round_trip)
     rp_arena_clear(&arena);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-END_TEST
 
 #define OUTPUTS "\"outputs\":[{\"path\":\"db/a\"}]"
 static const struct {
@@ -290,7 +288,7 @@ static const struct {
 };
 
 /* Hostile contents on the disk: one clear refusal, the machine as before, nothing kept. */
-START_TEST(hostile_file_is_refused)
+TEST(hostile_file_is_refused, .end = ROWS(HOSTILE))
 {
     begin(RP_RELEASE_CURRENT);
     int error = rp_compaction_put(compaction, rp_view_text(HOSTILE[_i].json), true);
@@ -298,10 +296,9 @@ START_TEST(hostile_file_is_refused)
     ck_assert_uint_eq(rp_compaction_job_count(compaction), 0);
     end();
 }
-END_TEST
 
 /* Too many sources for the limit, and a file beyond its limit. */
-START_TEST(oversized_file_is_refused)
+TEST(oversized_file_is_refused)
 {
     begin(RP_RELEASE_CURRENT);
     struct rp_buffer json;
@@ -322,10 +319,9 @@ START_TEST(oversized_file_is_refused)
     rp_buffer_clear(&json);
     end();
 }
-END_TEST
 
 /* The name carries the job, and can never be registered where paths are validated. */
-START_TEST(name_is_reserved)
+TEST(name_is_reserved)
 {
     struct rp_buffer name;
     struct rp_view job;
@@ -350,12 +346,11 @@ START_TEST(name_is_reserved)
     rp_buffer_clear(&command);
     end();
 }
-END_TEST
 
 /* ---- The reference's watcher ----------------------------------------------------------------- */
 
 /* TestPhase4_CompletionManifestToFSM: outputs once per job, then the sources, then the file goes. */
-START_TEST(watched_job_registers_once_then_deletes)
+TEST(watched_job_registers_once_then_deletes)
 {
     begin(RP_RELEASE_ARC);
     register_sources(3);
@@ -374,11 +369,10 @@ START_TEST(watched_job_registers_once_then_deletes)
     ck_assert_uint_eq(rp_compaction_job_count(compaction), 0);
     end();
 }
-END_TEST
 
 /* Later than the fourth pull request: one batch when both are due, registers first. What was done is
  * known to the life that did it: after a restart the outputs are registered a second time. */
-START_TEST(watched_job_is_one_batch_and_forgets_with_its_life)
+TEST(watched_job_is_one_batch_and_forgets_with_its_life)
 {
     begin(RP_RELEASE_ARC);
     register_sources(2);
@@ -389,13 +383,12 @@ START_TEST(watched_job_is_one_batch_and_forgets_with_its_life)
     ck_assert_str_eq(look(false, 0), "R1D2 file ");
     end();
 }
-END_TEST
 
 /* ---- Ours ------------------------------------------------------------------------------------ */
 
 /* Step by step, each when the manifest shows the one before: the sources stay until another node has
  * the output. */
-START_TEST(job_is_done_when_seen)
+TEST(job_is_done_when_seen)
 {
     begin(RP_RELEASE_CURRENT);
     register_sources(3);
@@ -412,11 +405,10 @@ START_TEST(job_is_done_when_seen)
     ck_assert(has("db/cpu/out") && !has("db/cpu/0002"));
     end();
 }
-END_TEST
 
 /* The process dies after each of the steps, and after all of them, by when the output may be deleted
  * again. The next one does what is left, and registers nothing twice. */
-START_TEST(job_goes_on_in_the_next_life)
+TEST(job_goes_on_in_the_next_life, .end = 5)
 {
     static const char *const STEPS[] = {"wait2 ", "ask ", "name2 "};
     bool is_deleted = _i == 4;
@@ -440,10 +432,9 @@ START_TEST(job_goes_on_in_the_next_life)
     ck_assert(has("db/cpu/out") != is_deleted && !has("db/cpu/0000"));
     end();
 }
-END_TEST
 
 /* A life ended while the output was being written: what there is of it goes, and the sources stay. */
-START_TEST(unfinished_output_is_given_up)
+TEST(unfinished_output_is_given_up)
 {
     begin(RP_RELEASE_CURRENT);
     register_sources(2);
@@ -452,10 +443,9 @@ START_TEST(unfinished_output_is_given_up)
     ck_assert(has("db/cpu/0000") && !has("db/cpu/out"));
     end();
 }
-END_TEST
 
 /* Retention took all the sources before the output was registered: their data may not come back. */
-START_TEST(output_of_deleted_sources_is_given_up)
+TEST(output_of_deleted_sources_is_given_up)
 {
     begin(RP_RELEASE_CURRENT);
     register_sources(2);
@@ -467,11 +457,10 @@ START_TEST(output_of_deleted_sources_is_given_up)
     ck_assert_str_eq(look(true, 0), "output file ");
     end();
 }
-END_TEST
 
 /* One source is rewritten or deleted after it was read, while the job is at any of its steps: the output
  * is taken back if it waits by then. The others stay, and so does the new version. */
-START_TEST(output_of_a_changed_source_is_taken_back)
+TEST(output_of_a_changed_source_is_taken_back, .end = 6)
 {
     int step_count = _i / 2;
     bool is_rewritten = _i % 2 == 0;
@@ -495,10 +484,9 @@ START_TEST(output_of_a_changed_source_is_taken_back)
     ck_assert_int_eq(has("db/cpu/0001"), is_rewritten);
     end();
 }
-END_TEST
 
 /* The job was given up, and then its registration came after all. It waits without effect. */
-START_TEST(late_output_is_taken_back)
+TEST(late_output_is_taken_back)
 {
     begin(RP_RELEASE_CURRENT);
     read_hash = rp_view_text(HASH);
@@ -515,10 +503,9 @@ START_TEST(late_output_is_taken_back)
     ck_assert(has("db/cpu/0000") && !has("db/cpu/out"));
     end();
 }
-END_TEST
 
 /* On a slow line nobody has the output for long: as long as it takes, a few questions are enough. */
-START_TEST(questions_become_rare)
+TEST(questions_become_rare)
 {
     int question_count = 0;
     begin(RP_RELEASE_CURRENT);
@@ -532,11 +519,10 @@ START_TEST(questions_become_rare)
     ck_assert_int_lt(question_count, 50);
     end();
 }
-END_TEST
 
 /* An older release had its outputs in force at once, and the process was updated before it deleted the
  * sources: those that are as they were read go. */
-START_TEST(sources_of_an_older_release_go)
+TEST(sources_of_an_older_release_go)
 {
     begin(RP_RELEASE_CURRENT);
     read_hash = rp_view_text(HASH);
@@ -550,11 +536,10 @@ START_TEST(sources_of_an_older_release_go)
     ck_assert(!has("db/cpu/0000") && has("db/cpu/0001") && has("db/cpu/out"));
     end();
 }
-END_TEST
 
 /* TestCompactionBridge_BatchFileOps_EmptyOps, and a job that replaces nothing: only what there is to
  * do is proposed. */
-START_TEST(job_without_sources_only_registers)
+TEST(job_without_sources_only_registers, .end = 2)
 {
     begin(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
     put_job("j", RP_COMPLETION_SOURCES_DELETED, "db/cpu/out", 0, false);
@@ -563,11 +548,10 @@ START_TEST(job_without_sources_only_registers)
     ck_assert(has("db/cpu/out"));
     end();
 }
-END_TEST
 
 /* A batch beyond what a frame takes: ours cuts it, and all sources stay until the last part; the
  * reference's fails for ever. */
-START_TEST(large_batch_is_cut)
+TEST(large_batch_is_cut, .end = 2)
 {
     begin(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
     register_sources(9000);
@@ -593,7 +577,6 @@ START_TEST(large_batch_is_cut)
     ck_assert_uint_eq(rp_manifest_file_count(manifest), 1);
     end();
 }
-END_TEST
 
 /* ---- Errors ---------------------------------------------------------------------------------- */
 
@@ -612,7 +595,7 @@ static const struct {
 
 /* TestCompactionBridge: every error keeps the file,
  * and what follows succeeds (TestPhase4_ForwardingFailureKeepsManifestUntilRecovery). */
-START_TEST(error_keeps_the_job_until_it_succeeds)
+TEST(error_keeps_the_job_until_it_succeeds, .end = ROWS(ERRORS))
 {
     static const enum rp_release releases[] = {RP_RELEASE_ARC, RP_RELEASE_CURRENT};
     for (int i = 0; i < 2; i++) {
@@ -630,10 +613,9 @@ START_TEST(error_keeps_the_job_until_it_succeeds)
         end();
     }
 }
-END_TEST
 
 /* What may have been committed is not sent again at once. */
-START_TEST(unknown_fate_is_waited_out)
+TEST(unknown_fate_is_waited_out)
 {
     begin(RP_RELEASE_CURRENT);
     register_sources(1);
@@ -645,10 +627,9 @@ START_TEST(unknown_fate_is_waited_out)
     ck_assert_str_eq(look(true, 0), "wait1 ");
     end();
 }
-END_TEST
 
 /* TestCompactionBridge_RegisterRespectsDeadline: after the last pass's time nothing is proposed. */
-START_TEST(stop_ends_proposing)
+TEST(stop_ends_proposing, .end = 2)
 {
     begin(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
     register_sources(1);
@@ -660,10 +641,9 @@ START_TEST(stop_ends_proposing)
     ck_assert_uint_eq(rp_compaction_job_count(compaction), 1);
     end();
 }
-END_TEST
 
 /* A file that cannot be removed is asked for again at the next look, not before. */
-START_TEST(failed_removal_is_asked_again)
+TEST(failed_removal_is_asked_again)
 {
     struct rp_compaction_action action;
     begin(RP_RELEASE_CURRENT);
@@ -685,11 +665,10 @@ START_TEST(failed_removal_is_asked_again)
     ck_assert_uint_eq(rp_compaction_job_count(compaction), 0);
     end();
 }
-END_TEST
 
 /* The k-th allocation fails, for every k: the job is kept or was never taken, nothing leaks, and with
  * memory again it succeeds. */
-START_TEST(lack_of_memory_keeps_the_job)
+TEST(lack_of_memory_keeps_the_job)
 {
     static const char JSON[] =
         "{\"job_id\":\"j\",\"state\":\"output_written\",\"outputs\":[{\"path\":\"db/cpu/out\","
@@ -724,42 +703,5 @@ START_TEST(lack_of_memory_keeps_the_job)
         end();
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("compaction");
-    TCase *tc = tcase_create("completion");
-    tcase_add_loop_test(tc, file_survives_the_round_trip, 0, 3);
-    tcase_add_loop_test(tc, hostile_file_is_refused, 0, ROWS(HOSTILE));
-    tcase_add_test(tc, oversized_file_is_refused);
-    tcase_add_test(tc, name_is_reserved);
-    suite_add_tcase(suite, tc);
-    TCase *watcher = tcase_create("watcher");
-    tcase_set_timeout(watcher, 60);
-    tcase_add_test(watcher, watched_job_registers_once_then_deletes);
-    tcase_add_test(watcher, watched_job_is_one_batch_and_forgets_with_its_life);
-    tcase_add_test(watcher, job_is_done_when_seen);
-    tcase_add_loop_test(watcher, job_goes_on_in_the_next_life, 0, 5);
-    tcase_add_test(watcher, unfinished_output_is_given_up);
-    tcase_add_test(watcher, output_of_deleted_sources_is_given_up);
-    tcase_add_loop_test(watcher, output_of_a_changed_source_is_taken_back, 0, 6);
-    tcase_add_test(watcher, late_output_is_taken_back);
-    tcase_add_test(watcher, questions_become_rare);
-    tcase_add_test(watcher, sources_of_an_older_release_go);
-    tcase_add_loop_test(watcher, job_without_sources_only_registers, 0, 2);
-    tcase_add_loop_test(watcher, large_batch_is_cut, 0, 2);
-    tcase_add_loop_test(watcher, error_keeps_the_job_until_it_succeeds, 0, ROWS(ERRORS));
-    tcase_add_test(watcher, unknown_fate_is_waited_out);
-    tcase_add_loop_test(watcher, stop_ends_proposing, 0, 2);
-    tcase_add_test(watcher, failed_removal_is_asked_again);
-    tcase_add_test(watcher, lack_of_memory_keeps_the_job);
-    suite_add_tcase(suite, watcher);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

@@ -1,8 +1,7 @@
 /* Reconciliation: what is an orphan, and when a run may begin (behaviour.md 12.3; reference-tests.md,
  * Reconciliation: Diff, Run control, Walk bounds, Scheduler). */
 #include "tests/lib/reconcile_bench.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Diff ------------------------------------------------------------------------------------------ */
 
@@ -16,7 +15,7 @@ static void dry_run(enum rp_release release)
 }
 
 /* reference-tests.md, Diff: Clean. */
-START_TEST(equal_sides_have_no_orphans)
+TEST(equal_sides_have_no_orphans)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_file("db/cpu/a.parquet", 100);
@@ -25,10 +24,9 @@ START_TEST(equal_sides_have_no_orphans)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 0);
     ck_assert_uint_eq(bench.ended.listed_count, 1);
 }
-END_TEST
 
 /* reference-tests.md, Diff: OrphanManifestOnly. */
-START_TEST(entry_without_file_is_an_orphan)
+TEST(entry_without_file_is_an_orphan)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "");
@@ -38,10 +36,9 @@ START_TEST(entry_without_file_is_an_orphan)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 0);
     ck_assert(rp_view_equal(bench.ended.sample[0], rp_view_text("db/cpu/b.parquet")));
 }
-END_TEST
 
 /* reference-tests.md, Diff: OrphanStorageOnly. */
-START_TEST(old_file_without_entry_is_an_orphan)
+TEST(old_file_without_entry_is_an_orphan)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_file("db/cpu/a.parquet", 100);
@@ -51,7 +48,6 @@ START_TEST(old_file_without_entry_is_an_orphan)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
     ck_assert(rp_view_equal(bench.ended.sample[0], rp_view_text("db/cpu/b.parquet")));
 }
-END_TEST
 
 /* reference-tests.md, Diff: GraceWindowProtectsYoungFiles, ClockSkewAdded, ZeroMtimeTreatedAsYoung; and a
  * stamp from the future. */
@@ -71,7 +67,7 @@ static const struct {
     {"from the future", 0, (int64_t)BENCH_HOUR, false},
 };
 
-START_TEST(age_decides_whether_a_file_is_an_orphan)
+TEST(age_decides_whether_a_file_is_an_orphan, .end = ROWS(age_rows))
 {
     bench_add_file("db/cpu/b.parquet", age_rows[_i].hours);
     bench.files[0].mtime_unix_ns += age_rows[_i].more_ns;
@@ -81,10 +77,9 @@ START_TEST(age_decides_whether_a_file_is_an_orphan)
     ck_assert_msg((bench.ended.young_count == 0) == age_rows[_i].is_orphan, "%s (%d)",
                   age_rows[_i].name, _i);
 }
-END_TEST
 
 /* reference-tests.md, Diff: BothKindsMixed. */
-START_TEST(both_kinds_are_told_apart)
+TEST(both_kinds_are_told_apart)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "self");
@@ -99,10 +94,9 @@ START_TEST(both_kinds_are_told_apart)
     ck_assert_uint_eq(bench.ended.young_count, 1);
     ck_assert_uint_eq(bench.ended.sample_count, 4);
 }
-END_TEST
 
 /* reference-tests.md, Diff: OrphanManifestStable: the same orphans in the same order, run after run. */
-START_TEST(orphans_come_in_path_order_each_time)
+TEST(orphans_come_in_path_order_each_time)
 {
     static const char *const PATHS[] = {"a/cpu/1.parquet", "a/mem/2.parquet", "b/cpu/3.parquet"};
     for (size_t row = 0; row < 3; row += 1) {
@@ -117,7 +111,6 @@ START_TEST(orphans_come_in_path_order_each_time)
         }
     }
 }
-END_TEST
 
 /* reference-tests.md, Diff: IsParquetCandidate and LooksLikeManagedPath. */
 static const struct {
@@ -143,7 +136,7 @@ static const struct {
     {"", false, false},
 };
 
-START_TEST(names_tell_what_may_be_touched)
+TEST(names_tell_what_may_be_touched, .end = ROWS(name_rows))
 {
     struct rp_view path = rp_view_text(name_rows[_i].path);
     ck_assert_msg(rp_reconcile_is_candidate(path) == name_rows[_i].is_candidate, "%s (%d)",
@@ -151,10 +144,9 @@ START_TEST(names_tell_what_may_be_touched)
     ck_assert_msg(rp_reconcile_is_managed(path) == name_rows[_i].is_managed, "%s (%d)",
                   name_rows[_i].path, _i);
 }
-END_TEST
 
 /* What no database made is left alone: at the root, hidden, or too shallow in an unknown database. */
-START_TEST(foreign_files_are_no_orphans)
+TEST(foreign_files_are_no_orphans)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_file(".part/cpu/x.parquet", 100);
@@ -167,10 +159,9 @@ START_TEST(foreign_files_are_no_orphans)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 0);
     ck_assert_uint_eq(bench.ended.orphan_manifest_count, 0);
 }
-END_TEST
 
 /* A short path's prefix covers longer ones: no file is listed, or deleted, twice. */
-START_TEST(covered_prefix_is_listed_once)
+TEST(covered_prefix_is_listed_once)
 {
     bench_add_entry("db/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "self");
@@ -183,12 +174,11 @@ START_TEST(covered_prefix_is_listed_once)
     ck_assert_uint_eq(bench.ended.listed_count, 4);
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
 }
-END_TEST
 
 /* ---- Run control ----------------------------------------------------------------------------------- */
 
 /* reference-tests.md, Run control: Disabled; Scheduler: trigger disabled. Phases 2 and 3 have none at all. */
-START_TEST(disabled_is_refused)
+TEST(disabled_is_refused)
 {
     bench.settings.is_enabled = false;
     bench_new(RP_RELEASE_ARC);
@@ -196,18 +186,16 @@ START_TEST(disabled_is_refused)
     ck_assert_uint_eq(bench.list_count + bench.begin_count, 0);
     ck_assert(rp_reconcile_deadline(bench.machine) == RP_TIME_NEVER);
 }
-END_TEST
 
-START_TEST(early_phases_have_none)
+TEST(early_phases_have_none, .end = 2)
 {
     bench_new(_i == 0 ? RP_RELEASE_PHASE2 : RP_RELEASE_PHASE3);
     ck_assert_int_eq(bench_trigger(true), RP_RECONCILE_UNSUPPORTED);
     ck_assert(rp_reconcile_deadline(bench.machine) == RP_TIME_NEVER);
 }
-END_TEST
 
 /* reference-tests.md, Run control: Gated; Scheduler: gate respected. */
-START_TEST(gate_shut_is_refused)
+TEST(gate_shut_is_refused)
 {
     bench.is_manifest_shut = bench.is_storage_shut = true;
     bench_new(RP_RELEASE_ARC);
@@ -219,16 +207,14 @@ START_TEST(gate_shut_is_refused)
     ck_assert_uint_eq(status.refused_count, 2);
     ck_assert_ptr_null(status.last);
 }
-END_TEST
 
 /* `current` also waits for catch-up: its manifest may be an old one until then. */
-START_TEST(behind_is_refused_by_current_alone)
+TEST(behind_is_refused_by_current_alone, .end = 2)
 {
     bench.is_behind = true;
     bench_new(_i == 0 ? RP_RELEASE_ARC : RP_RELEASE_CURRENT);
     ck_assert_int_eq(bench_trigger(true), _i == 0 ? RP_RECONCILE_COMPLETE : RP_RECONCILE_GATED);
 }
-END_TEST
 
 /* reference-tests.md, Run control: GateAllowsOneHalfStillRuns. */
 static const struct {
@@ -246,7 +232,7 @@ static const struct {
      RP_RECONCILE_GATED, ""},
 };
 
-START_TEST(one_half_of_the_gate_lets_the_run_begin)
+TEST(one_half_of_the_gate_lets_the_run_begin, .end = ROWS(half_rows))
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_file("db/cpu/x.parquet", 100);
@@ -262,10 +248,9 @@ START_TEST(one_half_of_the_gate_lets_the_run_begin)
                   rp_reconcile_end_name(bench.ended.end));
     ck_assert_str_eq(bench.story, half_rows[_i].story);
 }
-END_TEST
 
 /* reference-tests.md, Run control: NoOverlap. */
-START_TEST(second_run_is_refused_while_one_runs)
+TEST(second_run_is_refused_while_one_runs)
 {
     bench.holds_lists = true;
     bench_new(RP_RELEASE_ARC);
@@ -278,10 +263,9 @@ START_TEST(second_run_is_refused_while_one_runs)
     ck_assert_uint_eq(bench.end_count, 1);
     ck_assert_int_eq(bench_trigger(false), RP_RECONCILE_COMPLETE);
 }
-END_TEST
 
 /* reference-tests.md, Run control: ManifestTooLargeAborts. */
-START_TEST(manifest_above_its_cap_aborts)
+TEST(manifest_above_its_cap_aborts)
 {
     bench.settings.manifest_cap = 2;
     bench_add_entry("db/cpu/a.parquet", "self");
@@ -298,11 +282,10 @@ START_TEST(manifest_above_its_cap_aborts)
     ck_assert_uint_eq(bench.ended.entry_count, 3);
     ck_assert_uint_eq(bench.list_count, list_count);
 }
-END_TEST
 
 /* reference-tests.md, Run control: ContextCancelClassified; Scheduler: start and stop. A late answer and a
  * second stop do nothing. */
-START_TEST(stop_ends_the_run_as_cancelled)
+TEST(stop_ends_the_run_as_cancelled)
 {
     bench.holds_lists = true;
     bench_new(RP_RELEASE_ARC);
@@ -322,10 +305,9 @@ START_TEST(stop_ends_the_run_as_cancelled)
     ck_assert_int_eq(bench_trigger(true), RP_RECONCILE_CANCELLED);
     ck_assert(rp_reconcile_deadline(bench.machine) == RP_TIME_NEVER);
 }
-END_TEST
 
 /* reference-tests.md, Run control: RejectsMissingDeps; Scheduler: nil reconciler (a node that has none). */
-START_TEST(missing_parts_are_refused)
+TEST(missing_parts_are_refused, .end = 6)
 {
     struct rp_reconcile *machine = NULL;
     char note[160] = "";
@@ -345,10 +327,9 @@ START_TEST(missing_parts_are_refused)
     ck_assert_str_ne(note, "");
     rp_reconcile_free(machine); /* NULL is fine */
 }
-END_TEST
 
 /* Each allocation fails once: the run ends, nothing is deleted, nothing leaks. */
-START_TEST(every_failed_allocation_is_survived)
+TEST(every_failed_allocation_is_survived)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "other");
@@ -377,7 +358,6 @@ START_TEST(every_failed_allocation_is_survived)
     }
     ck_abort_msg("the run never had enough memory");
 }
-END_TEST
 
 /* ---- Walk bounds ----------------------------------------------------------------------------------- */
 
@@ -395,7 +375,7 @@ static const struct {
     {"the default cap", 0, 1000, 1000, false},
 };
 
-START_TEST(root_walk_is_bounded)
+TEST(root_walk_is_bounded, .end = ROWS(root_rows))
 {
     bench.settings.root_walk_max = root_rows[_i].cap;
     bench_add_entry("known/cpu/a.parquet", "self");
@@ -410,7 +390,6 @@ START_TEST(root_walk_is_bounded)
                   root_rows[_i].name, _i);
     ck_assert_uint_eq(bench.ended.orphan_manifest_count, 0);
 }
-END_TEST
 
 static void entries_missing(unsigned count)
 {
@@ -426,7 +405,7 @@ static const struct {
     size_t at_once;
 } recheck_rows[] = {{0, 8}, {1, 1}, {5, 5}, {64, 64}, {1000, 64}};
 
-START_TEST(second_looks_at_a_time_are_bounded)
+TEST(second_looks_at_a_time_are_bounded, .end = ROWS(recheck_rows))
 {
     bench.settings.recheck_max = recheck_rows[_i].setting;
     bench.holds_stats = true;
@@ -450,11 +429,10 @@ START_TEST(second_looks_at_a_time_are_bounded)
     }
     ck_assert_uint_eq(bench.ended.deleted_manifest_count, 100);
 }
-END_TEST
 
 /* reference-tests.md, Walk bounds: WalkPartialFlagSurfacesPrefixErrors. `arc` goes on with what it has, and
  * its second look saves what was not listed; `current` acts on no listing with gaps. */
-START_TEST(prefix_that_cannot_be_listed_is_told)
+TEST(prefix_that_cannot_be_listed_is_told, .end = 2)
 {
     bool is_arc = _i == 0;
     bench.bad_prefix = is_arc ? "db/cpu/" : "db/";
@@ -469,10 +447,9 @@ START_TEST(prefix_that_cannot_be_listed_is_told)
     ck_assert_int_eq(bench_trigger(false), RP_RECONCILE_COMPLETE);
     ck_assert_int_eq(bench.ended.end, RP_RECONCILE_COMPLETE);
 }
-END_TEST
 
 /* reference-tests.md, Walk bounds: ApplyDefaults (2): sample 10, batch 1000. */
-START_TEST(defaults_are_those_of_the_reference)
+TEST(defaults_are_those_of_the_reference)
 {
     entries_missing(1100);
     bench_new(RP_RELEASE_ARC);
@@ -481,12 +458,11 @@ START_TEST(defaults_are_those_of_the_reference)
     ck_assert_uint_eq(bench.largest_batch, 1000);
     ck_assert_uint_eq(bench.propose_count, 2);
 }
-END_TEST
 
 /* ---- Scheduler --------------------------------------------------------------------------------------- */
 
 /* reference-tests.md, Scheduler: bad schedule. */
-START_TEST(bad_schedule_is_a_clear_error)
+TEST(bad_schedule_is_a_clear_error)
 {
     struct rp_reconcile *machine = NULL;
     char note[160] = "";
@@ -495,10 +471,9 @@ START_TEST(bad_schedule_is_a_clear_error)
                      RP_ERR_SYNTAX);
     ck_assert_ptr_nonnull(strstr(note, "hour"));
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: default schedule: the next 04:17 UTC, and each day after. */
-START_TEST(default_schedule_runs_each_night)
+TEST(default_schedule_runs_each_night)
 {
     struct rp_reconcile_status status;
     bench_new(RP_RELEASE_ARC);
@@ -515,10 +490,9 @@ START_TEST(default_schedule_runs_each_night)
     bench_pass(24 * BENCH_HOUR);
     ck_assert_uint_eq(bench.end_count, 2);
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: disabled start: no timer, no listing. */
-START_TEST(disabled_start_arms_nothing)
+TEST(disabled_start_arms_nothing)
 {
     struct rp_reconcile_status status;
     bench.settings.is_enabled = false;
@@ -530,10 +504,9 @@ START_TEST(disabled_start_arms_nothing)
     ck_assert(status.next_unix_s == INT64_MAX);
     ck_assert_uint_eq(bench.list_count, 0);
 }
-END_TEST
 
 /* A wall clock that jumps over the time runs it once, within an hour; one that goes back waits. */
-START_TEST(schedule_follows_the_wall_clock)
+TEST(schedule_follows_the_wall_clock)
 {
     bench_new(RP_RELEASE_ARC);
     bench.wall_step_ns = 72 * (int64_t)BENCH_HOUR;
@@ -543,10 +516,9 @@ START_TEST(schedule_follows_the_wall_clock)
     bench_pass(24 * BENCH_HOUR);
     ck_assert_uint_eq(bench.end_count, 1);
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: trigger succeeds, status fields, find run. */
-START_TEST(status_tells_of_runs)
+TEST(status_tells_of_runs)
 {
     struct rp_reconcile_status status;
     bench.settings.is_dry_run = true;
@@ -567,10 +539,9 @@ START_TEST(status_tells_of_runs)
     ck_assert_uint_eq(status.last->number, 1);
     ck_assert_uint_eq(status.last->ended_ns - status.last->began_ns, RP_NS_PER_S);
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: dry-run respected; Sweeps: CronPathDryRunStillRespectsCfg. */
-START_TEST(schedule_respects_the_configured_dry_run)
+TEST(schedule_respects_the_configured_dry_run, .end = 2)
 {
     bench.settings.is_dry_run = _i == 0;
     bench_add_entry("db/cpu/a.parquet", "self");
@@ -581,10 +552,9 @@ START_TEST(schedule_respects_the_configured_dry_run)
     ck_assert_uint_eq(bench.propose_count, (unsigned)_i);
     ck_assert_uint_eq(bench.ended.orphan_manifest_count, 1);
 }
-END_TEST
 
 /* reference-tests.md, Scheduler: timeout bounded: listing five minutes, the run thirty, from its begin. */
-START_TEST(listing_and_run_are_bounded)
+TEST(listing_and_run_are_bounded, .end = 2)
 {
     bool is_list = _i == 0;
     bench.holds_lists = is_list;
@@ -607,47 +577,5 @@ START_TEST(listing_and_run_are_bounded)
     }
     ck_assert_int_eq(bench_trigger(false), RP_RECONCILE_COMPLETE);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("reconcile");
-    TCase *tests = tcase_create("reconcile");
-    tcase_add_checked_fixture(tests, bench_setup, bench_teardown);
-    tcase_add_test(tests, equal_sides_have_no_orphans);
-    tcase_add_test(tests, entry_without_file_is_an_orphan);
-    tcase_add_test(tests, old_file_without_entry_is_an_orphan);
-    tcase_add_loop_test(tests, age_decides_whether_a_file_is_an_orphan, 0, ROWS(age_rows));
-    tcase_add_test(tests, both_kinds_are_told_apart);
-    tcase_add_test(tests, orphans_come_in_path_order_each_time);
-    tcase_add_loop_test(tests, names_tell_what_may_be_touched, 0, ROWS(name_rows));
-    tcase_add_test(tests, foreign_files_are_no_orphans);
-    tcase_add_test(tests, covered_prefix_is_listed_once);
-    tcase_add_test(tests, disabled_is_refused);
-    tcase_add_loop_test(tests, early_phases_have_none, 0, 2);
-    tcase_add_test(tests, gate_shut_is_refused);
-    tcase_add_loop_test(tests, behind_is_refused_by_current_alone, 0, 2);
-    tcase_add_loop_test(tests, one_half_of_the_gate_lets_the_run_begin, 0, ROWS(half_rows));
-    tcase_add_test(tests, second_run_is_refused_while_one_runs);
-    tcase_add_test(tests, manifest_above_its_cap_aborts);
-    tcase_add_test(tests, stop_ends_the_run_as_cancelled);
-    tcase_add_loop_test(tests, missing_parts_are_refused, 0, 6);
-    tcase_add_test(tests, every_failed_allocation_is_survived);
-    tcase_add_loop_test(tests, root_walk_is_bounded, 0, ROWS(root_rows));
-    tcase_add_loop_test(tests, second_looks_at_a_time_are_bounded, 0, ROWS(recheck_rows));
-    tcase_add_loop_test(tests, prefix_that_cannot_be_listed_is_told, 0, 2);
-    tcase_add_test(tests, defaults_are_those_of_the_reference);
-    tcase_add_test(tests, bad_schedule_is_a_clear_error);
-    tcase_add_test(tests, default_schedule_runs_each_night);
-    tcase_add_test(tests, disabled_start_arms_nothing);
-    tcase_add_test(tests, schedule_follows_the_wall_clock);
-    tcase_add_test(tests, status_tells_of_runs);
-    tcase_add_loop_test(tests, schedule_respects_the_configured_dry_run, 0, 2);
-    tcase_add_loop_test(tests, listing_and_run_are_bounded, 0, 2);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = bench_setup, .teardown = bench_teardown)

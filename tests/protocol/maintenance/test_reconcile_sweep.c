@@ -1,8 +1,7 @@
 /* Reconciliation: what a run does about orphans (behaviour.md 12.3; invariants.md,
  * reconcile-conservative; reference-tests.md, Reconciliation: Sweeps). */
 #include "tests/lib/reconcile_bench.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* One entry without a file, one file without an entry, and a pair that is whole. */
 static void both_kinds(void)
@@ -30,7 +29,7 @@ static void act(void)
 /* ---- Modes ----------------------------------------------------------------------------------------- */
 
 /* reference-tests.md, Sweeps: DryRunReportsDiff. */
-START_TEST(dry_run_tells_and_touches_nothing)
+TEST(dry_run_tells_and_touches_nothing, .end = 2)
 {
     both_kinds();
     bench_new(_i == 0 ? RP_RELEASE_ARC : RP_RELEASE_CURRENT);
@@ -41,7 +40,6 @@ START_TEST(dry_run_tells_and_touches_nothing)
     ck_assert_uint_eq(bench.ended.sample_count, 2);
     ck_assert_str_eq(bench.story, "");
 }
-END_TEST
 
 /* reference-tests.md, Sweeps: ManualOverrideHonorsDryRunFalse: in the reference a request overrules the
  * configuration; `current` acts only when both allow it. CronPathDryRunStillRespectsCfg is
@@ -61,7 +59,7 @@ static const struct {
     {"current, neither", RP_RELEASE_CURRENT, true, false, false},
 };
 
-START_TEST(request_and_configuration_decide_the_mode)
+TEST(request_and_configuration_decide_the_mode, .end = ROWS(mode_rows))
 {
     bench.settings.is_dry_run = mode_rows[_i].is_dry_run;
     both_kinds();
@@ -69,10 +67,9 @@ START_TEST(request_and_configuration_decide_the_mode)
     ck_assert_int_eq(bench_trigger(mode_rows[_i].wants_act), RP_RECONCILE_COMPLETE);
     ck_assert_msg(bench.ended.is_act == mode_rows[_i].is_act, "%s (%d)", mode_rows[_i].name, _i);
 }
-END_TEST
 
 /* reference-tests.md, Sweeps: ActModeAppliesManifestDeletes, ActModeDeletesOrphanStorage: entries first. */
-START_TEST(act_deletes_entries_then_files)
+TEST(act_deletes_entries_then_files, .end = 2)
 {
     both_kinds();
     if (_i == 0) {
@@ -88,12 +85,11 @@ START_TEST(act_deletes_entries_then_files)
     act();
     ck_assert_uint_eq(bench.ended.orphan_manifest_count + bench.ended.orphan_storage_count, 0);
 }
-END_TEST
 
 /* ---- Second looks ------------------------------------------------------------------------------------ */
 
 /* reference-tests.md, Sweeps: ManifestSweepRecheckCatchesRace, StorageSweepRecheckCatchesRace. */
-START_TEST(second_look_catches_what_changed)
+TEST(second_look_catches_what_changed, .end = 2)
 {
     both_kinds();
     bench.late_file = "db/cpu/a.parquet";
@@ -109,10 +105,9 @@ START_TEST(second_look_catches_what_changed)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
     ck_assert_uint_eq(bench.ended.recheck_kept_count, 2);
 }
-END_TEST
 
 /* A look that fails proves nothing: the entry stays. */
-START_TEST(failed_look_keeps_the_entry)
+TEST(failed_look_keeps_the_entry)
 {
     both_kinds();
     bench.stat_error = RP_ERR_IO;
@@ -121,10 +116,9 @@ START_TEST(failed_look_keeps_the_entry)
     ck_assert_str_eq(bench.story, "remove db/cpu/x.parquet");
     ck_assert_uint_eq(bench.ended.error_count, 1);
 }
-END_TEST
 
 /* `current` spares what is being stored, registered or pulled; the reference does not know of it. */
-START_TEST(pending_file_is_spared_by_current_alone)
+TEST(pending_file_is_spared_by_current_alone, .end = 2)
 {
     both_kinds();
     bench.pending = "db/cpu/x.parquet";
@@ -138,10 +132,9 @@ START_TEST(pending_file_is_spared_by_current_alone)
                                           : "propose db/cpu/a.parquet");
     ck_assert_uint_eq(bench.ended.recheck_kept_count, (unsigned)_i);
 }
-END_TEST
 
 /* An entry that was written again since the snapshot is another one. */
-START_TEST(newer_version_is_not_deleted)
+TEST(newer_version_is_not_deleted)
 {
     both_kinds();
     bench.holds_stats = true;
@@ -155,13 +148,12 @@ START_TEST(newer_version_is_not_deleted)
     ck_assert_uint_eq(bench.propose_count, 0);
     ck_assert_uint_eq(bench.ended.recheck_kept_count, 1);
 }
-END_TEST
 
 /* ---- Who else has it ----------------------------------------------------------------------------------- */
 
 /* behaviour.md 12.3: in local mode the reference deletes the cluster-wide entry as soon as the
  * origin's own copy is gone; `current` asks, and keeps what somebody has or may have. */
-START_TEST(held_entry_is_kept_by_current_alone)
+TEST(held_entry_is_kept_by_current_alone, .end = 2)
 {
     bench_add_entry("db/cpu/a.parquet", "self");
     bench_add_entry("db/cpu/b.parquet", "self");
@@ -181,7 +173,6 @@ START_TEST(held_entry_is_kept_by_current_alone)
     ck_assert_uint_eq(bench.ended.held_count, 2);
     ck_assert_str_eq(bench.story, "propose db/cpu/c.parquet");
 }
-END_TEST
 
 /* After a disk was lost, the missing files can be pulled again: entries wait until the node is ready.
  * `arc` does not ask. */
@@ -196,7 +187,7 @@ static const struct {
     {"arc, not ready", RP_RELEASE_ARC, false, 0},
 };
 
-START_TEST(entries_wait_until_the_node_is_ready)
+TEST(entries_wait_until_the_node_is_ready, .end = ROWS(ready_rows))
 {
     bench.is_unready = !ready_rows[_i].is_ready;
     both_kinds();
@@ -209,10 +200,9 @@ START_TEST(entries_wait_until_the_node_is_ready)
                                       : "propose db/cpu/a.parquet; remove db/cpu/x.parquet");
     ck_assert_int_eq(bench.ended.end, RP_RECONCILE_COMPLETE);
 }
-END_TEST
 
 /* reference-tests.md, Sweeps: LocalModeFiltersForeignOriginFiles. */
-START_TEST(entries_of_others_are_none_of_our_business)
+TEST(entries_of_others_are_none_of_our_business)
 {
     bench_add_entry("db/cpu/a.parquet", "other");
     bench_add_entry("db/cpu/b.parquet", "other");
@@ -225,10 +215,9 @@ START_TEST(entries_of_others_are_none_of_our_business)
     /* The copy of another node's file counts as an orphan in the diff; the second look saves it. */
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
 }
-END_TEST
 
 /* Later releases compare files with all entries in the first place. */
-START_TEST(copies_of_others_are_no_orphans)
+TEST(copies_of_others_are_no_orphans, .end = 2)
 {
     bench_add_entry("db/cpu/b.parquet", "other");
     bench_add_file("db/cpu/b.parquet", 100);
@@ -241,12 +230,11 @@ START_TEST(copies_of_others_are_no_orphans)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 0);
     ck_assert_str_eq(bench.story, "");
 }
-END_TEST
 
 /* ---- Errors and caps ------------------------------------------------------------------------------------- */
 
 /* reference-tests.md, Sweeps: ManifestSweepAbortsOnRaftError: no further batch, and no storage sweep. */
-START_TEST(failed_proposal_ends_the_run)
+TEST(failed_proposal_ends_the_run, .end = 2)
 {
     bench.settings.batch = 1;
     bench.propose_fails_from = 2;
@@ -264,7 +252,6 @@ START_TEST(failed_proposal_ends_the_run)
     ck_assert_uint_eq(bench.ended.deleted_manifest_count, 1);
     ck_assert_uint_eq(bench.remove_count, 0);
 }
-END_TEST
 
 /* reference-tests.md, Sweeps: BlastCapStopsManifestSweep: both kinds together. */
 static const struct {
@@ -285,7 +272,7 @@ static const struct {
      RP_RECONCILE_COMPLETE},
 };
 
-START_TEST(cap_counts_both_kinds)
+TEST(cap_counts_both_kinds, .end = ROWS(cap_rows))
 {
     bench.settings.delete_cap = cap_rows[_i].cap;
     bench.settings.batch = cap_rows[_i].batch;
@@ -300,10 +287,9 @@ START_TEST(cap_counts_both_kinds)
     ck_assert_str_eq(bench.story, cap_rows[_i].story);
     ck_assert(!rp_reconcile_end_is_aborted(bench.ended.end));
 }
-END_TEST
 
 /* behaviour.md 12.3: the gate is asked again at each batch. */
-START_TEST(gate_that_shuts_ends_the_run)
+TEST(gate_that_shuts_ends_the_run)
 {
     bench.settings.batch = 1;
     bench.shut_after_proposals = 1;
@@ -314,10 +300,9 @@ START_TEST(gate_that_shuts_ends_the_run)
     ck_assert_int_eq(bench.ended.end, RP_RECONCILE_GATED);
     ck_assert_str_eq(bench.story, "propose db/cpu/a.parquet");
 }
-END_TEST
 
 /* behaviour.md 12.3: a file that cannot be deleted is noted, and the run goes on. */
-START_TEST(failed_removal_is_noted)
+TEST(failed_removal_is_noted)
 {
     bench_add_file("db/cpu/x.parquet", 100);
     bench_add_file("db/cpu/y.parquet", 100);
@@ -329,11 +314,10 @@ START_TEST(failed_removal_is_noted)
     ck_assert_uint_eq(bench.ended.error_count, 2);
     ck_assert_uint_eq(bench.ended.deleted_storage_count, 0);
 }
-END_TEST
 
 /* reference-tests.md, Sweeps: PreManifestOrphansRespectFlag: files where the database puts none. What `current` deletes
  * was registered once, wherever it lies. */
-START_TEST(files_outside_of_the_layout_respect_their_flag)
+TEST(files_outside_of_the_layout_respect_their_flag, .end = 4)
 {
     bool keeps = _i % 2 == 1, is_current = _i / 2 == 1;
     bench.settings.keeps_strays = keeps;
@@ -352,13 +336,12 @@ START_TEST(files_outside_of_the_layout_respect_their_flag)
                          ? "remove db/cpu/2026/04/27/12/x.parquet"
                          : "remove db/cpu/2026/04/27/12/x.parquet; remove db/cpu/y.parquet");
 }
-END_TEST
 
 /* ---- Ages in `current` ------------------------------------------------------------------------------------ */
 
 /* invariants.md, reconcile-conservative: of known age. The first run of a life sees orphans, and acts
  * on none; after one grace it does. */
-START_TEST(current_acts_one_grace_after_it_first_saw)
+TEST(current_acts_one_grace_after_it_first_saw)
 {
     both_kinds();
     bench_new(RP_RELEASE_CURRENT);
@@ -373,10 +356,9 @@ START_TEST(current_acts_one_grace_after_it_first_saw)
     act();
     ck_assert_str_eq(bench.story, "propose db/cpu/a.parquet; remove db/cpu/x.parquet");
 }
-END_TEST
 
 /* A wall clock that jumps by days ages files in the reference, and nothing in `current`. */
-START_TEST(clock_jump_ages_files_in_the_reference_alone)
+TEST(clock_jump_ages_files_in_the_reference_alone, .end = 2)
 {
     bench_add_file("db/cpu/x.parquet", 1);
     bench_new(_i == 0 ? RP_RELEASE_ARC : RP_RELEASE_CURRENT);
@@ -391,10 +373,9 @@ START_TEST(clock_jump_ages_files_in_the_reference_alone)
     act();
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 0);
 }
-END_TEST
 
 /* What was no orphan in between begins anew: another file, another version, or whole for a while. */
-START_TEST(sighting_begins_anew_when_the_orphan_changed)
+TEST(sighting_begins_anew_when_the_orphan_changed, .end = 2)
 {
     both_kinds();
     new_current_and_ripe();
@@ -413,10 +394,9 @@ START_TEST(sighting_begins_anew_when_the_orphan_changed)
     ck_assert_uint_eq(bench.ended.orphan_storage_count, 1);
     ck_assert_str_eq(bench.story, "");
 }
-END_TEST
 
 /* A request while the first look is under way takes it over instead of being refused. */
-START_TEST(request_takes_over_the_first_look)
+TEST(request_takes_over_the_first_look)
 {
     both_kinds();
     bench.holds_lists = true;
@@ -432,37 +412,5 @@ START_TEST(request_takes_over_the_first_look)
     ck_assert_uint_eq(bench.end_count, 1);
     ck_assert_uint_eq(bench.ended.number, 1);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("reconcile_sweep");
-    TCase *tests = tcase_create("reconcile_sweep");
-    tcase_add_checked_fixture(tests, bench_setup, bench_teardown);
-    tcase_add_loop_test(tests, dry_run_tells_and_touches_nothing, 0, 2);
-    tcase_add_loop_test(tests, request_and_configuration_decide_the_mode, 0, ROWS(mode_rows));
-    tcase_add_loop_test(tests, act_deletes_entries_then_files, 0, 2);
-    tcase_add_loop_test(tests, second_look_catches_what_changed, 0, 2);
-    tcase_add_test(tests, failed_look_keeps_the_entry);
-    tcase_add_loop_test(tests, pending_file_is_spared_by_current_alone, 0, 2);
-    tcase_add_test(tests, newer_version_is_not_deleted);
-    tcase_add_loop_test(tests, held_entry_is_kept_by_current_alone, 0, 2);
-    tcase_add_loop_test(tests, entries_wait_until_the_node_is_ready, 0, ROWS(ready_rows));
-    tcase_add_test(tests, entries_of_others_are_none_of_our_business);
-    tcase_add_loop_test(tests, copies_of_others_are_no_orphans, 0, 2);
-    tcase_add_loop_test(tests, failed_proposal_ends_the_run, 0, 2);
-    tcase_add_loop_test(tests, cap_counts_both_kinds, 0, ROWS(cap_rows));
-    tcase_add_test(tests, gate_that_shuts_ends_the_run);
-    tcase_add_test(tests, failed_removal_is_noted);
-    tcase_add_loop_test(tests, files_outside_of_the_layout_respect_their_flag, 0, 4);
-    tcase_add_test(tests, current_acts_one_grace_after_it_first_saw);
-    tcase_add_loop_test(tests, clock_jump_ages_files_in_the_reference_alone, 0, 2);
-    tcase_add_loop_test(tests, sighting_begins_anew_when_the_orphan_changed, 0, 2);
-    tcase_add_test(tests, request_takes_over_the_first_look);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = bench_setup, .teardown = bench_teardown)

@@ -1,10 +1,10 @@
 /* protocol/manifest/command.c, command_json.c, command_decode.c: behaviour.md 1.1, 1.2 */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/wire/json.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -49,7 +49,7 @@ static const struct rp_command *decode(void)
 }
 
 /* behaviour.md 1.2: every key, none left out when zero, in the order of the reference. */
-START_TEST(register_writes_every_key_in_order)
+TEST(register_writes_every_key_in_order, .end = 2)
 {
     struct rp_file_record file = full_record();
     struct rp_file_record zero = {.created_at = {RP_TIME_ZERO_UNIX_S, 0, 0},
@@ -74,10 +74,9 @@ START_TEST(register_writes_every_key_in_order)
     ck_assert_mem_eq(out.bytes, expected.bytes, expected.length_bytes);
     rp_buffer_clear(&expected);
 }
-END_TEST
 
 /* test_auth.c signs this very command: the reason is left out when empty. */
-START_TEST(delete_leaves_out_empty_reason)
+TEST(delete_leaves_out_empty_reason)
 {
     ck_assert_int_eq(rp_command_encode_delete(&out, rp_view_text("a/b"), rp_view_text("")), 0);
     struct rp_view bytes;
@@ -87,10 +86,9 @@ START_TEST(delete_leaves_out_empty_reason)
     ck_assert_int_eq(rp_base64_decode(text, &arena, &bytes), 0);
     ck_assert(rp_view_equal(bytes, rp_view_text("{\"path\":\"a/b\"}")));
 }
-END_TEST
 
 /* What is decoded is what was encoded, and the LSN is the index. */
-START_TEST(register_survives_the_round_trip)
+TEST(register_survives_the_round_trip)
 {
     struct rp_file_record file = full_record();
     ck_assert_int_eq(rp_command_encode_register(&out, RP_CMD_REGISTER_FILE, &file), 0);
@@ -106,10 +104,9 @@ START_TEST(register_survives_the_round_trip)
     rp_file_entry_release(expected);
     rp_command_release(command);
 }
-END_TEST
 
 /* Every field is part of the digest: a change of any of them shows. */
-START_TEST(every_field_moves_the_digest)
+TEST(every_field_moves_the_digest, .end = 10)
 {
     struct rp_file_record file = full_record();
     const struct rp_file_entry *plain;
@@ -134,10 +131,9 @@ START_TEST(every_field_moves_the_digest)
     rp_file_entry_release(plain);
     rp_file_entry_release(other);
 }
-END_TEST
 
 /* A record with all that is ours, too. */
-START_TEST(node_survives_the_round_trip)
+TEST(node_survives_the_round_trip)
 {
     struct rp_node_record node = {.id = rp_view_text("w1"),
                                   .name = rp_view_text("writer one"),
@@ -160,10 +156,9 @@ START_TEST(node_survives_the_round_trip)
     ck_assert(rp_node_record_equal(command->node, &node));
     rp_command_release(command);
 }
-END_TEST
 
 /* Operations of every kind in one batch, in order, texts owned by the command. */
-START_TEST(batch_survives_the_round_trip)
+TEST(batch_survives_the_round_trip)
 {
     struct rp_file_record file = full_record();
     struct rp_batch_operation operations[] = {
@@ -182,10 +177,9 @@ START_TEST(batch_survives_the_round_trip)
     ck_assert(rp_view_equal(command->operations[1].reason, rp_view_text("compaction:7")));
     rp_command_release(command);
 }
-END_TEST
 
 /* Identity of a registration: path, hash, origin and creation instant, and nothing else. */
-START_TEST(registration_is_path_hash_origin_and_creation)
+TEST(registration_is_path_hash_origin_and_creation)
 {
     struct rp_file_record file = full_record();
     const struct rp_file_entry *first;
@@ -201,10 +195,9 @@ START_TEST(registration_is_path_hash_origin_and_creation)
     rp_file_entry_release(second);
     rp_file_entry_release(first);
 }
-END_TEST
 
 /* The type alone, for the forward list. */
-START_TEST(peek_reads_the_type_or_says_why_not)
+TEST(peek_reads_the_type_or_says_why_not, .end = 5)
 {
     static const struct {
         const char *command;
@@ -222,10 +215,9 @@ START_TEST(peek_reads_the_type_or_says_why_not)
                      rows[_i].error);
     ck_assert_uint_eq(type, rows[_i].type);
 }
-END_TEST
 
 /* The k-th allocation fails while a batch is written and read: an error and no leak. */
-START_TEST(lack_of_memory_is_an_error)
+TEST(lack_of_memory_is_an_error)
 {
     struct rp_file_record file = full_record();
     struct rp_batch_operation operations[] = {{.type = RP_CMD_REGISTER_FILE, .file = &file},
@@ -246,26 +238,5 @@ START_TEST(lack_of_memory_is_an_error)
     }
     memory.fail_at = 0;
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("command");
-    TCase *tc = tcase_create("command");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_loop_test(tc, register_writes_every_key_in_order, 0, 2);
-    tcase_add_test(tc, delete_leaves_out_empty_reason);
-    tcase_add_test(tc, register_survives_the_round_trip);
-    tcase_add_loop_test(tc, every_field_moves_the_digest, 0, 10);
-    tcase_add_test(tc, node_survives_the_round_trip);
-    tcase_add_test(tc, batch_survives_the_round_trip);
-    tcase_add_test(tc, registration_is_path_hash_origin_and_creation);
-    tcase_add_loop_test(tc, peek_reads_the_type_or_says_why_not, 0, 5);
-    tcase_add_test(tc, lack_of_memory_is_an_error);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

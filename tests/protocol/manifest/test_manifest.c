@@ -1,6 +1,5 @@
 /* protocol/manifest/manifest.c, manifest_tree.c, manifest_state.c, manifest_snapshot.c, entry_pool.c:
  * behaviour.md 1 */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -9,8 +8,7 @@
 #include "protocol/manifest/manifest_state.h"
 #include "protocol/wire/json.h"
 #include "tests/lib/manifest_bench.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
@@ -74,7 +72,7 @@ static bool same_digest(const struct manifest_member *left, const struct manifes
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 /* TestFSMRegisterFile: every field is readable, the LSN is the log index and not the proposer's. */
-START_TEST(register_makes_entry_readable_with_log_index)
+TEST(register_makes_entry_readable_with_log_index)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(manifest_put(member, 7, "db/cpu/a.parquet", "db"), 0);
@@ -91,10 +89,9 @@ START_TEST(register_makes_entry_readable_with_log_index)
     ck_assert_str_eq(member->told, "+db/cpu/a.parquet@7 ");
     manifest_member_free(member);
 }
-END_TEST
 
 /* TestFSMDeleteFile, TestFSMDeleteNonexistentFile: a second delete succeeds in silence. */
-START_TEST(delete_removes_once_and_absent_path_succeeds_silently)
+TEST(delete_removes_once_and_absent_path_succeeds_silently)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(manifest_put(member, 1, "db/a", "db"), 0);
@@ -106,10 +103,9 @@ START_TEST(delete_removes_once_and_absent_path_succeeds_silently)
     ck_assert_uint_eq(rp_manifest_applied_index(member->manifest), 3);
     manifest_member_free(member);
 }
-END_TEST
 
 /* TestApplyUpdateFile_BumpsLSN: update replaces, and creates when there was nothing. */
-START_TEST(update_replaces_and_creates)
+TEST(update_replaces_and_creates)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_ARC);
     struct rp_file_record file = manifest_record_of("db/a", "db");
@@ -121,10 +117,9 @@ START_TEST(update_replaces_and_creates)
     ck_assert_str_eq(member->told, "+db/a@1 +db/a@2r ");
     manifest_member_free(member);
 }
-END_TEST
 
 /* TestFSMGetFilesByDatabase, TestFSMFilesByDatabaseIndexConsistency. */
-START_TEST(index_follows_move_to_other_database_and_deletes)
+TEST(index_follows_move_to_other_database_and_deletes)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(manifest_put(member, 1, "x/a", "one"), 0);
@@ -139,7 +134,6 @@ START_TEST(index_follows_move_to_other_database_and_deletes)
     ck_assert_uint_eq(database_count(member, "on"), 0);
     manifest_member_free(member);
 }
-END_TEST
 
 struct refusal_row {
     const char *name;
@@ -171,7 +165,7 @@ static const struct refusal_row REFUSALS[] = {
 
 /* TestApplyRegisterFile_RejectsMaliciousPath, TestFSMRegisterFileRejectsZeroCreatedAt and what
  * `current` adds: a refusal is counted, changes nothing, tells nobody and does not stop the log. */
-START_TEST(admission_is_that_of_the_release)
+TEST(admission_is_that_of_the_release, .end = ROWS(REFUSALS))
 {
     const struct refusal_row *row = &REFUSALS[_i];
     for (int release = 0; release < RP_RELEASE_COUNT; release++) {
@@ -193,7 +187,6 @@ START_TEST(admission_is_that_of_the_release)
         manifest_member_free(member);
     }
 }
-END_TEST
 
 struct malformed_row {
     const char *name;
@@ -222,7 +215,7 @@ static const struct malformed_row MALFORMED[] = {
 };
 
 /* behaviour.md 1.1: an apply error changes no state and does not stop the log. */
-START_TEST(malformed_command_is_refused_and_counted)
+TEST(malformed_command_is_refused_and_counted, .end = ROWS(MALFORMED))
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     struct manifest_member *untouched = manifest_member_new(RP_RELEASE_CURRENT);
@@ -235,10 +228,9 @@ START_TEST(malformed_command_is_refused_and_counted)
     manifest_member_free(untouched);
     manifest_member_free(member);
 }
-END_TEST
 
 /* Batches and updates came later than the first releases: there they are unknown commands. */
-START_TEST(batch_is_unknown_to_first_releases)
+TEST(batch_is_unknown_to_first_releases)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_PHASE3);
     ck_assert_int_eq(batch(member, 1, NULL, 0), RP_ERR_UNKNOWN_TYPE);
@@ -248,10 +240,9 @@ START_TEST(batch_is_unknown_to_first_releases)
     ck_assert_str_eq(member->told, "");
     manifest_member_free(member);
 }
-END_TEST
 
 /* TestFSMBatchFileOps: operations act in order, with one LSN and one callback each. */
-START_TEST(batch_acts_in_order_with_one_lsn)
+TEST(batch_acts_in_order_with_one_lsn)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(manifest_put(member, 1, "db/old", "db"), 0);
@@ -271,11 +262,10 @@ START_TEST(batch_acts_in_order_with_one_lsn)
     ck_assert_uint_eq(rp_manifest_file_count(member->manifest), 1);
     manifest_member_free(member);
 }
-END_TEST
 
 /* TestApplyBatchFileOps_RejectsMaliciousPath_AtomicPrevalidation and its siblings: one operation
  * that is not admissible, last of all, and nothing of the batch happens. */
-START_TEST(batch_with_one_bad_operation_changes_nothing)
+TEST(batch_with_one_bad_operation_changes_nothing, .end = 3)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_ARC);
     struct rp_file_record fine = manifest_record_of("db/a", "db");
@@ -295,12 +285,11 @@ START_TEST(batch_with_one_bad_operation_changes_nothing)
     ck_assert_str_eq(member->told, "");
     manifest_member_free(member);
 }
-END_TEST
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
 
 /* TestFSMAddNode, RemoveNode, UpdateNodeState, Callbacks. */
-START_TEST(nodes_come_change_and_go)
+TEST(nodes_come_change_and_go)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     struct rp_buffer command;
@@ -330,7 +319,6 @@ START_TEST(nodes_come_change_and_go)
     rp_buffer_clear(&command);
     manifest_member_free(member);
 }
-END_TEST
 
 static bool has_raft_id(const struct manifest_member *member, const char *id, uint64_t raft_id)
 {
@@ -339,7 +327,7 @@ static bool has_raft_id(const struct manifest_member *member, const char *id, ui
 }
 
 /* A pod that comes back on its folder under another name, whatever the order of the names. */
-START_TEST(raft_id_is_of_the_last_record)
+TEST(raft_id_is_of_the_last_record)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(member, 1, "w2", 11), 0);
@@ -353,10 +341,9 @@ START_TEST(raft_id_is_of_the_last_record)
     ck_assert_uint_eq(rp_manifest_node_count(member->manifest), 3);
     manifest_member_free(member);
 }
-END_TEST
 
 /* behaviour.md 15.1: the order of birth belongs to a raft id, not to a node's name. */
-START_TEST(birth_is_kept_with_the_raft_id)
+TEST(birth_is_kept_with_the_raft_id)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(member, 4, "w1", 11), 0);
@@ -370,12 +357,11 @@ START_TEST(birth_is_kept_with_the_raft_id)
     ck_assert_ptr_null(rp_manifest_node_by_raft_id(member->manifest, 11));
     manifest_member_free(member);
 }
-END_TEST
 
 /* ---- Sharing --------------------------------------------------------------------------------- */
 
 /* architecture.md, Shared decoding: the second member adopts the very entries of the first, and hears the same. */
-START_TEST(members_share_entries_and_hear_the_same)
+TEST(members_share_entries_and_hear_the_same)
 {
     struct manifest_member *first = manifest_member_new(RP_RELEASE_CURRENT);
     struct manifest_member *second = manifest_member_new(RP_RELEASE_CURRENT);
@@ -387,10 +373,9 @@ START_TEST(members_share_entries_and_hear_the_same)
     manifest_member_free(first);
     manifest_member_free(second);
 }
-END_TEST
 
 /* A release that admits more must not be given the answer of one that admits less. */
-START_TEST(releases_with_other_admission_do_not_share_answers)
+TEST(releases_with_other_admission_do_not_share_answers)
 {
     struct manifest_member *strict = manifest_member_new(RP_RELEASE_CURRENT);
     struct manifest_member *lenient = manifest_member_new(RP_RELEASE_ARC);
@@ -401,7 +386,6 @@ START_TEST(releases_with_other_admission_do_not_share_answers)
     manifest_member_free(strict);
     manifest_member_free(lenient);
 }
-END_TEST
 
 /* ---- Snapshots ------------------------------------------------------------------------------- */
 
@@ -413,7 +397,7 @@ static int restore(struct manifest_member *member, const struct rp_block *block)
 
 /* TestFSMSnapshotRestoreWithFiles, TestFSMSnapshotRestoreWithCores: everything survives, and equal
  * states give equal bytes. */
-START_TEST(snapshot_restores_files_nodes_and_index)
+TEST(snapshot_restores_files_nodes_and_index)
 {
     struct manifest_member *source = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(source, 1, "w1", 11), 0);
@@ -435,11 +419,10 @@ START_TEST(snapshot_restores_files_nodes_and_index)
     manifest_member_free(source);
     manifest_member_free(target);
 }
-END_TEST
 
 /* behaviour.md 1.6: `current` announces what changed as apply would, `arc` nothing, `arc-26.09` no files that
  * come. */
-START_TEST(restore_announces_the_difference_if_the_release_does)
+TEST(restore_announces_the_difference_if_the_release_does, .end = 3)
 {
     struct manifest_member *source = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(source, 1, "w2", 22), 0);
@@ -468,10 +451,9 @@ START_TEST(restore_announces_the_difference_if_the_release_does)
     manifest_member_free(source);
     manifest_member_free(target);
 }
-END_TEST
 
 /* Every prefix and every flipped byte of a snapshot: an error, and the state as it was. */
-START_TEST(damaged_snapshot_is_an_error_and_changes_nothing)
+TEST(damaged_snapshot_is_an_error_and_changes_nothing)
 {
     struct manifest_member *source = manifest_member_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(source, 1, "w1", 11), 0);
@@ -498,11 +480,10 @@ START_TEST(damaged_snapshot_is_an_error_and_changes_nothing)
     manifest_member_free(source);
     manifest_member_free(target);
 }
-END_TEST
 
 /* TestFSMRestore_QuarantinesMaliciousSnapshotEntries, HandlesNilFileEntry: Arc's own form; the map
  * key is the path, whatever the entry calls itself. */
-START_TEST(arc_snapshot_is_read_and_bad_entries_left_out)
+TEST(arc_snapshot_is_read_and_bad_entries_left_out)
 {
     static const char JSON[] =
         "{\"nodes\":{\"w1\":{\"id\":\"w1\",\"role\":\"writer\",\"core_count\":4}},"
@@ -526,11 +507,10 @@ START_TEST(arc_snapshot_is_read_and_bad_entries_left_out)
     ck_assert_uint_eq(rp_manifest_file_count(member->manifest), 1);
     manifest_member_free(member);
 }
-END_TEST
 
 /* No command makes a node without an id, so no snapshot does: it would pass for the role's bearer
  * where nobody has the role, and digests would part. */
-START_TEST(restored_node_without_id_is_left_out)
+TEST(restored_node_without_id_is_left_out)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_ARC);
     struct rp_digest before = rp_manifest_digest(member->manifest);
@@ -542,11 +522,10 @@ START_TEST(restored_node_without_id_is_left_out)
     ck_assert(before.low == after.low && before.high == after.high);
     manifest_member_free(member);
 }
-END_TEST
 
 /* apply-deterministic: a snapshot and the rest of the log give what the whole log gives; and a
  * member that came back this way shares again. */
-START_TEST(snapshot_and_rest_of_log_equal_whole_log)
+TEST(snapshot_and_rest_of_log_equal_whole_log)
 {
     struct manifest_member *whole = manifest_member_new(RP_RELEASE_CURRENT);
     struct manifest_member *restored = manifest_member_new(RP_RELEASE_CURRENT);
@@ -572,7 +551,6 @@ START_TEST(snapshot_and_rest_of_log_equal_whole_log)
     manifest_member_free(whole);
     manifest_member_free(restored);
 }
-END_TEST
 
 /* ---- Lack of memory -------------------------------------------------------------------------- */
 
@@ -601,7 +579,7 @@ static int busy_life(struct manifest_member *member, struct manifest_member *oth
 }
 
 /* The k-th allocation fails, for every k: an error, nothing changed, nothing leaked. */
-START_TEST(lack_of_memory_changes_nothing)
+TEST(lack_of_memory_changes_nothing, .has_no_fixture = true)
 {
     struct test_alloc own;
     struct rp_buffer command;
@@ -637,42 +615,5 @@ START_TEST(lack_of_memory_changes_nothing)
     }
     rp_buffer_clear(&command);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("manifest");
-    TCase *tc = tcase_create("manifest");
-    tcase_add_checked_fixture(tc, manifest_bench_setup, manifest_bench_teardown);
-    tcase_add_test(tc, register_makes_entry_readable_with_log_index);
-    tcase_add_test(tc, delete_removes_once_and_absent_path_succeeds_silently);
-    tcase_add_test(tc, update_replaces_and_creates);
-    tcase_add_test(tc, index_follows_move_to_other_database_and_deletes);
-    tcase_add_loop_test(tc, admission_is_that_of_the_release, 0, ROWS(REFUSALS));
-    tcase_add_loop_test(tc, malformed_command_is_refused_and_counted, 0, ROWS(MALFORMED));
-    tcase_add_test(tc, batch_is_unknown_to_first_releases);
-    tcase_add_test(tc, batch_acts_in_order_with_one_lsn);
-    tcase_add_loop_test(tc, batch_with_one_bad_operation_changes_nothing, 0, 3);
-    tcase_add_test(tc, nodes_come_change_and_go);
-    tcase_add_test(tc, raft_id_is_of_the_last_record);
-    tcase_add_test(tc, birth_is_kept_with_the_raft_id);
-    tcase_add_test(tc, members_share_entries_and_hear_the_same);
-    tcase_add_test(tc, releases_with_other_admission_do_not_share_answers);
-    tcase_add_test(tc, snapshot_restores_files_nodes_and_index);
-    tcase_add_test(tc, restored_node_without_id_is_left_out);
-    tcase_add_loop_test(tc, restore_announces_the_difference_if_the_release_does, 0, 3);
-    tcase_add_test(tc, damaged_snapshot_is_an_error_and_changes_nothing);
-    tcase_add_test(tc, arc_snapshot_is_read_and_bad_entries_left_out);
-    tcase_add_test(tc, snapshot_and_rest_of_log_equal_whole_log);
-    suite_add_tcase(suite, tc);
-    TCase *failing = tcase_create("memory");
-    tcase_add_test(failing, lack_of_memory_changes_nothing);
-    suite_add_tcase(suite, failing);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = manifest_bench_setup, .teardown = manifest_bench_teardown)

@@ -1,16 +1,15 @@
 /* protocol/manifest*.c: deletions that are remembered, roles, and snapshots of both
  * (behaviour.md 1.1, 1.6; invariants.md, no-resurrection) */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
-#define HASH        "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+#define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -139,7 +138,7 @@ static void assert_id(const struct rp_node_record *record, const char *id)
 /* ---- The pool -------------------------------------------------------------------------------- */
 
 /* Nobody else would apply the same commands, so what they made goes with the next one. */
-START_TEST(lone_manifest_keeps_no_former_states)
+TEST(lone_manifest_keeps_no_former_states)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(put(manifest, 1, "db/a"), 0);
@@ -155,13 +154,12 @@ START_TEST(lone_manifest_keeps_no_former_states)
     rp_manifest_free(other);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Deletions ------------------------------------------------------------------------------- */
 
 /* A deletion is known by its log index until the path is registered again; a delete of what was never
  * there leaves no trace. */
-START_TEST(deletion_is_remembered_until_the_path_is_back)
+TEST(deletion_is_remembered_until_the_path_is_back)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(put(manifest, 1, "db/a"), 0);
@@ -176,10 +174,9 @@ START_TEST(deletion_is_remembered_until_the_path_is_back)
     ck_assert_uint_eq(rp_manifest_last_deletion(manifest, rp_view_text("db/a"))->lsn, 2);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* The reference forgets; its members and ours agree on everything else, digests included. */
-START_TEST(releases_that_forget_agree_on_the_rest)
+TEST(releases_that_forget_agree_on_the_rest)
 {
     struct rp_manifest *current = manifest_new(RP_RELEASE_CURRENT);
     struct rp_manifest *arc = manifest_new(RP_RELEASE_ARC);
@@ -200,10 +197,9 @@ START_TEST(releases_that_forget_agree_on_the_rest)
     rp_manifest_free(current);
     rp_manifest_free(arc);
 }
-END_TEST
 
 /* A member that comes by snapshot knows what one that saw the log knows, bytes included. */
-START_TEST(snapshot_carries_deletions)
+TEST(snapshot_carries_deletions)
 {
     struct rp_manifest *source = manifest_new(RP_RELEASE_CURRENT);
     struct rp_manifest *target = manifest_new(RP_RELEASE_CURRENT);
@@ -225,11 +221,10 @@ START_TEST(snapshot_carries_deletions)
     rp_manifest_free(source);
     rp_manifest_free(target);
 }
-END_TEST
 
 /* Memory is bounded: with one deletion more than there is room for, the oldest is forgotten, on every
  * member the same. */
-START_TEST(oldest_deletion_goes_first)
+TEST(oldest_deletion_goes_first)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     char path[32];
@@ -249,11 +244,10 @@ START_TEST(oldest_deletion_goes_first)
     rp_manifest_free(copy);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* A snapshot of a release without that memory cannot tell what was deleted before it was made. What the log
  * says afterwards is remembered. */
-START_TEST(nothing_is_known_from_before_an_older_snapshot)
+TEST(nothing_is_known_from_before_an_older_snapshot)
 {
     struct rp_manifest *arc = manifest_new(RP_RELEASE_ARC);
     struct rp_manifest *current = manifest_new(RP_RELEASE_CURRENT);
@@ -267,10 +261,9 @@ START_TEST(nothing_is_known_from_before_an_older_snapshot)
     rp_manifest_free(arc);
     rp_manifest_free(current);
 }
-END_TEST
 
 /* Signed requests have a memory of their own. They neither displace deletions nor shorten how far back those reach. */
-START_TEST(oldest_request_goes_first)
+TEST(oldest_request_goes_first)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     struct rp_manifest *copy = manifest_new(RP_RELEASE_CURRENT);
@@ -296,7 +289,6 @@ START_TEST(oldest_request_goes_first)
     rp_manifest_free(copy);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Former registrations --------------------------------------------------------------------- */
 
@@ -323,7 +315,7 @@ static bool had_version(const struct rp_manifest *manifest, int version)
 }
 
 /* Whatever took its place, and also by snapshot, which carries it byte by byte. Arc remembers none. */
-START_TEST(former_registrations_are_known)
+TEST(former_registrations_are_known)
 {
     struct rp_manifest *source = manifest_new(RP_RELEASE_CURRENT);
     struct rp_manifest *target = manifest_new(RP_RELEASE_CURRENT);
@@ -355,11 +347,10 @@ START_TEST(former_registrations_are_known)
     rp_manifest_free(target);
     rp_manifest_free(arc);
 }
-END_TEST
 
 /* A batch is a repetition when all that it registers was registered before; a command that registers
  * nothing never is. */
-START_TEST(repetition_is_told_by_what_it_registers)
+TEST(repetition_is_told_by_what_it_registers)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     struct rp_file_record files[] = {record_of("db/a"), record_of("db/b")};
@@ -387,11 +378,10 @@ START_TEST(repetition_is_told_by_what_it_registers)
     rp_buffer_clear(&command);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* Arc's compactors register the output, hear nothing, and send it again with the deletions: those count as
  * long as they are of what the output was made of. */
-START_TEST(batch_that_deletes_what_is_older_says_more)
+TEST(batch_that_deletes_what_is_older_says_more)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     struct rp_file_record output = record_of("db/output");
@@ -412,13 +402,12 @@ START_TEST(batch_that_deletes_what_is_older_says_more)
     rp_buffer_clear(&command);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Roles ----------------------------------------------------------------------------------- */
 
 /* PromoteWriter, DemoteWriter, AssignCompactor: at most one of each, carried by id through a new
  * record of the node, and empty when it goes. */
-START_TEST(roles_follow_commands_and_nodes)
+TEST(roles_follow_commands_and_nodes)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     ck_assert_ptr_null(rp_manifest_primary_writer(manifest));
@@ -444,10 +433,9 @@ START_TEST(roles_follow_commands_and_nodes)
     ck_assert_ptr_null(rp_manifest_primary_writer(manifest));
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* Nobody can have a role but a node that is known; an empty id takes the compactor's away. */
-START_TEST(role_of_a_stranger_is_refused)
+TEST(role_of_a_stranger_is_refused)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     ck_assert_int_eq(add_node(manifest, 1, "c1", "compactor"), 0);
@@ -462,11 +450,10 @@ START_TEST(role_of_a_stranger_is_refused)
     ck_assert_ptr_null(rp_manifest_active_compactor(manifest));
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* The primary is part of what all members agree on. The first releases do not know AssignCompactor:
  * they refuse it, and agree with the others all the same. */
-START_TEST(releases_agree_whatever_they_know_of_roles)
+TEST(releases_agree_whatever_they_know_of_roles)
 {
     struct rp_manifest *current = manifest_new(RP_RELEASE_CURRENT);
     struct rp_manifest *phase3 = manifest_new(RP_RELEASE_PHASE3);
@@ -486,10 +473,9 @@ START_TEST(releases_agree_whatever_they_know_of_roles)
     rp_manifest_free(current);
     rp_manifest_free(phase3);
 }
-END_TEST
 
 /* Roles survive our snapshot, and are read from Arc's form whatever the order of its keys. */
-START_TEST(roles_survive_snapshots)
+TEST(roles_survive_snapshots)
 {
     static const char JSON[] =
         "{\"active_compactor_id\":\"c1\",\"primary_writer_id\":\"w1\",\"nodes\":{"
@@ -506,7 +492,6 @@ START_TEST(roles_survive_snapshots)
     rp_manifest_free(source);
     rp_manifest_free(target);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -518,7 +503,7 @@ static const struct {
 };
 
 /* What stands in a foreign snapshot where an id should be gives nobody a role, and no crash. */
-START_TEST(odd_role_in_a_snapshot_is_nobody)
+TEST(odd_role_in_a_snapshot_is_nobody, .end = ROWS(ODD_ROLES))
 {
     char json[256];
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
@@ -530,13 +515,12 @@ START_TEST(odd_role_in_a_snapshot_is_nobody)
     ck_assert_ptr_nonnull(rp_manifest_node(manifest, rp_view_text("w1")));
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Reads ----------------------------------------------------------------------------------- */
 
 /* TestFSMGetNodesByRole, GetAllNodes, CloneIsolation: pages of nodes in id order, and records that
  * were taken stay what they were. */
-START_TEST(nodes_are_read_as_copies)
+TEST(nodes_are_read_as_copies)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     const struct rp_node_record *page[4];
@@ -558,11 +542,10 @@ START_TEST(nodes_are_read_as_copies)
     rp_node_record_release(page[0]);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* Pages of a manifest that changes between them: each entry that is there throughout comes exactly
  * once, in order, and the pages cost no more than their entries. bench_manifest has the size. */
-START_TEST(pages_survive_mutations)
+TEST(pages_survive_mutations)
 {
     enum { COUNT = 20000, PAGE = 1000 };
     static const struct rp_file_entry *page[PAGE];
@@ -597,7 +580,6 @@ START_TEST(pages_survive_mutations)
     ck_assert_uint_eq(kept, COUNT / 2);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Commands -------------------------------------------------------------------------------- */
 
@@ -615,7 +597,7 @@ static int update(struct rp_manifest *manifest, uint64_t index, const struct rp_
 }
 
 /* TestApplyUpdateFile_RejectsMaliciousPath, RejectsZeroCreatedAt, BumpsLSN. */
-START_TEST(update_is_judged_as_a_register)
+TEST(update_is_judged_as_a_register, .end = 2)
 {
     static const enum rp_release releases[] = {RP_RELEASE_ARC, RP_RELEASE_CURRENT};
     struct rp_manifest *manifest = manifest_new(releases[_i]);
@@ -633,11 +615,10 @@ START_TEST(update_is_judged_as_a_register)
     ck_assert_uint_eq(rp_manifest_refused_count(manifest), 2);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* TestApplyRegisterFile_MixedBatchIsolatesMaliciousEntries: refused commands between others leave no
  * trace but the count. */
-START_TEST(refused_commands_leave_the_others_alone)
+TEST(refused_commands_leave_the_others_alone)
 {
     static const char *const paths[] = {"db/a",          "/etc/passwd", "db/b",
                                         "db\\..\\..\\x", "s3://b/c",    "db/c"};
@@ -650,11 +631,10 @@ START_TEST(refused_commands_leave_the_others_alone)
     ck_assert_ptr_nonnull(rp_manifest_file(manifest, rp_view_text("db/c")));
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* TestApplyBatchFileOps_RejectsMalformedDeletePayload: {"path":7} after a good register; the whole
  * batch is refused. */
-START_TEST(batch_with_malformed_delete_changes_nothing)
+TEST(batch_with_malformed_delete_changes_nothing)
 {
     struct rp_manifest *manifest = manifest_new(RP_RELEASE_CURRENT);
     struct rp_file_record file = record_of("db/a");
@@ -675,12 +655,11 @@ START_TEST(batch_with_malformed_delete_changes_nothing)
     ck_assert_uint_eq(rp_manifest_file_count(manifest), 1);
     rp_manifest_free(manifest);
 }
-END_TEST
 
 /* ---- Lack of memory -------------------------------------------------------------------------- */
 
 /* The k-th allocation fails while a file is deleted and a role is given: nothing changed, no leak. */
-START_TEST(lack_of_memory_changes_nothing)
+TEST(lack_of_memory_changes_nothing, .end = 2, .has_no_fixture = true)
 {
     int error = RP_ERR_NOMEM;
     for (size_t k = 1; error != 0; k++) {
@@ -713,43 +692,5 @@ START_TEST(lack_of_memory_changes_nothing)
         }
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("manifest_memory");
-    TCase *tc = tcase_create("manifest_memory");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_set_timeout(tc, 60);
-    tcase_add_test(tc, lone_manifest_keeps_no_former_states);
-    tcase_add_test(tc, deletion_is_remembered_until_the_path_is_back);
-    tcase_add_test(tc, releases_that_forget_agree_on_the_rest);
-    tcase_add_test(tc, snapshot_carries_deletions);
-    tcase_add_test(tc, nothing_is_known_from_before_an_older_snapshot);
-    tcase_add_test(tc, oldest_deletion_goes_first);
-    tcase_add_test(tc, oldest_request_goes_first);
-    tcase_add_test(tc, former_registrations_are_known);
-    tcase_add_test(tc, repetition_is_told_by_what_it_registers);
-    tcase_add_test(tc, batch_that_deletes_what_is_older_says_more);
-    tcase_add_test(tc, roles_follow_commands_and_nodes);
-    tcase_add_test(tc, role_of_a_stranger_is_refused);
-    tcase_add_test(tc, releases_agree_whatever_they_know_of_roles);
-    tcase_add_test(tc, roles_survive_snapshots);
-    tcase_add_loop_test(tc, odd_role_in_a_snapshot_is_nobody, 0, ROWS(ODD_ROLES));
-    tcase_add_test(tc, nodes_are_read_as_copies);
-    tcase_add_test(tc, pages_survive_mutations);
-    tcase_add_loop_test(tc, update_is_judged_as_a_register, 0, 2);
-    tcase_add_test(tc, refused_commands_leave_the_others_alone);
-    tcase_add_test(tc, batch_with_malformed_delete_changes_nothing);
-    suite_add_tcase(suite, tc);
-    TCase *failing = tcase_create("memory");
-    tcase_add_loop_test(failing, lack_of_memory_changes_nothing, 0, 2);
-    suite_add_tcase(suite, failing);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)

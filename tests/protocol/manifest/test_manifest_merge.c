@@ -1,11 +1,11 @@
 /* protocol/manifest/manifest_merge.c, manifest_apply.c: merges change files, not rows
  * (behaviour.md 12.2) */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/manifest/manifest.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
@@ -176,7 +176,7 @@ static void assert_told(const char *expected)
 /* ---- One merge ------------------------------------------------------------------------------- */
 
 /* Its output waits, and then takes the place of its sources with one command. */
-START_TEST(output_takes_the_place_of_its_sources)
+TEST(output_takes_the_place_of_its_sources)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
@@ -191,10 +191,9 @@ START_TEST(output_takes_the_place_of_its_sources)
     const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, rp_view_text("d/a"));
     ck_assert(rows_of(replaced) == 1 && replaced->size_bytes == 10);
 }
-END_TEST
 
 /* A merge that needs several commands: all sources stay until the last one. */
-START_TEST(cut_merge_comes_into_force_with_its_last_command)
+TEST(cut_merge_comes_into_force_with_its_last_command)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
@@ -207,10 +206,9 @@ START_TEST(cut_merge_comes_into_force_with_its_last_command)
     ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
     assert_told("=d/o -d/a -d/b ");
 }
-END_TEST
 
 /* Whatever a merge was made for has to be so still; else nothing of the command happens. */
-START_TEST(merge_of_what_has_changed_is_refused)
+TEST(merge_of_what_has_changed_is_refused)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
@@ -227,10 +225,9 @@ START_TEST(merge_of_what_has_changed_is_refused)
     other.replaced_by_sha256 = hash_of(5);
     ck_assert_int_eq(apply(&other, 1), RP_ERR_NOT_FOUND);
 }
-END_TEST
 
 /* One source changes after it has named the output: the merge cannot come into force any more. */
-START_TEST(source_that_changes_leaves_the_merge)
+TEST(source_that_changes_leaves_the_merge, .end = 2)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
@@ -244,11 +241,10 @@ START_TEST(source_that_changes_leaves_the_merge)
     assert_told("-d/o ");
     ck_assert(is_successor("d/b", ""));
 }
-END_TEST
 
 /* Taking back is for an output that waits: a decision made before the merge came into force would
  * delete the only copy of its rows. */
-START_TEST(output_in_force_is_not_taken_back)
+TEST(output_in_force_is_not_taken_back)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/o", 1, 1), 0);
@@ -258,10 +254,9 @@ START_TEST(output_in_force_is_not_taken_back)
     ck_assert_int_eq(drop("d/o", false), 0);
     ck_assert(!has("d/o") && !is_waiting("d/o"));
 }
-END_TEST
 
 /* The network may bring the registration of an output once more at any time. */
-START_TEST(repeated_registration_hides_no_rows)
+TEST(repeated_registration_hides_no_rows)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/o", 1, 1), 0);
@@ -275,10 +270,9 @@ START_TEST(repeated_registration_hides_no_rows)
     ck_assert_int_eq(drop("d/o", false), 0);
     ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID); /* maybe nobody has it any more */
 }
-END_TEST
 
 /* Older releases see files come and go by the same commands, and agree when the merge is over. */
-START_TEST(releases_agree_on_a_merge)
+TEST(releases_agree_on_a_merge)
 {
     struct rp_manifest *own = manifest;
     struct rp_digest digests[2];
@@ -296,7 +290,6 @@ START_TEST(releases_agree_on_a_merge)
     rp_manifest_free(manifest);
     manifest = own;
 }
-END_TEST
 
 static struct rp_block *snapshot(const struct rp_manifest *source)
 {
@@ -315,7 +308,7 @@ static void restore(const struct rp_manifest *source, struct rp_manifest *target
 
 /* A node that gets a snapshot in the middle goes on as if it had applied all commands, and hears what
  * came into force meanwhile. */
-START_TEST(snapshot_carries_merges)
+TEST(snapshot_carries_merges)
 {
     struct rp_manifest *own = manifest;
     struct rp_manifest *other = manifest_new(RP_RELEASE_CURRENT);
@@ -336,7 +329,6 @@ START_TEST(snapshot_carries_merges)
     ck_assert_uint_eq(rows_of(rp_manifest_replaced(other, rp_view_text("d/b"))), 2);
     rp_manifest_free(other);
 }
-END_TEST
 
 /* ---- What a disk shows ----------------------------------------------------------------------- */
 
@@ -361,7 +353,7 @@ static const struct {
     {"the last merge came", "a b c p", "", false}, /* it needs no cover */
 };
 
-START_TEST(copies_stand_in_until_the_merged_file_is_here)
+TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
 {
     const char *disk = DISKS[_i].disk;
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -394,7 +386,6 @@ START_TEST(copies_stand_in_until_the_merged_file_is_here)
         rp_manifest_stands_in_for(manifest, rp_view_text("d/a"), is_on_disk, disk).length_bytes ==
         0);
 }
-END_TEST
 
 /* ---- Any order of events --------------------------------------------------------------------- */
 
@@ -561,7 +552,7 @@ static uint64_t rows_in_force(void)
 
 /* Writers, retention and several compactors work side by side, and merge commands come late or twice:
  * after each command the files in force hold every row once. */
-START_TEST(rows_stay_whatever_is_merged)
+TEST(rows_stay_whatever_is_merged, .end = 8)
 {
     struct model model = {.random = (uint64_t)_i * 7919 + 1};
     int merged_count = 0;
@@ -585,7 +576,6 @@ START_TEST(rows_stay_whatever_is_merged)
         rp_buffer_clear(&model.kept[kept]);
     }
 }
-END_TEST
 
 /* ---- Rewrites that come late ------------------------------------------------------------------- */
 
@@ -600,7 +590,7 @@ static int rewrite(const char *path, uint64_t rows, uint64_t read_rows)
 }
 
 /* A rewrite of a version that was replaced, deleted or merged would undo that change. */
-START_TEST(late_rewrite_is_refused)
+TEST(late_rewrite_is_refused)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
     ck_assert_int_eq(put("d/b", 2, 0), 0);
@@ -618,11 +608,10 @@ START_TEST(late_rewrite_is_refused)
     ck_assert_int_eq(rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
     ck_assert_int_eq(rewrite("d/b", 10, 9), 0);
 }
-END_TEST
 
 /* ---- Lack of memory ---------------------------------------------------------------------------- */
 
-START_TEST(lack_of_memory_changes_nothing)
+TEST(lack_of_memory_changes_nothing, .has_no_fixture = true)
 {
     int error = RP_ERR_NOMEM;
     for (size_t k = 1; error != 0; k++) {
@@ -648,34 +637,5 @@ START_TEST(lack_of_memory_changes_nothing)
         error = is_failed ? RP_ERR_NOMEM : error; /* only the pool did not remember it */
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("manifest_merge");
-    TCase *tc = tcase_create("merges");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, output_takes_the_place_of_its_sources);
-    tcase_add_test(tc, cut_merge_comes_into_force_with_its_last_command);
-    tcase_add_test(tc, merge_of_what_has_changed_is_refused);
-    tcase_add_loop_test(tc, source_that_changes_leaves_the_merge, 0, 2);
-    tcase_add_test(tc, output_in_force_is_not_taken_back);
-    tcase_add_test(tc, repeated_registration_hides_no_rows);
-    tcase_add_test(tc, releases_agree_on_a_merge);
-    tcase_add_test(tc, snapshot_carries_merges);
-    tcase_add_loop_test(tc, copies_stand_in_until_the_merged_file_is_here, 0,
-                        (int)(sizeof DISKS / sizeof DISKS[0]));
-    tcase_add_loop_test(tc, rows_stay_whatever_is_merged, 0, 8);
-    tcase_add_test(tc, late_rewrite_is_refused);
-    suite_add_tcase(suite, tc);
-    TCase *failing = tcase_create("memory");
-    tcase_add_test(failing, lack_of_memory_changes_nothing);
-    suite_add_tcase(suite, failing);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

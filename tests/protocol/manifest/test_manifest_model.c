@@ -1,11 +1,11 @@
 /* protocol/manifest*.c: the manifest against a plain array, and its trees against their own rules. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/manifest/manifest.h"
 #include "protocol/manifest/manifest_state.h"
 #include "tests/lib/manifest_bench.h"
+#include "tests/lib/test.h"
 
 #define MODEL_PATHS 600
 
@@ -115,7 +115,7 @@ static void check_files(const struct manifest_member *member, const struct model
 static const uint64_t ONE_ORDER_UNTIL[] = {0, 0, 1200, 3000};
 
 /* index-consistent: random registers, moves and deletes, growing and then shrinking to nothing. */
-START_TEST(random_operations_agree_with_model)
+TEST(random_operations_agree_with_model, .end = 4)
 {
     struct manifest_member *member = manifest_member_new(RP_RELEASE_CURRENT);
     struct model *model = calloc(1, sizeof *model);
@@ -147,7 +147,6 @@ START_TEST(random_operations_agree_with_model)
     free(model);
     manifest_member_free(member);
 }
-END_TEST
 
 static const struct rp_file_entry *entry_of(int number)
 {
@@ -162,7 +161,7 @@ static const struct rp_file_entry *entry_of(int number)
 
 /* The tree itself, changed for real and in every order: sound after every step, and old roots stay
  * what they were. */
-START_TEST(tree_stays_sound_and_old_roots_stay)
+TEST(tree_stays_sound_and_old_roots_stay, .end = 3)
 {
     struct rp_tree tree = {&manifest_bench.memory.alloc, (enum rp_tree_order)_i};
     const struct rp_file_entry *ignored;
@@ -194,7 +193,6 @@ START_TEST(tree_stays_sound_and_old_roots_stay)
     ck_assert(rp_tree_is_sound(&tree, full));
     rp_tree_release(&tree, full);
 }
-END_TEST
 
 static const struct rp_tree_node *put_number(const struct rp_tree *tree,
                                              const struct rp_tree_node *root, int number)
@@ -211,7 +209,7 @@ static const struct rp_tree_node *put_number(const struct rp_tree *tree,
 /* Two trees of three levels, one grown at its end and one all over, with different entries. Each is
  * asked with the hints that the other left, with its own, with those of the path
  * before, and with nonsense. */
-START_TEST(any_hint_gives_the_answer_of_a_search)
+TEST(any_hint_gives_the_answer_of_a_search)
 {
     enum { COUNT = 1500 };
     struct rp_tree tree = {&manifest_bench.memory.alloc, RP_TREE_BY_PATH};
@@ -246,7 +244,6 @@ START_TEST(any_hint_gives_the_answer_of_a_search)
     rp_tree_release(&tree, roots[0]);
     rp_tree_release(&tree, roots[1]);
 }
-END_TEST
 
 static void put_in_database(struct rp_state *state, int number, const char *database)
 {
@@ -278,7 +275,7 @@ static const struct {
     {"moved", "a", 64, false},
 };
 
-START_TEST(orders_that_agree_have_one_tree)
+TEST(orders_that_agree_have_one_tree, .end = ROWS(NEWCOMERS))
 {
     struct rp_state *state;
     ck_assert_int_eq(rp_state_new(&manifest_bench.memory.alloc, &state), 0);
@@ -293,22 +290,5 @@ START_TEST(orders_that_agree_have_one_tree)
     ck_assert_uint_eq(rp_tree_count(state->by_database), rp_tree_count(state->files));
     rp_state_release(state);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("manifest_model");
-    TCase *tc = tcase_create("model");
-    tcase_add_checked_fixture(tc, manifest_bench_setup, manifest_bench_teardown);
-    tcase_add_loop_test(tc, random_operations_agree_with_model, 0, 4);
-    tcase_add_loop_test(tc, tree_stays_sound_and_old_roots_stay, 0, 3);
-    tcase_add_test(tc, any_hint_gives_the_answer_of_a_search);
-    tcase_add_loop_test(tc, orders_that_agree_have_one_tree, 0,
-                        sizeof NEWCOMERS / sizeof NEWCOMERS[0]);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = manifest_bench_setup, .teardown = manifest_bench_teardown)

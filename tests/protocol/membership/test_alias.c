@@ -1,21 +1,20 @@
 /* Tests of protocol/membership/alias.c. */
 #include "protocol/membership/alias.h"
+#include "tests/lib/test.h"
 
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
-START_TEST(alias_is_the_name_and_the_end_of_the_raft_id)
+TEST(alias_is_the_name_and_the_end_of_the_raft_id)
 {
     char text[RP_ALIAS_BYTES_MAX];
     struct rp_view alias =
         rp_alias_of(rp_view_text("reader-2"), UINT64_C(0x123456780f3a09c1), text);
     ck_assert(rp_view_equal(alias, rp_view_text("reader-2~0f3a09c1")));
 }
-END_TEST
 
 /* Of characters with two bytes 123 fit, and the first half of another. */
-START_TEST(long_name_is_cut_between_characters)
+TEST(long_name_is_cut_between_characters)
 {
     char name[400], text[RP_ALIAS_BYTES_MAX];
     for (size_t at = 0; at < sizeof name; at += 2) {
@@ -27,10 +26,9 @@ START_TEST(long_name_is_cut_between_characters)
     ck_assert_mem_eq(alias.bytes, name, 246);
     ck_assert_mem_eq(alias.bytes + 246, "~00000001", 9);
 }
-END_TEST
 
 /* Only the whole name counts, or as much of a long one as an alias keeps. */
-START_TEST(alias_is_of_its_name_alone)
+TEST(alias_is_of_its_name_alone)
 {
     struct rp_view alias = rp_view_text("reader-2~0f3a09c1");
     ck_assert(rp_alias_is_of(alias, rp_view_text("reader-2")));
@@ -43,20 +41,4 @@ START_TEST(alias_is_of_its_name_alone)
     memset(letters, 'n', sizeof letters);
     struct rp_view name = rp_view_make(letters, sizeof letters);
     ck_assert(rp_alias_is_of(rp_alias_of(name, 7, text), name));
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("alias");
-    TCase *tc = tcase_create("alias");
-    tcase_add_test(tc, alias_is_the_name_and_the_end_of_the_raft_id);
-    tcase_add_test(tc, long_name_is_cut_between_characters);
-    tcase_add_test(tc, alias_is_of_its_name_alone);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

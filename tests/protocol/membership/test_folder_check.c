@@ -1,8 +1,8 @@
 /* protocol/membership/folder_check.c */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/membership/folder_check.h"
+#include "tests/lib/test.h"
 
 #define PATIENCE_NS (3 * RP_NS_PER_S)
 
@@ -17,7 +17,7 @@ static void record(struct rp_folder_check *check, uint64_t index, const char *ve
     rp_folder_check_record(check, &seen);
 }
 
-START_TEST(claim_names_the_id_and_the_latest_members)
+TEST(claim_names_the_id_and_the_latest_members)
 {
     struct rp_folder_check check = {0};
     char text[RP_FOLDER_VERSION_BYTES];
@@ -34,19 +34,17 @@ START_TEST(claim_names_the_id_and_the_latest_members)
     ck_assert_uint_eq(claim.session, UINT64_MAX);
     ck_assert_uint_eq(sum, 106 + 107 + 108 + 109);
 }
-END_TEST
 
 static const char *const OTHER_VERSIONS[] = {
     "", "replisim", "replisim 12", "replisim 00000000000000xy", "26.09.4 000000000000000ab"};
 
-START_TEST(other_versions_claim_nothing)
+TEST(other_versions_claim_nothing, .end = ROWS(OTHER_VERSIONS))
 {
     ck_assert_uint_eq(rp_folder_claim_parse(rp_view_text(OTHER_VERSIONS[_i])).cluster_id, 0);
 }
-END_TEST
 
 /* A leader may have stored an id that was never committed, and a snapshot gives its records in any order. */
-START_TEST(latest_applied_id_counts)
+TEST(latest_applied_id_counts)
 {
     struct rp_folder_check check = {0};
     record(&check, 9, "replisim 0000000000000001", false);
@@ -56,9 +54,8 @@ START_TEST(latest_applied_id_counts)
     rp_folder_check_draw_id(&check, 1, 1);
     ck_assert_uint_eq(rp_folder_check_id(&check), 2);
 }
-END_TEST
 
-START_TEST(later_cluster_has_the_higher_id)
+TEST(later_cluster_has_the_higher_id)
 {
     const int64_t now_ns = INT64_C(1775923200) * (int64_t)RP_NS_PER_S;
     struct rp_folder_check upgraded = {0};
@@ -71,7 +68,6 @@ START_TEST(later_cluster_has_the_higher_id)
     ck_assert_uint_lt(rp_folder_check_id(&upgraded), rp_folder_check_id(&earlier));
     ck_assert_uint_lt(rp_folder_check_id(&earlier), rp_folder_check_id(&later));
 }
-END_TEST
 
 static const struct {
     enum rp_folder_verdict verdict;
@@ -88,7 +84,7 @@ static bool refuses(struct rp_folder_check *check, int row, rp_time_ns now_ns)
                                    PATIENCE_NS);
 }
 
-START_TEST(only_a_lasting_final_verdict_refuses)
+TEST(only_a_lasting_final_verdict_refuses, .end = ROWS(VERDICTS))
 {
     struct rp_folder_check check = {0};
     ck_assert(!refuses(&check, _i, 0));
@@ -97,9 +93,8 @@ START_TEST(only_a_lasting_final_verdict_refuses)
     rp_folder_check_clear(&check);
     ck_assert(!refuses(&check, _i, PATIENCE_NS + 1));
 }
-END_TEST
 
-START_TEST(one_silent_round_does_not_undo_a_verdict)
+TEST(one_silent_round_does_not_undo_a_verdict)
 {
     struct rp_folder_check check = {0};
     ck_assert(!refuses(&check, 0, 0));
@@ -108,25 +103,4 @@ START_TEST(one_silent_round_does_not_undo_a_verdict)
         rp_folder_check_round_ended(&check);
     }
     ck_assert(check.is_cleared);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("folder_check");
-    TCase *tests = tcase_create("all");
-    tcase_add_test(tests, claim_names_the_id_and_the_latest_members);
-    tcase_add_loop_test(tests, other_versions_claim_nothing, 0,
-                        sizeof OTHER_VERSIONS / sizeof OTHER_VERSIONS[0]);
-    tcase_add_test(tests, latest_applied_id_counts);
-    tcase_add_test(tests, later_cluster_has_the_higher_id);
-    tcase_add_loop_test(tests, only_a_lasting_final_verdict_refuses, 0,
-                        sizeof VERDICTS / sizeof VERDICTS[0]);
-    tcase_add_test(tests, one_silent_round_does_not_undo_a_verdict);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    const int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,9 +1,9 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/membership/peers.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define INTERVAL_NS (5 * RP_NS_PER_S)
@@ -137,7 +137,7 @@ static void change_at_random(uint64_t *state, uint64_t step)
     story[0] = '\0';
 }
 
-START_TEST(strangers_and_holders_agree_with_a_walk)
+TEST(strangers_and_holders_agree_with_a_walk)
 {
     static const struct rp_peer *strangers[RP_PEER_COUNT_MAX];
     uint64_t state = 1;
@@ -166,12 +166,11 @@ START_TEST(strangers_and_holders_agree_with_a_walk)
     }
     ck_assert_uint_gt(stranger_total, 5000);
 }
-END_TEST
 
 /* ---- Tests: registry ------------------------------------------------------------------------- */
 
 /* TestRegistry: register, get, unregister, counts; in birth order, self included. */
-START_TEST(registered_nodes_are_found_until_removed)
+TEST(registered_nodes_are_found_until_removed)
 {
     size_t cursor = 0;
     add("self", "s:1", "healthy");
@@ -192,10 +191,9 @@ START_TEST(registered_nodes_are_found_until_removed)
     ck_assert_ptr_null(rp_peers_get(peers, rp_view_text("b")));
     ck_assert_str_eq(story, "self:added b:added a:added b:removed ");
 }
-END_TEST
 
 /* A renamed pod on its old folder, and its old name back again: the last to join is the one that runs. */
-START_TEST(last_to_join_has_the_raft_id)
+TEST(last_to_join_has_the_raft_id)
 {
     struct rp_peer_record again = {.id = rp_view_text("b"),
                                    .role = rp_view_text("reader"),
@@ -209,10 +207,9 @@ START_TEST(last_to_join_has_the_raft_id)
     ck_assert_int_eq(rp_peers_register(peers, &again), 0);
     ck_assert_ptr_eq(rp_peers_get_by_raft_id(peers, 7), rp_peers_get(peers, rp_view_text("b")));
 }
-END_TEST
 
 /* The pod before it had a clock that was four minutes fast: the log has the order, not the clocks. */
-START_TEST(last_to_be_recorded_has_the_raft_id)
+TEST(last_to_be_recorded_has_the_raft_id)
 {
     struct rp_peer_record former = {.id = rp_view_text("former"),
                                     .state = rp_view_text("healthy"),
@@ -228,10 +225,9 @@ START_TEST(last_to_be_recorded_has_the_raft_id)
     ck_assert_int_eq(rp_peers_register(peers, &former), 0);
     ck_assert(rp_view_equal(rp_peers_get_by_raft_id(peers, 7)->id, renamed.id));
 }
-END_TEST
 
 /* Who keeps an answer of the registry hears when it may have become another. */
-START_TEST(version_tells_of_records_and_not_of_health)
+TEST(version_tells_of_records_and_not_of_health)
 {
     uint64_t version = rp_peers_version(peers);
     add("a", "a:1", "healthy");
@@ -245,10 +241,9 @@ START_TEST(version_tells_of_records_and_not_of_health)
     ck_assert(rp_peers_remove(peers, rp_view_text("a")));
     ck_assert_uint_ne(rp_peers_version(peers), version);
 }
-END_TEST
 
 /* TestRegistry, max nodes: one more than the bound is refused, known ids still may change. */
-START_TEST(registry_is_bounded)
+TEST(registry_is_bounded)
 {
     char id[16];
     peers = (rp_peers_free(peers), NULL);
@@ -263,10 +258,9 @@ START_TEST(registry_is_bounded)
     ck_assert_uint_eq(rp_peers_count(peers), RP_PEER_COUNT_MAX);
     ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "n5", NULL, 1), RP_PEER_COUNT_MAX);
 }
-END_TEST
 
 /* TestRegistry, clone isolation: what was registered is kept by value. */
-START_TEST(records_are_copies)
+TEST(records_are_copies)
 {
     char id[] = "a", address[] = "a:1", state[] = "healthy";
     add(id, address, state);
@@ -274,11 +268,10 @@ START_TEST(records_are_copies)
     ck_assert_ptr_nonnull(rp_peers_get(peers, rp_view_text("a")));
     ck_assert(rp_view_equal(rp_peers_get(peers, rp_view_text("a"))->address, rp_view_text("a:1")));
 }
-END_TEST
 
 /* behaviour.md 9.2 and resolver-stale-address: registering again replaces the address, resets
  * heartbeat and failures, and keeps the place. */
-START_TEST(registering_again_replaces_the_record)
+TEST(registering_again_replaces_the_record)
 {
     add("a", "a:1", "healthy");
     add("b", "b:1", "healthy");
@@ -296,10 +289,9 @@ START_TEST(registering_again_replaces_the_record)
     add("a", "a:2", "healthy");
     ck_assert_str_eq(story, "a:added b:added a:moved a:replaced ");
 }
-END_TEST
 
 /* The record to register may be the one that is registered already. */
-START_TEST(a_record_may_be_registered_from_itself)
+TEST(a_record_may_be_registered_from_itself)
 {
     add("a", "a:1", "healthy");
     const struct rp_peer *peer = rp_peers_get(peers, rp_view_text("a"));
@@ -310,10 +302,9 @@ START_TEST(a_record_may_be_registered_from_itself)
     ck_assert_int_eq(rp_peers_register(peers, &record), 0);
     ck_assert_int_eq(state_of("a"), RP_PEER_HEALTHY);
 }
-END_TEST
 
 /* resolver-late-leave: a leave signed before this life joined is of the life before. */
-START_TEST(late_leave_is_of_a_former_life)
+TEST(late_leave_is_of_a_former_life)
 {
     add("a", "a:1", "healthy");
     ck_assert(rp_peers_is_former_life(peers, rp_view_text("a"), 999));
@@ -323,10 +314,9 @@ START_TEST(late_leave_is_of_a_former_life)
     ck_assert_int_eq(rp_peers_register(peers, &unknown), 0);
     ck_assert(!rp_peers_is_former_life(peers, rp_view_text("c"), -5));
 }
-END_TEST
 
 /* The k-th allocation fails: nothing changed, and the next try works. */
-START_TEST(failed_register_changes_nothing)
+TEST(failed_register_changes_nothing)
 {
     size_t failures = 0;
     for (int index = 0; index < 40; index += 1) {
@@ -346,12 +336,11 @@ START_TEST(failed_register_changes_nothing)
     ck_assert_uint_gt(failures, 5);
     ck_assert_uint_eq(rp_peers_count(peers), 20);
 }
-END_TEST
 
 /* ---- Tests: health --------------------------------------------------------------------------- */
 
 /* TestProcessHealthCheckResult: three failures make unhealthy, six dead, a heartbeat heals. */
-START_TEST(silence_makes_unhealthy_then_dead)
+TEST(silence_makes_unhealthy_then_dead)
 {
     add("a", "a:1", "healthy");
     beat("a", "healthy", 0);
@@ -373,10 +362,9 @@ START_TEST(silence_makes_unhealthy_then_dead)
     ck_assert_uint_eq(rp_peers_get(peers, rp_view_text("a"))->failed_check_count, 0);
     ck_assert_str_eq(story, "a:added a:failed a:died a:recovered ");
 }
-END_TEST
 
 /* resolver-health-self-feeds: a passing check is no heartbeat; silence counts from the last one. */
-START_TEST(passing_check_is_no_heartbeat)
+TEST(passing_check_is_no_heartbeat)
 {
     add("a", "a:1", "healthy");
     beat("a", "healthy", 0);
@@ -385,10 +373,9 @@ START_TEST(passing_check_is_no_heartbeat)
     tick(15);
     ck_assert_uint_eq(rp_peers_get(peers, rp_view_text("a"))->failed_check_count, 1);
 }
-END_TEST
 
 /* A fresh record fails at once: nobody heard of it yet (behaviour.md 9.4). */
-START_TEST(fresh_record_has_no_credit)
+TEST(fresh_record_has_no_credit)
 {
     add("a", "a:1", "healthy");
     tick(0);
@@ -396,10 +383,9 @@ START_TEST(fresh_record_has_no_credit)
     tick(10);
     ck_assert_int_eq(state_of("a"), RP_PEER_UNHEALTHY);
 }
-END_TEST
 
 /* Joining stays joining while checks pass, and dies like any other; self is never checked. */
-START_TEST(joining_and_self_are_left_alone)
+TEST(joining_and_self_are_left_alone)
 {
     add("self", "s:1", "healthy");
     add("a", "a:1", "joining");
@@ -412,10 +398,9 @@ START_TEST(joining_and_self_are_left_alone)
     ck_assert_int_eq(state_of("a"), RP_PEER_DEAD);
     ck_assert_int_eq(state_of("self"), RP_PEER_HEALTHY);
 }
-END_TEST
 
 /* behaviour.md 9.3: the state is what the sender says, however odd; the next check mends it. */
-START_TEST(odd_state_is_kept_until_the_next_check)
+TEST(odd_state_is_kept_until_the_next_check)
 {
     add("a", "a:1", "healthy");
     ck_assert(beat("a", "a state that is much longer than any that is known", 1));
@@ -429,10 +414,9 @@ START_TEST(odd_state_is_kept_until_the_next_check)
     ck_assert(!beat("nobody", "healthy", 1));
     ck_assert_uint_eq(rp_peers_count(peers), 1);
 }
-END_TEST
 
 /* TestNode, states: every known text names its state, and no other does. */
-START_TEST(states_have_names)
+TEST(states_have_names)
 {
     for (int state = 0; state < RP_PEER_OTHER; state += 1) {
         const char *name = rp_peer_state_name((enum rp_peer_state)state);
@@ -442,7 +426,6 @@ START_TEST(states_have_names)
     ck_assert_int_eq(rp_peer_state_parse(rp_view_text("other")), RP_PEER_OTHER);
     ck_assert_int_eq(rp_peer_state_parse(rp_view_text("")), RP_PEER_OTHER);
 }
-END_TEST
 
 /* ---- Tests: candidates ----------------------------------------------------------------------- */
 
@@ -473,7 +456,7 @@ static const struct {
 };
 
 /* resolver-includes-self, resolver-origin-only; the lists of behaviour.md 9.1 under 20 shuffles. */
-START_TEST(candidates_follow_the_release)
+TEST(candidates_follow_the_release, .end = ROWS(ORDERS))
 {
     add("self", "s:1", "healthy");
     add("w", "w:1", "healthy");
@@ -495,10 +478,9 @@ START_TEST(candidates_follow_the_release)
         }
     }
 }
-END_TEST
 
 /* Two records at one address are asked once, the origin's record first. */
-START_TEST(one_address_is_asked_once)
+TEST(one_address_is_asked_once)
 {
     add("old", "x:1", "healthy");
     add("new", "x:1", "healthy");
@@ -508,10 +490,9 @@ START_TEST(one_address_is_asked_once)
         ck_assert(is_found(0, "new") && is_found(1, "b"));
     }
 }
-END_TEST
 
 /* The same key gives the same order; over many keys everyone comes first about as often. */
-START_TEST(order_is_drawn_evenly_from_the_key)
+TEST(order_is_drawn_evenly_from_the_key)
 {
     int first_counts[8] = {0};
     char id[8] = "n0";
@@ -534,10 +515,9 @@ START_TEST(order_is_drawn_evenly_from_the_key)
         ck_assert_int_lt(first_counts[index], 600);
     }
 }
-END_TEST
 
 /* A fresh node learns of an origin that is gone: whoever answered is asked before it. */
-START_TEST(those_never_reached_come_after_those_that_were)
+TEST(those_never_reached_come_after_those_that_were)
 {
     add("w", "w:1", "healthy");
     add("r1", "r1:1", "healthy");
@@ -557,7 +537,6 @@ START_TEST(those_never_reached_come_after_those_that_were)
     ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "w", NULL, 7), 3);
     ck_assert(is_found(0, "w"));
 }
-END_TEST
 
 static void expect_order(enum rp_release release, uint64_t second, const char *const ids[4])
 {
@@ -576,7 +555,7 @@ static void expect_order(enum rp_release release, uint64_t second, const char *c
 
 /* One silent peer would else hold a worker for a time-out for each file that is missing. Heartbeats come
  * on another connection and say nothing about it. */
-START_TEST(those_that_stalled_come_last_for_a_while)
+TEST(those_that_stalled_come_last_for_a_while)
 {
     const uint64_t lasts_s = RP_STALLED_NS / RP_NS_PER_S;
     add("w", "w:1", "healthy");
@@ -604,10 +583,9 @@ START_TEST(those_that_stalled_come_last_for_a_while)
     rp_peers_reached(peers, rp_view_text("r1"), rp_view_text("r1:2"), true);
     expect_order(RP_RELEASE_CURRENT, 31, (const char *const[]){"w", NULL, NULL, "new"});
 }
-END_TEST
 
 /* Wrong bytes end an attempt: who only stalled is asked before, or it might never be. */
-START_TEST(those_that_stalled_come_before_wrong_bytes)
+TEST(those_that_stalled_come_before_wrong_bytes)
 {
     struct rp_view demoted = rp_view_text("w");
     struct rp_candidate_query query = {rp_view_text("w"), &demoted, 1, 0, 2 * RP_NS_PER_S, false};
@@ -620,7 +598,6 @@ START_TEST(those_that_stalled_come_before_wrong_bytes)
                       2);
     ck_assert(is_found(0, "r1") && is_found(1, "w"));
 }
-END_TEST
 
 static void locate(const char *id, const char *address, bool is_near)
 {
@@ -643,7 +620,7 @@ static const struct {
 };
 
 /* A file that all have comes from the own zone; a new one from its origin, as neighbours would refuse. */
-START_TEST(own_zone_comes_before_a_distant_origin)
+TEST(own_zone_comes_before_a_distant_origin, .end = ROWS(ZONES))
 {
     struct rp_candidate_query query = {.origin_node_id = rp_view_text("w"),
                                        .is_fresh = ZONES[_i].is_fresh};
@@ -665,7 +642,6 @@ START_TEST(own_zone_comes_before_a_distant_origin)
         }
     }
 }
-END_TEST
 
 static bool is_first(const char *id, const char *demoted)
 {
@@ -678,7 +654,7 @@ static bool is_first(const char *id, const char *demoted)
 }
 
 /* A neighbour that sent wrong bytes, stalled or does not answer is asked after a distant origin. */
-START_TEST(own_zone_does_not_excuse_a_late_peer)
+TEST(own_zone_does_not_excuse_a_late_peer)
 {
     add("w", "w:1", "healthy");
     add("r1", "r1:1", "healthy");
@@ -693,10 +669,9 @@ START_TEST(own_zone_does_not_excuse_a_late_peer)
     rp_peers_reached(peers, rp_view_text("r1"), rp_view_text("r1:1"), false);
     ck_assert(is_first("w", NULL));
 }
-END_TEST
 
 /* A pod may come back in another zone, at another address. */
-START_TEST(zone_is_that_of_the_present_address)
+TEST(zone_is_that_of_the_present_address)
 {
     add("a", "a:1", "healthy");
     locate("a", "a:1", true);
@@ -709,10 +684,9 @@ START_TEST(zone_is_that_of_the_present_address)
     locate("nobody", "a:2", true);
     ck_assert_uint_eq(rp_peers_count(peers), 1);
 }
-END_TEST
 
 /* Asked for fewer, the best come, and a demoted peer does not take the place of a good one. */
-START_TEST(short_list_holds_the_best)
+TEST(short_list_holds_the_best)
 {
     add("w", "w:1", "healthy");
     add("a", "a:1", "healthy");
@@ -726,48 +700,5 @@ START_TEST(short_list_holds_the_best)
         ck_assert(is_found(0, "b"));
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.peers");
-    TCase *tc = tcase_create("peers");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, strangers_and_holders_agree_with_a_walk);
-    tcase_add_test(tc, registered_nodes_are_found_until_removed);
-    tcase_add_test(tc, last_to_join_has_the_raft_id);
-    tcase_add_test(tc, last_to_be_recorded_has_the_raft_id);
-    tcase_add_test(tc, version_tells_of_records_and_not_of_health);
-    tcase_add_test(tc, registry_is_bounded);
-    tcase_add_test(tc, records_are_copies);
-    tcase_add_test(tc, registering_again_replaces_the_record);
-    tcase_add_test(tc, a_record_may_be_registered_from_itself);
-    tcase_add_test(tc, late_leave_is_of_a_former_life);
-    tcase_add_test(tc, failed_register_changes_nothing);
-    tcase_add_test(tc, silence_makes_unhealthy_then_dead);
-    tcase_add_test(tc, passing_check_is_no_heartbeat);
-    tcase_add_test(tc, fresh_record_has_no_credit);
-    tcase_add_test(tc, joining_and_self_are_left_alone);
-    tcase_add_test(tc, odd_state_is_kept_until_the_next_check);
-    tcase_add_test(tc, states_have_names);
-    tcase_add_loop_test(tc, candidates_follow_the_release, 0,
-                        (int)(sizeof ORDERS / sizeof ORDERS[0]));
-    tcase_add_test(tc, one_address_is_asked_once);
-    tcase_add_test(tc, order_is_drawn_evenly_from_the_key);
-    tcase_add_test(tc, those_never_reached_come_after_those_that_were);
-    tcase_add_test(tc, those_that_stalled_come_last_for_a_while);
-    tcase_add_test(tc, those_that_stalled_come_before_wrong_bytes);
-    tcase_add_loop_test(tc, own_zone_comes_before_a_distant_origin, 0,
-                        (int)(sizeof ZONES / sizeof ZONES[0]));
-    tcase_add_test(tc, own_zone_does_not_excuse_a_late_peer);
-    tcase_add_test(tc, zone_is_that_of_the_present_address);
-    tcase_add_test(tc, short_list_holds_the_best);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

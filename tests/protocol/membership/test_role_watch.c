@@ -1,8 +1,8 @@
 /* protocol/membership/role_watch.c: TestHealth_* of reference-tests.md */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/membership/role_watch.h"
+#include "tests/lib/test.h"
 
 #define INTERVAL (60 * RP_NS_PER_S)
 
@@ -16,7 +16,7 @@ static bool told(struct rp_role_watch *watch, uint64_t at_s, size_t elected_coun
 
 /* TestHealth_NoCompactorElectedFiresWarning, MultipleCompactorsFiresWarning, SingleCompactorIsQuiet:
  * one is right, none and several are told of, each in its own words. */
-START_TEST(only_one_is_right)
+TEST(only_one_is_right)
 {
     struct rp_role_watch watch;
     rp_role_watch_init(&watch, INTERVAL);
@@ -27,10 +27,9 @@ START_TEST(only_one_is_right)
     ck_assert_str_ne(rp_role_warning_text(RP_ROLE_NO_COMPACTOR),
                      rp_role_warning_text(RP_ROLE_MANY_COMPACTORS));
 }
-END_TEST
 
 /* TestHealth_WarnRateLimit, WarnRateLimitReleasesAfterInterval: once in a minute, then again. */
-START_TEST(each_is_told_once_a_minute)
+TEST(each_is_told_once_a_minute)
 {
     struct rp_role_watch watch;
     rp_role_watch_init(&watch, INTERVAL);
@@ -41,10 +40,9 @@ START_TEST(each_is_told_once_a_minute)
     ck_assert(told(&watch, 65, 0, RP_ROLE_NO_COMPACTOR));
     ck_assert_uint_eq(watch.warning_count[RP_ROLE_NO_COMPACTOR], 2);
 }
-END_TEST
 
 /* TestHealth_SeparateTimersForFlappingMisconfig: none and several in turn are told of once each. */
-START_TEST(kinds_have_their_own_time)
+TEST(kinds_have_their_own_time)
 {
     struct rp_role_watch watch;
     rp_role_watch_init(&watch, INTERVAL);
@@ -54,21 +52,19 @@ START_TEST(kinds_have_their_own_time)
     }
     ck_assert_uint_eq(watch.warning_count[RP_ROLE_MANY_COMPACTORS], 1);
 }
-END_TEST
 
 /* TestHealth_WarnDisabled: an interval of zero says nothing. */
-START_TEST(no_interval_no_warning)
+TEST(no_interval_no_warning)
 {
     struct rp_role_watch watch;
     rp_role_watch_init(&watch, 0);
     ck_assert(!told(&watch, 5, 0, RP_ROLE_NO_COMPACTOR));
     ck_assert(!told(&watch, 500, 2, RP_ROLE_MANY_COMPACTORS));
 }
-END_TEST
 
 /* A role that nobody has is given at once; a holder that is absent has until the second look, and
  * one that came back starts anew. */
-START_TEST(holder_is_given_a_second_look)
+TEST(holder_is_given_a_second_look)
 {
     struct rp_role_vacancy vacancy = {0};
     ck_assert(rp_role_vacancy_look(&vacancy, false, false));
@@ -79,22 +75,4 @@ START_TEST(holder_is_given_a_second_look)
     ck_assert(!rp_role_vacancy_look(&vacancy, true, false));
     ck_assert(rp_role_vacancy_look(&vacancy, true, false));
     ck_assert(rp_role_vacancy_look(&vacancy, true, false));
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("role_watch");
-    TCase *tc = tcase_create("role_watch");
-    tcase_add_test(tc, only_one_is_right);
-    tcase_add_test(tc, each_is_told_once_a_minute);
-    tcase_add_test(tc, kinds_have_their_own_time);
-    tcase_add_test(tc, no_interval_no_warning);
-    tcase_add_test(tc, holder_is_given_a_second_look);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,7 +1,6 @@
 /* Tests of a node over ports that do nothing by themselves: what no simulated world brings about. */
 #include "protocol/node/node.h"
 
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
@@ -10,13 +9,12 @@
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/node_context.h"
 #include "tests/lib/node_bench.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Birth ----------------------------------------------------------------------------------------- */
 
 /* However early memory runs out, birth says so and holds nothing. */
-START_TEST(birth_without_memory_holds_nothing)
+TEST(birth_without_memory_holds_nothing)
 {
     struct node_bench bench;
     node_bench_begin(&bench, "secret");
@@ -41,10 +39,9 @@ START_TEST(birth_without_memory_holds_nothing)
     bench.memory.fail_at = 0;
     node_bench_end(&bench);
 }
-END_TEST
 
 /* A secret that is none keeps the node from being made, with a word about it. */
-START_TEST(node_without_secret_is_refused)
+TEST(node_without_secret_is_refused, .end = 3)
 {
     static const char *const secrets[] = {"", " ", " \t\n"};
     struct node_bench bench;
@@ -55,10 +52,9 @@ START_TEST(node_without_secret_is_refused)
     ck_assert(!bench.is_listening);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* Without a license a node stays alone: no listener, no timer, and its stop completes. */
-START_TEST(node_without_license_stays_alone)
+TEST(node_without_license_stays_alone)
 {
     struct node_bench bench;
     node_bench_begin(&bench, "secret");
@@ -74,12 +70,11 @@ START_TEST(node_without_license_stays_alone)
     ck_assert_uint_eq(bench.stopped_count, 1);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- Start ------------------------------------------------------------------------------------------- */
 
 /* A start that fails leaves nothing running, whatever failed. */
-START_TEST(failed_start_leaves_nothing_running)
+TEST(failed_start_leaves_nothing_running, .end = 2)
 {
     struct node_bench bench;
     node_bench_begin(&bench, "secret");
@@ -93,10 +88,9 @@ START_TEST(failed_start_leaves_nothing_running)
     ck_assert_uint_eq(bench.timer_count, 0);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* Memory that runs out at any call of the first minutes costs a try, never a block or the node. */
-START_TEST(running_without_memory_loses_nothing)
+TEST(running_without_memory_loses_nothing, .end = 2)
 {
     for (size_t call = 1; call <= 120; call += 1) {
         struct node_bench bench;
@@ -111,12 +105,11 @@ START_TEST(running_without_memory_loses_nothing)
         node_bench_end(&bench);
     }
 }
-END_TEST
 
 /* ---- Stop and free -------------------------------------------------------------------------------------- */
 
 /* A stop of a node that never started completes, later. */
-START_TEST(stop_without_start_completes_later)
+TEST(stop_without_start_completes_later)
 {
     struct node_bench bench;
     node_bench_begin(&bench, "secret");
@@ -128,7 +121,6 @@ START_TEST(stop_without_start_completes_later)
     ck_assert_uint_eq(bench.stopped_count, 1);
     node_bench_end(&bench);
 }
-END_TEST
 
 static void start_busy(struct node_bench *bench, const char *secret)
 {
@@ -152,7 +144,7 @@ static void await_call(struct node_bench *bench, struct rp_consensus_request **p
 }
 
 /* A second stop is refused, at any time, and the first one completes once. */
-START_TEST(second_stop_is_refused)
+TEST(second_stop_is_refused)
 {
     struct node_bench bench;
     start_busy(&bench, "secret");
@@ -168,10 +160,9 @@ START_TEST(second_stop_is_refused)
     ck_assert_int_eq(rp_node_stop(bench.node, node_bench_stopped, &bench), RP_ERR_BUSY);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* The others may need some seconds before they can do without us; they get them, and no more than a stop has. */
-START_TEST(stop_waits_for_its_leave_within_its_time)
+TEST(stop_waits_for_its_leave_within_its_time)
 {
     struct node_bench bench;
     start_busy(&bench, "secret");
@@ -186,10 +177,9 @@ START_TEST(stop_waits_for_its_leave_within_its_time)
     ck_assert_uint_eq(bench.transfer_deadline_ns - began_ns, RP_SHUTDOWN_TIMEOUT_NS);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* A hand-over of leadership that answers after its limit does not pass for the end of consensus. */
-START_TEST(late_transfer_is_not_the_end_of_consensus)
+TEST(late_transfer_is_not_the_end_of_consensus)
 {
     struct node_bench bench;
     start_busy(&bench, "secret");
@@ -205,11 +195,10 @@ START_TEST(late_transfer_is_not_the_end_of_consensus)
     ck_assert_uint_eq(bench.stopped_count, 1);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* A life may end after any number of events, before and during its stop: no port is called then,
  * and no block stays. */
-START_TEST(life_ends_cleanly_at_any_moment)
+TEST(life_ends_cleanly_at_any_moment, .end = 4)
 {
     for (int before = 0; before < 40; before += 1) {
         struct node_bench bench;
@@ -226,7 +215,6 @@ START_TEST(life_ends_cleanly_at_any_moment)
         node_bench_end(&bench);
     }
 }
-END_TEST
 
 /* ---- Releases --------------------------------------------------------------------------------------------- */
 
@@ -240,7 +228,7 @@ static const struct {
 };
 
 /* behaviour.md 13.3: the reference opens its listener when consensus and the walk are under way. */
-START_TEST(listener_opens_where_the_release_has_it)
+TEST(listener_opens_where_the_release_has_it, .end = ROWS(starts))
 {
     struct node_bench bench;
     char note_text[160];
@@ -251,10 +239,9 @@ START_TEST(listener_opens_where_the_release_has_it)
     ck_assert_str_eq(bench.order, starts[_i].order);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* behaviour.md 14: without an address there is no listener, in any release. */
-START_TEST(no_address_means_no_listener)
+TEST(no_address_means_no_listener, .end = ROWS(starts))
 {
     struct node_bench bench;
     char note_text[160];
@@ -266,10 +253,9 @@ START_TEST(no_address_means_no_listener)
     ck_assert(!bench.is_listening && bench.is_consensus_running);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* behaviour.md 10.1: what is applied while consensus starts reaches no callback of the reference. */
-START_TEST(start_of_consensus_is_heard_by_current_only)
+TEST(start_of_consensus_is_heard_by_current_only, .end = 3)
 {
     static const enum rp_release releases[] = {RP_RELEASE_PHASE3, RP_RELEASE_ARC,
                                                RP_RELEASE_CURRENT};
@@ -288,7 +274,6 @@ START_TEST(start_of_consensus_is_heard_by_current_only)
     ck_assert_uint_eq(rp_manifest_file_count(inspection.manifest), 1);
     node_bench_end(&bench);
 }
-END_TEST
 
 #define PAGE_FILES 2500
 
@@ -309,7 +294,7 @@ static const struct {
 };
 
 /* behaviour.md 10.2 */
-START_TEST(walk_pages_are_the_releases)
+TEST(walk_pages_are_the_releases, .end = ROWS(walks))
 {
     struct node_bench bench;
     char note_text[160];
@@ -342,10 +327,9 @@ START_TEST(walk_pages_are_the_releases)
     }
     node_bench_end(&bench);
 }
-END_TEST
 
 /* behaviour.md 13.4: consensus closes before the listener, and nobody is handed the leadership. */
-START_TEST(old_stop_closes_its_listener_last)
+TEST(old_stop_closes_its_listener_last, .end = 3)
 {
     static const struct {
         enum rp_release release;
@@ -373,34 +357,4 @@ START_TEST(old_stop_closes_its_listener_last)
     ck_assert_uint_eq(bench.stopped_count, 1);
     ck_assert_str_eq(bench.order, stops[_i].order);
     node_bench_end(&bench);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.node");
-    TCase *tcase = tcase_create("life");
-    tcase_add_test(tcase, birth_without_memory_holds_nothing);
-    tcase_add_loop_test(tcase, node_without_secret_is_refused, 0, 3);
-    tcase_add_test(tcase, node_without_license_stays_alone);
-    tcase_add_loop_test(tcase, failed_start_leaves_nothing_running, 0, 2);
-    tcase_add_loop_test(tcase, running_without_memory_loses_nothing, 0, 2);
-    tcase_add_test(tcase, stop_without_start_completes_later);
-    tcase_add_test(tcase, second_stop_is_refused);
-    tcase_add_test(tcase, stop_waits_for_its_leave_within_its_time);
-    tcase_add_test(tcase, late_transfer_is_not_the_end_of_consensus);
-    tcase_add_loop_test(tcase, life_ends_cleanly_at_any_moment, 0, 4);
-    suite_add_tcase(suite, tcase);
-    TCase *releases = tcase_create("releases");
-    tcase_add_loop_test(releases, listener_opens_where_the_release_has_it, 0, ROWS(starts));
-    tcase_add_loop_test(releases, no_address_means_no_listener, 0, ROWS(starts));
-    tcase_add_loop_test(releases, start_of_consensus_is_heard_by_current_only, 0, 3);
-    tcase_add_loop_test(releases, walk_pages_are_the_releases, 0, ROWS(walks));
-    tcase_add_loop_test(releases, old_stop_closes_its_listener_last, 0, 3);
-    suite_add_tcase(suite, releases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

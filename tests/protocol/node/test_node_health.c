@@ -1,11 +1,9 @@
 /* Heartbeats, and a leader that its peers cannot use (behaviour.md 9.3, 9.5). */
-#include <check.h>
 
 #include "protocol/manifest/command.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "tests/lib/node_bench.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static struct node_bench bench;
 static rp_conn dialled[2]; /* the latest connection to each peer */
@@ -151,7 +149,7 @@ static const struct {
 };
 
 /* Three intervals make it hand over, and three more make it try again. */
-START_TEST(leader_that_nobody_reaches_hands_over)
+TEST(leader_that_nobody_reaches_hands_over, .end = ROWS(rows))
 {
     char marks[16];
     begin(rows[_i].release, rows[_i].is_leader);
@@ -160,10 +158,9 @@ START_TEST(leader_that_nobody_reaches_hands_over)
                   rows[_i].marks);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* One heartbeat among silent intervals is enough to stay. */
-START_TEST(one_call_starts_the_count_anew)
+TEST(one_call_starts_the_count_anew)
 {
     char marks[16];
     begin(RP_RELEASE_CURRENT, true);
@@ -173,10 +170,9 @@ START_TEST(one_call_starts_the_count_anew)
     ck_assert_str_eq(marks, "--T");
     node_bench_end(&bench);
 }
-END_TEST
 
 /* A process that was paused finds its check overdue before it reads what came meanwhile. */
-START_TEST(paused_leader_reads_before_it_judges)
+TEST(paused_leader_reads_before_it_judges)
 {
     char marks[16];
     begin(RP_RELEASE_CURRENT, true);
@@ -189,7 +185,6 @@ START_TEST(paused_leader_reads_before_it_judges)
     ck_assert_str_eq(marks, "---");
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- Turned away --------------------------------------------------------------------------------- */
 
@@ -208,7 +203,7 @@ static const struct {
 };
 
 /* A leader with a wrong clock believes nobody, and nobody believes it. Theirs arrive all the same. */
-START_TEST(leader_that_all_turn_away_hands_over)
+TEST(leader_that_all_turn_away_hands_over, .end = ROWS(refusals))
 {
     char marks[16] = "";
     begin(refusals[_i].release, refusals[_i].is_leader);
@@ -224,10 +219,9 @@ START_TEST(leader_that_all_turn_away_hands_over)
                   marks, refusals[_i].marks);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* One peer that ends many connections within an interval is one peer. */
-START_TEST(refusals_are_counted_by_peer)
+TEST(refusals_are_counted_by_peer)
 {
     char marks[16];
     begin(RP_RELEASE_CURRENT, true);
@@ -241,10 +235,9 @@ START_TEST(refusals_are_counted_by_peer)
     }
     node_bench_end(&bench);
 }
-END_TEST
 
 /* Whoever gave no answer is not dialled again for each newcomer. */
-START_TEST(peers_are_greeted_once)
+TEST(peers_are_greeted_once)
 {
     begin(RP_RELEASE_CURRENT, false);
     node_health_greet(bench.node);
@@ -256,7 +249,6 @@ START_TEST(peers_are_greeted_once)
     ck_assert_uint_ne(dialled[1], second);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- What a heartbeat says ----------------------------------------------------------------------- */
 
@@ -295,7 +287,7 @@ static const struct {
 };
 
 /* Whoever sees a heartbeat on its way may change its words, and take nobody out of service by it. */
-START_TEST(heartbeat_shows_life_whatever_it_says)
+TEST(heartbeat_shows_life_whatever_it_says, .end = ROWS(words))
 {
     begin(words[_i].release, true);
     call_signed(words[_i].said);
@@ -305,7 +297,6 @@ START_TEST(heartbeat_shows_life_whatever_it_says)
                   peer->state_text);
     node_bench_end(&bench);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -331,7 +322,7 @@ static const struct {
 };
 
 /* Whoever answers at an address says in which zone it is. */
-START_TEST(answer_tells_the_zone)
+TEST(answer_tells_the_zone, .end = ROWS(answers))
 {
     begin_in(answers[_i].zone, answers[_i].release, false);
     bench.node->net_events.connected(bench.node->net_events.context, dialled[0], 0);
@@ -340,25 +331,4 @@ START_TEST(answer_tells_the_zone)
     ck_assert_msg(peer->is_reached, "%s", answers[_i].name);
     ck_assert_msg(peer->is_near == answers[_i].is_near, "%s", answers[_i].name);
     node_bench_end(&bench);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.node_health");
-    TCase *tcase = tcase_create("undialled");
-    tcase_add_loop_test(tcase, leader_that_nobody_reaches_hands_over, 0, ROWS(rows));
-    tcase_add_test(tcase, one_call_starts_the_count_anew);
-    tcase_add_test(tcase, paused_leader_reads_before_it_judges);
-    tcase_add_loop_test(tcase, leader_that_all_turn_away_hands_over, 0, ROWS(refusals));
-    tcase_add_test(tcase, peers_are_greeted_once);
-    tcase_add_test(tcase, refusals_are_counted_by_peer);
-    tcase_add_loop_test(tcase, heartbeat_shows_life_whatever_it_says, 0, ROWS(words));
-    tcase_add_loop_test(tcase, answer_tells_the_zone, 0, ROWS(answers));
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

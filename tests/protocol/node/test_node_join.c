@@ -1,9 +1,9 @@
 /* Whose join a leader believes (behaviour.md 5.4). */
-#include <check.h>
 
 #include "protocol/manifest/command.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "tests/lib/node_bench.h"
+#include "tests/lib/test.h"
 
 static struct node_bench bench;
 
@@ -61,7 +61,7 @@ static void strip(struct rp_join_request *request)
 /* ---- With a second MAC ------------------------------------------------------------------------- */
 
 /* It is good at the node that it names, unchanged; nowhere else, and not for less. */
-START_TEST(second_mac_is_for_one_leader)
+TEST(second_mac_is_for_one_leader, .end = 5)
 {
     static const struct {
         const char *name;
@@ -85,12 +85,11 @@ START_TEST(second_mac_is_for_one_leader)
     ck_assert_msg(node_join_prove(bench.node, &request) == rows[_i].proof, "%s", rows[_i].name);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- Without one --------------------------------------------------------------------------------- */
 
 /* It is missed where the record says that the node signs it, unless that life said goodbye before. */
-START_TEST(stripped_join_needs_a_goodbye)
+TEST(stripped_join_needs_a_goodbye, .end = 9)
 {
     static const struct {
         const char *name;
@@ -126,10 +125,9 @@ START_TEST(stripped_join_needs_a_goodbye)
     ck_assert_msg(node_join_prove(bench.node, &request) == rows[_i].proof, "%s", rows[_i].name);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* A goodbye is good for one life: news of the node keep it, its next join ends it. */
-START_TEST(goodbye_ends_with_the_next_join)
+TEST(goodbye_ends_with_the_next_join)
 {
     begin(RP_RELEASE_CURRENT);
     struct rp_join_request request = request_of();
@@ -142,10 +140,9 @@ START_TEST(goodbye_ends_with_the_next_join)
     ck_assert_int_eq(node_join_prove(bench.node, &request), NODE_JOIN_UNPROVEN);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* Older releases neither sign nor miss it. */
-START_TEST(older_release_demands_nothing)
+TEST(older_release_demands_nothing, .end = RP_RELEASE_CURRENT)
 {
     char mac[RP_SHA256_HEX];
     begin((enum rp_release)_i);
@@ -155,7 +152,6 @@ START_TEST(older_release_demands_nothing)
     ck_assert_int_eq(node_join_prove(bench.node, &request), NODE_JOIN_FOR_US);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- Our own record ------------------------------------------------------------------------------ */
 
@@ -182,7 +178,7 @@ static void record_self(int64_t joined_unix_s)
 
 /* The clock was fast when it joined, and was set right: its goodbye would be taken for one of an earlier
  * life, so it joins again. Older releases look at no time. */
-START_TEST(record_from_the_future_does_not_hold)
+TEST(record_from_the_future_does_not_hold, .end = 4)
 {
     static const struct {
         enum rp_release release;
@@ -199,7 +195,6 @@ START_TEST(record_from_the_future_does_not_hold)
     ck_assert_int_eq(node_own_record_holds(bench.node), rows[_i].holds);
     node_bench_end(&bench);
 }
-END_TEST
 
 /* ---- A leader's own record (behaviour.md 13.3) ---------------------------------------------------- */
 
@@ -231,7 +226,7 @@ static bool proposes(void)
     return true;
 }
 
-START_TEST(leader_announces_itself)
+TEST(leader_announces_itself, .end = 5)
 {
     int count = 0;
     begin(announcements[_i].release);
@@ -248,23 +243,4 @@ START_TEST(leader_announces_itself)
     }
     ck_assert_msg(count == announcements[_i].count, "%s: %d", announcements[_i].name, count);
     node_bench_end(&bench);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.node_join");
-    TCase *tcase = tcase_create("proof");
-    tcase_add_loop_test(tcase, second_mac_is_for_one_leader, 0, 5);
-    tcase_add_loop_test(tcase, stripped_join_needs_a_goodbye, 0, 9);
-    tcase_add_test(tcase, goodbye_ends_with_the_next_join);
-    tcase_add_loop_test(tcase, older_release_demands_nothing, 0, RP_RELEASE_CURRENT);
-    tcase_add_loop_test(tcase, record_from_the_future_does_not_hold, 0, 4);
-    tcase_add_loop_test(tcase, leader_announces_itself, 0, 5);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

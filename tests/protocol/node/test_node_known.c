@@ -1,13 +1,12 @@
 /* Who of a long node table is known to a node, and when the leader takes a name out (behaviour.md 9.2). */
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/manifest/command.h"
 #include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/propose/node_propose_internal.h"
 #include "tests/lib/node_bench.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table)  ((int)(sizeof(table) / sizeof(table)[0]))
 #define INTERVAL_NS  (600 * RP_NS_PER_S)
 #define MEMBER_ID    77u
 #define DAY_CHECKS   144 /* intervals */
@@ -86,7 +85,7 @@ static bool knows(const char *id)
 /* ---- The registry ------------------------------------------------------------------------------ */
 
 /* Long ago two nodes joined, one of which is a member, and jobs came and went since; then a node joins. */
-START_TEST(newcomer_and_member_are_known_in_a_full_table)
+TEST(newcomer_and_member_are_known_in_a_full_table)
 {
     begin(RP_RELEASE_CURRENT, false);
     record("gone", 0);
@@ -97,9 +96,8 @@ START_TEST(newcomer_and_member_are_known_in_a_full_table)
     ck_assert_uint_eq(rp_peers_count(bench.node->peers), RP_PEER_COUNT_MAX);
     end();
 }
-END_TEST
 
-START_TEST(older_release_leaves_newcomers_unknown)
+TEST(older_release_leaves_newcomers_unknown)
 {
     begin(RP_RELEASE_ARC, false);
     record_jobs(RP_PEER_COUNT_MAX);
@@ -107,10 +105,9 @@ START_TEST(older_release_leaves_newcomers_unknown)
     ck_assert(!knows("newcomer") && knows("job-0"));
     end();
 }
-END_TEST
 
 /* A restore tells of nodes by name, before consensus says who is a member. */
-START_TEST(members_are_known_after_a_restore)
+TEST(members_are_known_after_a_restore)
 {
     struct rp_block *snapshot;
     begin(RP_RELEASE_CURRENT, false);
@@ -135,7 +132,6 @@ START_TEST(members_are_known_after_a_restore)
     free(kept);
     end();
 }
-END_TEST
 
 /* ---- The node table ---------------------------------------------------------------------------- */
 
@@ -172,7 +168,7 @@ static const struct {
     {"members only", RP_RELEASE_CURRENT, true, 0, 0},
 };
 
-START_TEST(leader_takes_out_who_is_gone_for_long)
+TEST(leader_takes_out_who_is_gone_for_long, .end = ROWS(rows))
 {
     begin(rows[_i].release, rows[_i].is_leader);
     record("member", MEMBER_ID);
@@ -182,11 +178,10 @@ START_TEST(leader_takes_out_who_is_gone_for_long)
     ck_assert_msg(checks == rows[_i].checks, "%s: after %d checks", rows[_i].name, checks);
     end();
 }
-END_TEST
 
 /* Whoever is away may have the last copy of a file, and reconciliation asks only whom the node knows.
  * But a full table would leave newcomers unknown. */
-START_TEST(names_stay_while_reconciliation_acts)
+TEST(names_stay_while_reconciliation_acts)
 {
     begin(RP_RELEASE_CURRENT, true);
     bench.node->config.is_reconciliation_enabled = true;
@@ -198,10 +193,9 @@ START_TEST(names_stay_while_reconciliation_acts)
     ck_assert_int_ne(checks_until_removal(3), 0);
     end();
 }
-END_TEST
 
 /* One at a time: the next when the log has the former. The pod's new name has the seat of the old one. */
-START_TEST(former_name_of_a_member_goes)
+TEST(former_name_of_a_member_goes)
 {
     begin(RP_RELEASE_CURRENT, true);
     record("former", MEMBER_ID);
@@ -215,7 +209,6 @@ START_TEST(former_name_of_a_member_goes)
     ck_assert_int_eq(checks_until_removal(2 * DAY_CHECKS), 0);
     end();
 }
-END_TEST
 
 /* ---- Who has left ------------------------------------------------------------------------------- */
 
@@ -244,7 +237,7 @@ static const struct {
     {"an older release", RP_RELEASE_ARC_26_09, true, false, false},
 };
 
-START_TEST(leader_tells_who_has_left)
+TEST(leader_tells_who_has_left, .end = ROWS(departures))
 {
     begin(departures[_i].release, departures[_i].is_leader);
     record("reader-9", MEMBER_ID);
@@ -257,10 +250,9 @@ START_TEST(leader_tells_who_has_left)
     ck_assert_msg(check() == departures[_i].is_told, "%s", departures[_i].name);
     end();
 }
-END_TEST
 
 /* Told once; a node that heard no goodbye learns of it, and of the next join. */
-START_TEST(node_table_tells_who_has_left)
+TEST(node_table_tells_who_has_left)
 {
     begin(RP_RELEASE_CURRENT, true);
     record("reader-9", MEMBER_ID);
@@ -280,12 +272,11 @@ START_TEST(node_table_tells_who_has_left)
     ck_assert_int_eq(state_of("reader-9"), RP_PEER_HEALTHY);
     end();
 }
-END_TEST
 
 /* ---- Who forwards a command ---------------------------------------------------------------------- */
 
 /* The registry lacks it, as after a goodbye that did not reach the node table. */
-START_TEST(sender_is_looked_up_in_the_node_table)
+TEST(sender_is_looked_up_in_the_node_table, .end = RP_RELEASE_COUNT)
 {
     struct rp_view role = rp_view_make(NULL, 0);
     begin((enum rp_release)_i, true);
@@ -297,26 +288,4 @@ START_TEST(sender_is_looked_up_in_the_node_table)
                      _i == RP_RELEASE_ARC_26_09);
     ck_assert(!node_find_sender(bench.node, rp_view_text("stranger"), &role));
     end();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.node_known");
-    TCase *tcase = tcase_create("known");
-    tcase_add_test(tcase, newcomer_and_member_are_known_in_a_full_table);
-    tcase_add_test(tcase, older_release_leaves_newcomers_unknown);
-    tcase_add_test(tcase, members_are_known_after_a_restore);
-    tcase_add_loop_test(tcase, leader_takes_out_who_is_gone_for_long, 0, ROWS(rows));
-    tcase_add_test(tcase, names_stay_while_reconciliation_acts);
-    tcase_add_test(tcase, former_name_of_a_member_goes);
-    tcase_add_loop_test(tcase, leader_tells_who_has_left, 0, ROWS(departures));
-    tcase_add_test(tcase, node_table_tells_who_has_left);
-    tcase_add_loop_test(tcase, sender_is_looked_up_in_the_node_table, 0, RP_RELEASE_COUNT);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -2,16 +2,15 @@
  * and what a mismatch leaves, as each release has them (behaviour.md 7.3 to 7.6, 8). */
 #include "protocol/node/transfer/node_pull_internal.h"
 
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/node/flush/node_flush.h"
 #include "tests/lib/pull_bench.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define FILE_PATH   "db/a.parquet"
-#define PART_PATH   "db/a.parquet.part"
-#define FILE_BYTES  3000
+#define FILE_PATH  "db/a.parquet"
+#define PART_PATH  "db/a.parquet.part"
+#define FILE_BYTES 3000
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -82,7 +81,7 @@ static void check_nothing_staged(void)
 /* ---- Every release --------------------------------------------------------------------------- */
 
 /* One announcement leads to one fetch and a stored file (TestPullerHappyPath). */
-START_TEST(announced_file_is_fetched_once)
+TEST(announced_file_is_fetched_once, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"ok"}}};
     begin((enum rp_release)_i, 3, script, 1);
@@ -94,10 +93,9 @@ START_TEST(announced_file_is_fetched_once)
     ck_assert_uint_eq(sim_store_count(bench.store), 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A file that is here is not fetched (TestPullerSkipsAlreadyLocalFile). */
-START_TEST(present_file_is_not_fetched)
+TEST(present_file_is_not_fetched, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"ok"}}};
     begin((enum rp_release)_i, 3, script, 1);
@@ -107,10 +105,9 @@ START_TEST(present_file_is_not_fetched)
     ck_assert_uint_eq(pull_bench_counters(&bench)->skipped_local, 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Exactly the configured attempts, then a failure (TestPullerRetriesAndGivesUp). */
-START_TEST(attempts_are_used_up_exactly)
+TEST(attempts_are_used_up_exactly, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"plain"}}};
     begin((enum rp_release)_i, 2, script, 1);
@@ -120,10 +117,9 @@ START_TEST(attempts_are_used_up_exactly)
     check_file(-1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Nobody to ask: no fetch, and the outcome of the release (TestPullerPeerLookupFailure). */
-START_TEST(no_peers_ends_as_the_release_says)
+TEST(no_peers_ends_as_the_release_says, .end = RP_RELEASE_COUNT)
 {
     bool is_current = _i == RP_RELEASE_CURRENT;
     begin((enum rp_release)_i, 3, NULL, 0);
@@ -135,10 +131,9 @@ START_TEST(no_peers_ends_as_the_release_says)
     ck_assert_uint_eq(rp_puller_busy_count(node_puller(bench.node)), 0);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Starting and stopping twice is harmless; no work after a stop (TestPullerStartStopIdempotent). */
-START_TEST(second_start_and_stop_change_nothing)
+TEST(second_start_and_stop_change_nothing, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"ok"}}};
     begin((enum rp_release)_i, 3, script, 1);
@@ -153,13 +148,12 @@ START_TEST(second_start_and_stop_change_nothing)
     ck_assert(node_pull_is_idle(bench.node));
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- A mismatch, on the disk ------------------------------------------------------------------ */
 
 /* A wrong hash in the header: counted, the retry succeeds, and an older file under the name is gone
  * before any byte came, where the release removes it (TestPullerChecksumMismatchDeletesAndCounts, real store). */
-START_TEST(header_mismatch_counts_and_deletes_the_final_name)
+TEST(header_mismatch_counts_and_deletes_the_final_name, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"checksum_mismatch", "ok"}}};
     bool is_kept =
@@ -181,11 +175,10 @@ START_TEST(header_mismatch_counts_and_deletes_the_final_name)
     check_file(FILE_BYTES);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A whole wrong body: who removes what it staged pulls again; `arc` keeps it under its part name,
  * where it satisfies the next look (behaviour.md 8). */
-START_TEST(body_mismatch_leaves_what_the_release_leaves)
+TEST(body_mismatch_leaves_what_the_release_leaves, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"body_then_checksum", "ok"}}};
     bool is_arc = _i == RP_RELEASE_ARC;
@@ -201,12 +194,11 @@ START_TEST(body_mismatch_leaves_what_the_release_leaves)
     ck_assert_uint_eq(sim_store_count(bench.store), 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- arc: part files --------------------------------------------------------------------------- */
 
 /* The second attempt asks from the partial's size, with its hash (TestPuller_ResumeOnRetry). */
-START_TEST(arc_second_attempt_goes_on_at_any_peer)
+TEST(arc_second_attempt_goes_on_at_any_peer)
 {
     static const struct script script[] = {{"A", {"cut:1000", "plain"}}, {"B", {"cut:700", "ok"}}};
     begin(RP_RELEASE_ARC, 3, script, 2);
@@ -222,12 +214,11 @@ START_TEST(arc_second_attempt_goes_on_at_any_peer)
     ck_assert_uint_eq(pull_bench_counters(&bench)->resumed, 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* The comments of the reference say: partial removed, then a full fetch. On its own disk only the
  * final name goes, so the next peer is asked from the same offset again
  * (TestPuller_BadOffsetDeletesPartialAndRetries, real store). */
-START_TEST(arc_bad_offset_leaves_the_partial)
+TEST(arc_bad_offset_leaves_the_partial)
 {
     static const struct script script[] = {{"A", {"cut:1000", "bad_offset"}},
                                            {"B", {"plain", "bad_offset", "ok"}}};
@@ -242,11 +233,10 @@ START_TEST(arc_bad_offset_leaves_the_partial)
     ck_assert_uint_eq(pull_bench_counters(&bench)->bad_offset_server, 3);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A store that cannot append: counted at each further attempt; the fetch is not even begun, and as
  * nothing removes the partial, none begins at 0 (TestPuller_NonAppendingBackendFallback). */
-START_TEST(arc_store_without_append_is_counted)
+TEST(arc_store_without_append_is_counted)
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     begin(RP_RELEASE_ARC, 3, script, 1);
@@ -259,10 +249,9 @@ START_TEST(arc_store_without_append_is_counted)
     ck_assert_int_eq(pull_bench_size(&bench, PART_PATH, NULL), 1000);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A fetch that fails at once leaves an empty part file, and destroys an earlier partial. */
-START_TEST(arc_part_file_is_emptied_before_the_first_byte)
+TEST(arc_part_file_is_emptied_before_the_first_byte)
 {
     static const struct script script[] = {{"A", {"plain"}}};
     begin(RP_RELEASE_ARC, 1, script, 1);
@@ -272,10 +261,9 @@ START_TEST(arc_part_file_is_emptied_before_the_first_byte)
     ck_assert_uint_eq(pull_bench_counters(&bench)->failed, 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* The part file outlives the life that left it, and counts as present when it is long enough. */
-START_TEST(arc_part_file_is_kept_over_lives)
+TEST(arc_part_file_is_kept_over_lives)
 {
     static const struct script script[] = {{"A", {"cut:1000"}}};
     begin(RP_RELEASE_ARC, 1, script, 1);
@@ -287,12 +275,11 @@ START_TEST(arc_part_file_is_kept_over_lives)
     ck_assert_uint_eq(sim_store_used_bytes(bench.store), 1000);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- arc-26.09: part files again ------------------------------------------------------------------ */
 
 /* What lies under the final name is an older version, and no beginning of this one. */
-START_TEST(older_version_is_not_resumed)
+TEST(older_version_is_not_resumed)
 {
     static const struct script script[] = {{"A", {"plain", "ok"}}};
     begin(RP_RELEASE_ARC_26_09, 3, script, 1);
@@ -303,10 +290,9 @@ START_TEST(older_version_is_not_resumed)
     check_file(FILE_BYTES);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Without a file under the name the part file is gone on with, from the second attempt on. */
-START_TEST(part_file_is_resumed)
+TEST(part_file_is_resumed)
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     begin(RP_RELEASE_ARC_26_09, 3, script, 1);
@@ -315,10 +301,9 @@ START_TEST(part_file_is_resumed)
     check_file(FILE_BYTES);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A whole part file is not the file, which nobody would find. */
-START_TEST(part_file_is_not_the_file)
+TEST(part_file_is_not_the_file)
 {
     static const struct script script[] = {{"A", {"ok"}}};
     begin(RP_RELEASE_ARC_26_09, 3, script, 1);
@@ -328,7 +313,6 @@ START_TEST(part_file_is_not_the_file)
     check_file(FILE_BYTES);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* The first answer comes after the deletion: a whole file, or none. */
 static const char *deleted_meanwhile(struct pull_bench *asked, size_t peer_index)
@@ -338,7 +322,7 @@ static const char *deleted_meanwhile(struct pull_bench *asked, size_t peer_index
     return asked->script;
 }
 
-START_TEST(deleted_file_is_not_kept)
+TEST(deleted_file_is_not_kept, .end = 2)
 {
     static const char *const OUTCOMES[] = {"ok", "plain"};
     pull_bench_begin(&bench, RP_RELEASE_ARC_26_09, 0, 3);
@@ -354,10 +338,9 @@ START_TEST(deleted_file_is_not_kept)
     check_file(-1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* No store accepts the name: nobody is asked, and the pull has failed. */
-START_TEST(unusable_name_is_given_up_at_once)
+TEST(unusable_name_is_given_up_at_once)
 {
     static const char path[] = "db/a\\b.parquet";
     static const struct script script[] = {{"A", {"ok"}}};
@@ -370,12 +353,11 @@ START_TEST(unusable_name_is_given_up_at_once)
     ck_assert_uint_eq(pull_bench_counters(&bench)->failed, 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- phase2, phase3: temporary files ------------------------------------------------------------ */
 
 /* While the body is on its way a hidden file grows in the same folder; an error removes it. */
-START_TEST(temporary_file_goes_with_the_error)
+TEST(temporary_file_goes_with_the_error, .end = 2)
 {
     static const struct script script[] = {{"A", {"cut:1000"}}};
     static const enum rp_release releases[] = {RP_RELEASE_PHASE2, RP_RELEASE_PHASE3};
@@ -395,7 +377,6 @@ START_TEST(temporary_file_goes_with_the_error)
     ck_assert_uint_eq(sim_store_used_bytes(bench.store), 0);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- current: going on at the same peer ---------------------------------------------------------- */
 
@@ -482,7 +463,7 @@ static const struct {
 
 /* Where a try at the same peer goes on, and where not; the file is right in the end, and no byte that
  * counts came twice. */
-START_TEST(current_goes_on_at_the_same_peer_only)
+TEST(current_goes_on_at_the_same_peer_only, .end = ROWS(RESUMES))
 {
     begin(RP_RELEASE_CURRENT, 6, RESUMES[_i].script, RESUMES[_i].peer_count);
     play(40 * RP_NS_PER_S);
@@ -499,11 +480,10 @@ START_TEST(current_goes_on_at_the_same_peer_only)
     check_nothing_staged();
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* What came of a pull that failed is there for the next one of the same version, in whatever order
  * files come: no byte comes twice. */
-START_TEST(current_goes_on_in_the_next_pull)
+TEST(current_goes_on_in_the_next_pull)
 {
     static const struct script script[] = {{"A", {"cut:1000", "cut:500", "ok"}}};
     begin(RP_RELEASE_CURRENT, 1, script, 1);
@@ -523,7 +503,6 @@ START_TEST(current_goes_on_in_the_next_pull)
     ck_assert_uint_eq(pull_bench_counters(&bench)->body_bytes, 2 * FILE_BYTES);
     pull_bench_end(&bench);
 }
-END_TEST
 
 static void version_replaced(void)
 {
@@ -543,7 +522,7 @@ static void stopped(void)
 }
 
 /* What waits for the next pull goes when there will be none. */
-START_TEST(current_beginning_goes_with_its_use)
+TEST(current_beginning_goes_with_its_use, .end = 3)
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     static void (*const ENDS[])(void) = {version_replaced, found_present, stopped};
@@ -556,11 +535,10 @@ START_TEST(current_beginning_goes_with_its_use)
     ck_assert_uint_eq(bench.call_count, 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A pull that ran out of time is followed by the next one at once; one that found nobody is not, or a node
  * whose peers are gone would do nothing else. */
-START_TEST(current_hurries_only_while_bytes_come)
+TEST(current_hurries_only_while_bytes_come)
 {
     static const struct script script[] = {{"A", {"slow:1000", "slow:500"}}};
     begin(RP_RELEASE_CURRENT, 3, script, 1);
@@ -577,7 +555,6 @@ START_TEST(current_hurries_only_while_bytes_come)
     ck_assert_uint_eq(sim_store_staged_count(bench.store), 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 static void fail_pulls(unsigned first, unsigned count)
 {
@@ -591,7 +568,7 @@ static void fail_pulls(unsigned first, unsigned count)
 }
 
 /* More files than are kept: the first ones stay, the others begin anew, and all of them come. */
-START_TEST(current_keeps_a_bounded_number)
+TEST(current_keeps_a_bounded_number)
 {
     static const struct script script[] = {{"A", {"cut:1000"}}};
     begin(RP_RELEASE_CURRENT, 1, script, 1);
@@ -600,11 +577,10 @@ START_TEST(current_keeps_a_bounded_number)
     ck_assert_uint_eq(sim_store_staged_count(bench.store), RP_KEPT_COUNT_MAX);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* What a pull left goes while the disk stands still, and the same worker takes up what was kept of another
  * file: with nobody to ask, or a peer that refuses to go on. */
-START_TEST(current_takes_a_beginning_while_another_one_goes)
+TEST(current_takes_a_beginning_while_another_one_goes, .end = 2)
 {
     static const struct script scripts[][1] = {
         {{"A", {"cut:100", "cut:100", "cut:100", "cut:1000", "ok"}}},
@@ -630,11 +606,10 @@ START_TEST(current_takes_a_beginning_while_another_one_goes)
     check_nothing_staged();
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* While one worker goes on with a beginning, another one's pull fails: there is no place for that one, and
  * the first comes back to its own. */
-START_TEST(current_taken_beginning_keeps_its_place)
+TEST(current_taken_beginning_keeps_its_place)
 {
     static const struct script script[] = {{"A", {"cut:1000"}}};
     struct node_worker other = {0};
@@ -652,7 +627,6 @@ START_TEST(current_taken_beginning_keeps_its_place)
     node_worker_clear(&other);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A thousand zeroes at a time. */
 static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct rp_chunk *chunk_out)
@@ -678,7 +652,7 @@ static void on_flushed(struct rp_flush_request *request, int error)
 
 /* What a node writes itself is nowhere else: on a full disk the beginnings of what others have go, and it is
  * tried once more; that there is still no room is the answer then. */
-START_TEST(current_beginnings_make_room_for_a_flush)
+TEST(current_beginnings_make_room_for_a_flush, .end = 2)
 {
     static const struct script script[] = {{"A", {"cut:1000"}}};
     struct rp_flush_request request = {.path = rp_view_text("db/own.parquet"),
@@ -700,13 +674,12 @@ START_TEST(current_beginnings_make_room_for_a_flush)
     ck_assert_int_eq(pull_bench_size(&bench, "db/own.parquet", NULL), _i == 0 ? 3000 : -1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- current: looking whether a file is here ------------------------------------------------------ */
 
 /* Each call of the disk takes most of the fetch time-out: the whole look takes several, and the file is
  * found all the same. A call that takes longer is given up, and the file is fetched. */
-START_TEST(current_check_may_take_longer_than_a_fetch)
+TEST(current_check_may_take_longer_than_a_fetch, .end = 2)
 {
     static const struct script script[] = {{"A", {"ok"}}};
     static const rp_time_ns SLOW_NS[] = {40 * RP_NS_PER_S, 70 * RP_NS_PER_S};
@@ -719,11 +692,10 @@ START_TEST(current_check_may_take_longer_than_a_fetch)
     ck_assert((bench.call_count == 0) == (_i == 0));
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* An object of the right size and with other bytes lies under the name, an older version or a damaged
  * copy: each attempt hashes it, and goes on behind what the one before it brought. */
-START_TEST(current_goes_on_beside_an_object_of_its_size)
+TEST(current_goes_on_beside_an_object_of_its_size)
 {
     static const struct script script[] = {{"A", {"cut:1000", "cut:500", "ok"}}};
     begin(RP_RELEASE_CURRENT, 3, script, 1);
@@ -735,7 +707,6 @@ START_TEST(current_goes_on_beside_an_object_of_its_size)
     check_nothing_staged();
     pull_bench_end(&bench);
 }
-END_TEST
 
 static const char *peer_restarts(struct pull_bench *asked, size_t peer_index)
 {
@@ -744,7 +715,7 @@ static const char *peer_restarts(struct pull_bench *asked, size_t peer_index)
 }
 
 /* The peer joins again during the transfer, which ends well: nobody looks after it any more. */
-START_TEST(current_transfer_leaves_no_timer)
+TEST(current_transfer_leaves_no_timer)
 {
     pull_bench_begin(&bench, RP_RELEASE_CURRENT, 0, 3);
     bench.peer_count = 1;
@@ -756,10 +727,9 @@ START_TEST(current_transfer_leaves_no_timer)
     ck_assert(!rp_timer_is_armed(&bench.node->pulls->workers[0].watch_timer));
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A stop between two attempts, and one in the middle of a body, leave nothing staged. */
-START_TEST(current_stop_leaves_nothing_staged)
+TEST(current_stop_leaves_nothing_staged, .end = 2)
 {
     static const struct script scripts[][1] = {{{"A", {"cut:1000"}}}, {{"A", {"stop"}}}};
     begin(RP_RELEASE_CURRENT, 3, scripts[_i], 1);
@@ -773,10 +743,9 @@ START_TEST(current_stop_leaves_nothing_staged)
     ck_assert(node_pull_is_idle(bench.node));
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* A newer version comes while the older one's prefix is kept: it begins at 0. */
-START_TEST(current_prefix_is_of_one_version)
+TEST(current_prefix_is_of_one_version)
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     begin(RP_RELEASE_CURRENT, 3, script, 1);
@@ -791,13 +760,12 @@ START_TEST(current_prefix_is_of_one_version)
     check_nothing_staged();
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* ---- Memory ------------------------------------------------------------------------------------ */
 
 /* Memory that runs out at any of the first calls of a pull costs a try at most; nothing leaks, and
  * only whole files are published. */
-START_TEST(pull_without_memory_publishes_nothing_wrong)
+TEST(pull_without_memory_publishes_nothing_wrong, .end = RP_RELEASE_COUNT)
 {
     static const struct script script[] = {{"A", {"cut:1000", "ok"}}};
     for (size_t call = 1; call <= 40; call += 1) {
@@ -811,61 +779,4 @@ START_TEST(pull_without_memory_publishes_nothing_wrong)
         ck_assert(size == -1 || size == FILE_BYTES);
         pull_bench_end(&bench);
     }
-}
-END_TEST
-
-/* ---- Main -------------------------------------------------------------------------------------- */
-
-static void add_release_tests(TCase *tc)
-{
-    tcase_add_loop_test(tc, announced_file_is_fetched_once, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, present_file_is_not_fetched, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, attempts_are_used_up_exactly, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, no_peers_ends_as_the_release_says, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, second_start_and_stop_change_nothing, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, header_mismatch_counts_and_deletes_the_final_name, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, body_mismatch_leaves_what_the_release_leaves, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, pull_without_memory_publishes_nothing_wrong, 0, RP_RELEASE_COUNT);
-}
-
-static void add_sink_tests(TCase *tc)
-{
-    tcase_add_test(tc, arc_second_attempt_goes_on_at_any_peer);
-    tcase_add_test(tc, arc_bad_offset_leaves_the_partial);
-    tcase_add_test(tc, arc_store_without_append_is_counted);
-    tcase_add_test(tc, arc_part_file_is_emptied_before_the_first_byte);
-    tcase_add_test(tc, arc_part_file_is_kept_over_lives);
-    tcase_add_test(tc, older_version_is_not_resumed);
-    tcase_add_test(tc, part_file_is_resumed);
-    tcase_add_test(tc, part_file_is_not_the_file);
-    tcase_add_loop_test(tc, deleted_file_is_not_kept, 0, 2);
-    tcase_add_test(tc, unusable_name_is_given_up_at_once);
-    tcase_add_loop_test(tc, temporary_file_goes_with_the_error, 0, 2);
-    tcase_add_loop_test(tc, current_goes_on_at_the_same_peer_only, 0, ROWS(RESUMES));
-    tcase_add_test(tc, current_goes_on_in_the_next_pull);
-    tcase_add_loop_test(tc, current_beginning_goes_with_its_use, 0, 3);
-    tcase_add_test(tc, current_hurries_only_while_bytes_come);
-    tcase_add_test(tc, current_keeps_a_bounded_number);
-    tcase_add_test(tc, current_taken_beginning_keeps_its_place);
-    tcase_add_loop_test(tc, current_beginnings_make_room_for_a_flush, 0, 2);
-    tcase_add_loop_test(tc, current_takes_a_beginning_while_another_one_goes, 0, 2);
-    tcase_add_loop_test(tc, current_check_may_take_longer_than_a_fetch, 0, 2);
-    tcase_add_test(tc, current_goes_on_beside_an_object_of_its_size);
-    tcase_add_test(tc, current_transfer_leaves_no_timer);
-    tcase_add_loop_test(tc, current_stop_leaves_nothing_staged, 0, 2);
-    tcase_add_test(tc, current_prefix_is_of_one_version);
-}
-
-int main(void)
-{
-    Suite *suite = suite_create("node_try");
-    TCase *tc = tcase_create("tries");
-    add_release_tests(tc);
-    add_sink_tests(tc);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

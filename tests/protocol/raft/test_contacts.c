@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "protocol/raft/contacts.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define MEMBER_COUNT 70u
@@ -11,7 +10,7 @@ static bool is_multiple(void *context, uint64_t raft_id)
 }
 
 /* Members are heard in another order than that of their ids. All, some or none of them stay. */
-START_TEST(trim_keeps_what_is_known_of_those_that_stay)
+TEST(trim_keeps_what_is_known_of_those_that_stay, .end = 3)
 {
     uint64_t step = (const uint64_t[]){1, 3, MEMBER_COUNT + 1}[_i];
     struct test_alloc memory;
@@ -30,18 +29,4 @@ START_TEST(trim_keeps_what_is_known_of_those_that_stay)
     }
     rp_contacts_clear(&contacts);
     ck_assert_uint_eq(memory.live_count, 0);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("contacts");
-    TCase *tc = tcase_create("trim");
-    tcase_add_loop_test(tc, trim_keeps_what_is_known_of_those_that_stay, 0, 3);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

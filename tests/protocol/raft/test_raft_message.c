@@ -1,12 +1,12 @@
 /* protocol/raft/message.c and message_guard.c: consensus messages as bytes, and which of them are taken. */
 #include "protocol/raft/message.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/raft/id_rows.h"
 #include "protocol/raft/message_guard.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 static struct test_alloc memory;
@@ -45,7 +45,7 @@ static void encode(const struct rp_raft_message *message, struct rp_buffer *byte
 }
 
 /* Entries come back in the form that the library frees: one batch for all. */
-START_TEST(entries_share_one_batch)
+TEST(entries_share_one_batch)
 {
     struct raft_entry entries[] = {{7, RAFT_COMMAND, {(char[]){"one"}, 3}, NULL},
                                    {8, RAFT_BARRIER, {(char[]){""}, 0}, NULL},
@@ -73,10 +73,9 @@ START_TEST(entries_share_one_batch)
     rp_raft_message_clear(&back);
     rp_buffer_clear(&bytes);
 }
-END_TEST
 
 /* Members and state of a snapshot, and the texts of the envelope. */
-START_TEST(snapshot_brings_its_members)
+TEST(snapshot_brings_its_members)
 {
     struct rp_raft_message message;
     struct rp_raft_message back;
@@ -98,10 +97,9 @@ START_TEST(snapshot_brings_its_members)
     raft_configuration_close(&snapshot->conf);
     rp_buffer_clear(&bytes);
 }
-END_TEST
 
 /* A count that the bytes cannot hold is refused before memory is asked for: here the last eight before the MAC. */
-START_TEST(false_count_asks_for_no_memory)
+TEST(false_count_asks_for_no_memory)
 {
     struct rp_raft_message message;
     struct rp_buffer bytes;
@@ -111,7 +109,6 @@ START_TEST(false_count_asks_for_no_memory)
     ck_assert_int_eq(rp_raft_message_decode(rp_buffer_view(&bytes), &message), RP_ERR_INVALID);
     rp_buffer_clear(&bytes);
 }
-END_TEST
 
 /* Each row is a message that comes after the others: by session of its sender and number. */
 static const struct {
@@ -135,7 +132,7 @@ static const struct {
     {"and its double", 6, UINT64_C(1) << 60, false},
 };
 
-START_TEST(number_is_taken_once)
+TEST(number_is_taken_once)
 {
     struct rp_raft_guard guard = {.alloc = &memory.alloc};
     for (size_t row = 0; row < sizeof arrivals / sizeof arrivals[0]; row += 1) {
@@ -153,10 +150,9 @@ START_TEST(number_is_taken_once)
     ck_assert_uint_eq(rp_raft_guard_next(&guard, 78, RP_RAFT_VOTE), 1);
     rp_raft_guard_clear(&guard);
 }
-END_TEST
 
 /* A large snapshot is on its way while thousands of heartbeats overtake it. It is taken, once. */
-START_TEST(snapshot_may_be_overtaken)
+TEST(snapshot_may_be_overtaken)
 {
     struct rp_raft_guard guard = {.alloc = &memory.alloc};
     struct rp_raft_message message = {.source = 1, .source_session = 1};
@@ -173,10 +169,9 @@ START_TEST(snapshot_may_be_overtaken)
     ck_assert(!rp_raft_guard_take(&guard, &message));
     rp_raft_guard_clear(&guard);
 }
-END_TEST
 
 /* Cluster, member and life must all be ours. */
-START_TEST(message_for_others_is_not_meant)
+TEST(message_for_others_is_not_meant)
 {
     const struct rp_raft_guard guard = {
         .raft_id = 5, .session = 9, .cluster_name = rp_view_text("prod")};
@@ -192,10 +187,9 @@ START_TEST(message_for_others_is_not_meant)
     message.cluster_name = rp_view_text("test");
     ck_assert(!rp_raft_guard_is_meant(&guard, &message));
 }
-END_TEST
 
 /* No guess changes the answer, not even one beyond the rows. */
-START_TEST(row_is_found_whatever_the_guess)
+TEST(row_is_found_whatever_the_guess)
 {
     static const uint64_t ROWS[][2] = {{2, 4}, {4, 8}, {6, 2}, {8, 6}, {10, 1}};
     for (size_t count = 0; count <= 5; count += 1) {
@@ -211,24 +205,5 @@ START_TEST(row_is_found_whatever_the_guess)
         }
     }
 }
-END_TEST
 
-int main(void)
-{
-    TCase *messages = tcase_create("messages");
-    tcase_add_checked_fixture(messages, set_up, tear_down);
-    tcase_add_test(messages, entries_share_one_batch);
-    tcase_add_test(messages, snapshot_brings_its_members);
-    tcase_add_test(messages, false_count_asks_for_no_memory);
-    tcase_add_test(messages, number_is_taken_once);
-    tcase_add_test(messages, snapshot_may_be_overtaken);
-    tcase_add_test(messages, message_for_others_is_not_meant);
-    tcase_add_test(messages, row_is_found_whatever_the_guess);
-    Suite *suite = suite_create("raft_message");
-    suite_add_tcase(suite, messages);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

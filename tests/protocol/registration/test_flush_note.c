@@ -1,15 +1,13 @@
 /* protocol/registration/flush_note.c: what a flush leaves for the next life (invariants.md, registers-all) */
 #include "protocol/registration/flush_note.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
-
-START_TEST(note_comes_back_as_it_was)
+TEST(note_comes_back_as_it_was)
 {
     struct test_alloc memory;
     struct rp_buffer json;
@@ -40,10 +38,9 @@ START_TEST(note_comes_back_as_it_was)
     rp_arena_clear(&arena);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-END_TEST
 
 /* Versions of one path have notes of their own, and so have two paths with the same bytes. */
-START_TEST(each_version_has_its_name)
+TEST(each_version_has_its_name)
 {
     static const struct {
         const char *path, *sha256;
@@ -60,7 +57,6 @@ START_TEST(each_version_has_its_name)
         }
     }
 }
-END_TEST
 
 static const struct {
     const char *json;
@@ -73,7 +69,7 @@ static const struct {
 };
 
 /* Anything may lie there. */
-START_TEST(nonsense_is_refused)
+TEST(nonsense_is_refused, .end = ROWS(BAD))
 {
     struct test_alloc memory;
     struct rp_arena arena;
@@ -83,20 +79,4 @@ START_TEST(nonsense_is_refused)
     int error = rp_flush_note_decode(rp_view_text(BAD[_i].json), &arena, &note);
     ck_assert_msg(error == BAD[_i].error, "row %d: %d", _i, error);
     rp_arena_clear(&arena);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("flush_note");
-    TCase *tc = tcase_create("notes");
-    tcase_add_test(tc, note_comes_back_as_it_was);
-    tcase_add_test(tc, each_version_has_its_name);
-    tcase_add_loop_test(tc, nonsense_is_refused, 0, ROWS(BAD));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

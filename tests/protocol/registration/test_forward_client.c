@@ -1,10 +1,9 @@
 /* protocol/registration/forward_client.c: behaviour.md 3, wire.md 5.5 and 7 */
 #include "tests/lib/forward_bench.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
+#include "tests/lib/test.h"
 
 /* One connection, one request at a time, the next when the answer is there. */
-START_TEST(requests_go_one_after_another_on_one_connection)
+TEST(requests_go_one_after_another_on_one_connection)
 {
     lead("l:1");
     submit(1, DELETE_COMMAND);
@@ -15,7 +14,6 @@ START_TEST(requests_go_one_after_another_on_one_connection)
     submit(3, DELETE_COMMAND);
     ck_assert_str_eq(story, "connect l:1 send end 1=0 send end 2=0 send ");
 }
-END_TEST
 
 struct ack_row {
     const char *status, *code;
@@ -36,7 +34,7 @@ static const struct ack_row ACKS[] = {
 };
 
 /* Every answer ends the request and keeps the connection. */
-START_TEST(ack_ends_request_and_keeps_connection)
+TEST(ack_ends_request_and_keeps_connection, .end = ROWS(ACKS))
 {
     char expected[128];
     request(DELETE_COMMAND);
@@ -46,7 +44,6 @@ START_TEST(ack_ends_request_and_keeps_connection)
     snprintf(expected, sizeof expected, "end 1=%d%s send ", ACKS[_i].error, ACKS[_i].told);
     ck_assert_str_eq(story, expected);
 }
-END_TEST
 
 /* Whoever proposed is told why in the leader's words, as long as they are words of the protocol; other
  * bytes of a peer go no further. */
@@ -61,16 +58,15 @@ static const struct {
     {"apply_failed", "rm -rf", "leadership lost, outcome unknown"},
 };
 
-START_TEST(text_of_the_ack_is_told_if_it_is_known)
+TEST(text_of_the_ack_is_told_if_it_is_known, .end = ROWS(TEXTS))
 {
     request(DELETE_COMMAND);
     client_ack_text("error", TEXTS[_i].code, TEXTS[_i].text);
     ck_assert_str_eq(told_text, TEXTS[_i].told);
 }
-END_TEST
 
 /* Transport error: the request fails, is never sent again, and the next one dials. */
-START_TEST(lost_connection_fails_request_and_next_dials)
+TEST(lost_connection_fails_request_and_next_dials)
 {
     request(DELETE_COMMAND);
     submit(2, DELETE_COMMAND);
@@ -78,10 +74,9 @@ START_TEST(lost_connection_fails_request_and_next_dials)
     client_event(RP_FORWARD_CLIENT_EV_CLOSED, RP_ERR_RESET);
     ck_assert_str_eq(story, "close end 1=-11 connect l:1 ");
 }
-END_TEST
 
 /* Five seconds in all, for the dial as for the answer, whatever bytes trickle in. */
-START_TEST(five_seconds_bound_the_whole_round_trip)
+TEST(five_seconds_bound_the_whole_round_trip)
 {
     lead("l:1");
     submit(1, DELETE_COMMAND);
@@ -94,10 +89,9 @@ START_TEST(five_seconds_bound_the_whole_round_trip)
     ck_assert_str_eq(story, "connect l:1 send close end 1=-9 ");
     ck_assert_uint_eq(rp_forward_client_deadline(client), RP_TIME_NEVER);
 }
-END_TEST
 
 /* Another leader: what is on the old connection may still commit, what waits goes to the new one. */
-START_TEST(leader_change_drops_connection)
+TEST(leader_change_drops_connection)
 {
     request(DELETE_COMMAND);
     submit(2, DELETE_COMMAND);
@@ -110,10 +104,9 @@ START_TEST(leader_change_drops_connection)
     submit(3, DELETE_COMMAND);
     ck_assert_ptr_nonnull(strstr(story, "end 3=-15 "));
 }
-END_TEST
 
 /* Another node at the same address is another leader, but to a release that names none. */
-START_TEST(other_leader_at_same_address_is_dialled_anew)
+TEST(other_leader_at_same_address_is_dialled_anew)
 {
     request_of("l1", DELETE_COMMAND);
     story[0] = '\0';
@@ -122,18 +115,16 @@ START_TEST(other_leader_at_same_address_is_dialled_anew)
     submit(2, DELETE_COMMAND);
     ck_assert_str_eq(story, "close end 1=-16 connect l:1 ");
 }
-END_TEST
-START_TEST(other_leader_at_same_address_is_nothing_to_arc)
+TEST(other_leader_at_same_address_is_nothing_to_arc, .setup = setup_arc, .teardown = teardown)
 {
     request_of("l1", DELETE_COMMAND);
     story[0] = '\0';
     lead_as("l:1", "l2");
     ck_assert_str_eq(story, "");
 }
-END_TEST
 
 /* A failed dial leaves nothing to close. */
-START_TEST(failed_dial_fails_request)
+TEST(failed_dial_fails_request)
 {
     lead("l:1");
     submit(1, DELETE_COMMAND);
@@ -141,10 +132,9 @@ START_TEST(failed_dial_fails_request)
     ck_assert_str_eq(story, "connect l:1 end 1=-12 ");
     ck_assert(rp_forward_client_is_idle(client));
 }
-END_TEST
 
 /* Garbage, another kind of frame, or bytes that nobody asked for. */
-START_TEST(misconduct_closes_the_connection)
+TEST(misconduct_closes_the_connection, .end = 6)
 {
     static const struct {
         const char *name;
@@ -163,10 +153,9 @@ START_TEST(misconduct_closes_the_connection)
     ck_assert_msg(strstr(story, "close ") != NULL, "row %d %s: %s", _i, rows[_i].name, story);
     ck_assert(rp_forward_client_is_idle(client));
 }
-END_TEST
 
 /* A stop ends them all, each once. */
-START_TEST(cancel_ends_every_request)
+TEST(cancel_ends_every_request)
 {
     request(DELETE_COMMAND);
     submit(2, DELETE_COMMAND);
@@ -174,10 +163,9 @@ START_TEST(cancel_ends_every_request)
     client_event(RP_FORWARD_CLIENT_EV_CANCEL_ALL, 0);
     ck_assert_str_eq(story, "close end 1=-8 end 2=-8 ");
 }
-END_TEST
 
 /* The leader closes after 30 idle seconds: `current` dials again, `arc` loses the next request. */
-START_TEST(idle_close_is_noticed)
+TEST(idle_close_is_noticed)
 {
     request(DELETE_COMMAND);
     client_ack("ok", "");
@@ -186,8 +174,7 @@ START_TEST(idle_close_is_noticed)
     submit(2, DELETE_COMMAND);
     ck_assert_str_eq(story, "connect l:1 ");
 }
-END_TEST
-START_TEST(idle_close_is_not_noticed_by_arc)
+TEST(idle_close_is_not_noticed_by_arc, .setup = setup_arc, .teardown = teardown)
 {
     request(DELETE_COMMAND);
     client_ack("ok", "");
@@ -197,7 +184,6 @@ START_TEST(idle_close_is_not_noticed_by_arc)
     submit(3, DELETE_COMMAND);
     ck_assert_str_eq(story, "close end 2=-10 connect l:1 ");
 }
-END_TEST
 
 /* "ok", signed for the latest request. */
 static void client_signed_ack(void)
@@ -227,7 +213,8 @@ static const struct {
     {"reset", RP_NS_PER_S, RP_ERR_RESET, "close connect l:1 send "},
 };
 
-START_TEST(kept_connection_of_arc_26_09_is_renewed)
+TEST(kept_connection_of_arc_26_09_is_renewed, .end = ROWS(PAUSES), .setup = setup_arc_26_09,
+     .teardown = teardown)
 {
     request(DELETE_COMMAND);
     client_signed_ack();
@@ -242,10 +229,9 @@ START_TEST(kept_connection_of_arc_26_09_is_renewed)
     ck_assert_msg(strcmp(story, PAUSES[_i].told) == 0, "%s: %s", PAUSES[_i].name, story);
     ck_assert_int_eq(stamp_count, stamps_before + 1); /* the same nonce */
 }
-END_TEST
 
 /* behaviour.md 3: arc stamps before the wait, so a long wait makes it old. */
-START_TEST(stamp_is_made_when_sent)
+TEST(stamp_is_made_when_sent)
 {
     lead("l:1");
     submit(1, DELETE_COMMAND);
@@ -253,8 +239,7 @@ START_TEST(stamp_is_made_when_sent)
     client_event(RP_FORWARD_CLIENT_EV_CONNECTED, 0);
     ck_assert_int_eq(stamp_count, 1);
 }
-END_TEST
-START_TEST(stamp_is_made_when_submitted_by_arc)
+TEST(stamp_is_made_when_submitted_by_arc, .setup = setup_arc, .teardown = teardown)
 {
     lead("l:1");
     submit(1, DELETE_COMMAND);
@@ -262,10 +247,9 @@ START_TEST(stamp_is_made_when_submitted_by_arc)
     client_event(RP_FORWARD_CLIENT_EV_CONNECTED, 0);
     ck_assert_int_eq(stamp_count, 1);
 }
-END_TEST
 
 /* wire.md 8.9: an ack without the right MAC says nothing of the command. */
-START_TEST(ack_of_arc_26_09_counts_when_it_is_signed)
+TEST(ack_of_arc_26_09_counts_when_it_is_signed, .setup = setup_arc_26_09, .teardown = teardown)
 {
     request(DELETE_COMMAND);
     story[0] = '\0';
@@ -275,40 +259,5 @@ START_TEST(ack_of_arc_26_09_counts_when_it_is_signed)
     client_signed_ack();
     ck_assert_str_eq(story, "close end 1=-25 connect l:1 send end 2=0 ");
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("forward_client");
-    TCase *tc = tcase_create("current");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, requests_go_one_after_another_on_one_connection);
-    tcase_add_loop_test(tc, ack_ends_request_and_keeps_connection, 0, ROWS(ACKS));
-    tcase_add_loop_test(tc, text_of_the_ack_is_told_if_it_is_known, 0, ROWS(TEXTS));
-    tcase_add_test(tc, lost_connection_fails_request_and_next_dials);
-    tcase_add_test(tc, five_seconds_bound_the_whole_round_trip);
-    tcase_add_test(tc, leader_change_drops_connection);
-    tcase_add_test(tc, other_leader_at_same_address_is_dialled_anew);
-    tcase_add_test(tc, failed_dial_fails_request);
-    tcase_add_loop_test(tc, misconduct_closes_the_connection, 0, 6);
-    tcase_add_test(tc, cancel_ends_every_request);
-    tcase_add_test(tc, idle_close_is_noticed);
-    tcase_add_test(tc, stamp_is_made_when_sent);
-    suite_add_tcase(suite, tc);
-    TCase *arc = tcase_create("arc");
-    tcase_add_checked_fixture(arc, setup_arc, teardown);
-    tcase_add_test(arc, idle_close_is_not_noticed_by_arc);
-    tcase_add_test(arc, stamp_is_made_when_submitted_by_arc);
-    tcase_add_test(arc, other_leader_at_same_address_is_nothing_to_arc);
-    suite_add_tcase(suite, arc);
-    TCase *arc_26_09 = tcase_create("arc-26.09");
-    tcase_add_checked_fixture(arc_26_09, setup_arc_26_09, teardown);
-    tcase_add_test(arc_26_09, ack_of_arc_26_09_counts_when_it_is_signed);
-    tcase_add_loop_test(arc_26_09, kept_connection_of_arc_26_09_is_renewed, 0, ROWS(PAUSES));
-    suite_add_tcase(suite, arc_26_09);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

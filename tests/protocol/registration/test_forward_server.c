@@ -1,11 +1,10 @@
 /* protocol/registration/forward_server.c: behaviour.md 3, wire.md 5.5 and 7 */
 #include "protocol/manifest/command.h"
 #include "tests/lib/forward_bench.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
+#include "tests/lib/test.h"
 
 /* Client and leader together, byte by byte: the command arrives as it was submitted. */
-START_TEST(round_trip_proposes_and_acks)
+TEST(round_trip_proposes_and_acks)
 {
     request(DELETE_COMMAND);
     for (size_t i = 0; i < sent.length_bytes; i++) {
@@ -17,7 +16,6 @@ START_TEST(round_trip_proposes_and_acks)
     ck_assert_str_eq(story, "connect l:1 send end 1=0 ");
     ck_assert_uint_eq(rp_forward_server_deadline(server), now_ns + RP_FORWARD_IDLE_NS);
 }
-END_TEST
 
 struct judge_row {
     const char *name;
@@ -52,7 +50,7 @@ static const struct judge_row JUDGEMENTS[] = {
 };
 
 /* behaviour.md 3: the first check that fails answers; the nonce is burnt once the MAC held. */
-START_TEST(checks_come_in_order)
+TEST(checks_come_in_order, .end = ROWS(JUDGEMENTS))
 {
     const struct judge_row *row = &JUDGEMENTS[_i];
     char expected[32];
@@ -70,10 +68,9 @@ START_TEST(checks_come_in_order)
                   row->name, server_story);
     ck_assert_int_eq(facts.tracked_count, row->is_stale ? 0 : 1);
 }
-END_TEST
 
 /* UpdateFile was never put on the reference's list. */
-START_TEST(arc_leader_refuses_update)
+TEST(arc_leader_refuses_update, .setup = setup_arc, .teardown = teardown)
 {
     request("{\"type\":11,\"payload\":\"\"}");
     server_receive(rp_buffer_view(&sent));
@@ -81,20 +78,18 @@ START_TEST(arc_leader_refuses_update)
     client_receive(rp_buffer_view(&acks));
     ck_assert_ptr_nonnull(strstr(story, "end 1=-2:invalid_command "));
 }
-END_TEST
 
 /* A role that nobody knows counts as standalone there, which may do all; a reader's is known. */
-START_TEST(arc_leader_takes_unknown_role)
+TEST(arc_leader_takes_unknown_role, .setup = setup_arc, .teardown = teardown)
 {
     facts.role = "gateway";
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
     ck_assert_ptr_nonnull(strstr(server_story, "propose "));
 }
-END_TEST
 
 /* One wrong bit in the MAC: the same answer as for a stale one, no nonce kept, session goes on. */
-START_TEST(wrong_mac_is_refused_without_trace)
+TEST(wrong_mac_is_refused_without_trace)
 {
     request(DELETE_COMMAND);
     uint8_t *mac = sent.bytes + sent.length_bytes - 4;
@@ -105,7 +100,6 @@ START_TEST(wrong_mac_is_refused_without_trace)
     client_receive(rp_buffer_view(&acks));
     ck_assert_ptr_nonnull(strstr(story, "end 1=-25:auth "));
 }
-END_TEST
 
 struct binding_row {
     const char *name;
@@ -123,7 +117,7 @@ static const struct binding_row BINDINGS[] = {
 };
 
 /* A command told to another leader is not told to us, and takes no place among the nonces. */
-START_TEST(command_is_taken_by_its_addressee_alone)
+TEST(command_is_taken_by_its_addressee_alone, .end = ROWS(BINDINGS))
 {
     const struct binding_row *row = &BINDINGS[_i];
     char expected[32];
@@ -136,7 +130,6 @@ START_TEST(command_is_taken_by_its_addressee_alone)
                   row->name, server_story);
     ck_assert_int_eq(facts.tracked_count, row->verdict == RP_FORWARD_PROPOSE ? 1 : 0);
 }
-END_TEST
 
 static const struct origin_row {
     const char *name;
@@ -157,7 +150,7 @@ static const struct origin_row {
 };
 
 /* behaviour.md 3: alone, and in the middle of a batch. */
-START_TEST(file_has_its_sender_as_origin)
+TEST(file_has_its_sender_as_origin, .end = 2 * ROWS(ORIGINS))
 {
     const struct origin_row *row = &ORIGINS[_i / 2];
     const struct rp_file_record file = {.path = rp_view_text("db/a"),
@@ -181,10 +174,9 @@ START_TEST(file_has_its_sender_as_origin)
     ck_assert_msg(strncmp(server_story, expected, strlen(expected)) == 0, "row %d %s: %s", _i,
                   row->name, server_story);
 }
-END_TEST
 
 /* The second MAC stands for this command: another one's does not do. */
-START_TEST(second_mac_of_another_command_is_refused)
+TEST(second_mac_of_another_command_is_refused)
 {
     struct rp_auth_tuple tuple = {.kind = RP_AUTH_FORWARD,
                                   .nonce = rp_view_text("n"),
@@ -211,10 +203,9 @@ START_TEST(second_mac_of_another_command_is_refused)
     server_receive(rp_buffer_view(&sent));
     ck_assert_str_eq(server_story, "judged 2 send ");
 }
-END_TEST
 
 /* The reference sends no such key, and looks at none. */
-START_TEST(arc_names_no_addressee)
+TEST(arc_names_no_addressee, .setup = setup_arc, .teardown = teardown)
 {
     static const char KEY[] = "bound_hmac";
     request_of("l2", DELETE_COMMAND);
@@ -224,7 +215,6 @@ START_TEST(arc_names_no_addressee)
     server_receive(rp_buffer_view(&sent));
     ck_assert_ptr_nonnull(strstr(server_story, "propose "));
 }
-END_TEST
 
 struct result_row {
     int error, apply_error;
@@ -238,7 +228,7 @@ static const struct result_row RESULTS[] = {
 };
 
 /* What came of the proposal, as the client hears it. */
-START_TEST(result_of_proposal_reaches_client)
+TEST(result_of_proposal_reaches_client, .end = ROWS(RESULTS))
 {
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
@@ -247,10 +237,9 @@ START_TEST(result_of_proposal_reaches_client)
     client_receive(rp_buffer_view(&acks));
     ck_assert_str_eq(story, RESULTS[_i].told);
 }
-END_TEST
 
 /* The proposal may take 5 s; what comes later is nobody's answer. */
-START_TEST(slow_proposal_is_answered_as_failed)
+TEST(slow_proposal_is_answered_as_failed)
 {
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
@@ -260,10 +249,9 @@ START_TEST(slow_proposal_is_answered_as_failed)
     server_proposed(0, 0);
     ck_assert_str_eq(server_story, "judged 0 propose " DELETE_COMMAND " send ");
 }
-END_TEST
 
 /* 30 s without a whole frame end the session; single bytes do not prolong it. */
-START_TEST(idle_session_is_closed)
+TEST(idle_session_is_closed)
 {
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
@@ -275,10 +263,9 @@ START_TEST(idle_session_is_closed)
     server_step((struct rp_forward_server_event){.kind = RP_FORWARD_SERVER_EV_TIMER});
     ck_assert_str_eq(server_story, "close ");
 }
-END_TEST
 
 /* A second request that came with the first is handled after the first one's answer. */
-START_TEST(second_request_waits_for_first_answer)
+TEST(second_request_waits_for_first_answer)
 {
     request(DELETE_COMMAND);
     size_t length_bytes = sent.length_bytes;
@@ -293,11 +280,10 @@ START_TEST(second_request_waits_for_first_answer)
     ck_assert_str_eq(server_story, "send judged 3 send ");
     free(twice);
 }
-END_TEST
 
 /* Given up by its sender, and late: it is not proposed; the session ends, so that a sender that is there
  * after all dials anew. */
-START_TEST(overtaken_command_ends_the_session)
+TEST(overtaken_command_ends_the_session)
 {
     facts.is_overtaken = true;
     request(DELETE_COMMAND);
@@ -307,56 +293,23 @@ START_TEST(overtaken_command_ends_the_session)
     ck_assert_ptr_nonnull(strstr(story, ":apply_failed "));
     ck_assert_str_eq(told_text, "overtaken by a later connection");
 }
-END_TEST
 
 /* The reference takes what comes, however late. */
-START_TEST(arc_leader_takes_overtaken_command)
+TEST(arc_leader_takes_overtaken_command, .setup = setup_arc, .teardown = teardown)
 {
     facts.is_overtaken = true;
     request(DELETE_COMMAND);
     server_receive(rp_buffer_view(&sent));
     ck_assert_ptr_nonnull(strstr(server_story, "propose "));
 }
-END_TEST
 
 /* wire.md 5.5: any other message ends the session in silence. */
-START_TEST(other_frames_end_the_session)
+TEST(other_frames_end_the_session, .end = 3)
 {
     static const char *const FRAMES[] = {"\0\0\0\3\x04{}", "\0\0\0\3\x7f{}", "\0\0\0\3\x30{,"};
     server_receive(rp_view_make(FRAMES[_i], 7));
     server_receive(rp_view_make("more", 4));
     ck_assert_str_eq(server_story, "close ");
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("forward_server");
-    TCase *tc = tcase_create("current");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, round_trip_proposes_and_acks);
-    tcase_add_loop_test(tc, checks_come_in_order, 0, ROWS(JUDGEMENTS));
-    tcase_add_test(tc, wrong_mac_is_refused_without_trace);
-    tcase_add_loop_test(tc, command_is_taken_by_its_addressee_alone, 0, ROWS(BINDINGS));
-    tcase_add_loop_test(tc, file_has_its_sender_as_origin, 0, 2 * ROWS(ORIGINS));
-    tcase_add_test(tc, second_mac_of_another_command_is_refused);
-    tcase_add_loop_test(tc, result_of_proposal_reaches_client, 0, ROWS(RESULTS));
-    tcase_add_test(tc, slow_proposal_is_answered_as_failed);
-    tcase_add_test(tc, idle_session_is_closed);
-    tcase_add_test(tc, second_request_waits_for_first_answer);
-    tcase_add_test(tc, overtaken_command_ends_the_session);
-    tcase_add_loop_test(tc, other_frames_end_the_session, 0, 3);
-    suite_add_tcase(suite, tc);
-    TCase *arc = tcase_create("arc");
-    tcase_add_checked_fixture(arc, setup_arc, teardown);
-    tcase_add_test(arc, arc_names_no_addressee);
-    tcase_add_test(arc, arc_leader_refuses_update);
-    tcase_add_test(arc, arc_leader_takes_unknown_role);
-    tcase_add_test(arc, arc_leader_takes_overtaken_command);
-    suite_add_tcase(suite, arc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

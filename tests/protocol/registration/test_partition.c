@@ -1,17 +1,15 @@
 /* protocol/registration/partition.c: what the name of a flushed file tells of it */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/registration/partition.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
+#include "tests/lib/test.h"
 
 static bool is_text(struct rp_view view, const char *text)
 {
     return rp_view_equal(view, rp_view_text(text));
 }
 
-START_TEST(path_tells_database_measurement_and_hour)
+TEST(path_tells_database_measurement_and_hour)
 {
     struct rp_partition partition;
     ck_assert(
@@ -21,7 +19,6 @@ START_TEST(path_tells_database_measurement_and_hour)
     ck_assert_int_eq(partition.time.unix_s, 1835478000);
     ck_assert_int_eq(partition.time.nsec, 0);
 }
-END_TEST
 
 /* Whatever the database would not have named like that belongs to somebody else. */
 static const char *const OTHERS[] = {
@@ -49,24 +46,9 @@ static const char *const OTHERS[] = {
     "db/cpu/2028/01/01/23/w-1.parquet/",
 };
 
-START_TEST(other_names_are_not_understood)
+TEST(other_names_are_not_understood, .end = ROWS(OTHERS))
 {
     struct rp_partition partition;
     ck_assert_msg(!rp_partition_of(rp_view_text(OTHERS[_i]), &partition), "row %d: %s", _i,
                   OTHERS[_i]);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("partition");
-    TCase *tc = tcase_create("names");
-    tcase_add_test(tc, path_tells_database_measurement_and_hour);
-    tcase_add_loop_test(tc, other_names_are_not_understood, 0, ROWS(OTHERS));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,5 +1,4 @@
 /* protocol/registration/registrar.c: behaviour.md 2, invariants.md registers-all */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -7,6 +6,7 @@
 #include "protocol/limits.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/registration/registrar.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -157,7 +157,7 @@ static void wait_for_proposal(void)
 /* ---- Until seen ------------------------------------------------------------------------------ */
 
 /* An ok answer is a hint; the own manifest decides. */
-START_TEST(record_is_kept_until_seen)
+TEST(record_is_kept_until_seen)
 {
     flush("db/a");
     answer(last_ticket, 0, false);
@@ -168,19 +168,17 @@ START_TEST(record_is_kept_until_seen)
     ck_assert_uint_eq(rp_registrar_deadline(registrar), RP_TIME_NEVER);
     ck_assert_uint_eq(rp_registrar_counters(registrar).applied, 1);
 }
-END_TEST
 
 /* Another registration of the same path is not ours: other creation time, so go on. */
-START_TEST(other_registration_of_path_does_not_count)
+TEST(other_registration_of_path_does_not_count)
 {
     flush("db/a");
     see("db/a", 1775923200, 124);
     ck_assert_str_eq(story, "propose db/a#1 ");
 }
-END_TEST
 
 /* A forged ok, and nothing in the manifest: proposed again after silence and a rest. */
-START_TEST(answered_but_never_seen_is_proposed_again)
+TEST(answered_but_never_seen_is_proposed_again)
 {
     flush("db/a");
     answer(last_ticket, 0, false);
@@ -189,11 +187,10 @@ START_TEST(answered_but_never_seen_is_proposed_again)
     ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 ");
     ck_assert_int_eq(last_record.created_at.unix_s, 1775923200);
 }
-END_TEST
 
 /* The leader remembers a registration that this manifest has never heard of: after the third answer in vain
  * it becomes one of its own. */
-START_TEST(answered_in_vain_becomes_another_registration)
+TEST(answered_in_vain_becomes_another_registration)
 {
     flush("db/a");
     wall_unix_ns = WALL + 1;
@@ -206,10 +203,9 @@ START_TEST(answered_in_vain_becomes_another_registration)
     see("db/a", 1775923200, 124);
     ck_assert(rp_registrar_is_idle(registrar));
 }
-END_TEST
 
 /* 500 ms, doubling to 10 s, for ever; the creation time stays that of the first try. */
-START_TEST(failed_proposals_back_off_to_ten_seconds)
+TEST(failed_proposals_back_off_to_ten_seconds)
 {
     static const rp_time_ns RESTS_MS[] = {500, 1000, 2000, 4000, 8000, 10000, 10000};
     flush("db/a");
@@ -224,21 +220,19 @@ START_TEST(failed_proposals_back_off_to_ten_seconds)
     ck_assert_uint_eq(rp_registrar_counters(registrar).applied, 1);
     ck_assert_uint_eq(rp_registrar_counters(registrar).apply_errs, 7);
 }
-END_TEST
 
 /* A new leader is worth a try at once. */
-START_TEST(leader_change_ends_the_rest)
+TEST(leader_change_ends_the_rest)
 {
     flush("db/a");
     answer(last_ticket, RP_ERR_NO_LEADER, false);
     step(event_of(RP_REGISTRAR_EV_LEADER_CHANGED));
     ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 ");
 }
-END_TEST
 
 /* Silence counts as failure, and the late answer to the old ticket as nothing. */
 /* While nobody leads one record asks for all: the others are not worth their proposals. */
-START_TEST(without_a_leader_one_record_asks)
+TEST(without_a_leader_one_record_asks)
 {
     flush("db/a");
     answer(last_ticket, RP_ERR_NO_LEADER, false);
@@ -254,11 +248,10 @@ START_TEST(without_a_leader_one_record_asks)
     answer(last_ticket, 0, false);
     ck_assert_str_eq(story, "propose db/a#3 propose db/b#1 ");
 }
-END_TEST
 
 /* The one that asks for all may be gone before its turn: an earlier try was committed, or a newer record
  * took its place. */
-START_TEST(others_go_on_when_the_one_that_asked_is_gone)
+TEST(others_go_on_when_the_one_that_asked_is_gone, .end = 2)
 {
     flush("db/a");
     answer(last_ticket, RP_ERR_NO_LEADER, false);
@@ -273,9 +266,8 @@ START_TEST(others_go_on_when_the_one_that_asked_is_gone)
     wait_deadline();
     ck_assert_str_eq(story, "propose db/a#1 superseded db/a propose db/b#1 ");
 }
-END_TEST
 
-START_TEST(late_answer_of_former_try_is_ignored)
+TEST(late_answer_of_former_try_is_ignored)
 {
     flush("db/a");
     uint64_t former = last_ticket;
@@ -285,10 +277,9 @@ START_TEST(late_answer_of_former_try_is_ignored)
     ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 ");
     ck_assert(!rp_registrar_is_idle(registrar));
 }
-END_TEST
 
 /* Only the own state machine's refusal is final; a peer's may be forged. */
-START_TEST(only_a_proven_refusal_is_final)
+TEST(only_a_proven_refusal_is_final)
 {
     flush("db/a");
     answer(last_ticket, RP_ERR_INVALID, false);
@@ -297,10 +288,9 @@ START_TEST(only_a_proven_refusal_is_final)
     ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 refused db/a ");
     ck_assert(rp_registrar_is_idle(registrar));
 }
-END_TEST
 
 /* Sixty-four under way, in the order of the flushes; one out, one in. */
-START_TEST(window_bounds_proposals_under_way)
+TEST(window_bounds_proposals_under_way)
 {
     char path[16];
     for (int i = 0; i < 70; i++) {
@@ -314,11 +304,10 @@ START_TEST(window_bounds_proposals_under_way)
     see_ours("db/05");
     ck_assert_ptr_nonnull(strstr(story, "done db/05 propose db/64#1 "));
 }
-END_TEST
 
 /* An old version must not come back over a new one: the newer waits for the older's answer, and the
  * older is not repeated. */
-START_TEST(newer_record_of_path_ends_the_older)
+TEST(newer_record_of_path_ends_the_older)
 {
     flush("db/a");
     uint64_t older = last_ticket;
@@ -327,10 +316,9 @@ START_TEST(newer_record_of_path_ends_the_older)
     answer(older, RP_ERR_NO_LEADER, false);
     ck_assert_str_eq(story, "propose db/a#1 superseded db/a propose db/a#1 ");
 }
-END_TEST
 
 /* The limit of the queue is an outcome, counted. */
-START_TEST(full_queue_drops_and_counts)
+TEST(full_queue_drops_and_counts)
 {
     char path[16];
     int error = 0;
@@ -344,10 +332,9 @@ START_TEST(full_queue_drops_and_counts)
     ck_assert_uint_eq(rp_registrar_counters(registrar).dropped, 1);
     ck_assert_uint_eq(rp_registrar_counters(registrar).enqueued, RP_REGISTRAR_QUEUE_MAX + 64);
 }
-END_TEST
 
 /* An orderly stop goes on with what there is, until it is told to end; nothing new is taken. */
-START_TEST(stop_drains_and_then_abandons)
+TEST(stop_drains_and_then_abandons)
 {
     flush("db/a");
     flush("db/b");
@@ -363,7 +350,6 @@ START_TEST(stop_drains_and_then_abandons)
     step(event_of(RP_REGISTRAR_EV_TIMER));
     ck_assert_ptr_null(strstr(story, "stopped stopped"));
 }
-END_TEST
 
 static struct rp_registrar_event recovered(const struct rp_file_record *file, uint64_t known_index)
 {
@@ -398,7 +384,7 @@ static void apply(struct rp_manifest *manifest, uint64_t index, const struct rp_
 
 /* What an earlier life left is proposed when the manifest is current, and only what is still open then: not
  * what was registered, whatever became of it. */
-START_TEST(recovered_records_wait_for_a_current_manifest)
+TEST(recovered_records_wait_for_a_current_manifest)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -434,11 +420,10 @@ START_TEST(recovered_records_wait_for_a_current_manifest)
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
-END_TEST
 
 /* The manifest came by a snapshot of an older release, which tells nothing of what is gone. What was flushed before it
  * may have been registered and deleted; what was flushed later was not. */
-START_TEST(recovered_record_of_unknown_fate_stays_unregistered)
+TEST(recovered_record_of_unknown_fate_stays_unregistered)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -466,10 +451,9 @@ START_TEST(recovered_record_of_unknown_fate_stays_unregistered)
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
-END_TEST
 
 /* Whoever carries proposals looks at the disk first if the file has waited. */
-START_TEST(file_that_is_gone_is_not_proposed_again)
+TEST(file_that_is_gone_is_not_proposed_again)
 {
     flush("db/a");
     answer(last_ticket, RP_ERR_NO_LEADER, false);
@@ -478,11 +462,10 @@ START_TEST(file_that_is_gone_is_not_proposed_again)
     ck_assert_str_eq(story, "propose db/a#1 propose db/a#2 refused db/a ");
     ck_assert(rp_registrar_is_idle(registrar));
 }
-END_TEST
 
 /* Without catch-up there is no barrier to wait for, so the manifest may come after what was recovered has
  * begun to wait for its proposal: what was deleted since is not registered again. */
-START_TEST(recovered_record_is_compared_until_it_is_proposed)
+TEST(recovered_record_is_compared_until_it_is_proposed, .end = 2)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -504,11 +487,10 @@ START_TEST(recovered_record_is_compared_until_it_is_proposed)
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
-END_TEST
 
 /* Registered and deleted while this node was cut off, and the log that told of it is gone: it is not
  * brought back. A path with several versions is: the deletion may have been an older one's. */
-START_TEST(deletion_after_the_first_proposal_ends_the_record)
+TEST(deletion_after_the_first_proposal_ends_the_record, .end = 2)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -532,11 +514,10 @@ START_TEST(deletion_after_the_first_proposal_ends_the_record)
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
-END_TEST
 
 /* Registered unheard, then rewritten by another node or deleted, and a snapshot is all that tells of it:
  * proposed again, it would undo that. The path has several versions, so its deletion alone tells nothing. */
-START_TEST(former_registration_ends_the_record)
+TEST(former_registration_ends_the_record, .end = 2)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -559,10 +540,9 @@ START_TEST(former_registration_ends_the_record)
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
-END_TEST
 
 /* The leader of another release does not take updates: asked as a register, which does the same. */
-START_TEST(update_refused_as_unknown_becomes_register)
+TEST(update_refused_as_unknown_becomes_register)
 {
     struct rp_registrar_action action;
     ck_assert_int_eq(flush_type("db/a", RP_CMD_UPDATE_FILE), 0);
@@ -578,10 +558,9 @@ START_TEST(update_refused_as_unknown_becomes_register)
     ck_assert(rp_registrar_next(registrar, &action));
     ck_assert_mem_eq(action.command.bytes, "{\"type\":7,", 10);
 }
-END_TEST
 
 /* The k-th allocation fails: the flush is refused, or the proposal waits; nothing is lost or leaks. */
-START_TEST(lack_of_memory_loses_no_accepted_record)
+TEST(lack_of_memory_loses_no_accepted_record)
 {
     bool is_done = false;
     for (size_t k = 1; !is_done; k++) {
@@ -604,12 +583,11 @@ START_TEST(lack_of_memory_loses_no_accepted_record)
         story[0] = '\0';
     }
 }
-END_TEST
 
 /* ---- Once ------------------------------------------------------------------------------------ */
 
 /* behaviour.md 2: one worker; a failure is counted and not retried, an ok counts as applied. */
-START_TEST(once_proposes_one_at_a_time_and_never_again)
+TEST(once_proposes_one_at_a_time_and_never_again, .setup = setup_once, .teardown = teardown)
 {
     flush("db/a");
     flush("db/b");
@@ -621,10 +599,9 @@ START_TEST(once_proposes_one_at_a_time_and_never_again)
     ck_assert_uint_eq(rp_registrar_counters(registrar).applied, 1);
     ck_assert_uint_eq(rp_registrar_counters(registrar).enqueued, 2);
 }
-END_TEST
 
 /* The drain time is looked at between entries: the one on its way may take its five seconds. */
-START_TEST(once_drain_waits_for_the_one_on_its_way)
+TEST(once_drain_waits_for_the_one_on_its_way, .setup = setup_once, .teardown = teardown)
 {
     flush("db/a");
     flush("db/b");
@@ -634,10 +611,9 @@ START_TEST(once_drain_waits_for_the_one_on_its_way)
     wait_deadline();
     ck_assert_str_eq(story, "propose db/a#1 abandoned db/b lost db/a stopped ");
 }
-END_TEST
 
 /* A stop that registers the last flush waits for the one on its way, then proposes the others together. */
-START_TEST(last_act_registers_the_rest_in_one_batch)
+TEST(last_act_registers_the_rest_in_one_batch, .setup = setup_once, .teardown = teardown)
 {
     flush("db/a");
     flush("db/b");
@@ -650,10 +626,9 @@ START_TEST(last_act_registers_the_rest_in_one_batch)
     answer(last_ticket, 0, false);
     ck_assert_str_eq(story, "propose db/a#1 done db/a propose db/b#1 done db/b done db/c stopped ");
 }
-END_TEST
 
 /* Two seconds for the one on its way, and two for the batch, whose answer never comes. */
-START_TEST(last_act_ends_in_time)
+TEST(last_act_ends_in_time, .setup = setup_once, .teardown = teardown)
 {
     flush("db/a");
     flush("db/b");
@@ -664,10 +639,9 @@ START_TEST(last_act_ends_in_time)
     ck_assert_str_eq(story, "propose db/a#1 lost db/a propose db/b#1 abandoned db/b stopped ");
     ck_assert_uint_eq(now_ns, 5 * RP_NS_PER_S);
 }
-END_TEST
 
 /* A batch that found no leader is proposed again; any other error ends the act. */
-START_TEST(last_act_waits_for_a_leader_alone)
+TEST(last_act_waits_for_a_leader_alone, .setup = setup_once, .teardown = teardown)
 {
     char path[16];
     for (int i = 0; i < 1102; i += 1) {
@@ -685,47 +659,5 @@ START_TEST(last_act_waits_for_a_leader_alone)
     ck_assert(rp_registrar_is_idle(registrar));
     ck_assert_uint_eq(rp_registrar_counters(registrar).applied, 0);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("registrar");
-    TCase *tc = tcase_create("until seen");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, record_is_kept_until_seen);
-    tcase_add_test(tc, other_registration_of_path_does_not_count);
-    tcase_add_test(tc, answered_but_never_seen_is_proposed_again);
-    tcase_add_test(tc, answered_in_vain_becomes_another_registration);
-    tcase_add_test(tc, failed_proposals_back_off_to_ten_seconds);
-    tcase_add_test(tc, leader_change_ends_the_rest);
-    tcase_add_test(tc, without_a_leader_one_record_asks);
-    tcase_add_loop_test(tc, others_go_on_when_the_one_that_asked_is_gone, 0, 2);
-    tcase_add_test(tc, late_answer_of_former_try_is_ignored);
-    tcase_add_test(tc, only_a_proven_refusal_is_final);
-    tcase_add_test(tc, window_bounds_proposals_under_way);
-    tcase_add_test(tc, newer_record_of_path_ends_the_older);
-    tcase_add_test(tc, full_queue_drops_and_counts);
-    tcase_add_test(tc, stop_drains_and_then_abandons);
-    tcase_add_test(tc, recovered_records_wait_for_a_current_manifest);
-    tcase_add_test(tc, recovered_record_of_unknown_fate_stays_unregistered);
-    tcase_add_test(tc, file_that_is_gone_is_not_proposed_again);
-    tcase_add_loop_test(tc, recovered_record_is_compared_until_it_is_proposed, 0, 2);
-    tcase_add_loop_test(tc, deletion_after_the_first_proposal_ends_the_record, 0, 2);
-    tcase_add_loop_test(tc, former_registration_ends_the_record, 0, 2);
-    tcase_add_test(tc, update_refused_as_unknown_becomes_register);
-    tcase_add_test(tc, lack_of_memory_loses_no_accepted_record);
-    suite_add_tcase(suite, tc);
-    TCase *once = tcase_create("once");
-    tcase_add_checked_fixture(once, setup_once, teardown);
-    tcase_add_test(once, once_proposes_one_at_a_time_and_never_again);
-    tcase_add_test(once, once_drain_waits_for_the_one_on_its_way);
-    tcase_add_test(once, last_act_registers_the_rest_in_one_batch);
-    tcase_add_test(once, last_act_ends_in_time);
-    tcase_add_test(once, last_act_waits_for_a_leader_alone);
-    suite_add_tcase(suite, once);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,10 +1,10 @@
 /* The walk: leader, barrier, pages, back-pressure (behaviour.md 10). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/replication/catchup.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 #define ENTRY_MAX 2500
 
@@ -153,7 +153,7 @@ static const struct rp_catchup_settings ON = {.is_enabled = true};
 
 /* TestRunCatchUpEnqueuesAllWhenQueueLarge: every entry of every page, each tagged before its offer,
  * and completion only after the last page. */
-START_TEST(every_entry_is_offered_once)
+TEST(every_entry_is_offered_once, .end = 6)
 {
     static const size_t COUNTS[] = {0, 1, 999, 1000, 1001, 2500};
     setup(RP_RELEASE_CURRENT, ON, COUNTS[_i]);
@@ -168,10 +168,9 @@ START_TEST(every_entry_is_offered_once)
     ck_assert(rp_catchup_is_done(bench.catchup));
     teardown();
 }
-END_TEST
 
 /* TestRunCatchUpThrottlesAtHighWater: it pauses 50 ms at a time and loses nothing. */
-START_TEST(high_water_pauses_the_walk)
+TEST(high_water_pauses_the_walk)
 {
     struct rp_catchup_settings settings = {
         .is_enabled = true, .queue_max = 10, .high_water_ppm = 500000};
@@ -191,10 +190,9 @@ START_TEST(high_water_pauses_the_walk)
     ck_assert(bench.is_complete);
     teardown();
 }
-END_TEST
 
 /* behaviour.md 7.1, 10.2: floor(capacity x mark), at least 1; odd marks take the default. */
-START_TEST(high_water_is_never_zero)
+TEST(high_water_is_never_zero, .end = 4)
 {
     static const struct {
         uint32_t queue_max, ppm;
@@ -206,10 +204,9 @@ START_TEST(high_water_is_never_zero)
     ck_assert_uint_eq(rp_catchup_high_water(bench.catchup), ROWS[_i].mark);
     teardown();
 }
-END_TEST
 
 /* TestRunCatchUpHonorsContextCancel: never complete after a cancel, whatever is still answered. */
-START_TEST(cancel_ends_the_walk_incomplete)
+TEST(cancel_ends_the_walk_incomplete)
 {
     struct rp_catchup_settings settings = {
         .is_enabled = true, .queue_max = 10, .high_water_ppm = 500000};
@@ -225,10 +222,9 @@ START_TEST(cancel_ends_the_walk_incomplete)
     ck_assert(rp_catchup_is_done(bench.catchup));
     teardown();
 }
-END_TEST
 
 /* walk-complete: a page that failed is no last page. */
-START_TEST(failed_page_ends_the_walk_incomplete)
+TEST(failed_page_ends_the_walk_incomplete)
 {
     setup(RP_RELEASE_CURRENT, ON, 3);
     bench.page_error = RP_ERR_NOMEM;
@@ -237,10 +233,9 @@ START_TEST(failed_page_ends_the_walk_incomplete)
     ck_assert(!rp_readiness_is_ready(bench.readiness));
     teardown();
 }
-END_TEST
 
 /* TestRunCatchUpOnceOnly, and the kill switch: the walk never runs. */
-START_TEST(it_walks_once_or_never)
+TEST(it_walks_once_or_never, .end = 2)
 {
     struct rp_catchup_settings settings = {.is_enabled = _i == 0};
     setup(RP_RELEASE_CURRENT, settings, 3);
@@ -251,11 +246,10 @@ START_TEST(it_walks_once_or_never)
     ck_assert_int_eq(bench.is_complete, _i == 0);
     teardown();
 }
-END_TEST
 
 /* A drop loses its tag and is recorded, so the gate stays shut; own files of `arc` are never tagged.
  * TestPuller_MarkCatchUp_DropCompensation, TestRunCatchUpDedupsWithReactiveEnqueue */
-START_TEST(results_are_classified)
+TEST(results_are_classified, .end = 4)
 {
     static const struct {
         enum rp_announce_result result;
@@ -276,10 +270,9 @@ START_TEST(results_are_classified)
     ck_assert_uint_eq(counters()->skipped_local, ROWS[_i].skipped);
     teardown();
 }
-END_TEST
 
 /* It waits for a leader, polling each 100 ms, and goes on without one after 30 s. */
-START_TEST(leader_wait_ends_after_30_s)
+TEST(leader_wait_ends_after_30_s)
 {
     setup(RP_RELEASE_CURRENT, ON, 1);
     bench.facts.has_leader = false;
@@ -295,10 +288,9 @@ START_TEST(leader_wait_ends_after_30_s)
     ck_assert(rp_readiness_is_degraded(bench.readiness));
     teardown();
 }
-END_TEST
 
 /* The barrier of each release on a follower and on the leader: who asks, and how it ends. */
-START_TEST(barrier_is_asked_as_the_release_does)
+TEST(barrier_is_asked_as_the_release_does, .end = 4)
 {
     static const struct {
         enum rp_release release;
@@ -323,10 +315,9 @@ START_TEST(barrier_is_asked_as_the_release_does)
     ck_assert(bench.is_complete && rp_catchup_is_done(bench.catchup));
     teardown();
 }
-END_TEST
 
 /* The walk begins only when the own applied index has reached the barrier's. */
-START_TEST(walk_waits_for_the_own_applied_index)
+TEST(walk_waits_for_the_own_applied_index)
 {
     setup(RP_RELEASE_CURRENT, ON, 1);
     bench.barrier_index = 9;
@@ -340,11 +331,10 @@ START_TEST(walk_waits_for_the_own_applied_index)
     ck_assert(!rp_catchup_wants_changes(bench.catchup));
     teardown();
 }
-END_TEST
 
 /* A barrier that timed out lets the walk go on degraded, is asked for again, and only its later
  * success opens the gate. */
-START_TEST(failed_barrier_is_asked_again)
+TEST(failed_barrier_is_asked_again)
 {
     setup(RP_RELEASE_CURRENT, ON, 0);
     bench.is_barrier_silent = true;
@@ -362,28 +352,4 @@ START_TEST(failed_barrier_is_asked_again)
     ck_assert(rp_catchup_is_done(bench.catchup));
     ck_assert_uint_eq(bench.begin_count, 1);
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.catchup");
-    TCase *tc = tcase_create("catchup");
-    tcase_add_loop_test(tc, every_entry_is_offered_once, 0, 6);
-    tcase_add_test(tc, high_water_pauses_the_walk);
-    tcase_add_loop_test(tc, high_water_is_never_zero, 0, 4);
-    tcase_add_test(tc, cancel_ends_the_walk_incomplete);
-    tcase_add_test(tc, failed_page_ends_the_walk_incomplete);
-    tcase_add_loop_test(tc, it_walks_once_or_never, 0, 2);
-    tcase_add_loop_test(tc, results_are_classified, 0, 4);
-    tcase_add_test(tc, leader_wait_ends_after_30_s);
-    tcase_add_loop_test(tc, barrier_is_asked_as_the_release_does, 0, 4);
-    tcase_add_test(tc, walk_waits_for_the_own_applied_index);
-    tcase_add_test(tc, failed_barrier_is_asked_again);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

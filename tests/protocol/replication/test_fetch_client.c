@@ -1,11 +1,11 @@
 /* The fetch client beyond the golden data: timeouts, cancel, back-pressure, binding, lack of memory
  * (behaviour.md 6, wire.md 6). */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 #define BODY_SIZE  1000
 #define SECONDS(n) ((rp_time_ns)(n)*RP_NS_PER_S)
@@ -66,7 +66,7 @@ static void start(enum rp_release release)
 }
 
 /* TestFetchClientHappyPath in every segmentation of stream and sink; extra bytes are never used. */
-START_TEST(body_arrives_whatever_the_segmentation)
+TEST(body_arrives_whatever_the_segmentation, .end = 36)
 {
     static const size_t PIECES[] = {0, 1, 2, 7, 100, 999};
     setup(RP_RELEASE_CURRENT);
@@ -81,10 +81,9 @@ START_TEST(body_arrives_whatever_the_segmentation)
     ck_assert_uint_eq(bench.finish_count, 1);
     teardown();
 }
-END_TEST
 
 /* TestFetchClientBodyHashMismatch: right header, one wrong byte. */
-START_TEST(wrong_body_is_a_checksum_mismatch)
+TEST(wrong_body_is_a_checksum_mismatch)
 {
     setup(RP_RELEASE_CURRENT);
     answer.bytes[answer.length_bytes - 500] ^= 1;
@@ -94,10 +93,9 @@ START_TEST(wrong_body_is_a_checksum_mismatch)
     ck_assert_uint_eq(bench.finish.sunk_bytes, BODY_SIZE);
     teardown();
 }
-END_TEST
 
 /* TestFetchClientChecksumMismatch: another hash in the header ends it before any body byte. */
-START_TEST(header_hash_differs_finishes_before_body)
+TEST(header_hash_differs_finishes_before_body)
 {
     setup(RP_RELEASE_CURRENT);
     rp_buffer_reset(&answer);
@@ -109,7 +107,6 @@ START_TEST(header_hash_differs_finishes_before_body)
     ck_assert_uint_eq(bench.append_count, 0);
     teardown();
 }
-END_TEST
 
 /* The one bound of each phase (wire.md 6): how far the fetch gets before the peer falls silent, the
  * configured fetch timeout, when the timer is due, and how it ends then. */
@@ -131,7 +128,7 @@ static const struct {
     {"body", RP_RELEASE_CURRENT, 'b', 60, 60, RP_FETCH_CLASS_BODY_STREAM},
 };
 
-START_TEST(silence_ends_at_the_bound_of_its_phase)
+TEST(silence_ends_at_the_bound_of_its_phase, .end = ROWS(SILENCES))
 {
     setup(SILENCES[_i].release);
     struct rp_fetch_request request = make_request(SILENCES[_i].release);
@@ -152,10 +149,9 @@ START_TEST(silence_ends_at_the_bound_of_its_phase)
     ck_assert_uint_eq(bench.close_count, 1);
     teardown();
 }
-END_TEST
 
 /* wire.md 6: `arc` hangs in the body; drops of bytes do not extend the bound of `current`. */
-START_TEST(body_has_no_bound_in_arc_and_a_fixed_one_in_current)
+TEST(body_has_no_bound_in_arc_and_a_fixed_one_in_current, .end = 2)
 {
     enum rp_release release = _i == 0 ? RP_RELEASE_ARC : RP_RELEASE_CURRENT;
     setup(release);
@@ -168,7 +164,6 @@ START_TEST(body_has_no_bound_in_arc_and_a_fixed_one_in_current)
                       _i == 0 ? RP_TIME_NEVER : SECONDS(60));
     teardown();
 }
-END_TEST
 
 /* TestFetchClientDialError, PeerDropsBeforeReply, a cut body, a full disk, a stop at any time. */
 static const struct {
@@ -186,7 +181,7 @@ static const struct {
     {"cancel while the sink is busy", 'b', RP_FETCH_CLASS_CANCELLED, 1},
 };
 
-START_TEST(trouble_ends_once_with_its_class)
+TEST(trouble_ends_once_with_its_class, .end = ROWS(TROUBLES))
 {
     char story = TROUBLES[_i].story;
     setup(RP_RELEASE_CURRENT);
@@ -212,10 +207,9 @@ START_TEST(trouble_ends_once_with_its_class)
     ck_assert_uint_eq(bench.finish_count, 1);
     teardown();
 }
-END_TEST
 
 /* The last bytes and the end of stream come together while the sink is still busy. */
-START_TEST(end_of_stream_waits_for_the_sink)
+TEST(end_of_stream_waits_for_the_sink)
 {
     setup(RP_RELEASE_CURRENT);
     bench.is_sink_silent = true;
@@ -228,10 +222,9 @@ START_TEST(end_of_stream_waits_for_the_sink)
     ck_assert_int_eq(bench.finish.outcome, RP_FETCH_OK);
     teardown();
 }
-END_TEST
 
 /* TestFetchClientHMACSent; the second MAC goes to a known addressee, and only in `current`. */
-START_TEST(macs_on_the_wire_verify)
+TEST(macs_on_the_wire_verify, .end = 2)
 {
     bool is_bound = _i == 1;
     setup(RP_RELEASE_CURRENT);
@@ -261,10 +254,9 @@ START_TEST(macs_on_the_wire_verify)
     rp_arena_clear(&arena);
     teardown();
 }
-END_TEST
 
 /* TestFetchClientConfigValidation */
-START_TEST(missing_identity_is_refused)
+TEST(missing_identity_is_refused, .end = 3)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_fetch_request request = make_request(RP_RELEASE_CURRENT);
@@ -276,10 +268,9 @@ START_TEST(missing_identity_is_refused)
     ck_assert_int_eq(rp_fetch_client_new(&request, &bench.alloc.alloc, &client), RP_ERR_INVALID);
     teardown();
 }
-END_TEST
 
 /* Whichever allocation fails, it ends once, never with OK on wrong bytes, and leaks nothing. */
-START_TEST(every_failing_allocation_ends_it_once)
+TEST(every_failing_allocation_ends_it_once, .end = 3)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_fetch_request request = make_request(RP_RELEASE_CURRENT);
@@ -297,29 +288,4 @@ START_TEST(every_failing_allocation_ends_it_once)
     }
     bench.alloc.fail_at = 0;
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.fetch_client");
-    TCase *tc = tcase_create("fetch_client");
-    tcase_add_loop_test(tc, body_arrives_whatever_the_segmentation, 0, 36);
-    tcase_add_test(tc, wrong_body_is_a_checksum_mismatch);
-    tcase_add_test(tc, header_hash_differs_finishes_before_body);
-    tcase_add_loop_test(tc, silence_ends_at_the_bound_of_its_phase, 0,
-                        sizeof SILENCES / sizeof SILENCES[0]);
-    tcase_add_loop_test(tc, body_has_no_bound_in_arc_and_a_fixed_one_in_current, 0, 2);
-    tcase_add_loop_test(tc, trouble_ends_once_with_its_class, 0,
-                        sizeof TROUBLES / sizeof TROUBLES[0]);
-    tcase_add_test(tc, end_of_stream_waits_for_the_sink);
-    tcase_add_loop_test(tc, macs_on_the_wire_verify, 0, 2);
-    tcase_add_loop_test(tc, missing_identity_is_refused, 0, 3);
-    tcase_add_loop_test(tc, every_failing_allocation_ends_it_once, 0, 3);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

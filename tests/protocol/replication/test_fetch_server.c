@@ -1,10 +1,10 @@
 /* The fetch server beyond the golden data: order of checks, binding, replay, timeouts, cancel
  * (behaviour.md 5, wire.md 6). */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/wire/message.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 #define NOW        INT64_C(1775916000)
 #define SECONDS(n) ((rp_time_ns)(n)*RP_NS_PER_S)
@@ -132,7 +132,7 @@ static struct rp_view received_tail(void)
 /* Another version lies here, in the same size: `current` says that it has no such file, where its bytes would
  * make it a liar; `arc` looks at nothing. Of one that was flushed here and is not registered yet it says that the
  * manifest lacks it: whoever heard of its registration may not take it for lost. */
-START_TEST(rewritten_file_is_not_sent_as_the_former)
+TEST(rewritten_file_is_not_sent_as_the_former, .end = 3)
 {
     bool is_arc = _i == 1;
     setup(is_arc ? RP_RELEASE_ARC : RP_RELEASE_CURRENT);
@@ -146,10 +146,9 @@ START_TEST(rewritten_file_is_not_sent_as_the_former)
                                                      : RP_SERVE_REFUSED_NOT_FOUND);
     teardown();
 }
-END_TEST
 
 /* A puller may know of a registration before the writer of the file does. `current` waits for it, for a while. */
-START_TEST(registration_of_a_flushed_file_is_awaited)
+TEST(registration_of_a_flushed_file_is_awaited, .end = 4)
 {
     bool is_waiting = _i < 2;
     setup(_i == 2 ? RP_RELEASE_ARC_26_09 : RP_RELEASE_CURRENT);
@@ -171,11 +170,10 @@ START_TEST(registration_of_a_flushed_file_is_awaited)
     ck_assert_uint_eq(bench.finish.body_bytes, _i == 0 ? BODY_SIZE : 0);
     teardown();
 }
-END_TEST
 
 /* exact-stream: exactly the announced tail, whatever the connection takes at a time, then close; the
  * reader is given back. */
-START_TEST(announced_tail_is_served_exactly)
+TEST(announced_tail_is_served_exactly, .end = 12)
 {
     static const size_t TAKES[] = {0, 1000, 262144, 262145};
     static const size_t OFFSETS[] = {0, 1, BODY_SIZE - 1};
@@ -190,11 +188,10 @@ START_TEST(announced_tail_is_served_exactly)
     ck_assert_uint_eq(bench.close_count, 1);
     teardown();
 }
-END_TEST
 
 /* A body that the store cuts short ends early and is never padded; one of another size is refused
  * by `current` before anything is promised, and served as it is by `arc`. */
-START_TEST(other_sizes_are_refused_or_sent_as_they_are)
+TEST(other_sizes_are_refused_or_sent_as_they_are, .end = 4)
 {
     bool is_arc = _i >= 2;
     size_t size = _i % 2 == 0 ? BODY_SIZE - 1 : BODY_SIZE;
@@ -208,9 +205,8 @@ START_TEST(other_sizes_are_refused_or_sent_as_they_are)
                      is_arc ? RP_SERVE_REFUSED_NOT : RP_SERVE_REFUSED_NOT_FOUND);
     teardown();
 }
-END_TEST
 
-START_TEST(failing_read_closes_early)
+TEST(failing_read_closes_early)
 {
     setup(RP_RELEASE_CURRENT);
     bench.read_error = RP_ERR_IO;
@@ -220,13 +216,12 @@ START_TEST(failing_read_closes_early)
     ck_assert_uint_eq(bench.read_close_count, 1);
     teardown();
 }
-END_TEST
 
 /* ---- Refusals ---------------------------------------------------------------------------------- */
 
 /* uniform-refusal: whatever is wrong with an unauthenticated request, the answer is the same in
  * bytes, and neither manifest nor store nor nonce memory is touched. */
-START_TEST(unauthenticated_requests_look_alike)
+TEST(unauthenticated_requests_look_alike, .end = 7)
 {
     static const enum rp_serve_refusal REFUSALS[] = {
         RP_SERVE_REFUSED_EXPIRED, RP_SERVE_REFUSED_EXPIRED, RP_SERVE_REFUSED_MAC,
@@ -258,10 +253,9 @@ START_TEST(unauthenticated_requests_look_alike)
     rp_buffer_clear(&first);
     teardown();
 }
-END_TEST
 
 /* wire.md 8.7: a bound sender's request passes only with the second MAC for this very node. */
-START_TEST(bound_request_to_this_node_is_served)
+TEST(bound_request_to_this_node_is_served)
 {
     setup(RP_RELEASE_CURRENT);
     is_sender_bound = true;
@@ -271,10 +265,9 @@ START_TEST(bound_request_to_this_node_is_served)
     ck_assert_uint_eq(nonce_count, 1);
     teardown();
 }
-END_TEST
 
 /* TestPhase2FetchRejectsUnknownPath: on disk but not in the manifest. */
-START_TEST(unknown_path_never_reaches_the_store)
+TEST(unknown_path_never_reaches_the_store)
 {
     setup(RP_RELEASE_CURRENT);
     sign(rp_view_text("db/other"), NOW, "");
@@ -284,12 +277,11 @@ START_TEST(unknown_path_never_reaches_the_store)
     ck_assert_uint_eq(bench.stat_count + bench.open_count, 0);
     teardown();
 }
-END_TEST
 
 /* ---- Time and ends ----------------------------------------------------------------------------- */
 
 /* wire.md 6: existence 5 s, error ack 5 s, ok ack 10 s, and one absolute limit for the body. */
-START_TEST(each_phase_has_its_bound)
+TEST(each_phase_has_its_bound)
 {
     setup(RP_RELEASE_CURRENT);
     bench.is_store_silent = true;
@@ -305,10 +297,9 @@ START_TEST(each_phase_has_its_bound)
     ck_assert_int_eq(bench.finish.refusal, RP_SERVE_REFUSED_BACKEND_ERROR);
     teardown();
 }
-END_TEST
 
 /* "Configurable serve timeout": a reader that takes a little now and then is cut all the same. */
-START_TEST(slow_reader_is_cut_at_the_serve_timeout)
+TEST(slow_reader_is_cut_at_the_serve_timeout)
 {
     setup(RP_RELEASE_CURRENT);
     bench.is_net_silent = true;
@@ -332,11 +323,10 @@ START_TEST(slow_reader_is_cut_at_the_serve_timeout)
     ck_assert_uint_eq(bench.read_close_count, 1);
     teardown();
 }
-END_TEST
 
 /* Stop, and a peer that resets, in the store and in the body: one end, nothing more is asked for. A
  * mere half-close changes nothing. */
-START_TEST(stop_and_reset_end_it_at_once)
+TEST(stop_and_reset_end_it_at_once, .end = 4)
 {
     bool is_reset = _i % 2 == 1, is_in_store = _i < 2;
     setup(RP_RELEASE_CURRENT);
@@ -356,28 +346,4 @@ START_TEST(stop_and_reset_end_it_at_once)
                       (struct rp_serve_event){.kind = RP_SERVE_EV_OPENED, .size_bytes = BODY_SIZE});
     ck_assert_uint_eq(bench.finish_count, 1);
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.fetch_server");
-    TCase *tc = tcase_create("fetch_server");
-    tcase_add_loop_test(tc, announced_tail_is_served_exactly, 0, 12);
-    tcase_add_loop_test(tc, other_sizes_are_refused_or_sent_as_they_are, 0, 4);
-    tcase_add_loop_test(tc, rewritten_file_is_not_sent_as_the_former, 0, 3);
-    tcase_add_loop_test(tc, registration_of_a_flushed_file_is_awaited, 0, 4);
-    tcase_add_test(tc, failing_read_closes_early);
-    tcase_add_loop_test(tc, unauthenticated_requests_look_alike, 0, 7);
-    tcase_add_test(tc, bound_request_to_this_node_is_served);
-    tcase_add_test(tc, unknown_path_never_reaches_the_store);
-    tcase_add_test(tc, each_phase_has_its_bound);
-    tcase_add_test(tc, slow_reader_is_cut_at_the_serve_timeout);
-    tcase_add_loop_test(tc, stop_and_reset_end_it_at_once, 0, 4);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

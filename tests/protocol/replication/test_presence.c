@@ -1,10 +1,10 @@
 /* Verdicts on files by content (behaviour.md 7.3). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/replication/presence.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 static struct test_alloc alloc;
 static struct rp_presence *presence;
@@ -48,7 +48,7 @@ static const struct {
     {"current absent", RP_RELEASE_CURRENT, false, 10, RP_PRESENCE_ABSENT},
 };
 
-START_TEST(stat_alone_judges_as_the_release_does)
+TEST(stat_alone_judges_as_the_release_does, .end = ROWS(ROWS))
 {
     setup(ROWS[_i].release);
     struct rp_file_entry entry = make_entry("db/a", "h", 10);
@@ -58,10 +58,9 @@ START_TEST(stat_alone_judges_as_the_release_does)
                   ROWS[_i].name);
     teardown();
 }
-END_TEST
 
 /* A verdict holds for the very object that was hashed: another identity or mtime needs a new hash. */
-START_TEST(verdict_is_kept_while_the_object_is_the_same)
+TEST(verdict_is_kept_while_the_object_is_the_same)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h1", 10);
@@ -78,10 +77,9 @@ START_TEST(verdict_is_kept_while_the_object_is_the_same)
     ck_assert(!rp_presence_holds(presence, &update));
     teardown();
 }
-END_TEST
 
 /* Wrong bytes of the right size are damage, and whatever was known is forgotten. */
-START_TEST(wrong_bytes_are_damage)
+TEST(wrong_bytes_are_damage)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h1", 10);
@@ -93,11 +91,10 @@ START_TEST(wrong_bytes_are_damage)
     ck_assert_uint_eq(rp_presence_count(presence), 0);
     teardown();
 }
-END_TEST
 
 /* A flush publishes while the version before it is being hashed: what that hash says of the former
  * object does not take the place of what is known of the new one. */
-START_TEST(newer_object_outlives_a_hash_of_the_former)
+TEST(newer_object_outlives_a_hash_of_the_former)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h1", 10);
@@ -110,10 +107,9 @@ START_TEST(newer_object_outlives_a_hash_of_the_former)
     ck_assert(rp_presence_holds_other(presence, &entry));
     teardown();
 }
-END_TEST
 
 /* What is known of an object that is no more does not stand in the way of the hash of the next. */
-START_TEST(former_object_is_void_when_hashing_begins)
+TEST(former_object_is_void_when_hashing_begins)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h1", 10);
@@ -127,11 +123,10 @@ START_TEST(former_object_is_void_when_hashing_begins)
     ck_assert(rp_presence_holds(presence, &update));
     teardown();
 }
-END_TEST
 
 /* The manifest asks for a version that was rewritten here and whose successor waits for its
  * registration: these bytes are no damage, and stay known as what they are. */
-START_TEST(known_bytes_of_another_version_are_no_damage)
+TEST(known_bytes_of_another_version_are_no_damage)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h1", 10);
@@ -144,13 +139,12 @@ START_TEST(known_bytes_of_another_version_are_no_damage)
     ck_assert(rp_presence_holds(presence, &rewritten));
     teardown();
 }
-END_TEST
 
 #define MANY 3000
 
 /* Thousands of paths, every third forgotten again: the others stay findable (no broken probe runs),
  * and a plain array agrees. */
-START_TEST(many_paths_survive_removals)
+TEST(many_paths_survive_removals)
 {
     static char paths[MANY][16];
     static struct rp_file_entry entries[MANY];
@@ -170,10 +164,9 @@ START_TEST(many_paths_survive_removals)
     ck_assert_uint_eq(rp_presence_count(presence), MANY - MANY / 3);
     teardown();
 }
-END_TEST
 
 /* Paths come and go, in turn and then at random, each with an object of its own: a plain array agrees throughout. */
-START_TEST(records_stay_with_their_paths)
+TEST(records_stay_with_their_paths)
 {
     enum { COUNT = 200 };
     static char paths[COUNT][16];
@@ -203,10 +196,9 @@ START_TEST(records_stay_with_their_paths)
         ck_assert_uint_eq(entries[i].reference_count, BENCH_ENTRY_REFERENCES);
     }
 }
-END_TEST
 
 /* Without memory a verdict is not remembered, which costs a hash, never a wrong answer. */
-START_TEST(out_of_memory_forgets_instead_of_lying)
+TEST(out_of_memory_forgets_instead_of_lying)
 {
     setup(RP_RELEASE_CURRENT);
     struct rp_file_entry entry = make_entry("db/a", "h", 10);
@@ -217,26 +209,4 @@ START_TEST(out_of_memory_forgets_instead_of_lying)
     ck_assert(!rp_presence_holds(presence, &entry));
     ck_assert_int_eq(rp_presence_judge(presence, &entry, &stat), RP_PRESENCE_HASH_NEEDED);
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.presence");
-    TCase *tc = tcase_create("presence");
-    tcase_add_loop_test(tc, stat_alone_judges_as_the_release_does, 0, sizeof ROWS / sizeof ROWS[0]);
-    tcase_add_test(tc, verdict_is_kept_while_the_object_is_the_same);
-    tcase_add_test(tc, wrong_bytes_are_damage);
-    tcase_add_test(tc, newer_object_outlives_a_hash_of_the_former);
-    tcase_add_test(tc, former_object_is_void_when_hashing_begins);
-    tcase_add_test(tc, known_bytes_of_another_version_are_no_damage);
-    tcase_add_test(tc, many_paths_survive_removals);
-    tcase_add_test(tc, records_stay_with_their_paths);
-    tcase_add_test(tc, out_of_memory_forgets_instead_of_lying);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,14 +1,12 @@
 /* protocol/replication/progress.c: what a start has read, for the next one (behaviour.md 7.3) */
 #include "protocol/replication/progress.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/manifest/command_decode.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
 
 static struct test_alloc memory;
 static struct rp_progress *progress;
@@ -49,7 +47,7 @@ static void restart(void)
 }
 
 /* Over more than one life, and for nothing but the very file that was read. */
-START_TEST(next_lives_know_what_was_read)
+TEST(next_lives_know_what_was_read)
 {
     const struct rp_file_entry *first = entry_of("db/a \"1\"", "aa");
     const struct rp_file_entry *second = entry_of("db/b", "bb");
@@ -72,7 +70,6 @@ START_TEST(next_lives_know_what_was_read)
     rp_file_entry_release(second);
     rp_file_entry_release(other);
 }
-END_TEST
 
 static const struct {
     const char *json;
@@ -86,25 +83,11 @@ static const struct {
 };
 
 /* Anything may lie there. */
-START_TEST(nonsense_is_refused)
+TEST(nonsense_is_refused, .end = ROWS(BAD))
 {
     int error = rp_progress_read(progress, rp_view_text(BAD[_i].json));
     ck_assert_msg(error == BAD[_i].error, "row %d: %d", _i, error);
     ck_assert_uint_eq(rp_progress_count(progress), 0);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("progress");
-    TCase *tc = tcase_create("notes");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, next_lives_know_what_was_read);
-    tcase_add_loop_test(tc, nonsense_is_refused, 0, ROWS(BAD));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,10 +1,10 @@
 /* The puller's decisions, driven by a scripted node (behaviour.md 7). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/replication/puller.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 #define STEP_MAX 256
 
@@ -213,7 +213,7 @@ static const struct {
     {"asks again each attempt", RP_RELEASE_CURRENT, "a", "o", 2, false, "...a=pulled ", 1, 0, 0, 2},
 };
 
-START_TEST(one_entry_ends_as_told)
+TEST(one_entry_ends_as_told, .end = ROWS(STORIES))
 {
     setup(STORIES[_i].release, (struct rp_puller_settings){.worker_count = 1});
     bench.peers = STORIES[_i].peers;
@@ -234,10 +234,9 @@ START_TEST(one_entry_ends_as_told)
     ck_assert_uint_eq(bench.end_count, 1);
     teardown();
 }
-END_TEST
 
 /* Backoffs are first, twice first, ..., at most 30 s, for every attempt (behaviour.md 7.3). */
-START_TEST(backoff_doubles_up_to_its_cap)
+TEST(backoff_doubles_up_to_its_cap)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 80});
     bench.results = "f";
@@ -256,7 +255,6 @@ START_TEST(backoff_doubles_up_to_its_cap)
     ck_assert_uint_eq(counters()->failed, 1);
     teardown();
 }
-END_TEST
 
 /* ---- Announcements ----------------------------------------------------------------------------- */
 
@@ -274,7 +272,7 @@ static const struct {
     {RP_RELEASE_CURRENT, RP_ANNOUNCE_APPLIED, false},
 };
 
-START_TEST(own_files_are_skipped_or_looked_for)
+TEST(own_files_are_skipped_or_looked_for, .end = ROWS(OWN_FILES))
 {
     bool is_skipped = OWN_FILES[_i].is_skipped;
     setup(OWN_FILES[_i].release, (struct rp_puller_settings){0});
@@ -285,10 +283,9 @@ START_TEST(own_files_are_skipped_or_looked_for)
     ck_assert_uint_eq(counters()->skipped_self, is_skipped);
     teardown();
 }
-END_TEST
 
 /* TestPullerQueueDropUnderOverload: a full queue refuses, counts, and never blocks. */
-START_TEST(full_queue_drops_and_counts)
+TEST(full_queue_drops_and_counts)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.queue_max = 2});
     struct rp_file_entry entries[] = {make_entry("db/a", "h", 1), make_entry("db/b", "h", 2),
@@ -301,10 +298,9 @@ START_TEST(full_queue_drops_and_counts)
     ck_assert(!rp_puller_is_in_flight(bench.puller, entries[2].path));
     teardown();
 }
-END_TEST
 
 /* TestPullerEnqueueDedup; phase2 has none. */
-START_TEST(same_path_twice_is_one_job_but_in_phase2)
+TEST(same_path_twice_is_one_job_but_in_phase2, .end = 2)
 {
     enum rp_release release = _i == 0 ? RP_RELEASE_PHASE2 : RP_RELEASE_PHASE3;
     setup(release, (struct rp_puller_settings){0});
@@ -317,10 +313,9 @@ START_TEST(same_path_twice_is_one_job_but_in_phase2)
     ck_assert_uint_eq(bench.end_count, _i == 0 ? 2 : 1);
     teardown();
 }
-END_TEST
 
 /* A batch registers a path twice, so both versions have its index. */
-START_TEST(later_version_of_one_batch_replaces_the_first)
+TEST(later_version_of_one_batch_replaces_the_first)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
     struct rp_file_entry first = make_entry("db/a", "h1", 7), last = make_entry("db/a", "h2", 7);
@@ -329,10 +324,9 @@ START_TEST(later_version_of_one_batch_replaces_the_first)
     ck_assert_int_eq(announce(&last), RP_ANNOUNCE_DUPLICATE);
     teardown();
 }
-END_TEST
 
 /* A newer version of a queued path takes its place; of an active one it is pulled right after. */
-START_TEST(newer_version_replaces_an_older_one)
+TEST(newer_version_replaces_an_older_one, .end = 2)
 {
     bool is_active = _i == 1;
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
@@ -359,10 +353,9 @@ START_TEST(newer_version_replaces_an_older_one)
     ck_assert_uint_eq(counters()->inflight_count, 0);
     teardown();
 }
-END_TEST
 
 /* publish-current: a verified file is not published once the manifest has moved on. */
-START_TEST(publishes_only_what_the_manifest_holds)
+TEST(publishes_only_what_the_manifest_holds, .end = 2)
 {
     setup(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC,
           (struct rp_puller_settings){.worker_count = 1});
@@ -381,10 +374,9 @@ START_TEST(publishes_only_what_the_manifest_holds)
     ck_assert_int_eq(bench.outcomes[0], RP_PULL_OBSOLETE);
     teardown();
 }
-END_TEST
 
 /* A delete ends the job of its path, queued or active, and nothing may be published any more. */
-START_TEST(deleted_path_ends_obsolete)
+TEST(deleted_path_ends_obsolete)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
     struct rp_file_entry active = make_entry("db/a", "h", 1), queued = make_entry("db/b", "h", 2);
@@ -405,13 +397,12 @@ START_TEST(deleted_path_ends_obsolete)
     ck_assert(rp_puller_is_idle(bench.puller));
     teardown();
 }
-END_TEST
 
 /* ---- Time, stop, rescans ----------------------------------------------------------------------- */
 
 /* Every wait is bounded: a node that never answers is asked to give up at the fetch timeout, and the
  * try counts as failed, not as cancelled. */
-START_TEST(silent_try_is_given_up_at_the_fetch_timeout)
+TEST(silent_try_is_given_up_at_the_fetch_timeout)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
     struct rp_file_entry entry = make_entry("db/a", "h", 1);
@@ -430,11 +421,10 @@ START_TEST(silent_try_is_given_up_at_the_fetch_timeout)
     ck_assert_uint_eq(counters()->failed, 1);
     teardown();
 }
-END_TEST
 
 /* Stop: queued and waiting jobs end at once, an active one with its answer; then nothing begins.
  * TestPullerStartStopIdempotent */
-START_TEST(stop_ends_every_job_cancelled)
+TEST(stop_ends_every_job_cancelled)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 2});
     struct rp_file_entry entries[] = {make_entry("db/a", "h", 1), make_entry("db/b", "h", 2),
@@ -463,11 +453,10 @@ START_TEST(stop_ends_every_job_cancelled)
     ck_assert_int_eq(announce(&entries[0]), RP_ANNOUNCE_STOPPED);
     teardown();
 }
-END_TEST
 
 /* behaviour.md 10.4: after a failure the manifest is looked through 60 s later, then after twice as long up
  * to 4 minutes, until nothing is missing; an arriving peer brings it forward. */
-START_TEST(rescans_while_anything_is_missing)
+TEST(rescans_while_anything_is_missing)
 {
     static const uint64_t AT_S[] = {60, 180, 420, 660, 900, 1140};
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
@@ -496,11 +485,10 @@ START_TEST(rescans_while_anything_is_missing)
     ck_assert(!rp_puller_is_missing_any(bench.puller));
     teardown();
 }
-END_TEST
 
 /* behaviour.md 10.4: `arc-26.09` looks through the manifest a period after the walk at the start has ended, and
  * after each time, whatever is missing, and whoever arrives. */
-START_TEST(rescans_at_an_interval)
+TEST(rescans_at_an_interval)
 {
     setup(RP_RELEASE_ARC_26_09, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
     struct rp_file_entry entry = make_entry("db/a", "h", 1);
@@ -524,10 +512,9 @@ START_TEST(rescans_at_an_interval)
     ck_assert_uint_eq(rp_puller_deadline(bench.puller), RP_TIME_NEVER);
     teardown();
 }
-END_TEST
 
 /* All peers sent wrong bytes, so the copy that is here is doubted once, even if its size fits by now. */
-START_TEST(old_copy_is_doubted_once)
+TEST(old_copy_is_doubted_once, .end = 2)
 {
     static const char *const PEERS[] = {"abc", "abcd"}; /* of four the last is never asked */
     setup(RP_RELEASE_ARC_26_09, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 2});
@@ -544,10 +531,9 @@ START_TEST(old_copy_is_doubted_once)
     ck_assert_str_eq(bench.log, _i == 0 ? ".abc.=present " : ".=present ");
     teardown();
 }
-END_TEST
 
 /* More such paths than are remembered: the first ones are forgotten. */
-START_TEST(doubts_are_limited)
+TEST(doubts_are_limited)
 {
     char path[16];
     struct rp_file_entry entry;
@@ -568,10 +554,9 @@ START_TEST(doubts_are_limited)
     }
     teardown();
 }
-END_TEST
 
 /* The demotion outlives a pull that failed: the next one begins with the peers not yet caught. */
-START_TEST(demotion_lasts_until_the_path_is_pulled)
+TEST(demotion_lasts_until_the_path_is_pulled)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
     struct rp_file_entry entry = make_entry("db/a", "h", 1);
@@ -585,10 +570,9 @@ START_TEST(demotion_lasts_until_the_path_is_pulled)
     ck_assert_str_eq(bench.log, ".a=failed .b=pulled .a=pulled ");
     teardown();
 }
-END_TEST
 
 /* Backlog: as many jobs at work as there are workers (property uses-workers). */
-START_TEST(backlog_keeps_all_workers_busy)
+TEST(backlog_keeps_all_workers_busy)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 3});
     static const char *const PATHS[] = {"db/a", "db/b", "db/c", "db/d", "db/e"};
@@ -608,12 +592,11 @@ START_TEST(backlog_keeps_all_workers_busy)
     ck_assert_ptr_eq(rp_puller_worker_entry(bench.puller, 1), &entries[3]);
     teardown();
 }
-END_TEST
 
 /* ---- Who waits for whom ------------------------------------------------------------------------ */
 
 /* no-starvation: a file that is rewritten again and again goes behind the others each time. */
-START_TEST(rewritten_file_lets_the_others_pass)
+TEST(rewritten_file_lets_the_others_pass)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
     struct rp_file_entry hot = make_entry("db/hot", "h1", 1), cold = make_entry("db/cold", "h", 2);
@@ -634,7 +617,6 @@ START_TEST(rewritten_file_lets_the_others_pass)
     ck_assert_ptr_eq(rp_puller_worker_entry(bench.puller, 0), &rewritten);
     teardown();
 }
-END_TEST
 
 static struct rp_file_entry fail_once[4];
 
@@ -653,7 +635,7 @@ static void setup_failures(enum rp_release release)
 }
 
 /* Who waits for its next attempt is in flight, but keeps no worker; older releases hold it. */
-START_TEST(backoff_frees_the_worker_in_current)
+TEST(backoff_frees_the_worker_in_current, .end = 2)
 {
     setup_failures(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
     ck_assert_uint_eq(rp_puller_busy_count(bench.puller), _i == 0 ? 0 : 4);
@@ -665,10 +647,9 @@ START_TEST(backoff_frees_the_worker_in_current)
     ck_assert(rp_puller_is_idle(bench.puller));
     teardown();
 }
-END_TEST
 
 /* However many files cannot be had, half of the workers are there for the others. */
-START_TEST(retries_have_half_of_the_workers)
+TEST(retries_have_half_of_the_workers)
 {
     setup_failures(RP_RELEASE_CURRENT);
     struct rp_file_entry fresh[] = {make_entry("db/x", "h", 2), make_entry("db/y", "h", 2)};
@@ -688,10 +669,9 @@ START_TEST(retries_have_half_of_the_workers)
     ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 3);
     teardown();
 }
-END_TEST
 
 /* A newer version, or the deletion, of a file that waits for its next attempt. */
-START_TEST(paused_file_is_replaced_or_deleted)
+TEST(paused_file_is_replaced_or_deleted)
 {
     setup_failures(RP_RELEASE_CURRENT);
     struct rp_file_entry fresh = make_entry("db/a", "h2", 2);
@@ -707,10 +687,9 @@ START_TEST(paused_file_is_replaced_or_deleted)
     ck_assert_uint_eq(counters()->inflight_count, 0);
     teardown();
 }
-END_TEST
 
 /* A full queue refuses no new file for one that failed before. */
-START_TEST(failed_file_makes_room_for_a_new_one)
+TEST(failed_file_makes_room_for_a_new_one)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .queue_max = 1});
     struct rp_file_entry lost = make_entry("db/a", "h", 1), fresh = make_entry("db/b", "h", 2);
@@ -725,10 +704,9 @@ START_TEST(failed_file_makes_room_for_a_new_one)
     ck_assert(rp_puller_is_missing_any(bench.puller));
     teardown();
 }
-END_TEST
 
 /* Bytes that the next attempt may go on with are at the worker. */
-START_TEST(begun_file_keeps_its_worker)
+TEST(begun_file_keeps_its_worker)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
     struct rp_file_entry entry = make_entry("db/a", "h", 1);
@@ -744,10 +722,9 @@ START_TEST(begun_file_keeps_its_worker)
     ck_assert_uint_eq(rp_puller_busy_count(bench.puller), 1);
     teardown();
 }
-END_TEST
 
 /* What a full queue refused is looked for as soon as there is room, not a minute later. */
-START_TEST(refused_files_are_looked_for_once_there_is_room)
+TEST(refused_files_are_looked_for_once_there_is_room)
 {
     static const char *const PATHS[] = {"db/a", "db/b", "db/c", "db/d", "db/e", "db/f"};
     struct rp_file_entry entries[6];
@@ -767,10 +744,9 @@ START_TEST(refused_files_are_looked_for_once_there_is_room)
     ck_assert_uint_eq(bench.rescan_count, 1);
     teardown();
 }
-END_TEST
 
 /* A rescan that pauses may have passed a file before its pull fails: it is not forgotten. */
-START_TEST(failure_behind_the_back_of_a_rescan_is_remembered)
+TEST(failure_behind_the_back_of_a_rescan_is_remembered)
 {
     setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
     struct rp_file_entry first = make_entry("db/a", "h", 1), second = make_entry("db/b", "h", 2);
@@ -787,20 +763,18 @@ START_TEST(failure_behind_the_back_of_a_rescan_is_remembered)
     ck_assert_uint_eq(bench.rescan_count, 2);
     teardown();
 }
-END_TEST
 
 /* TestPullerConfigValidation */
-START_TEST(missing_self_id_is_refused)
+TEST(missing_self_id_is_refused)
 {
     struct rp_puller *puller = NULL;
     test_alloc_init(&bench.alloc);
     struct rp_puller_settings settings = {.traits = rp_release_traits(RP_RELEASE_CURRENT)};
     ck_assert_int_eq(rp_puller_new(&settings, &bench.alloc.alloc, &puller), RP_ERR_INVALID);
 }
-END_TEST
 
 /* Whichever allocation fails, the entry has one outcome and nothing leaks. */
-START_TEST(every_failing_allocation_is_survived)
+TEST(every_failing_allocation_is_survived)
 {
     for (size_t k = 1; k < 40; k++) {
         setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
@@ -816,45 +790,4 @@ START_TEST(every_failing_allocation_is_survived)
         bench.alloc.fail_at = 0;
         teardown();
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.puller");
-    TCase *tc = tcase_create("puller");
-    tcase_add_loop_test(tc, one_entry_ends_as_told, 0, sizeof STORIES / sizeof STORIES[0]);
-    tcase_add_test(tc, backoff_doubles_up_to_its_cap);
-    tcase_add_loop_test(tc, own_files_are_skipped_or_looked_for, 0,
-                        sizeof OWN_FILES / sizeof OWN_FILES[0]);
-    tcase_add_test(tc, full_queue_drops_and_counts);
-    tcase_add_loop_test(tc, same_path_twice_is_one_job_but_in_phase2, 0, 2);
-    tcase_add_test(tc, later_version_of_one_batch_replaces_the_first);
-    tcase_add_loop_test(tc, newer_version_replaces_an_older_one, 0, 2);
-    tcase_add_loop_test(tc, publishes_only_what_the_manifest_holds, 0, 2);
-    tcase_add_test(tc, deleted_path_ends_obsolete);
-    tcase_add_test(tc, silent_try_is_given_up_at_the_fetch_timeout);
-    tcase_add_test(tc, stop_ends_every_job_cancelled);
-    tcase_add_test(tc, rescans_while_anything_is_missing);
-    tcase_add_test(tc, rescans_at_an_interval);
-    tcase_add_loop_test(tc, old_copy_is_doubted_once, 0, 2);
-    tcase_add_test(tc, doubts_are_limited);
-    tcase_add_test(tc, demotion_lasts_until_the_path_is_pulled);
-    tcase_add_test(tc, backlog_keeps_all_workers_busy);
-    tcase_add_test(tc, rewritten_file_lets_the_others_pass);
-    tcase_add_loop_test(tc, backoff_frees_the_worker_in_current, 0, 2);
-    tcase_add_test(tc, retries_have_half_of_the_workers);
-    tcase_add_test(tc, paused_file_is_replaced_or_deleted);
-    tcase_add_test(tc, failed_file_makes_room_for_a_new_one);
-    tcase_add_test(tc, begun_file_keeps_its_worker);
-    tcase_add_test(tc, refused_files_are_looked_for_once_there_is_room);
-    tcase_add_test(tc, failure_behind_the_back_of_a_rescan_is_remembered);
-    tcase_add_test(tc, missing_self_id_is_refused);
-    tcase_add_test(tc, every_failing_allocation_is_survived);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,12 +1,12 @@
 /* The count of refused queries, and their lines in the log (behaviour.md 11). */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/replication/query_gate.h"
+#include "tests/lib/test.h"
 
 /* Reads refused at these milliseconds; the count never goes back, and a line is due a second after
  * the last line, not after the last refusal. */
-START_TEST(every_refusal_counts_and_a_second_has_one_line)
+TEST(every_refusal_counts_and_a_second_has_one_line)
 {
     static const struct {
         rp_time_ns at_ms;
@@ -20,18 +20,4 @@ START_TEST(every_refusal_counts_and_a_second_has_one_line)
                       (unsigned long long)ROWS[row].at_ms);
         ck_assert_uint_eq(gate.refused_count, row + 1);
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.query_gate");
-    TCase *tc = tcase_create("query_gate");
-    tcase_add_test(tc, every_refusal_counts_and_a_second_has_one_line);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,9 +1,9 @@
 /* When queries may be answered (behaviour.md 11). */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/replication/readiness.h"
 #include "tests/lib/fetch_bench.h"
+#include "tests/lib/test.h"
 
 static struct test_alloc alloc;
 static struct rp_readiness *readiness;
@@ -113,7 +113,7 @@ static void tell(char letter)
     }
 }
 
-START_TEST(story_ends_ready_or_not)
+TEST(story_ends_ready_or_not, .end = ROWS(STORIES))
 {
     bool wanted[] = {STORIES[_i].phase2, STORIES[_i].phase3, STORIES[_i].arc, STORIES[_i].arc_26_09,
                      STORIES[_i].current};
@@ -127,10 +127,9 @@ START_TEST(story_ends_ready_or_not)
         teardown();
     }
 }
-END_TEST
 
 /* A change is told once, and both directions. */
-START_TEST(poll_tells_each_change_once)
+TEST(poll_tells_each_change_once)
 {
     bool is_ready = false;
     setup(RP_RELEASE_CURRENT);
@@ -143,10 +142,9 @@ START_TEST(poll_tells_each_change_once)
     ck_assert(rp_readiness_poll(readiness, &is_ready) && !is_ready);
     teardown();
 }
-END_TEST
 
 /* "TRUE with no puller": a node without replication owes nothing. */
-START_TEST(without_a_puller_it_is_ready)
+TEST(without_a_puller_it_is_ready)
 {
     test_alloc_init(&alloc);
     ck_assert_int_eq(
@@ -156,10 +154,9 @@ START_TEST(without_a_puller_it_is_ready)
     ck_assert(rp_readiness_is_ready(readiness));
     teardown();
 }
-END_TEST
 
 /* Memory that fails never opens the gate early: only a rescan that found nothing missing does. */
-START_TEST(untaggable_path_keeps_the_gate_shut)
+TEST(untaggable_path_keeps_the_gate_shut)
 {
     setup(RP_RELEASE_CURRENT);
     alloc.call_count = 0;
@@ -172,10 +169,9 @@ START_TEST(untaggable_path_keeps_the_gate_shut)
     ck_assert(rp_readiness_is_ready(readiness));
     teardown();
 }
-END_TEST
 
 /* Recording twice counts once (RecordIsIdempotent), and the keys carry what their names say. */
-START_TEST(status_counts_paths_not_events)
+TEST(status_counts_paths_not_events)
 {
     struct rp_pull_counters counters = {.pulled = 3, .queue_depth = 2};
     struct rp_catchup_status status;
@@ -196,10 +192,9 @@ START_TEST(status_counts_paths_not_events)
     ck_assert_int_eq(rp_catchup_status_value(&status, 12), 2);
     teardown();
 }
-END_TEST
 
 /* Until the barrier passed, a walk is degraded; only where readiness waits for it. */
-START_TEST(walk_without_barrier_is_degraded)
+TEST(walk_without_barrier_is_degraded, .end = 2)
 {
     setup(_i == 0 ? RP_RELEASE_CURRENT : RP_RELEASE_ARC);
     rp_readiness_walk_began(readiness, 1);
@@ -207,23 +202,4 @@ START_TEST(walk_without_barrier_is_degraded)
     rp_readiness_barrier_passed(readiness);
     ck_assert(!rp_readiness_is_degraded(readiness));
     teardown();
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.readiness");
-    TCase *tc = tcase_create("readiness");
-    tcase_add_loop_test(tc, story_ends_ready_or_not, 0, sizeof STORIES / sizeof STORIES[0]);
-    tcase_add_test(tc, poll_tells_each_change_once);
-    tcase_add_test(tc, without_a_puller_it_is_ready);
-    tcase_add_test(tc, untaggable_path_keeps_the_gate_shut);
-    tcase_add_test(tc, status_counts_paths_not_events);
-    tcase_add_loop_test(tc, walk_without_barrier_is_degraded, 0, 2);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,9 +1,9 @@
 /* protocol/uv/ports/clock.c */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/clock.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 struct fixture {
@@ -73,7 +73,7 @@ static void waiter_init(struct waiter *waiter, struct fixture *fixture)
 }
 
 /* Deadlines between two milliseconds, armed at any moment of the loop: none is met early (fire asserts it). */
-START_TEST(timers_never_fire_early)
+TEST(timers_never_fire_early)
 {
     struct fixture fixture;
     struct waiter waiters[500];
@@ -91,10 +91,9 @@ START_TEST(timers_never_fire_early)
     ck_assert_uint_lt(least_ns, 20 * RP_NS_PER_MS);
     end(&fixture);
 }
-END_TEST
 
 /* A passed deadline fires from the loop, not from within the call, and once. */
-START_TEST(passed_deadline_fires_later_and_once)
+TEST(passed_deadline_fires_later_and_once)
 {
     struct fixture fixture;
     struct waiter waiter;
@@ -107,10 +106,9 @@ START_TEST(passed_deadline_fires_later_and_once)
     ck_assert_int_eq(waiter.fired_count, 1);
     end(&fixture);
 }
-END_TEST
 
 /* Arming again moves a timer, in both directions; what was disarmed never fires. */
-START_TEST(armed_timer_can_be_moved_and_disarmed)
+TEST(armed_timer_can_be_moved_and_disarmed)
 {
     struct fixture fixture;
     struct waiter waiters[3];
@@ -129,7 +127,6 @@ START_TEST(armed_timer_can_be_moved_and_disarmed)
     ck_assert_int_eq(waiters[2].fired_count, 0);
     end(&fixture);
 }
-END_TEST
 
 static void note_order(void *context)
 {
@@ -139,7 +136,7 @@ static void note_order(void *context)
 }
 
 /* A timer that arms itself for now again and again lets those fire that were due with it. */
-START_TEST(timer_that_arms_itself_waits_its_turn)
+TEST(timer_that_arms_itself_waits_its_turn)
 {
     struct fixture fixture;
     struct waiter eager, other;
@@ -157,11 +154,10 @@ START_TEST(timer_that_arms_itself_waits_its_turn)
     ck_assert_int_eq(eager.fired_count, 1001);
     end(&fixture);
 }
-END_TEST
 
 /* A hundred thousand armed timers: each change costs far less than the 20 us that are allowed here, as a list that
  * is searched would take 100 us. */
-START_TEST(many_timers_are_cheap)
+TEST(many_timers_are_cheap)
 {
     const size_t COUNT = 100000;
     struct fixture fixture;
@@ -183,7 +179,6 @@ START_TEST(many_timers_are_cheap)
     end(&fixture);
     free(waiters);
 }
-END_TEST
 
 static void close_clock(void *context)
 {
@@ -193,7 +188,7 @@ static void close_clock(void *context)
 }
 
 /* Closed from within a timer, with others due: none of them fires, and arming has no effect. */
-START_TEST(nothing_fires_after_close)
+TEST(nothing_fires_after_close)
 {
     struct fixture fixture;
     struct waiter waiters[2];
@@ -210,10 +205,9 @@ START_TEST(nothing_fires_after_close)
     ck_assert_int_eq(uv_loop_close(&fixture.loop), 0);
     ck_assert_uint_eq(fixture.test.live_count, 0);
 }
-END_TEST
 
 /* The wall clock is the one that everybody sees. */
-START_TEST(wall_clock_is_the_system_s)
+TEST(wall_clock_is_the_system_s)
 {
     struct fixture fixture;
     start(&fixture);
@@ -222,24 +216,4 @@ START_TEST(wall_clock_is_the_system_s)
     ck_assert_int_ge(wall_s + 1, before_s);
     ck_assert_int_le(wall_s, (int64_t)time(NULL) + 1);
     end(&fixture);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("uv.clock");
-    TCase *tcase = tcase_create("clock");
-    tcase_add_test(tcase, timers_never_fire_early);
-    tcase_add_test(tcase, passed_deadline_fires_later_and_once);
-    tcase_add_test(tcase, armed_timer_can_be_moved_and_disarmed);
-    tcase_add_test(tcase, timer_that_arms_itself_waits_its_turn);
-    tcase_add_test(tcase, many_timers_are_cheap);
-    tcase_add_test(tcase, nothing_fires_after_close);
-    tcase_add_test(tcase, wall_clock_is_the_system_s);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

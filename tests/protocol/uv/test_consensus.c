@@ -1,7 +1,6 @@
 /* protocol/uv/raft/consensus.c: members of one process, on loopback and in temporary folders. */
 #include "protocol/uv/raft/consensus.h"
 
-#include <check.h>
 #include <errno.h>
 #include <glob.h>
 #include <netinet/in.h>
@@ -13,6 +12,7 @@
 #include "protocol/raft/bridge.h"
 #include "protocol/uv/raft/raft_transport.h"
 #include "tests/lib/certificates.h"
+#include "tests/lib/test.h"
 #include "tests/protocol/uv/consensus_group.h"
 
 #define LIMIT_MS 20000
@@ -62,7 +62,7 @@ static bool has_failed(struct group *all)
 }
 
 /* Three members agree, with certificates of one authority. */
-START_TEST(members_agree_over_tls)
+TEST(members_agree_over_tls)
 {
     char paths[3][160];
     char note[160];
@@ -87,10 +87,9 @@ START_TEST(members_agree_over_tls)
     real_tls_context_free(tls);
     group_close(&group);
 }
-END_TEST
 
 /* Three members elect a leader, and each applies a thousand commands; over IPv4 and over IPv6. */
-START_TEST(members_agree)
+TEST(members_agree, .end = 2)
 {
     open_members(3, _i == 0 ? "127.0.0.1:0" : "[::1]:0");
     group_commit(&group, 1000);
@@ -98,10 +97,9 @@ START_TEST(members_agree)
     ck_assert_uint_ge(group.peers[2].state.count, 1003);
     group_close(&group);
 }
-END_TEST
 
 /* Each member is killed in turn, the leader too, and then all of them are. */
-START_TEST(commands_outlive_processes)
+TEST(commands_outlive_processes)
 {
     open_members(3, "127.0.0.1:0");
     for (unsigned number = 0; number < 3; number += 1) {
@@ -126,10 +124,9 @@ START_TEST(commands_outlive_processes)
                       count); /* they may have entered themselves anew */
     group_close(&group);
 }
-END_TEST
 
 /* Under its old id it would vote again in a term that it has voted in. */
-START_TEST(empty_folder_is_a_new_member)
+TEST(empty_folder_is_a_new_member)
 {
     open_members(3, "127.0.0.1:0");
     group_commit(&group, 10);
@@ -141,10 +138,9 @@ START_TEST(empty_folder_is_a_new_member)
     group_await(&group, group_is_level, LIMIT_MS);
     group_close(&group);
 }
-END_TEST
 
 /* It hears nothing, and nobody hears it. */
-START_TEST(wrong_secret_gets_nowhere)
+TEST(wrong_secret_gets_nowhere)
 {
     static char guess[] = "guessed";
     group_open(&group, 3, "127.0.0.1:0");
@@ -171,7 +167,6 @@ START_TEST(wrong_secret_gets_nowhere)
     ck_assert_uint_eq(group.peers[2].state.count, 0);
     group_close(&group);
 }
-END_TEST
 
 static bool has_restored(struct group *all)
 {
@@ -179,7 +174,7 @@ static bool has_restored(struct group *all)
 }
 
 /* The others have cut their logs, so that only a snapshot of some megabytes helps the third. */
-START_TEST(late_member_gets_a_snapshot)
+TEST(late_member_gets_a_snapshot)
 {
     group_open(&group, 3, "127.0.0.1:0");
     for (unsigned number = 0; number < 2; number += 1) {
@@ -198,7 +193,6 @@ START_TEST(late_member_gets_a_snapshot)
     ck_assert_uint_eq(group.peers[2].restore_count, 1);
     group_close(&group);
 }
-END_TEST
 
 /* ---- Strangers -------------------------------------------------------------------------------- */
 
@@ -240,7 +234,7 @@ static const struct {
     {"a proof without the secret", "rpr1", GREETING_BYTES + PROOF_BYTES, true, true},
 };
 
-START_TEST(stranger_is_dropped)
+TEST(stranger_is_dropped, .end = ROWS(strangers))
 {
     uint8_t bytes[GREETING_BYTES + PROOF_BYTES] = {0};
     open_members(1, "127.0.0.1:0");
@@ -257,10 +251,9 @@ START_TEST(stranger_is_dropped)
     ck_assert_int_eq(close(connection), 0);
     group_close(&group);
 }
-END_TEST
 
 /* More of them than may be there at a time: the oldest make room, and the members go on. */
-START_TEST(crowd_of_strangers_is_bounded)
+TEST(crowd_of_strangers_is_bounded)
 {
     int connections[REAL_RAFT_STRANGER_MAX + 10];
     const size_t count = sizeof connections / sizeof connections[0];
@@ -278,7 +271,6 @@ START_TEST(crowd_of_strangers_is_bounded)
     }
     group_close(&group);
 }
-END_TEST
 
 /* ---- Disks ------------------------------------------------------------------------------------ */
 
@@ -288,7 +280,7 @@ static bool has_second_failed(struct group *all)
 }
 
 /* The folder of a member is gone when it has to write down a new term. It must not vote, and its process must end. */
-START_TEST(failed_write_ends_the_member)
+TEST(failed_write_ends_the_member)
 {
     open_members(3, "127.0.0.1:0");
     peer_remove_folder(&group.peers[1]);
@@ -298,7 +290,6 @@ START_TEST(failed_write_ends_the_member)
     ck_assert_ptr_null(group_leader(&group));
     group_close(&group);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -311,7 +302,7 @@ static const struct {
 
 /* One bit is wrong in the log. The member does not start with what is left, now or later; the log says which folder
  * it is about, and what to do. */
-START_TEST(damaged_log_is_refused)
+TEST(damaged_log_is_refused, .end = ROWS(damages))
 {
     char copy[160];
     group_open(&group, 1, "127.0.0.1:0");
@@ -338,7 +329,6 @@ START_TEST(damaged_log_is_refused)
     }
     group_close(&group);
 }
-END_TEST
 
 static bool has_stored_snapshot(struct group *all)
 {
@@ -351,7 +341,7 @@ static bool has_stored_snapshot(struct group *all)
 }
 
 /* The state machine refuses the stored snapshot. The member does not run on without its state. */
-START_TEST(snapshot_that_cannot_be_restored_ends_the_member)
+TEST(snapshot_that_cannot_be_restored_ends_the_member)
 {
     group_open(&group, 1, "127.0.0.1:0");
     struct peer *peer = &group.peers[0];
@@ -371,10 +361,9 @@ START_TEST(snapshot_that_cannot_be_restored_ends_the_member)
     peer_kill(peer);
     group_close(&group);
 }
-END_TEST
 
 /* Without damage, what a kill leaves is read to the end. */
-START_TEST(killed_log_is_read)
+TEST(killed_log_is_read)
 {
     char copy[160];
     group_open(&group, 1, "127.0.0.1:0");
@@ -392,10 +381,9 @@ START_TEST(killed_log_is_read)
     ck_assert_int_eq(memcmp(&before, &peer->state, sizeof before), 0);
     group_close(&group);
 }
-END_TEST
 
 /* Without its id a member would vote as another one, with a log that is not its own. */
-START_TEST(log_without_identity_is_refused)
+TEST(log_without_identity_is_refused, .end = 2)
 {
     char path[160];
     open_members(1, "127.0.0.1:0");
@@ -408,10 +396,9 @@ START_TEST(log_without_identity_is_refused)
                   "%s", group.errors);
     group_close(&group);
 }
-END_TEST
 
 /* Two processes on one folder would overwrite each other's log. */
-START_TEST(folder_in_use_is_refused)
+TEST(folder_in_use_is_refused)
 {
     group_open(&group, 2, "127.0.0.1:0");
     group.peers[1].config.raft_data_dir = group.peers[0].folder;
@@ -420,33 +407,5 @@ START_TEST(folder_in_use_is_refused)
     ck_assert_ptr_nonnull(strstr(group.errors, "in use"));
     group_close(&group);
 }
-END_TEST
 
-int main(void)
-{
-    TCase *members = tcase_create("members");
-    tcase_set_timeout(members, 60);
-    tcase_add_loop_test(members, members_agree, 0, 2);
-    tcase_add_test(members, members_agree_over_tls);
-    tcase_add_test(members, commands_outlive_processes);
-    tcase_add_test(members, empty_folder_is_a_new_member);
-    tcase_add_test(members, late_member_gets_a_snapshot);
-    tcase_add_test(members, wrong_secret_gets_nowhere);
-    tcase_add_loop_test(members, stranger_is_dropped, 0,
-                        (int)(sizeof strangers / sizeof strangers[0]));
-    tcase_add_test(members, crowd_of_strangers_is_bounded);
-    tcase_add_test(members, failed_write_ends_the_member);
-    tcase_add_test(members, snapshot_that_cannot_be_restored_ends_the_member);
-    tcase_add_loop_test(members, damaged_log_is_refused, 0,
-                        (int)(sizeof damages / sizeof damages[0]));
-    tcase_add_test(members, killed_log_is_read);
-    tcase_add_loop_test(members, log_without_identity_is_refused, 0, 2);
-    tcase_add_test(members, folder_in_use_is_refused);
-    Suite *suite = suite_create("consensus");
-    suite_add_tcase(suite, members);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

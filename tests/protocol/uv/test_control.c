@@ -1,5 +1,4 @@
 /* protocol/uv/control*.c: a client over loopback, and a host that notes what it is asked. */
-#include <check.h>
 #include <openssl/sha.h>
 #include <signal.h>
 #include <time.h>
@@ -11,6 +10,7 @@
 #include "protocol/uv/ports/store.h"
 #include "protocol/wire/hasher.h"
 #include "tests/lib/scratch.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define BODY_BYTES (3 * 262144 + 17)
@@ -313,7 +313,7 @@ static const struct order RIGHT = {"secret", "arc", PATH, NONCE, BODY_BYTES, BOD
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
-START_TEST(probes_are_answered)
+TEST(probes_are_answered)
 {
     ck_assert_ptr_nonnull(strstr(ask("GET /healthz HTTP/1.1\r\n\r\n", 0), "200 OK"));
     ck_assert_ptr_nonnull(strstr(ask("GET /readyz HTTP/1.1\r\n\r\n", 0), "503 "));
@@ -326,7 +326,6 @@ START_TEST(probes_are_answered)
     ck_assert_ptr_nonnull(strstr(ask("DELETE /healthz HTTP/1.1\r\n\r\n", 0), "405 "));
     ck_assert_ptr_nonnull(strstr(ask("nonsense\r\n\r\n", 0), "400 "));
 }
-END_TEST
 
 static const struct {
     const char *request, *ending;
@@ -339,17 +338,16 @@ static const struct {
 };
 
 /* wget --spider, HAProxy, and clients behind a proxy do not send a plain GET. */
-START_TEST(common_forms_of_probes_are_answered)
+TEST(common_forms_of_probes_are_answered, .end = ROWS(PROBES))
 {
     is_host_ready = true;
     const char *answer = ask(PROBES[_i].request, 0);
     ck_assert_msg(strncmp(answer, "HTTP/1.1 200 ", 13) == 0, "%s: %s", PROBES[_i].request, answer);
     ck_assert_str_eq(answer + heard_bytes - strlen(PROBES[_i].ending), PROBES[_i].ending);
 }
-END_TEST
 
 /* Arc's /ready ignores catch-up and fails from SIGTERM on. Its /health never fails. */
-START_TEST(arc_probes_ignore_catch_up)
+TEST(arc_probes_ignore_catch_up)
 {
     is_host_ready = false;
     ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "200 OK"));
@@ -357,10 +355,9 @@ START_TEST(arc_probes_ignore_catch_up)
     ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "503 "));
     ck_assert_ptr_nonnull(strstr(ask("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
 }
-END_TEST
 
 /* The host gets exactly the body, however it was cut on the way. */
-START_TEST(signed_file_reaches_the_host)
+TEST(signed_file_reaches_the_host)
 {
     char hash[RP_SHA256_HEX + 1];
     hash_of(BODY_BYTES, hash);
@@ -375,10 +372,9 @@ START_TEST(signed_file_reaches_the_host)
     ck_assert_ptr_nonnull(strstr(ask_flush(&empty), "200 OK"));
     ck_assert_uint_eq(flushed_bytes, 0);
 }
-END_TEST
 
 /* A node may take minutes to store a large file. A client that says nothing itself is cut off. */
-START_TEST(client_may_wait_and_not_dawdle)
+TEST(client_may_wait_and_not_dawdle)
 {
     struct rp_net_port port = real_net_port(client);
     rp_conn idle = 0;
@@ -394,19 +390,17 @@ START_TEST(client_may_wait_and_not_dawdle)
     run_until(is_answered);
     ck_assert_ptr_nonnull(strstr(heard, "200 OK"));
 }
-END_TEST
 
-START_TEST(host_says_why_it_refuses)
+TEST(host_says_why_it_refuses)
 {
     flush_error = RP_ERR_NO_SPACE;
     const char *answer = ask_flush(&RIGHT);
     ck_assert_msg(strstr(answer, "507 ") != NULL && strstr(answer, "no space left") != NULL, "%s",
                   answer);
 }
-END_TEST
 
 /* Without the secret nothing reaches the host, and no file can be put in the place of another. */
-START_TEST(orders_of_others_are_refused)
+TEST(orders_of_others_are_refused, .end = 6)
 {
     static const struct {
         struct order order;
@@ -427,19 +421,17 @@ START_TEST(orders_of_others_are_refused)
                   "%s", answer);
     ck_assert_str_eq(flushed_path, "");
 }
-END_TEST
 
-START_TEST(order_counts_once)
+TEST(order_counts_once)
 {
     ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "200 OK"));
     ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
     ck_assert_ptr_nonnull(
         strstr(ask("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
 }
-END_TEST
 
 /* A client repeats its nonce with a later time after 503. The cluster must see one request in both. */
-START_TEST(retry_is_the_same_request)
+TEST(retry_is_the_same_request)
 {
     struct order order = RIGHT;
     flush_error = RP_ERR_NO_LEADER;
@@ -453,9 +445,8 @@ START_TEST(retry_is_the_same_request)
     ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
     ck_assert_uint_ne(request_id, first_id);
 }
-END_TEST
 
-START_TEST(deletion_reaches_the_host)
+TEST(deletion_reaches_the_host)
 {
     struct order order = {"secret", "arc", DELETION, NONCE, 0, 0, 0};
     signed_target = DELETION;
@@ -465,7 +456,6 @@ START_TEST(deletion_reaches_the_host)
     order.signed_bytes = order.length_bytes = 3;
     ck_assert_ptr_nonnull(strstr(ask_flush(&order), "a deletion has no body"));
 }
-END_TEST
 
 static const struct {
     const char *name, *reason;
@@ -479,7 +469,7 @@ static const struct {
     {"a.csv", "ends in .parquet"},
 };
 
-START_TEST(bad_name_is_refused_with_its_reason)
+TEST(bad_name_is_refused_with_its_reason, .end = ROWS(BAD_NAMES))
 {
     char target[128];
     (void)snprintf(target, sizeof target, "/flush/db/cpu/2026/04/11/16/%s", BAD_NAMES[_i].name);
@@ -490,10 +480,9 @@ START_TEST(bad_name_is_refused_with_its_reason)
                   "%s: %s", BAD_NAMES[_i].name, answer);
     ck_assert_str_eq(flushed_path, "");
 }
-END_TEST
 
 /* One memory of nonces serves both secrets. */
-START_TEST(second_secret_gives_orders_once)
+TEST(second_secret_gives_orders_once)
 {
     struct order second = RIGHT;
     second.secret = "second";
@@ -501,31 +490,5 @@ START_TEST(second_secret_gives_orders_once)
     ck_assert_ptr_nonnull(strstr(ask_flush(&second), "was sent before"));
     ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("uv.control");
-    TCase *tests = tcase_create("control");
-    tcase_add_checked_fixture(tests, setup, teardown);
-    tcase_add_test(tests, probes_are_answered);
-    tcase_add_loop_test(tests, common_forms_of_probes_are_answered, 0,
-                        (int)(sizeof PROBES / sizeof PROBES[0]));
-    tcase_add_test(tests, arc_probes_ignore_catch_up);
-    tcase_add_test(tests, signed_file_reaches_the_host);
-    tcase_add_test(tests, client_may_wait_and_not_dawdle);
-    tcase_add_test(tests, host_says_why_it_refuses);
-    tcase_add_loop_test(tests, orders_of_others_are_refused, 0, 6);
-    tcase_add_test(tests, retry_is_the_same_request);
-    tcase_add_test(tests, deletion_reaches_the_host);
-    tcase_add_loop_test(tests, bad_name_is_refused_with_its_reason, 0,
-                        (int)(sizeof BAD_NAMES / sizeof BAD_NAMES[0]));
-    tcase_add_test(tests, order_counts_once);
-    tcase_add_test(tests, second_secret_gives_orders_once);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

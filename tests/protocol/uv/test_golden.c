@@ -1,9 +1,9 @@
 /* The golden data of the reference over real sockets: a node with the ports of a real process answers the recorded
  * requests, and takes the recorded answers. */
-#include <check.h>
 #include <netinet/in.h>
 #include <stdlib.h>
 
+#include "tests/lib/test.h"
 #include "tests/lib/transcripts.h"
 #include "tests/protocol/uv/golden_fetch.h"
 #include "tests/protocol/uv/golden_node.h"
@@ -143,7 +143,7 @@ static bool can_answer(const struct transcript_call *call)
 }
 
 /* Byte for byte what the reference answered, from files on a disk. */
-START_TEST(recorded_requests_are_answered_alike)
+TEST(recorded_requests_are_answered_alike)
 {
     static const size_t PIECES[] = {0};
     static struct served served;
@@ -159,12 +159,11 @@ START_TEST(recorded_requests_are_answered_alike)
     scratch_remove(&served.scratch);
     transcripts_close(&transcripts);
 }
-END_TEST
 
 /* ---- Answers ------------------------------------------------------------------------------------- */
 
 /* The recorded verdicts, and the bytes that reached the disk (row 0); the recorded requests (row 1). */
-START_TEST(recorded_answers_are_taken_alike)
+TEST(recorded_answers_are_taken_alike, .end = 2)
 {
     static const size_t PIECES[] = {0};
     static struct golden_fetching fetching;
@@ -177,19 +176,5 @@ START_TEST(recorded_answers_are_taken_alike)
     }
     golden_fetch_end(&fetching);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("uv.golden");
-    TCase *tcase = tcase_create("golden");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_test(tcase, recorded_requests_are_answered_alike);
-    tcase_add_loop_test(tcase, recorded_answers_are_taken_alike, 0, 2);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

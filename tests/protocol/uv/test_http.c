@@ -1,11 +1,9 @@
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/uv/control/http.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 static const struct {
     const char *text;
@@ -37,7 +35,7 @@ static const struct {
     {"POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", NULL, 0, REAL_HTTP_NO_LENGTH, false},
 };
 
-START_TEST(heads_are_read_as_they_are_meant)
+TEST(heads_are_read_as_they_are_meant, .end = ROWS(HEADS))
 {
     struct real_http_head head;
     ck_assert_int_eq(real_http_read(rp_view_text(HEADS[_i].text), &head), HEADS[_i].verdict);
@@ -47,10 +45,9 @@ START_TEST(heads_are_read_as_they_are_meant)
         ck_assert_int_eq(head.is_awaited, HEADS[_i].is_awaited);
     }
 }
-END_TEST
 
 /* A head that has not come whole is never taken for another one. */
-START_TEST(beginnings_ask_for_more)
+TEST(beginnings_ask_for_more)
 {
     static const char TEXT[] = "POST /flush/a HTTP/1.1\r\nContent-Length: 12\r\nHost: b\r\n\r\n";
     struct real_http_head head;
@@ -63,18 +60,16 @@ START_TEST(beginnings_ask_for_more)
     ck_assert_int_eq(real_http_read(rp_view_text(TEXT), &head), REAL_HTTP_READY);
     ck_assert_uint_eq(head.head_bytes, sizeof TEXT - 1);
 }
-END_TEST
 
-START_TEST(endless_heads_are_refused)
+TEST(endless_heads_are_refused)
 {
     static char text[REAL_HTTP_HEAD_BYTES_MAX];
     struct real_http_head head;
     memset(text, 'a', sizeof text);
     ck_assert_int_eq(real_http_read(rp_view_make(text, sizeof text), &head), REAL_HTTP_TOO_LARGE);
 }
-END_TEST
 
-START_TEST(paths_survive_both_ways)
+TEST(paths_survive_both_ways)
 {
     static const char PATH[] = "db/c p\xc3\xbc/50%+?.parquet";
     struct test_alloc memory;
@@ -92,21 +87,4 @@ START_TEST(paths_survive_both_ways)
     rp_buffer_clear(&coded);
     rp_buffer_clear(&plain);
     ck_assert_uint_eq(memory.live_count, 0);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("uv.http");
-    TCase *tests = tcase_create("http");
-    tcase_add_loop_test(tests, heads_are_read_as_they_are_meant, 0, ROWS(HEADS));
-    tcase_add_test(tests, beginnings_ask_for_more);
-    tcase_add_test(tests, endless_heads_are_refused);
-    tcase_add_test(tests, paths_survive_both_ways);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
 }

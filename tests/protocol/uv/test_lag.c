@@ -1,8 +1,8 @@
 /* protocol/uv/control/lag.c */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/uv/control/lag.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define S    ((int64_t)RP_NS_PER_S)
@@ -71,7 +71,7 @@ static const struct {
      0},
 };
 
-START_TEST(refills_are_no_lag)
+TEST(refills_are_no_lag, .end = ROWS(ROWS))
 {
     int64_t now_unix_ns = BORN;
     struct test_alloc test;
@@ -95,18 +95,4 @@ START_TEST(refills_are_no_lag)
                   "%s: %d late, %d refills, %g s", ROWS[_i].name, (int)found->count,
                   (int)found->refill_count, (double)found->sum_ns / 1e9);
     real_lag_free(lag);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("lag");
-    TCase *tc = tcase_create("lag");
-    tcase_add_loop_test(tc, refills_are_no_lag, 0, (int)(sizeof ROWS / sizeof ROWS[0]));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,5 +1,4 @@
 /* protocol/uv/ports/log.c */
-#include <check.h>
 #include <fcntl.h>
 #include <jansson.h>
 #include <signal.h>
@@ -8,6 +7,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/log.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 struct fixture {
@@ -77,7 +77,7 @@ static void write_line(struct fixture *fixture, enum rp_log_level level, const c
 }
 
 /* Whatever a text holds, a line is one JSON object, and says when, how grave, and which node. */
-START_TEST(each_event_is_one_line_of_json)
+TEST(each_event_is_one_line_of_json)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
     size_t at = 0;
@@ -99,7 +99,6 @@ START_TEST(each_event_is_one_line_of_json)
     end(fixture);
     free(fixture);
 }
-END_TEST
 
 static void close_timer(uv_timer_t *timer)
 {
@@ -116,7 +115,7 @@ static void run_for_a_moment(struct fixture *fixture)
 
 /* Nobody reads: writing returns all the same. Once somebody does, the first lines come whole and in order, and then
  * how many were lost. */
-START_TEST(blocked_reader_costs_lines_and_no_time)
+TEST(blocked_reader_costs_lines_and_no_time)
 {
     enum { COUNT = 20000 };
     struct fixture *fixture = malloc(sizeof *fixture);
@@ -147,10 +146,9 @@ START_TEST(blocked_reader_costs_lines_and_no_time)
     end(fixture);
     free(fixture);
 }
-END_TEST
 
 /* The reader is gone for good: lines go nowhere, and nothing piles up. */
-START_TEST(lost_reader_is_no_error)
+TEST(lost_reader_is_no_error)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
     start(fixture);
@@ -161,10 +159,9 @@ START_TEST(lost_reader_is_no_error)
     end(fixture);
     free(fixture);
 }
-END_TEST
 
 /* A persistent fault is logged in a burst, and hides neither another cause nor informational lines. */
-START_TEST(each_kind_of_warning_has_its_own_limit)
+TEST(each_kind_of_warning_has_its_own_limit)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
     size_t at = 0;
@@ -191,21 +188,4 @@ START_TEST(each_kind_of_warning_has_its_own_limit)
     ck_assert_int_eq(suppressed_count, 40 - REAL_LOG_BURST_COUNT);
     end(fixture);
     free(fixture);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("uv.log");
-    TCase *tcase = tcase_create("log");
-    tcase_add_test(tcase, each_event_is_one_line_of_json);
-    tcase_add_test(tcase, blocked_reader_costs_lines_and_no_time);
-    tcase_add_test(tcase, lost_reader_is_no_error);
-    tcase_add_test(tcase, each_kind_of_warning_has_its_own_limit);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,6 +1,5 @@
 /* protocol/uv/net*.c and tls.c: two ends in one process, over loopback. */
 #include <arpa/inet.h>
-#include <check.h>
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
@@ -15,7 +14,10 @@
 #include "protocol/uv/ports/net.h"
 #include "tests/lib/certificates.h"
 #include "tests/lib/scratch.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
+
+static bool is_slow; /* The argument "slow" selects the test that waits for real time limits. */
 
 /* One node's side of the port: notes what it hears. */
 struct end {
@@ -259,7 +261,7 @@ static void wait_for_bytes(struct fixture *fixture, const struct end *end, uint6
 /* ---- Tests ------------------------------------------------------------------------------------ */
 
 /* Bytes of both directions come whole and in order, also when the receiver keeps pieces. */
-START_TEST(bytes_pass_in_order)
+TEST(bytes_pass_in_order, .end = 2)
 {
     struct fixture fixture;
     start(&fixture, _i);
@@ -273,10 +275,9 @@ START_TEST(bytes_pass_in_order)
         fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
     finish(&fixture);
 }
-END_TEST
 
 /* A paused receiver holds the sender up, and hears nothing before it goes on. */
-START_TEST(paused_receiver_holds_the_sender_up)
+TEST(paused_receiver_holds_the_sender_up, .end = 2)
 {
     struct fixture fixture;
     uint64_t sent = 0;
@@ -296,10 +297,9 @@ START_TEST(paused_receiver_holds_the_sender_up)
     wait_for_bytes(&fixture, server, sent);
     finish(&fixture);
 }
-END_TEST
 
 /* What was taken before a close arrives, though the closer has unread bytes; then the stream ends. */
-START_TEST(close_delivers_what_was_taken)
+TEST(close_delivers_what_was_taken, .end = 2)
 {
     struct fixture fixture;
     uint64_t sent = 0;
@@ -319,10 +319,9 @@ START_TEST(close_delivers_what_was_taken)
     ck_assert_uint_eq(fixture.client.received_bytes, sent);
     finish(&fixture);
 }
-END_TEST
 
 /* The node may close while it is being told something; nothing more comes then, and both ends go away. */
-START_TEST(abort_resets_the_peer)
+TEST(abort_resets_the_peer, .end = 2)
 {
     struct fixture fixture;
     start(&fixture, _i);
@@ -337,10 +336,9 @@ START_TEST(abort_resets_the_peer)
     fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
     finish(&fixture);
 }
-END_TEST
 
 /* Nothing is heard of a dial that was closed before its end, and the next handle is another one. */
-START_TEST(closed_dial_is_silent)
+TEST(closed_dial_is_silent, .end = 2)
 {
     struct fixture fixture;
     static const char *const HOSTS[] = {"127.0.0.1", "localhost"};
@@ -359,7 +357,6 @@ START_TEST(closed_dial_is_silent)
     }
     finish(&fixture);
 }
-END_TEST
 
 static const struct {
     const char *address; /* "%u" stands for the server's port */
@@ -377,7 +374,7 @@ static const struct {
 };
 
 /* Addresses as users write them, and what is wrong with others. */
-START_TEST(dialled_address_is_judged)
+TEST(dialled_address_is_judged, .end = ROWS(ADDRESSES))
 {
     struct fixture fixture;
     char address[64];
@@ -397,10 +394,9 @@ START_TEST(dialled_address_is_judged)
     }
     finish(&fixture);
 }
-END_TEST
 
 /* ":0" hears IPv4 as well; a port that is taken is an error, and says so. */
-START_TEST(listener_tells_what_is_wrong)
+TEST(listener_tells_what_is_wrong)
 {
     struct fixture fixture;
     prepare(&fixture);
@@ -421,10 +417,9 @@ START_TEST(listener_tells_what_is_wrong)
                      RP_ERR_INVALID);
     finish(&fixture);
 }
-END_TEST
 
 /* Nobody listens there any more. */
-START_TEST(stopped_listener_refuses)
+TEST(stopped_listener_refuses, .end = 2)
 {
     struct fixture fixture;
     start(&fixture, _i);
@@ -434,10 +429,9 @@ START_TEST(stopped_listener_refuses)
     ck_assert_int_eq(fixture.client.connected_error, RP_ERR_REFUSED);
     finish(&fixture);
 }
-END_TEST
 
 /* Where "localhost" is ::1 before it is 127.0.0.1, nobody answers at the first: its listener accepts no one. */
-START_TEST(silent_address_is_left_for_the_next)
+TEST(silent_address_is_left_for_the_next)
 {
     struct fixture fixture;
     struct sockaddr_in6 first = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
@@ -462,10 +456,9 @@ START_TEST(silent_address_is_left_for_the_next)
     }
     finish(&fixture);
 }
-END_TEST
 
 /* Each allocation of an exchange fails once: that may cost the connection, and the next one works. */
-START_TEST(missing_memory_costs_a_connection)
+TEST(missing_memory_costs_a_connection, .end = 2)
 {
     struct fixture fixture;
     bool is_over = false;
@@ -499,7 +492,6 @@ START_TEST(missing_memory_costs_a_connection)
     }
     finish(&fixture);
 }
-END_TEST
 
 /* A socket of the system, for what the port itself never does. */
 static int raw_dial(const struct fixture *fixture)
@@ -515,7 +507,7 @@ static int raw_dial(const struct fixture *fixture)
 }
 
 /* A peer that sends no more can still be answered. */
-START_TEST(half_closed_peer_is_answered)
+TEST(half_closed_peer_is_answered)
 {
     struct fixture fixture;
     uint8_t answer[2000];
@@ -532,11 +524,10 @@ START_TEST(half_closed_peer_is_answered)
     (void)close(fd);
     finish(&fixture);
 }
-END_TEST
 
 /* What is sent within one turn comes in one piece, and the end of the stream with it: each piece costs both sides more
  * than a small file. */
-START_TEST(small_pieces_come_together)
+TEST(small_pieces_come_together)
 {
     struct fixture fixture;
     start(&fixture, 0);
@@ -552,10 +543,9 @@ START_TEST(small_pieces_come_together)
     ck_assert_int_eq(fixture.server.received_count, 1);
     finish(&fixture);
 }
-END_TEST
 
 /* A process that may open no more files lets its callers wait, without turning in circles, and takes them later. */
-START_TEST(callers_wait_for_a_free_file)
+TEST(callers_wait_for_a_free_file)
 {
     struct fixture fixture;
     struct rlimit files, few;
@@ -579,10 +569,9 @@ START_TEST(callers_wait_for_a_free_file)
     (void)close(fd);
     finish(&fixture);
 }
-END_TEST
 
 /* With all descriptors in use, the first caller gets the reserve, and the next one replaces it while it is idle. */
-START_TEST(reserve_lets_callers_in_without_a_free_file)
+TEST(reserve_lets_callers_in_without_a_free_file)
 {
     struct fixture fixture;
     struct rlimit files, few;
@@ -601,7 +590,6 @@ START_TEST(reserve_lets_callers_in_without_a_free_file)
     (void)close(second);
     finish(&fixture);
 }
-END_TEST
 
 /* ---- TLS -------------------------------------------------------------------------------------- */
 
@@ -644,7 +632,7 @@ static void make_certificates(const struct fixture *fixture)
 }
 
 /* Who is let in, by whose certificate. */
-START_TEST(certificates_decide)
+TEST(certificates_decide, .end = ROWS(TRUSTS))
 {
     struct fixture fixture;
     prepare(&fixture);
@@ -665,10 +653,9 @@ START_TEST(certificates_decide)
                   fixture.client.log);
     finish(&fixture);
 }
-END_TEST
 
 /* Files that cannot be used are named, with the reason. */
-START_TEST(unusable_files_are_named)
+TEST(unusable_files_are_named)
 {
     struct fixture fixture;
     struct real_tls_context *tls = NULL;
@@ -687,7 +674,6 @@ START_TEST(unusable_files_are_named)
     begin(&fixture);
     finish(&fixture);
 }
-END_TEST
 
 /* Processor time: all is done by one thread, and the machine may be busy with other tests. */
 static double used_ms(void)
@@ -727,7 +713,7 @@ static bool is_reset(int fd)
 
 /* A thousand peers that say nothing, or garbage, or begin a handshake and stop, hold no honest one up, and cost little
  * memory. None of them is ever seen by the node. */
-START_TEST(strangers_do_not_delay_others)
+TEST(strangers_do_not_delay_others)
 {
     enum { COUNT = 1000 };
     static const char *const SAYINGS[] = {"", "GET / HTTP/1.0\r\n\r\n", "\x16\x03\x01\x40\x00\x01"};
@@ -767,10 +753,9 @@ START_TEST(strangers_do_not_delay_others)
     }
     finish(&fixture);
 }
-END_TEST
 
 /* Who never ends its handshake is reset; so is who never reads what it was sent before the node closed. */
-START_TEST(silent_peers_are_given_up)
+TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
 {
     struct fixture shaking, reading;
     uint64_t sent = 0;
@@ -802,7 +787,6 @@ START_TEST(silent_peers_are_given_up)
     finish(&shaking);
     finish(&reading);
 }
-END_TEST
 
 /* By hand: test_uv_net speed */
 static int measure(void)
@@ -827,38 +811,6 @@ static int measure(void)
     return EXIT_SUCCESS;
 }
 
-static TCase *slow_tests(void)
-{
-    TCase *tcase = tcase_create("slow");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_test(tcase, silent_peers_are_given_up);
-    return tcase;
-}
-
-static TCase *quick_tests(void)
-{
-    TCase *tcase = tcase_create("net");
-    tcase_add_loop_test(tcase, bytes_pass_in_order, 0, 2);
-    tcase_add_loop_test(tcase, paused_receiver_holds_the_sender_up, 0, 2);
-    tcase_add_loop_test(tcase, close_delivers_what_was_taken, 0, 2);
-    tcase_add_loop_test(tcase, abort_resets_the_peer, 0, 2);
-    tcase_add_loop_test(tcase, closed_dial_is_silent, 0, 2);
-    tcase_add_loop_test(tcase, dialled_address_is_judged, 0,
-                        sizeof ADDRESSES / sizeof ADDRESSES[0]);
-    tcase_add_test(tcase, listener_tells_what_is_wrong);
-    tcase_add_loop_test(tcase, stopped_listener_refuses, 0, 2);
-    tcase_add_test(tcase, silent_address_is_left_for_the_next);
-    tcase_add_loop_test(tcase, missing_memory_costs_a_connection, 0, 2);
-    tcase_add_test(tcase, half_closed_peer_is_answered);
-    tcase_add_test(tcase, small_pieces_come_together);
-    tcase_add_test(tcase, callers_wait_for_a_free_file);
-    tcase_add_test(tcase, reserve_lets_callers_in_without_a_free_file);
-    tcase_add_loop_test(tcase, certificates_decide, 0, sizeof TRUSTS / sizeof TRUSTS[0]);
-    tcase_add_test(tcase, unusable_files_are_named);
-    tcase_add_test(tcase, strangers_do_not_delay_others);
-    return tcase;
-}
-
 /* Some machines have no /etc/hosts. */
 static bool knows_localhost(void)
 {
@@ -870,21 +822,16 @@ static bool knows_localhost(void)
     return is_known;
 }
 
-int main(int argc, char **argv)
+int test_prepare(int argument_count, char **arguments)
 {
+    const char *mode = argument_count == 2 ? arguments[1] : "";
     if (!knows_localhost()) {
         puts("SKIPPED: nothing here says where localhost is");
-        return 77;
+        return TEST_SKIPPED;
     }
-    if (argc == 2 && strcmp(argv[1], "speed") == 0) {
-        return measure();
+    is_slow = strcmp(mode, "slow") == 0;
+    if (is_slow && setenv("CK_RUN_CASE", "silent_peers_are_given_up", 1) != 0) {
+        return EXIT_FAILURE;
     }
-    Suite *suite = suite_create("uv.net");
-    suite_add_tcase(suite,
-                    argc == 2 && strcmp(argv[1], "slow") == 0 ? slow_tests() : quick_tests());
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+    return strcmp(mode, "speed") == 0 ? measure() : TEST_RUN;
 }

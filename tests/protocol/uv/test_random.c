@@ -1,14 +1,14 @@
 /* protocol/uv/ports/random.c */
 #define OPENSSL_SUPPRESS_DEPRECATED /* RAND_set_rand_method: how the test takes OpenSSL's randomness away */
-#include <check.h>
 #include <openssl/rand.h>
 #include <signal.h>
 #include <stdlib.h>
 
 #include "protocol/uv/ports/random.h"
+#include "tests/lib/test.h"
 
 /* Every byte of a draw is set, whatever its length, and no two draws are alike; with a pool (1) and without. */
-START_TEST(draws_differ_and_fill_every_byte)
+TEST(draws_differ_and_fill_every_byte, .end = 2)
 {
     static struct real_random_pool pool;
     struct rp_random_port port = _i == 1 ? real_random_pooled(&pool) : real_random_port();
@@ -32,7 +32,6 @@ START_TEST(draws_differ_and_fill_every_byte)
     port.fill(port.state, RP_RANDOM_CANDIDATES, much, sizeof much);
     ck_assert_int_ne(memcmp(much, much + 1500, 1500), 0);
 }
-END_TEST
 
 static int no_bytes(unsigned char *bytes, int length)
 {
@@ -41,26 +40,11 @@ static int no_bytes(unsigned char *bytes, int length)
 }
 
 /* Without randomness the process ends, rather than sign with nonces that can be guessed. */
-START_TEST(no_randomness_ends_the_process)
+TEST(no_randomness_ends_the_process, .signal = SIGABRT)
 {
     static const RAND_METHOD NONE = {.bytes = no_bytes, .pseudorand = no_bytes};
     uint8_t draw[32];
     ck_assert_int_eq(RAND_set_rand_method(&NONE), 1);
     struct rp_random_port port = real_random_port();
     port.fill(port.state, RP_RANDOM_NONCE, draw, sizeof draw);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("uv.random");
-    TCase *tcase = tcase_create("random");
-    tcase_add_loop_test(tcase, draws_differ_and_fill_every_byte, 0, 2);
-    tcase_add_test_raise_signal(tcase, no_randomness_ends_the_process, SIGABRT);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,5 +1,4 @@
 /* protocol/uv/refusals.c */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,6 +7,7 @@
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
 #include "protocol/uv/refusals.h"
+#include "tests/lib/test.h"
 
 #define NOW_S INT64_C(1700000000)
 
@@ -74,7 +74,7 @@ static const struct {
      "its MAC is wrong or was used before (compare shared_secret and cluster_name)"},
 };
 
-START_TEST(a_refusal_is_told_with_its_reason)
+TEST(a_refusal_is_told_with_its_reason, .end = ROWS(REASONS))
 {
     struct fixture fixture;
     char expected[512];
@@ -84,10 +84,9 @@ START_TEST(a_refusal_is_told_with_its_reason)
                    REASONS[_i].reason);
     ck_assert_msg(strcmp(fixture.line, expected) == 0, "%s: %s", REASONS[_i].name, fixture.line);
 }
-END_TEST
 
 /* A fetch of a file that is not here is refused, too, and is no matter of trust. */
-START_TEST(other_events_are_passed_over)
+TEST(other_events_are_passed_over)
 {
     struct fixture fixture;
     const struct rp_observation accepted = {.kind = RP_SEE_REQUEST_ACCEPTED};
@@ -96,7 +95,6 @@ START_TEST(other_events_are_passed_over)
     real_refusals_see(&fixture.refusals, &accepted);
     ck_assert_int_eq(fixture.line_count, 0);
 }
-END_TEST
 
 struct event {
     enum rp_observation_kind kind;
@@ -136,7 +134,7 @@ static const struct {
     {{RP_SEE_ATTEMPT_BEGIN, 0, "", 3}, "no peer is reachable, or the file is in use here"},
 };
 
-START_TEST(a_failed_pull_names_its_cause)
+TEST(a_failed_pull_names_its_cause, .end = ROWS(CAUSES))
 {
     struct fixture fixture;
     char expected[512];
@@ -147,10 +145,9 @@ START_TEST(a_failed_pull_names_its_cause)
                    CAUSES[_i].cause);
     ck_assert_str_eq(fixture.line, expected);
 }
-END_TEST
 
 /* Pulls run concurrently, ask several peers several times, and are repeated later. */
-START_TEST(causes_are_kept_by_file_and_peer)
+TEST(causes_are_kept_by_file_and_peer)
 {
     struct fixture fixture;
     start(&fixture);
@@ -170,9 +167,8 @@ START_TEST(causes_are_kept_by_file_and_peer)
     ck_assert_str_eq(fixture.line,
                      "gave up fetching a after 3 attempts: r: does not have the file");
 }
-END_TEST
 
-START_TEST(damage_and_repair_are_logged_once)
+TEST(damage_and_repair_are_logged_once)
 {
     const struct event missing = {RP_SEE_ABSENT, 0, "", 0}, damaged = {RP_SEE_ABSENT, 0, "", 1};
     struct fixture fixture;
@@ -186,24 +182,4 @@ START_TEST(damage_and_repair_are_logged_once)
     show(&fixture, "b", "", PULLED);
     ck_assert_str_eq(fixture.line, "repaired the damaged copy of a from a peer");
     ck_assert_int_eq(fixture.line_count, 2);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("refusals");
-    TCase *tc = tcase_create("refusals");
-    tcase_add_loop_test(tc, a_refusal_is_told_with_its_reason, 0,
-                        (int)(sizeof REASONS / sizeof REASONS[0]));
-    tcase_add_test(tc, other_events_are_passed_over);
-    tcase_add_loop_test(tc, a_failed_pull_names_its_cause, 0,
-                        (int)(sizeof CAUSES / sizeof CAUSES[0]));
-    tcase_add_test(tc, causes_are_kept_by_file_and_peer);
-    tcase_add_test(tc, damage_and_repair_are_logged_once);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,10 +1,10 @@
 /* protocol/uv/store*.c and disk*.c. Tests that take _i run over the simulator's store (0) and the real one (1). */
-#include <check.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <time.h>
 
+#include "tests/lib/test.h"
 #include "tests/protocol/uv/store_world.h"
 
 static const struct rp_traits *current(void)
@@ -123,7 +123,7 @@ static void list(struct store_world *world, const char *prefix, const char *curs
 /* ---- What the port promises ---------------------------------------------------------------------- */
 
 /* Staged bytes are seen by nobody; published they are all there, under a new identity. A reader keeps what it opened. */
-START_TEST(object_is_replaced_in_one_step)
+TEST(object_is_replaced_in_one_step, .end = 2)
 {
     struct store_world world;
     struct store_call call, reader;
@@ -154,14 +154,13 @@ START_TEST(object_is_replaced_in_one_step)
     ck_assert_int_eq(publish(&world, writer, &call), RP_ERR_IO); /* it is gone */
     store_world_clear(&world);
 }
-END_TEST
 
 static const char *const SORTED[] = {"a!b/x", "a-b/x",   "a.parquet", "a/b!/c",
                                      "a/b/c", "a/b/d/e", "a/b0",      "b"};
 #define SORTED_COUNT (sizeof SORTED / sizeof SORTED[0])
 
 /* Pages of any size, joined, are all names in bytewise order, across folders. */
-START_TEST(pages_join_to_the_sorted_list)
+TEST(pages_join_to_the_sorted_list, .end = 2)
 {
     struct store_world world;
     store_world_make(&world, _i, current());
@@ -185,7 +184,6 @@ START_TEST(pages_join_to_the_sorted_list)
     }
     store_world_clear(&world);
 }
-END_TEST
 
 static const struct {
     const char *prefix, *cursor, *names;
@@ -204,7 +202,7 @@ static const struct {
 };
 
 /* A prefix may end within a name, and the cursor need not exist. */
-START_TEST(list_begins_behind_the_cursor)
+TEST(list_begins_behind_the_cursor, .end = 2 * ROWS(PAGES))
 {
     struct store_world world;
     struct store_call call;
@@ -217,10 +215,9 @@ START_TEST(list_begins_behind_the_cursor)
     ck_assert(!call.request.has_more);
     store_world_clear(&world);
 }
-END_TEST
 
 /* Nobody waits for an answer, and still each call sees what those before it did. */
-START_TEST(calls_take_effect_in_order)
+TEST(calls_take_effect_in_order, .end = 2)
 {
     struct store_world world;
     struct store_call calls[40], opened;
@@ -247,10 +244,9 @@ START_TEST(calls_take_effect_in_order)
     ck_assert(!calls[count - 1].request.stat.is_present);
     store_world_clear(&world);
 }
-END_TEST
 
 /* Each call ends once, cancelled or not; a publication that was cancelled leaves nothing. */
-START_TEST(cancelled_call_ends_once)
+TEST(cancelled_call_ends_once, .end = 2)
 {
     struct store_world world;
     struct store_call call, opened;
@@ -267,10 +263,9 @@ START_TEST(cancelled_call_ends_once)
     ck_assert_uint_eq(opened.request.size_bytes, 0);
     store_world_clear(&world);
 }
-END_TEST
 
 /* An empty path names nothing. */
-START_TEST(empty_path_is_refused)
+TEST(empty_path_is_refused, .end = 2)
 {
     struct store_world world;
     struct store_call call;
@@ -281,10 +276,9 @@ START_TEST(empty_path_is_refused)
     ck_assert_int_eq(remove_path(&world, ""), RP_ERR_NOT_FOUND);
     store_world_clear(&world);
 }
-END_TEST
 
 /* Plain files are objects while they grow, and are renamed over others. */
-START_TEST(plain_file_grows_and_is_renamed)
+TEST(plain_file_grows_and_is_renamed, .end = 2)
 {
     struct store_world world;
     struct store_call call;
@@ -311,10 +305,9 @@ START_TEST(plain_file_grows_and_is_renamed)
     ck_assert(!stat_of(&world, "db/a.part").is_present);
     store_world_clear(&world);
 }
-END_TEST
 
 /* The reference keeps `a..b` as `a_b`, and its lists leave hidden files out. */
-START_TEST(reference_s_names_are_kept)
+TEST(reference_s_names_are_kept, .end = 2)
 {
     struct store_world world;
     struct store_call call;
@@ -327,7 +320,6 @@ START_TEST(reference_s_names_are_kept)
     ck_assert_str_eq(call.text, "db/a_b ");
     store_world_clear(&world);
 }
-END_TEST
 
 /* ---- On a real disk ------------------------------------------------------------------------------- */
 
@@ -347,7 +339,7 @@ static void write_file(const struct store_world *world, const char *name, const 
 }
 
 /* Other tools find the files under their names, and files that they put there are objects. */
-START_TEST(files_lie_under_their_names)
+TEST(files_lie_under_their_names)
 {
     struct store_world world;
     struct store_call call;
@@ -374,7 +366,6 @@ START_TEST(files_lie_under_their_names)
     expect_object(&world, "db/cpu/mine.parquet", "other");
     store_world_clear(&world);
 }
-END_TEST
 
 static char long_part[300], long_path[5000];
 
@@ -386,7 +377,7 @@ static const char *const REFUSED[] = {
 
 /* No name leads out of the folder, or to what is the store's own; nor do links. What a file system cannot hold is
  * refused as well. */
-START_TEST(odd_names_are_refused)
+TEST(odd_names_are_refused, .end = ROWS(REFUSED))
 {
     struct store_world world;
     struct store_call call;
@@ -414,10 +405,9 @@ START_TEST(odd_names_are_refused)
     ck_assert_str_eq(call.text, "db/a file ");
     store_world_clear(&world);
 }
-END_TEST
 
 /* The next life goes on with what was staged, or sweeps it away. Published files have nothing left behind. */
-START_TEST(staged_bytes_outlive_the_process)
+TEST(staged_bytes_outlive_the_process)
 {
     struct store_world world;
     struct store_call call;
@@ -442,10 +432,9 @@ START_TEST(staged_bytes_outlive_the_process)
     ck_assert_int_eq(rmdir(path), 0); /* empty */
     store_world_clear(&world);
 }
-END_TEST
 
 /* A removed path takes along what earlier lives staged for it. */
-START_TEST(removal_takes_leftovers_along)
+TEST(removal_takes_leftovers_along)
 {
     struct store_world world;
     struct store_call call;
@@ -459,10 +448,9 @@ START_TEST(removal_takes_leftovers_along)
     ck_assert_uint_eq(call.request.size_bytes, 0);
     store_world_clear(&world);
 }
-END_TEST
 
 /* A disk that takes no more says how much it took, and then that there is no space. Nothing half is ever shown. */
-START_TEST(full_disk_is_told)
+TEST(full_disk_is_told)
 {
     struct store_world world;
     struct store_call call, opened;
@@ -484,10 +472,9 @@ START_TEST(full_disk_is_told)
     ck_assert_uint_gt(call.request.free_bytes, 0);
     store_world_clear(&world);
 }
-END_TEST
 
 /* Two processes would overwrite each other's files. */
-START_TEST(folder_belongs_to_one_process)
+TEST(folder_belongs_to_one_process)
 {
     struct store_world world;
     struct real_store *second;
@@ -499,10 +486,9 @@ START_TEST(folder_belongs_to_one_process)
     ck_assert_ptr_nonnull(strstr(note, "another process uses this folder"));
     store_world_clear(&world);
 }
-END_TEST
 
 /* Closed with calls in every state: none completes. */
-START_TEST(nothing_completes_after_close)
+TEST(nothing_completes_after_close)
 {
     enum { COUNT = 200 };
     struct store_world world;
@@ -526,7 +512,6 @@ START_TEST(nothing_completes_after_close)
     ck_assert_int_eq(done_count, 0);
     scratch_remove(&world.scratch);
 }
-END_TEST
 
 /* ---- Speed ---------------------------------------------------------------------------------------- */
 
@@ -614,33 +599,7 @@ static int measure(void)
     return EXIT_SUCCESS;
 }
 
-int main(int argc, char **argv)
+int test_prepare(int argument_count, char **arguments)
 {
-    if (argc == 2 && strcmp(argv[1], "speed") == 0) {
-        return measure();
-    }
-    Suite *suite = suite_create("uv.store");
-    TCase *tcase = tcase_create("store");
-    tcase_add_loop_test(tcase, object_is_replaced_in_one_step, 0, 2);
-    tcase_add_loop_test(tcase, pages_join_to_the_sorted_list, 0, 2);
-    tcase_add_loop_test(tcase, list_begins_behind_the_cursor, 0,
-                        2 * (int)(sizeof PAGES / sizeof PAGES[0]));
-    tcase_add_loop_test(tcase, calls_take_effect_in_order, 0, 2);
-    tcase_add_loop_test(tcase, cancelled_call_ends_once, 0, 2);
-    tcase_add_loop_test(tcase, empty_path_is_refused, 0, 2);
-    tcase_add_loop_test(tcase, plain_file_grows_and_is_renamed, 0, 2);
-    tcase_add_loop_test(tcase, reference_s_names_are_kept, 0, 2);
-    tcase_add_test(tcase, files_lie_under_their_names);
-    tcase_add_loop_test(tcase, odd_names_are_refused, 0, (int)(sizeof REFUSED / sizeof REFUSED[0]));
-    tcase_add_test(tcase, staged_bytes_outlive_the_process);
-    tcase_add_test(tcase, removal_takes_leftovers_along);
-    tcase_add_test(tcase, full_disk_is_told);
-    tcase_add_test(tcase, folder_belongs_to_one_process);
-    tcase_add_test(tcase, nothing_completes_after_close);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+    return argument_count == 2 && strcmp(arguments[1], "speed") == 0 ? measure() : TEST_RUN;
 }

@@ -1,12 +1,11 @@
 /* protocol/uv/ports/disk.c and store_trip.c when fsync fails. The linker routes fsync to this file. */
-#include <check.h>
 #include <errno.h>
 
 #include "protocol/uv/ports/disk.h"
+#include "tests/lib/test.h"
 #include "tests/protocol/uv/store_world.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
-#define PATH        "db/cpu/2026/a.parquet"
+#define PATH "db/cpu/2026/a.parquet"
 
 /* ---- Fixture ----------------------------------------------------------------------------------- */
 
@@ -89,7 +88,7 @@ static bool is_in_memory(void)
 static const char *const ANCESTORS[] = {"db", "db/cpu", "."};
 
 /* The second attempt finds the new folder, and so does the next process. Neither may trust it. */
-START_TEST(file_below_an_unsynced_folder_is_not_published)
+TEST(file_below_an_unsynced_folder_is_not_published, .end = ROWS(ANCESTORS))
 {
     failing = ANCESTORS[_i];
     ck_assert_int_eq(publish("rows"), RP_ERR_IO);
@@ -106,9 +105,8 @@ START_TEST(file_below_an_unsynced_folder_is_not_published)
     ck_assert_int_eq(publish("more"), 0);
     ck_assert_uint_le(sync_count, 2); /* the file and its own folder */
 }
-END_TEST
 
-START_TEST(folder_that_is_made_again_is_synced_again)
+TEST(folder_that_is_made_again_is_synced_again)
 {
     struct store_call call;
     ck_assert_int_eq(publish("rows"), 0);
@@ -117,10 +115,9 @@ START_TEST(folder_that_is_made_again_is_synced_again)
     failing = "db";
     ck_assert_int_eq(publish("rows"), RP_ERR_IO);
 }
-END_TEST
 
 /* A file that stayed would pass the next check as a durable copy. */
-START_TEST(rename_is_undone_when_its_folder_cannot_be_synced)
+TEST(rename_is_undone_when_its_folder_cannot_be_synced)
 {
     if (is_in_memory()) {
         return;
@@ -134,30 +131,13 @@ START_TEST(rename_is_undone_when_its_folder_cannot_be_synced)
     ck_assert_int_eq(publish("refused"), RP_ERR_IO);
     expect_content("confirmed");
 }
-END_TEST
 
-START_TEST(new_data_folder_is_synced)
+TEST(new_data_folder_is_synced)
 {
     char text[400];
     failing = ".";
     ck_assert_int_eq(disk_make_folders(whole_name("data/raft", text)), EIO);
     ck_assert_int_eq(disk_make_folders(text), EIO);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("uv.store_sync");
-    TCase *tests = tcase_create("store_sync");
-    tcase_add_checked_fixture(tests, setup, teardown);
-    tcase_add_loop_test(tests, file_below_an_unsynced_folder_is_not_published, 0, ROWS(ANCESTORS));
-    tcase_add_test(tests, folder_that_is_made_again_is_synced_again);
-    tcase_add_test(tests, rename_is_undone_when_its_folder_cannot_be_synced);
-    tcase_add_test(tests, new_data_folder_is_synced);
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,7 +1,6 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "protocol/wire/auth.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 #include "tests/lib/vectors.h"
 
@@ -167,7 +166,7 @@ static bool judges_as_recorded(const json_t *one_case, const struct vectors_rele
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* Every tuple, signed by every release: fields with delimiters, NULs, bad UTF-8, all included. */
-START_TEST(macs_agree_in_every_generation)
+TEST(macs_agree_in_every_generation)
 {
     vectors_open(&vectors, "hmac");
     vectors_tally_init(&tally, "hmac", RULES, RULE_COUNT);
@@ -184,10 +183,9 @@ START_TEST(macs_agree_in_every_generation)
     vectors_tally_print(&tally);
     ck_assert_uint_eq(tally.compared_count, vectors_count(&vectors) * VECTORS_RELEASE_COUNT);
 }
-END_TEST
 
 /* Every verdict: drift, other tolerances, extreme timestamps, spellings of the MAC. */
-START_TEST(verdicts_agree_in_every_generation)
+TEST(verdicts_agree_in_every_generation)
 {
     vectors_open(&vectors, "hmac_check");
     vectors_tally_init(&tally, "hmac_check", RULES, RULE_COUNT);
@@ -203,21 +201,5 @@ START_TEST(verdicts_agree_in_every_generation)
     vectors_tally_print(&tally);
     ck_assert_uint_eq(tally.compared_count, vectors_count(&vectors) * VECTORS_RELEASE_COUNT);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("vectors.auth");
-    TCase *tc = tcase_create("auth");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, macs_agree_in_every_generation);
-    tcase_add_test(tc, verdicts_agree_in_every_generation);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,9 +1,9 @@
 /* The fetch client against the golden data: families client_acks and client_requests, every case,
  * every release, whole and in single bytes. */
-#include <check.h>
 #include <stdlib.h>
 
 #include "tests/lib/recorded_fetches.h"
+#include "tests/lib/test.h"
 
 static const size_t PIECES[] = {0, 1, 3};
 
@@ -43,30 +43,15 @@ static void fetch(void *context, const struct recorded_fetch *recorded, struct f
 static const struct fetcher MACHINE = {NULL, fetch};
 
 /* The class reported and the bytes handed on, for every scripted answer (behaviour.md 6.2). */
-START_TEST(every_recorded_answer_is_classified_alike)
+TEST(every_recorded_answer_is_classified_alike)
 {
     ck_assert_uint_gt(recorded_answers_replay(&MACHINE, PIECES, 3), 900);
 }
-END_TEST
 
 /* Byte for byte the frames of the reference, whatever the connection takes at a time. */
-START_TEST(every_recorded_request_is_written_alike)
+TEST(every_recorded_request_is_written_alike)
 {
     ck_assert_uint_gt(recorded_requests_replay(&MACHINE, PIECES, 3), 60);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("vectors.fetch_client");
-    TCase *tc = tcase_create("golden");
-    tcase_set_timeout(tc, 30);
-    tcase_add_test(tc, every_recorded_answer_is_classified_alike);
-    tcase_add_test(tc, every_recorded_request_is_written_alike);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 30)

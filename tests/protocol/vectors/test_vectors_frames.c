@@ -1,6 +1,5 @@
 /* The codec against the golden data: families frames_encode and frames_decode, every case, every
  * release. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -8,6 +7,7 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/message_table.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 #include "tests/lib/vectors.h"
 
@@ -372,29 +372,13 @@ static void compare_family(const char *family, case_matcher matches)
 }
 
 /* What we write is what the reference writes, byte for byte, key by key of each generation. */
-START_TEST(frames_encode_like_the_reference)
+TEST(frames_encode_like_the_reference)
 {
     compare_family("frames_encode", encode_case_matches);
 }
-END_TEST
 
 /* What we make of any bytes is what the reference makes of them, the notes on habits included. */
-START_TEST(frames_decode_like_the_reference)
+TEST(frames_decode_like_the_reference)
 {
     compare_family("frames_decode", decode_case_matches);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("vectors.frames");
-    TCase *tcase = tcase_create("families");
-    tcase_add_test(tcase, frames_encode_like_the_reference);
-    tcase_add_test(tcase, frames_decode_like_the_reference);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

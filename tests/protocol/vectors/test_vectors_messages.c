@@ -1,8 +1,7 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/auth.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 #include "tests/lib/vectors.h"
 
@@ -224,7 +223,7 @@ static bool agrees(const json_t *one_case)
     return is_made && is_taken;
 }
 
-START_TEST(macs_are_made_and_accepted)
+TEST(macs_are_made_and_accepted)
 {
     vectors_tally_init(&tally, "hmac_messages", RULES, 1);
     for (size_t index = 0; index < vectors_count(&vectors); index += 1) {
@@ -235,20 +234,5 @@ START_TEST(macs_are_made_and_accepted)
     vectors_tally_print(&tally);
     ck_assert_uint_eq(tally.compared_count, 159);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("vectors.messages");
-    TCase *tc = tcase_create("messages");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, macs_are_made_and_accepted);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "protocol/wire/path.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 #include "tests/lib/vectors.h"
 
@@ -64,7 +63,7 @@ static struct rp_view case_path(const json_t *one_case)
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* The sanitiser is one for all releases, so each generation's verdict must be ours. */
-START_TEST(sanitiser_agrees_in_every_generation)
+TEST(sanitiser_agrees_in_every_generation)
 {
     vectors_tally_init(&tally, "paths, sanitiser", NULL, 0);
     for (size_t index = 0; index < vectors_count(&vectors); index += 1) {
@@ -81,10 +80,9 @@ START_TEST(sanitiser_agrees_in_every_generation)
     vectors_tally_print(&tally);
     ck_assert_uint_ge(tally.compared_count, 400);
 }
-END_TEST
 
 /* arc's admission is head's; current's is stricter, by rule only. */
-START_TEST(admission_agrees_with_head)
+TEST(admission_agrees_with_head)
 {
     const enum rp_release releases[] = {RP_RELEASE_ARC, RP_RELEASE_CURRENT};
     vectors_tally_init(&tally, "paths, admission", ADMISSION_RULES, 1);
@@ -101,7 +99,6 @@ START_TEST(admission_agrees_with_head)
     vectors_tally_print(&tally);
     ck_assert_uint_gt(tally.excused_counts[0], 0);
 }
-END_TEST
 
 static bool has_stored_name(const json_t *one_case, const json_t *expect, enum rp_release release)
 {
@@ -120,7 +117,7 @@ static bool has_stored_name(const json_t *one_case, const json_t *expect, enum r
 }
 
 /* The local storage's names in p3 and head, and current's own rule. */
-START_TEST(stored_names_agree)
+TEST(stored_names_agree)
 {
     static const struct {
         const char *generation;
@@ -142,22 +139,5 @@ START_TEST(stored_names_agree)
     vectors_tally_print(&tally);
     ck_assert_uint_ge(tally.compared_count, 300);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("vectors.paths");
-    TCase *tc = tcase_create("paths");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, sanitiser_agrees_in_every_generation);
-    tcase_add_test(tc, admission_agrees_with_head);
-    tcase_add_test(tc, stored_names_agree);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,8 +1,8 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/node/transfer/node_catchup.h"
 #include "tests/lib/pull_bench.h"
+#include "tests/lib/test.h"
 #include "tests/lib/vectors.h"
 
 /* Replays every pull of the reference: who was asked for what and from where, the counters, and what
@@ -256,7 +256,7 @@ static bool replay(const json_t *one_case, const struct vectors_release *row)
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* Each generation's pulls, case by case: calls, lookups, counters, files. */
-START_TEST(pulls_agree_in_every_generation)
+TEST(pulls_agree_in_every_generation)
 {
     size_t wrong_count = 0;
     vectors_tally_init(&tally, "puller", NULL, 0);
@@ -276,21 +276,5 @@ START_TEST(pulls_agree_in_every_generation)
     ck_assert_uint_eq(wrong_count, 0);
     ck_assert_uint_eq(tally.compared_count, 288);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("vectors.puller");
-    TCase *tc = tcase_create("puller");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, pulls_agree_in_every_generation);
-    tcase_set_timeout(tc, 30);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 30)

@@ -1,11 +1,11 @@
 /* The fetch server against the golden data: family transcripts, every case, every release. The disk
  * is simulated under literal names; the reference's store maps a name when it looks. */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 #include "protocol/wire/path.h"
+#include "tests/lib/test.h"
 #include "tests/lib/transcripts.h"
 
 struct session {
@@ -136,7 +136,7 @@ static void answer(void *context, struct transcripts *transcripts,
 
 /* Byte for byte what the reference answered, for requests in one piece and in single bytes, and for
  * a connection that takes little at a time. */
-START_TEST(every_recorded_connection_is_answered_alike)
+TEST(every_recorded_connection_is_answered_alike)
 {
     static const size_t PIECES[] = {0, 1, 7};
     static const struct transcript_server MACHINE = {.answer = answer};
@@ -145,18 +145,5 @@ START_TEST(every_recorded_connection_is_answered_alike)
     ck_assert_uint_gt(transcripts_replay(&transcripts, &MACHINE, PIECES, 3), 1500);
     transcripts_close(&transcripts);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("vectors.transcripts");
-    TCase *tc = tcase_create("golden");
-    tcase_set_timeout(tc, 60);
-    tcase_add_test(tc, every_recorded_connection_is_answered_alike);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

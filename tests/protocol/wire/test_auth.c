@@ -1,13 +1,11 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/auth.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
-#define NOW         INT64_C(1775923200)
-#define NONCE       "0000000000000000000000000000000000000000000000000000000000000000"
+#define NOW   INT64_C(1775923200)
+#define NONCE "0000000000000000000000000000000000000000000000000000000000000000"
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -159,7 +157,7 @@ static const struct {
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* Worked examples of wire.md 8.1, eras between the releases included. */
-START_TEST(known_answers_hold)
+TEST(known_answers_hold, .end = ROWS(KNOWN))
 {
     char mac[RP_SHA256_HEX + 1];
     struct rp_traits traits = era_traits(KNOWN[_i].era);
@@ -169,10 +167,9 @@ START_TEST(known_answers_hold)
     ck_assert_msg(strcmp(mac, KNOWN[_i].mac) == 0, "%s: %s", KNOWN[_i].name, mac);
     ck_assert_int_eq(check(&tuple, rp_view_text(mac), NOW), RP_AUTH_OK);
 }
-END_TEST
 
 /* A release neither signs nor accepts a kind that it does not authenticate. */
-START_TEST(absent_kinds_have_no_mac)
+TEST(absent_kinds_have_no_mac, .end = ROWS(ABSENT))
 {
     char mac[RP_SHA256_HEX];
     struct rp_auth_tuple tuple = tuple_of(ABSENT[_i].kind);
@@ -180,11 +177,10 @@ START_TEST(absent_kinds_have_no_mac)
     ck_assert_msg(rp_auth_sign(auth, &tuple, mac) == RP_ERR_UNENCODABLE, "%s", ABSENT[_i].name);
     ck_assert_int_eq(check(&tuple, rp_view_text(KNOWN[0].mac), NOW), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* TestComputeFetchHMAC_Determinism, TestComputeHMAC_Determinism: the same input gives the same MAC
  * again and again on one key, and a MAC computed in between leaves no trace. */
-START_TEST(same_input_same_mac)
+TEST(same_input_same_mac, .end = RP_RELEASE_COUNT)
 {
     char first[RP_SHA256_HEX + 1], other[RP_SHA256_HEX + 1], again[RP_SHA256_HEX + 1];
     use_release((enum rp_release)_i);
@@ -195,10 +191,9 @@ START_TEST(same_input_same_mac)
     ck_assert_str_eq(first, again);
     ck_assert_str_ne(first, other);
 }
-END_TEST
 
 /* TestComputeFetchHMAC_Determinism, second half; mac-binds-all: every signed field matters. */
-START_TEST(each_field_changes_the_mac)
+TEST(each_field_changes_the_mac, .end = RP_AUTH_ANSWER)
 {
     enum rp_auth_kind kind = (enum rp_auth_kind)_i;
     struct rp_auth_tuple tuples[] = {
@@ -236,11 +231,10 @@ START_TEST(each_field_changes_the_mac)
                       field);
     }
 }
-END_TEST
 
 /* All that a join says of its sender is under its second MAC, each in its own place (wire.md 8.7:
  * one that is left out can be changed on the way). */
-START_TEST(whole_statement_is_signed)
+TEST(whole_statement_is_signed)
 {
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_BOUND_JOIN);
     struct rp_auth_tuple changed[] = {tuple, tuple, tuple, tuple, tuple, tuple,
@@ -270,10 +264,9 @@ START_TEST(whole_statement_is_signed)
     tuple.statement.raft_addr = rp_view_text("0.0.0.2:9200");
     ck_assert_int_eq(check(&tuple, rp_view_text(base), NOW), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* A byte moved over the border of two fields is another message (mac-binds-all). */
-START_TEST(shifting_bytes_between_fields_changes_the_mac)
+TEST(shifting_bytes_between_fields_changes_the_mac, .end = RP_RELEASE_COUNT)
 {
     char base[RP_SHA256_HEX + 1], shifted[RP_SHA256_HEX + 1];
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH), other = tuple;
@@ -285,11 +278,10 @@ START_TEST(shifting_bytes_between_fields_changes_the_mac)
     ck_assert_str_ne(base, shifted);
     ck_assert_int_eq(check(&other, rp_view_text(base), NOW), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* A delimiter inside a field lets a shifted tuple share the MAC in arc; current refuses the field,
  * both when signing and when checking. */
-START_TEST(nul_inside_a_field_binds_nothing_in_current)
+TEST(nul_inside_a_field_binds_nothing_in_current)
 {
     char mac[RP_SHA256_HEX + 1];
     struct rp_auth_tuple honest = tuple_of(RP_AUTH_FETCH), forged = honest;
@@ -305,10 +297,9 @@ START_TEST(nul_inside_a_field_binds_nothing_in_current)
     ck_assert_int_eq(rp_auth_sign(auth, &honest, mac), RP_ERR_UNENCODABLE);
     ck_assert_int_eq(check(&forged, rp_view_text(mac), NOW), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* TestJoinFamilyHMAC_LabelBinding_NoCrossMessageTypeReplay; the bound fetch is apart as well. */
-START_TEST(no_kind_passes_for_another)
+TEST(no_kind_passes_for_another)
 {
     char mac[RP_SHA256_HEX + 1];
     use_release(RP_RELEASE_CURRENT); /* which signs no answers */
@@ -322,11 +313,10 @@ START_TEST(no_kind_passes_for_another)
         }
     }
 }
-END_TEST
 
 /* An older leader takes NUL bytes inside of fields: no way of cutting a bound forward at its NUL
  * bytes into the fields of an unbound one passes there for the same command, told anew. */
-START_TEST(bound_forward_is_no_forward_of_arc)
+TEST(bound_forward_is_no_forward_of_arc)
 {
     char mac[RP_SHA256_HEX + 1];
     struct rp_auth_tuple bound = tuple_of(RP_AUTH_BOUND_FORWARD);
@@ -340,11 +330,10 @@ START_TEST(bound_forward_is_no_forward_of_arc)
     cut.node_id = bound.addressee;
     ck_assert_int_eq(check(&cut, rp_view_text(mac), NOW), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* Security helpers (added): 299, 300, 301 s on both sides and the ends of int64; the MAC is right
  * in every row, so only freshness decides (wire.md 8.2). */
-START_TEST(freshness_ends_beyond_300_s)
+TEST(freshness_ends_beyond_300_s, .end = ROWS(FRESHNESS))
 {
     const enum rp_release releases[] = {RP_RELEASE_PHASE3, RP_RELEASE_ARC, RP_RELEASE_CURRENT};
     const enum rp_auth_verdict verdicts[] = {FRESHNESS[_i].phase3, FRESHNESS[_i].arc,
@@ -359,20 +348,18 @@ START_TEST(freshness_ends_beyond_300_s)
                       FRESHNESS[_i].name, rp_release_name(releases[column]));
     }
 }
-END_TEST
 
 /* Freshness is judged first: a stale message with a wrong MAC is expired (wire.md 8.2). */
-START_TEST(stale_with_bad_mac_is_expired)
+TEST(stale_with_bad_mac_is_expired, .end = RP_RELEASE_COUNT)
 {
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
     use_release((enum rp_release)_i);
     ck_assert_int_eq(check(&tuple, rp_view_text("x"), NOW + 301), RP_AUTH_EXPIRED);
     ck_assert_int_eq(check(&tuple, rp_view_text("x"), NOW + 300), RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* wire.md 8.4: text is compared by the first releases, bytes by today's. */
-START_TEST(upper_case_hex_passes_only_as_bytes)
+TEST(upper_case_hex_passes_only_as_bytes, .end = RP_RELEASE_COUNT)
 {
     char mac[RP_SHA256_HEX + 1];
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
@@ -384,10 +371,9 @@ START_TEST(upper_case_hex_passes_only_as_bytes)
     ck_assert_int_eq(check(&tuple, rp_view_text(mac), NOW),
                      _i >= RP_RELEASE_ARC ? RP_AUTH_OK : RP_AUTH_MISMATCH);
 }
-END_TEST
 
 /* TestValidate_RejectsMalformedHexMAC: odd, short, long, not hex, one digit off: all fail closed. */
-START_TEST(malformed_mac_fails_closed)
+TEST(malformed_mac_fails_closed, .end = RP_RELEASE_COUNT)
 {
     char mac[RP_SHA256_HEX + 3] = {0};
     struct rp_auth_tuple tuple = tuple_of(RP_AUTH_FETCH);
@@ -409,10 +395,9 @@ START_TEST(malformed_mac_fails_closed)
     }
     ck_assert_int_eq(check(&tuple, rp_view_make(mac, 64), NOW), RP_AUTH_OK);
 }
-END_TEST
 
 /* Fields longer than what is gathered at a time are signed in full. */
-START_TEST(long_fields_are_signed_to_the_last_byte)
+TEST(long_fields_are_signed_to_the_last_byte)
 {
     static char path[5000];
     char first[RP_SHA256_HEX + 1], second[RP_SHA256_HEX + 1];
@@ -428,20 +413,18 @@ START_TEST(long_fields_are_signed_to_the_last_byte)
         ck_assert_str_ne(first, second);
     }
 }
-END_TEST
 
 /* behaviour.md 13.2: there is no MAC without a secret. */
-START_TEST(empty_secret_is_refused)
+TEST(empty_secret_is_refused)
 {
     ck_assert_int_eq(
         rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), rp_view_text(""), &memory.alloc, &auth),
         RP_ERR_INVALID);
     ck_assert_ptr_null(auth);
 }
-END_TEST
 
 /* Memory fails at the k-th call: the constructor says so and leaves nothing behind. */
-START_TEST(failed_allocation_leaves_nothing)
+TEST(failed_allocation_leaves_nothing)
 {
     int error = RP_ERR_NOMEM;
     for (size_t call = 1; error != 0; call += 1) {
@@ -456,10 +439,9 @@ START_TEST(failed_allocation_leaves_nothing)
         ck_assert_uint_lt(call, 10);
     }
 }
-END_TEST
 
 /* A hash object serves one hash after another, fed in pieces or at once. */
-START_TEST(sha256_starts_anew_each_time)
+TEST(sha256_starts_anew_each_time)
 {
     static const char ABC[] = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
     static const char NONE[] = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855";
@@ -481,36 +463,5 @@ START_TEST(sha256_starts_anew_each_time)
     }
     rp_sha256_free(hash);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.auth");
-    TCase *tc = tcase_create("auth");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_loop_test(tc, known_answers_hold, 0, ROWS(KNOWN));
-    tcase_add_loop_test(tc, absent_kinds_have_no_mac, 0, ROWS(ABSENT));
-    tcase_add_loop_test(tc, same_input_same_mac, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, each_field_changes_the_mac, 0, RP_AUTH_ANSWER);
-    tcase_add_test(tc, whole_statement_is_signed);
-    tcase_add_loop_test(tc, shifting_bytes_between_fields_changes_the_mac, 0, RP_RELEASE_COUNT);
-    tcase_add_test(tc, nul_inside_a_field_binds_nothing_in_current);
-    tcase_add_test(tc, no_kind_passes_for_another);
-    tcase_add_test(tc, bound_forward_is_no_forward_of_arc);
-    tcase_add_loop_test(tc, freshness_ends_beyond_300_s, 0, ROWS(FRESHNESS));
-    tcase_add_loop_test(tc, stale_with_bad_mac_is_expired, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, upper_case_hex_passes_only_as_bytes, 0, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, malformed_mac_fails_closed, 0, RP_RELEASE_COUNT);
-    tcase_add_test(tc, long_fields_are_signed_to_the_last_byte);
-    tcase_add_test(tc, empty_secret_is_refused);
-    tcase_add_test(tc, failed_allocation_leaves_nothing);
-    tcase_add_test(tc, sha256_starts_anew_each_time);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,9 +1,9 @@
 /* protocol/wire/frame.c: wire.md 1 */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- Fixture and helpers --------------------------------------------------------------------- */
@@ -53,7 +53,7 @@ static const char TWO_FRAMES[] = "\0\0\0\4\x21one\0\0\0\6\x20three";
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* A frame that arrives whole is lent from the input, without memory of the reader's. */
-START_TEST(whole_frame_is_lent_in_place)
+TEST(whole_frame_is_lent_in_place)
 {
     struct rp_view input = rp_view_make(TWO_FRAMES, sizeof TWO_FRAMES - 1);
     const uint8_t *start = input.bytes;
@@ -62,10 +62,9 @@ START_TEST(whole_frame_is_lent_in_place)
     ck_assert_ptr_eq(frame.payload.bytes, start + 5);
     ck_assert_uint_eq(test.call_count, 0);
 }
-END_TEST
 
 /* reference-tests.md, Codec: several frames back to back on one stream. */
-START_TEST(frames_back_to_back_come_one_by_one)
+TEST(frames_back_to_back_come_one_by_one)
 {
     struct rp_view input = rp_view_make(TWO_FRAMES, sizeof TWO_FRAMES - 1);
     ck_assert_int_eq(take(&input), RP_FRAME_READY);
@@ -76,19 +75,17 @@ START_TEST(frames_back_to_back_come_one_by_one)
     ck_assert_uint_eq(input.length_bytes, 0);
     ck_assert_int_eq(take(&input), RP_FRAME_NEED_MORE);
 }
-END_TEST
 
 /* What follows the ack in one segment is body, and the caller's. */
-START_TEST(bytes_after_the_frame_stay_with_the_caller)
+TEST(bytes_after_the_frame_stay_with_the_caller)
 {
     struct rp_view input = rp_view_make("\0\0\0\3\x21{}PAR1", 11);
     ck_assert_int_eq(take(&input), RP_FRAME_READY);
     ck_assert(rp_view_equal(input, rp_view_text("PAR1")));
 }
-END_TEST
 
 /* Two frames, cut in two at every byte: the same two frames. */
-START_TEST(cut_at_any_byte_gives_the_same_frames)
+TEST(cut_at_any_byte_gives_the_same_frames, .end = sizeof TWO_FRAMES)
 {
     struct rp_view pieces[2] = {rp_view_make(TWO_FRAMES, (size_t)_i),
                                 rp_view_make(TWO_FRAMES + _i, sizeof TWO_FRAMES - 1 - (size_t)_i)};
@@ -105,10 +102,9 @@ START_TEST(cut_at_any_byte_gives_the_same_frames)
     }
     ck_assert_uint_eq(found, 2);
 }
-END_TEST
 
 /* The same, one byte at a time, with a byte of the body behind. */
-START_TEST(single_bytes_give_the_same_frames)
+TEST(single_bytes_give_the_same_frames)
 {
     size_t found = 0;
     for (size_t i = 0; i < sizeof TWO_FRAMES - 1; i++) {
@@ -119,20 +115,18 @@ START_TEST(single_bytes_give_the_same_frames)
     ck_assert_uint_eq(found, 2);
     ck_assert(rp_view_equal(frame.payload, rp_view_text("three")));
 }
-END_TEST
 
 /* Length 1 is a type without a payload: a legal frame (wire.md 1.2). */
-START_TEST(length_one_is_a_frame_without_payload)
+TEST(length_one_is_a_frame_without_payload)
 {
     struct rp_view input = rp_view_make("\0\0\0\1\x05", 5);
     ck_assert_int_eq(take(&input), RP_FRAME_READY);
     ck_assert_uint_eq(frame.type, 5);
     ck_assert_uint_eq(frame.payload.length_bytes, 0);
 }
-END_TEST
 
 /* The longest legal frame passes, lent or gathered. */
-START_TEST(longest_frame_passes)
+TEST(longest_frame_passes)
 {
     struct rp_view whole = make_frame(1048576);
     struct rp_view input = whole;
@@ -146,7 +140,6 @@ START_TEST(longest_frame_passes)
     ck_assert_uint_eq(second.length_bytes, 0);
     drop_frame(whole);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -162,7 +155,7 @@ static const struct {
 
 /* A bad length fails as soon as it is known, takes its four bytes only, and stays failed; also when
  * it came in two pieces. */
-START_TEST(bad_length_fails_at_once_and_for_good)
+TEST(bad_length_fails_at_once_and_for_good, .end = ROWS(BAD_LENGTHS))
 {
     for (size_t cut = 0; cut < 4; cut++) {
         rp_frame_reader_init(&reader, &test.alloc);
@@ -179,7 +172,6 @@ START_TEST(bad_length_fails_at_once_and_for_good)
         rp_frame_reader_clear(&reader);
     }
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -193,7 +185,7 @@ static const struct {
 };
 
 /* Where the stream ends tells what was missing (wire.md 1.2, in order). */
-START_TEST(end_of_stream_tells_what_is_missing)
+TEST(end_of_stream_tells_what_is_missing, .end = ROWS(ENDS))
 {
     struct rp_view input = rp_view_make(TWO_FRAMES, ENDS[_i].length_bytes);
     struct rp_view first = rp_view_make(input.bytes, input.length_bytes / 2);
@@ -203,19 +195,17 @@ START_TEST(end_of_stream_tells_what_is_missing)
     (void)(take(&rest) == RP_FRAME_READY);
     ck_assert_msg(rp_frame_reader_at_end(&reader) == ENDS[_i].error, "%s", ENDS[_i].name);
 }
-END_TEST
 
 /* A peer that announces a megabyte and sends nothing costs no megabyte. */
-START_TEST(memory_follows_what_arrived_not_what_was_announced)
+TEST(memory_follows_what_arrived_not_what_was_announced)
 {
     struct rp_view input = rp_view_make("\0\x10\0\0\x20{\"path\"", 12);
     ck_assert_int_eq(take(&input), RP_FRAME_NEED_MORE);
     ck_assert_uint_le(reader.gathered.capacity_bytes, 512);
 }
-END_TEST
 
 /* A reader that gathered a large frame gives the memory back with the next call. */
-START_TEST(large_frame_does_not_pin_memory)
+TEST(large_frame_does_not_pin_memory)
 {
     struct rp_view whole = make_frame(100000);
     struct rp_view first = rp_view_make(whole.bytes, 10);
@@ -226,10 +216,9 @@ START_TEST(large_frame_does_not_pin_memory)
     ck_assert_uint_eq(test.live_count, 0);
     drop_frame(whole);
 }
-END_TEST
 
 /* Out of memory is told apart from a peer's error. */
-START_TEST(lack_of_memory_is_no_frame_error)
+TEST(lack_of_memory_is_no_frame_error)
 {
     struct rp_view input = rp_view_make("\0\0\0\4\x21", 5);
     test.fail_at = 1;
@@ -237,31 +226,5 @@ START_TEST(lack_of_memory_is_no_frame_error)
     ck_assert(is_out_of_memory);
     ck_assert_int_eq(reader.error, RP_FRAME_OK);
 }
-END_TEST
 
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.frame");
-    TCase *tcase = tcase_create("reader");
-    tcase_add_checked_fixture(tcase, set_up, tear_down);
-    tcase_add_test(tcase, whole_frame_is_lent_in_place);
-    tcase_add_test(tcase, frames_back_to_back_come_one_by_one);
-    tcase_add_test(tcase, bytes_after_the_frame_stay_with_the_caller);
-    tcase_add_loop_test(tcase, cut_at_any_byte_gives_the_same_frames, 0, sizeof TWO_FRAMES);
-    tcase_add_test(tcase, single_bytes_give_the_same_frames);
-    tcase_add_test(tcase, length_one_is_a_frame_without_payload);
-    tcase_add_test(tcase, longest_frame_passes);
-    tcase_add_loop_test(tcase, bad_length_fails_at_once_and_for_good, 0, ROWS(BAD_LENGTHS));
-    tcase_add_loop_test(tcase, end_of_stream_tells_what_is_missing, 0, ROWS(ENDS));
-    tcase_add_test(tcase, memory_follows_what_arrived_not_what_was_announced);
-    tcase_add_test(tcase, large_frame_does_not_pin_memory);
-    tcase_add_test(tcase, lack_of_memory_is_no_frame_error);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -3,6 +3,7 @@
 
 #include "protocol/base/error.h"
 #include "tests/lib/hash_contract.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 static struct test_alloc memory;
@@ -22,19 +23,17 @@ static void teardown(void)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-START_TEST(each_file_starts_anew)
+TEST(each_file_starts_anew)
 {
     check_starts_anew(&port);
 }
-END_TEST
 
-START_TEST(files_are_kept_apart)
+TEST(files_are_kept_apart)
 {
     check_keeps_files_apart(&port);
 }
-END_TEST
 
-START_TEST(pieces_do_not_matter)
+TEST(pieces_do_not_matter)
 {
     uint8_t bytes[300];
     for (size_t at = 0; at < sizeof bytes; at += 1) {
@@ -43,19 +42,17 @@ START_TEST(pieces_do_not_matter)
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
     check_any_pieces(&port, rp_chunk_of(&block));
 }
-END_TEST
 
 /* Thousands of files cost no more memory than those that are hashed at a time. */
-START_TEST(what_was_closed_is_used_again)
+TEST(what_was_closed_is_used_again)
 {
     rp_hash_close(contract_open(&port));
     size_t call_count = memory.call_count;
     rp_hash_close(contract_open(&port));
     ck_assert_uint_eq(memory.call_count, call_count);
 }
-END_TEST
 
-START_TEST(lack_of_memory_is_told)
+TEST(lack_of_memory_is_told)
 {
     for (size_t fail_at = 1; fail_at <= 2; fail_at += 1) {
         struct rp_hash *hash = NULL;
@@ -67,22 +64,5 @@ START_TEST(lack_of_memory_is_told)
     memory.fail_at = 0;
     rp_hash_close(contract_open(&port));
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("protocol.hasher");
-    TCase *tc = tcase_create("hasher");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_test(tc, each_file_starts_anew);
-    tcase_add_test(tc, files_are_kept_apart);
-    tcase_add_test(tc, pieces_do_not_matter);
-    tcase_add_test(tc, what_was_closed_is_used_again);
-    tcase_add_test(tc, lack_of_memory_is_told);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

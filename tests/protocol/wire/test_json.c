@@ -1,5 +1,4 @@
 /* protocol/wire/json_read.c, json_scan.c, json_write.c, base64.c, json_time.c: wire.md 4 */
-#include <check.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,9 +6,9 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/json.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
 #define BYTES(text)                                                                                \
     {                                                                                              \
         (const uint8_t *)(text), sizeof(text) - 1                                                  \
@@ -269,7 +268,7 @@ static const struct {
 
 /* wire.md 4.4: the same text as a value, an element of nothing, and in a buffer of its own, so that
  * sanitizers see the last byte. */
-START_TEST(string_means_what_the_reference_reads)
+TEST(string_means_what_the_reference_reads, .end = ROWS(STRINGS))
 {
     put("{\"text\":\"");
     ck_assert_int_eq(rp_buffer_append(&buffer, STRINGS[_i].json), RP_OK);
@@ -281,10 +280,9 @@ START_TEST(string_means_what_the_reference_reads)
     assert_view(outer.text, STRINGS[_i].text, STRINGS[_i].name);
     free(copy);
 }
-END_TEST
 
 /* Malformed documents are refused whoever reads them, also inside a key that nobody asked for. */
-START_TEST(malformed_document_is_a_syntax_error)
+TEST(malformed_document_is_a_syntax_error, .end = ROWS(MALFORMED))
 {
     struct rp_json_walk walk;
     struct rp_view json = MALFORMED[_i].json;
@@ -295,10 +293,9 @@ START_TEST(malformed_document_is_a_syntax_error)
     put("}");
     ck_assert_msg(decode(rp_buffer_view(&buffer)) == RP_ERR_SYNTAX, "%s", MALFORMED[_i].name);
 }
-END_TEST
 
 /* A document cut at any byte is malformed, and nothing behind the cut is touched. */
-START_TEST(cut_document_is_a_syntax_error)
+TEST(cut_document_is_a_syntax_error)
 {
     static const char whole[] =
         "{\"text\":\"a\\u00e4\xc3\xa4\",\"number\":-12,\"flag\":true,\"bytes\":[1,null],"
@@ -315,10 +312,9 @@ START_TEST(cut_document_is_a_syntax_error)
     ck_assert_uint_eq(outer.item_count, 2);
     ck_assert_uint_eq(outer.bytes.view.length_bytes, 2);
 }
-END_TEST
 
 /* U+017F and U+212A fold to s and k; a longer key that only begins like ours does not match. */
-START_TEST(key_folds_like_the_reference)
+TEST(key_folds_like_the_reference)
 {
     ck_assert_int_eq(decode_literal("{\"INNER\":{\"\xe2\x84\xaaind\":7}}"), RP_OK);
     ck_assert_uint_eq(outer.inner.kind, 7);
@@ -328,10 +324,9 @@ START_TEST(key_folds_like_the_reference)
     ck_assert(outer.bytes.is_present);
     ck_assert_int_eq(decode_literal("{\"byte\xc5\":1,\"inner\":{\"\xe2\x84ind\":1}}"), RP_OK);
 }
-END_TEST
 
 /* wire.md 4.1: last one wins, null leaves scalars, empties bytes and lists; objects merge. */
-START_TEST(duplicates_and_nulls_follow_the_rules)
+TEST(duplicates_and_nulls_follow_the_rules)
 {
     ck_assert_int_eq(decode_literal("{\"number\":1,\"number\":2,\"number\":null,"
                                     "\"bytes\":\"YQ==\",\"bytes\":null,"
@@ -346,10 +341,9 @@ START_TEST(duplicates_and_nulls_follow_the_rules)
     ck_assert_int_eq(decode_literal("{\"items\":[]}"), RP_OK);
     ck_assert(outer.has_items);
 }
-END_TEST
 
 /* A row with needs exists only for callers that offer them. */
-START_TEST(key_of_a_missing_feature_is_unknown)
+TEST(key_of_a_missing_feature_is_unknown)
 {
     struct rp_view json = rp_view_text("{\"secret\":\"x\"}");
     ck_assert_int_eq(rp_json_decode_object(&OUTER_SHAPE, 1, json, &arena, &outer), RP_OK);
@@ -362,17 +356,15 @@ START_TEST(key_of_a_missing_feature_is_unknown)
     assert_view(rp_view_make(buffer.bytes + buffer.length_bytes - 12, 12),
                 rp_view_text(",\"secret\":5}"), "outer");
 }
-END_TEST
 
 /* A list may have as many elements as its row says, and not one more. */
-START_TEST(list_is_bounded_by_its_row)
+TEST(list_is_bounded_by_its_row)
 {
     ck_assert_int_eq(decode_literal("{\"items\":[{},{},{\"kind\":255}]}"), RP_OK);
     ck_assert_uint_eq(outer.items[2].kind, 255);
     ck_assert_int_eq(decode_literal("{\"items\":[{},{},{},{}]}"), RP_ERR_TYPE);
     ck_assert_int_eq(decode_literal("{\"items\":[{\"kind\":256}]}"), RP_ERR_TYPE);
 }
-END_TEST
 
 static void put_nested(size_t depth)
 {
@@ -386,7 +378,7 @@ static void put_nested(size_t depth)
 }
 
 /* wire.md 4.1: 10000 levels with the top object; a hundred thousand cost no stack. */
-START_TEST(nesting_is_bounded_without_recursion)
+TEST(nesting_is_bounded_without_recursion)
 {
     static const struct {
         size_t depth;
@@ -406,10 +398,9 @@ START_TEST(nesting_is_bounded_without_recursion)
     ck_assert_int_eq(decode(rp_buffer_view(&buffer)), RP_OK);
     ck_assert_uint_eq(outer.raw.length_bytes, buffer.length_bytes - 8);
 }
-END_TEST
 
 /* Walking gives keys decoded and values as they stand; an array has no keys. */
-START_TEST(walk_gives_every_member_in_order)
+TEST(walk_gives_every_member_in_order)
 {
     struct rp_json_walk walk;
     struct rp_view key;
@@ -436,20 +427,18 @@ START_TEST(walk_gives_every_member_in_order)
     ck_assert_int_eq(rp_json_walk_next(&walk, &arena, &key, &value), 0);
     ck_assert_int_eq(rp_json_walk_open(&walk, rp_view_text("7")), RP_ERR_TYPE);
 }
-END_TEST
 
 /* ---- Writing, base64, times ------------------------------------------------------------------ */
 
 /* wire.md 4.5; what was written reads back as the same text unless it was not UTF-8. */
-START_TEST(text_is_written_like_the_reference)
+TEST(text_is_written_like_the_reference, .end = ROWS(WRITTEN))
 {
     ck_assert_int_eq(rp_json_append_text(&buffer, WRITTEN[_i].text), RP_OK);
     assert_view(rp_buffer_view(&buffer), WRITTEN[_i].json, WRITTEN[_i].name);
 }
-END_TEST
 
 /* A struct that does not fit leaves what was there before, at every possible bound. */
-START_TEST(failed_encode_appends_nothing)
+TEST(failed_encode_appends_nothing)
 {
     struct inner item = {rp_view_text("<n>"), 9};
     struct outer source = {.text = rp_view_text("t"),
@@ -476,10 +465,9 @@ START_TEST(failed_encode_appends_nothing)
     ck_assert_int_eq(rp_json_encode_object(&OUTER_SHAPE, 0, &source, &buffer), RP_ERR_UNENCODABLE);
     ck_assert_uint_eq(buffer.length_bytes, 6);
 }
-END_TEST
 
 /* wire.md 4.7 */
-START_TEST(base64_is_read_like_the_reference)
+TEST(base64_is_read_like_the_reference, .end = ROWS(BASE64))
 {
     struct rp_view bytes;
     int error = rp_base64_decode(rp_view_text(BASE64[_i].text), &arena, &bytes);
@@ -490,10 +478,9 @@ START_TEST(base64_is_read_like_the_reference)
         assert_view(bytes, rp_view_text(BASE64[_i].bytes), BASE64[_i].text);
     }
 }
-END_TEST
 
 /* Every length modulo three, every byte value. */
-START_TEST(base64_round_trips)
+TEST(base64_round_trips)
 {
     uint8_t bytes[256];
     for (size_t i = 0; i < sizeof bytes; i++) {
@@ -508,10 +495,9 @@ START_TEST(base64_round_trips)
         ck_assert(rp_view_equal(back, rp_view_make(bytes, length)));
     }
 }
-END_TEST
 
 /* wire.md 4.6 */
-START_TEST(time_is_read_like_the_reference)
+TEST(time_is_read_like_the_reference, .end = ROWS(TIMES))
 {
     struct rp_wall_time time = {1, 2, 3};
     int error = rp_wall_time_parse(rp_view_text(TIMES[_i].text), &time);
@@ -523,10 +509,9 @@ START_TEST(time_is_read_like_the_reference)
         ck_assert_int_eq(time.offset_s, TIMES[_i].time.offset_s);
     }
 }
-END_TEST
 
 /* wire.md 4.6 */
-START_TEST(time_is_written_like_the_reference)
+TEST(time_is_written_like_the_reference, .end = ROWS(WRITTEN_TIMES))
 {
     int error = rp_wall_time_append(&buffer, WRITTEN_TIMES[_i].time);
     if (WRITTEN_TIMES[_i].text == NULL) {
@@ -537,10 +522,9 @@ START_TEST(time_is_written_like_the_reference)
         assert_view(rp_buffer_view(&buffer), rp_view_text(WRITTEN_TIMES[_i].text), "time");
     }
 }
-END_TEST
 
 /* Each first second of a day over 10000 years comes back, so the calendar has no hole. */
-START_TEST(every_day_round_trips)
+TEST(every_day_round_trips)
 {
     for (int64_t day = -719528; day < 2932897; day += 13) {
         struct rp_wall_time back;
@@ -551,10 +535,9 @@ START_TEST(every_day_round_trips)
         ck_assert_int_eq(back.unix_s, day * 86400);
     }
 }
-END_TEST
 
 /* Beyond what 64 bits hold, a time is the end of what they hold: members may register any year up to 9999. */
-START_TEST(time_in_nanoseconds_does_not_overflow)
+TEST(time_in_nanoseconds_does_not_overflow)
 {
     ck_assert_int_eq(rp_wall_time_unix_ns((struct rp_wall_time){1, 5, 3600}), 1000000005);
     ck_assert_int_eq(rp_wall_time_unix_ns((struct rp_wall_time){-1, 5, 0}), -999999995);
@@ -563,7 +546,6 @@ START_TEST(time_in_nanoseconds_does_not_overflow)
     ck_assert_int_eq(rp_wall_time_unix_ns((struct rp_wall_time){RP_TIME_ZERO_UNIX_S, 0, 0}),
                      INT64_MIN);
 }
-END_TEST
 
 /* ---- Many bytes at a time, against one at a time --------------------------------------------- */
 
@@ -613,7 +595,7 @@ static bool is_read_by_the_rules(uint8_t byte, size_t at, size_t length)
 }
 
 /* Every byte, at every place of texts of every length. */
-START_TEST(place_of_a_byte_makes_no_difference)
+TEST(place_of_a_byte_makes_no_difference)
 {
     for (size_t length = 1; length <= LONG_TEXT_BYTES; length++) {
         for (size_t at = 0; at < length; at++) {
@@ -626,10 +608,9 @@ START_TEST(place_of_a_byte_makes_no_difference)
         }
     }
 }
-END_TEST
 
 /* Keys that are written as we write them are not scanned; a space before the colon makes the reader scan. */
-START_TEST(expected_keys_are_read_as_scanned_ones)
+TEST(expected_keys_are_read_as_scanned_ones)
 {
     static const char *const keys[] = {"\"text\"",  "\"number\"", "\"count\"", "\"secret\"",
                                        "\"Count\"", "\"counts\"", "\"coun\"",  "\"numbex\""};
@@ -656,7 +637,6 @@ START_TEST(expected_keys_are_read_as_scanned_ones)
                   read[0].secret == read[1].secret);
     }
 }
-END_TEST
 
 /* ---- Against Jansson, where the two must agree ----------------------------------------------- */
 
@@ -770,7 +750,7 @@ static void compare_values(const json_t *root)
 }
 
 /* Well-formed documents: the same values, or a wrong kind told. */
-START_TEST(values_agree_with_jansson)
+TEST(values_agree_with_jansson, .end = 4)
 {
     struct dice dice = {(uint64_t)_i};
     for (size_t round = 0; round < 500; round++) {
@@ -784,12 +764,11 @@ START_TEST(values_agree_with_jansson)
         rp_arena_reset(&arena);
     }
 }
-END_TEST
 
 /* Documents with a few bytes damaged: both call them well-formed, or both do not. Jansson refuses
  * numbers it cannot hold, lone surrogates and bad UTF-8, which the reference takes (wire.md 4.8):
  * those documents are set aside, and most are not. */
-START_TEST(damaged_documents_are_judged_as_by_jansson)
+TEST(damaged_documents_are_judged_as_by_jansson, .end = 4)
 {
     static const char damage[] = "{}[]\",:\\0129eE.+-untrfalse \x01\n";
     struct dice dice = {(uint64_t)_i + 1000};
@@ -822,10 +801,9 @@ START_TEST(damaged_documents_are_judged_as_by_jansson)
     ck_assert_uint_gt(compared_count, 300);
     ck_assert_uint_gt(refused_count, 100);
 }
-END_TEST
 
 /* What we write, Jansson reads as the text it was. */
-START_TEST(jansson_reads_what_we_write)
+TEST(jansson_reads_what_we_write)
 {
     struct dice dice = {77};
     for (size_t round = 0; round < 300; round++) {
@@ -846,39 +824,5 @@ START_TEST(jansson_reads_what_we_write)
         json_decref(value);
     }
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("protocol.json");
-    TCase *tcase = tcase_create("json");
-    tcase_add_checked_fixture(tcase, set_up, tear_down);
-    tcase_add_loop_test(tcase, string_means_what_the_reference_reads, 0, ROWS(STRINGS));
-    tcase_add_loop_test(tcase, malformed_document_is_a_syntax_error, 0, ROWS(MALFORMED));
-    tcase_add_test(tcase, cut_document_is_a_syntax_error);
-    tcase_add_test(tcase, key_folds_like_the_reference);
-    tcase_add_test(tcase, duplicates_and_nulls_follow_the_rules);
-    tcase_add_test(tcase, key_of_a_missing_feature_is_unknown);
-    tcase_add_test(tcase, list_is_bounded_by_its_row);
-    tcase_add_test(tcase, nesting_is_bounded_without_recursion);
-    tcase_add_test(tcase, walk_gives_every_member_in_order);
-    tcase_add_loop_test(tcase, text_is_written_like_the_reference, 0, ROWS(WRITTEN));
-    tcase_add_test(tcase, failed_encode_appends_nothing);
-    tcase_add_loop_test(tcase, base64_is_read_like_the_reference, 0, ROWS(BASE64));
-    tcase_add_test(tcase, base64_round_trips);
-    tcase_add_loop_test(tcase, time_is_read_like_the_reference, 0, ROWS(TIMES));
-    tcase_add_loop_test(tcase, time_is_written_like_the_reference, 0, ROWS(WRITTEN_TIMES));
-    tcase_add_test(tcase, time_in_nanoseconds_does_not_overflow);
-    tcase_add_test(tcase, every_day_round_trips);
-    tcase_add_test(tcase, place_of_a_byte_makes_no_difference);
-    tcase_add_test(tcase, expected_keys_are_read_as_scanned_ones);
-    tcase_add_loop_test(tcase, values_agree_with_jansson, 0, 4);
-    tcase_add_loop_test(tcase, damaged_documents_are_judged_as_by_jansson, 0, 4);
-    tcase_add_test(tcase, jansson_reads_what_we_write);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -1,14 +1,12 @@
 /* protocol/wire/message.c: wire.md 2, 3 and the keys of each release */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) (int)(sizeof(table) / sizeof((table)[0]))
 
 /* ---- Fixture and helpers --------------------------------------------------------------------- */
 
@@ -268,7 +266,7 @@ static const struct {
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* reference-tests.md, Codec: every kind is written as documented, and read back it is written the same. */
-START_TEST(every_kind_round_trips)
+TEST(every_kind_round_trips, .end = ROWS(KINDS))
 {
     message = KINDS[_i].message;
     assert_text(encode(RP_RELEASE_CURRENT), KINDS[_i].json);
@@ -292,41 +290,36 @@ START_TEST(every_kind_round_trips)
     rp_buffer_clear(&again);
     rp_frame_reader_clear(&reader);
 }
-END_TEST
 
 /* reference-tests.md, Codec, TestMessageTypeString. */
-START_TEST(type_has_its_display_name)
+TEST(type_has_its_display_name, .end = ROWS(NAMES))
 {
     ck_assert_str_eq(rp_message_type_name(NAMES[_i].type), NAMES[_i].name);
 }
-END_TEST
 
 /* reference-tests.md, Codec, TestDecodeInvalidMessage; wire.md 4.1 to 4.7. */
-START_TEST(wrong_payload_has_its_own_error)
+TEST(wrong_payload_has_its_own_error, .end = ROWS(REFUSED))
 {
     int error = decode(RP_RELEASE_CURRENT, REFUSED[_i].type, REFUSED[_i].json);
     ck_assert_msg(error == REFUSED[_i].error, "%s: %s", REFUSED[_i].name, rp_strerror(error));
 }
-END_TEST
 
 /* wire.md 4.1 */
-START_TEST(lenient_spelling_is_understood)
+TEST(lenient_spelling_is_understood, .end = ROWS(LENIENT))
 {
     ck_assert_int_eq(decode(RP_RELEASE_CURRENT, 0x20, LENIENT[_i].json), RP_OK);
     assert_text(decoded.as.fetch_file.path, "ab");
 }
-END_TEST
 
 /* A NUL in a name stays a NUL: lengths are explicit (wire.md 4.4). */
-START_TEST(embedded_nul_is_kept)
+TEST(embedded_nul_is_kept)
 {
     ck_assert_int_eq(decode(RP_RELEASE_ARC, 0x20, "{\"path\":\"a\\u0000b\"}"), RP_OK);
     ck_assert(rp_view_equal(decoded.as.fetch_file.path, rp_view_make("a\0b", 3)));
 }
-END_TEST
 
 /* Text without escapes is lent from the payload, and the whole decode allocates nothing. */
-START_TEST(plain_request_is_decoded_without_memory)
+TEST(plain_request_is_decoded_without_memory)
 {
     const char *json = "{\"path\":\"db/\xC3\xA4.parquet\",\"node_id\":\"r1\",\"nonce\":\"00\","
                        "\"timestamp\":1775916000,\"hmac\":\"ab\",\"byte_offset\":7}";
@@ -335,19 +328,17 @@ START_TEST(plain_request_is_decoded_without_memory)
     ck_assert_int_eq(decoded.as.fetch_file.byte_offset, 7);
     ck_assert_uint_eq(test.call_count, 0);
 }
-END_TEST
 
 /* An absent time is year 1, not 1970; a null document is all zero (wire.md 4.1, 4.6). */
-START_TEST(absent_time_is_the_zero_time)
+TEST(absent_time_is_the_zero_time)
 {
     ck_assert_int_eq(decode(RP_RELEASE_ARC, 0x04, " null "), RP_OK);
     ck_assert_int_eq(decoded.as.heartbeat.timestamp.unix_s, RP_TIME_ZERO_UNIX_S);
     ck_assert_uint_eq(decoded.as.heartbeat.node_id.length_bytes, 0);
 }
-END_TEST
 
 /* A release ignores keys that it does not have, whatever their value; one that has them does not. */
-START_TEST(key_of_a_later_release_is_ignored_by_an_earlier_one)
+TEST(key_of_a_later_release_is_ignored_by_an_earlier_one)
 {
     const char *code = "{\"status\":\"error\",\"code\":5}";
     ck_assert_int_eq(decode(RP_RELEASE_PHASE2, 0x21, code), RP_OK);
@@ -362,10 +353,9 @@ START_TEST(key_of_a_later_release_is_ignored_by_an_earlier_one)
     ck_assert_int_eq(decode(RP_RELEASE_ARC, 0x20, bound), RP_OK);
     ck_assert_int_eq(decode(RP_RELEASE_CURRENT, 0x20, bound), RP_ERR_TYPE);
 }
-END_TEST
 
 /* A release never writes keys or kinds that it does not have. */
-START_TEST(earlier_release_writes_no_later_key)
+TEST(earlier_release_writes_no_later_key)
 {
     message.type = RP_MSG_FETCH_FILE_ACK;
     message.as.fetch_file_ack =
@@ -381,11 +371,10 @@ START_TEST(earlier_release_writes_no_later_key)
                      RP_ERR_UNKNOWN_TYPE);
     ck_assert_uint_eq(buffer.length_bytes, 0);
 }
-END_TEST
 
 /* The limit of a frame counts the type byte: 1048575 bytes of JSON go, one more does not, and a
  * refused message leaves what was in the buffer before. */
-START_TEST(largest_message_fits_exactly)
+TEST(largest_message_fits_exactly)
 {
     static uint8_t letters[RP_FRAME_LENGTH_MAX];
     const size_t overhead = sizeof "{\"leader_id\":\"\",\"leader_coord_addr\":\"\","
@@ -400,10 +389,9 @@ START_TEST(largest_message_fits_exactly)
                      RP_ERR_TOO_LARGE);
     ck_assert_uint_eq(buffer.length_bytes, length_before);
 }
-END_TEST
 
 /* A join response cannot make us reserve room for more nodes than a cluster can have. */
-START_TEST(list_longer_than_any_cluster_is_refused)
+TEST(list_longer_than_any_cluster_is_refused)
 {
     struct rp_buffer json;
     rp_buffer_init(&json, &test.alloc, RP_FRAME_LENGTH_MAX);
@@ -417,10 +405,9 @@ START_TEST(list_longer_than_any_cluster_is_refused)
                      RP_ERR_TYPE);
     rp_buffer_clear(&json);
 }
-END_TEST
 
 /* Each allocation that fails in turn is told as such, and nothing leaks. */
-START_TEST(lack_of_memory_is_told_at_every_call)
+TEST(lack_of_memory_is_told_at_every_call)
 {
     const char *json = "{\"success\":true,\"nodes\":[{\"id\":\"\\u0061\"}],\"error\":\"\\n\"}";
     for (size_t k = 1;; k++) {
@@ -441,29 +428,5 @@ START_TEST(lack_of_memory_is_told_at_every_call)
     ck_assert_int_eq(rp_message_encode(rp_release_traits(RP_RELEASE_ARC), &message, &buffer),
                      RP_ERR_NOMEM);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("protocol.message");
-    TCase *tcase = tcase_create("codec");
-    tcase_add_checked_fixture(tcase, set_up, tear_down);
-    tcase_add_loop_test(tcase, every_kind_round_trips, 0, ROWS(KINDS));
-    tcase_add_loop_test(tcase, type_has_its_display_name, 0, ROWS(NAMES));
-    tcase_add_loop_test(tcase, wrong_payload_has_its_own_error, 0, ROWS(REFUSED));
-    tcase_add_loop_test(tcase, lenient_spelling_is_understood, 0, ROWS(LENIENT));
-    tcase_add_test(tcase, embedded_nul_is_kept);
-    tcase_add_test(tcase, plain_request_is_decoded_without_memory);
-    tcase_add_test(tcase, absent_time_is_the_zero_time);
-    tcase_add_test(tcase, key_of_a_later_release_is_ignored_by_an_earlier_one);
-    tcase_add_test(tcase, earlier_release_writes_no_later_key);
-    tcase_add_test(tcase, largest_message_fits_exactly);
-    tcase_add_test(tcase, list_longer_than_any_cluster_is_refused);
-    tcase_add_test(tcase, lack_of_memory_is_told_at_every_call);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

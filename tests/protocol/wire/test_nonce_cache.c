@@ -1,9 +1,9 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/nonce_cache.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define WALL INT64_C(1775923200)
@@ -57,7 +57,7 @@ static enum rp_nonce_verdict track(enum rp_auth_kind kind, struct rp_view node,
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* TestNonceCache: first sight is fresh, a second one inside the lifetime is a replay. */
-START_TEST(second_sight_is_a_replay)
+TEST(second_sight_is_a_replay, .first = RP_RELEASE_ARC, .end = RP_RELEASE_COUNT)
 {
     use((enum rp_release)_i, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(forward_at("a", 0), RP_NONCE_FRESH);
@@ -66,11 +66,10 @@ START_TEST(second_sight_is_a_replay)
     ck_assert_int_eq(forward_at("b", 299), RP_NONCE_REPLAY);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 2);
 }
-END_TEST
 
 /* wire.md 8.5, who remembers what: the first releases nothing, arc forwards, Arc 26.09 all but
  * fetches, current every kind. */
-START_TEST(kinds_are_remembered_per_release)
+TEST(kinds_are_remembered_per_release, .end = RP_RELEASE_COUNT)
 {
     struct rp_view node = rp_view_text("n"), nonce = rp_view_text("x");
     for (int kind = 0; kind < RP_AUTH_KIND_COUNT; kind += 1) {
@@ -84,10 +83,9 @@ START_TEST(kinds_are_remembered_per_release)
         ck_assert_uint_eq(rp_nonce_cache_count(cache), is_kept);
     }
 }
-END_TEST
 
 /* TestNonceCache: the same nonce of another node, or of another kind, is another nonce. */
-START_TEST(node_and_kind_are_part_of_the_key)
+TEST(node_and_kind_are_part_of_the_key)
 {
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
     struct rp_view x = rp_view_text("x");
@@ -98,10 +96,9 @@ START_TEST(node_and_kind_are_part_of_the_key)
     ck_assert_int_eq(track(RP_AUTH_JOIN, rp_view_text(""), rp_view_text("nx")), RP_NONCE_FRESH);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 5);
 }
-END_TEST
 
 /* A request with two MACs must not be new again once the bound one is cut away. */
-START_TEST(stripped_bound_request_is_a_replay)
+TEST(stripped_bound_request_is_a_replay)
 {
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
     struct rp_view node = rp_view_text("n"), nonce = rp_view_text("x");
@@ -110,10 +107,9 @@ START_TEST(stripped_bound_request_is_a_replay)
     ck_assert_int_eq(track(RP_AUTH_BOUND_FORWARD, node, nonce), RP_NONCE_FRESH);
     ck_assert_int_eq(track(RP_AUTH_FORWARD, node, nonce), RP_NONCE_REPLAY);
 }
-END_TEST
 
 /* arc: 300 s from first sight, whatever the timestamp; exactly then it is forgotten. */
-START_TEST(arc_forgets_300_s_after_first_sight)
+TEST(arc_forgets_300_s_after_first_sight)
 {
     use(RP_RELEASE_ARC, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(forward_at("a", 10), RP_NONCE_FRESH);
@@ -121,10 +117,9 @@ START_TEST(arc_forgets_300_s_after_first_sight)
     ck_assert_int_eq(forward_at("a", 310), RP_NONCE_FRESH);
     ck_assert_int_eq(forward_at("a", 609), RP_NONCE_REPLAY);
 }
-END_TEST
 
 /* arc: a nonce past its life is new again even before a sweep took it. */
-START_TEST(arc_renews_what_was_not_swept)
+TEST(arc_renews_what_was_not_swept)
 {
     use(RP_RELEASE_ARC, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(forward_at("a", 0), RP_NONCE_FRESH);
@@ -133,10 +128,9 @@ START_TEST(arc_renews_what_was_not_swept)
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 2);
     ck_assert_int_eq(forward_at("a", 306), RP_NONCE_REPLAY);
 }
-END_TEST
 
 /* arc: sweeps at most once per 60 s, from within a call only (wire.md 8.5). */
-START_TEST(arc_sweeps_once_per_60_s)
+TEST(arc_sweeps_once_per_60_s)
 {
     use(RP_RELEASE_ARC, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(forward_at("a", 0), RP_NONCE_FRESH);
@@ -146,10 +140,9 @@ START_TEST(arc_sweeps_once_per_60_s)
     ck_assert_int_eq(forward_at("d", 350), RP_NONCE_FRESH);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 3);
 }
-END_TEST
 
 /* Arc 26.09: 601 s from first sight, and one nonce serves one message, of whatever kind. */
-START_TEST(arc_26_09_shares_nonces_among_kinds)
+TEST(arc_26_09_shares_nonces_among_kinds)
 {
     struct rp_view node = rp_view_text("n"), nonce = rp_view_text("x");
     use(RP_RELEASE_ARC_26_09, RP_NONCE_COUNT_MAX);
@@ -160,10 +153,9 @@ START_TEST(arc_26_09_shares_nonces_among_kinds)
     ck_assert_int_eq(forward_at("a", 610), RP_NONCE_REPLAY);
     ck_assert_int_eq(forward_at("a", 611), RP_NONCE_FRESH);
 }
-END_TEST
 
 /* no-replay: a stamp from the future is remembered until it can be accepted no more, 600 s on. */
-START_TEST(future_stamp_is_kept_while_acceptable)
+TEST(future_stamp_is_kept_while_acceptable)
 {
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(fetch_at("a", 300, 0), RP_NONCE_FRESH);
@@ -175,11 +167,10 @@ START_TEST(future_stamp_is_kept_while_acceptable)
     ck_assert_int_eq(fetch_at("c", 601, 601), RP_NONCE_FRESH);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 1);
 }
-END_TEST
 
 /* A wall clock set forward and back: what was forgotten is stale, what was not is a replay, and
  * later stamps are served at once. */
-START_TEST(clock_set_back_reopens_nothing)
+TEST(clock_set_back_reopens_nothing)
 {
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
     ck_assert_int_eq(fetch_at("a", 0, 0), RP_NONCE_FRESH);
@@ -191,11 +182,10 @@ START_TEST(clock_set_back_reopens_nothing)
     ck_assert_int_eq(fetch_at("d", 11, 11), RP_NONCE_REPLAY);
     ck_assert_int_eq(fetch_at("c", 3600, 3500), RP_NONCE_REPLAY);
 }
-END_TEST
 
 /* nonce-lru-evicts-live: a full cache refuses fresh nonces and still knows the first one; room
  * comes only with time. */
-START_TEST(full_cache_evicts_nothing_alive)
+TEST(full_cache_evicts_nothing_alive)
 {
     char nonce[16];
     use(RP_RELEASE_CURRENT, 100);
@@ -210,10 +200,9 @@ START_TEST(full_cache_evicts_nothing_alive)
     ck_assert_int_eq(fetch_at("99", 99, 301), RP_NONCE_REPLAY);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 100);
 }
-END_TEST
 
 /* bounded-state: at a steady rate for hours the count stays at rate times acceptable time. */
-START_TEST(steady_rate_keeps_a_steady_count)
+TEST(steady_rate_keeps_a_steady_count, .first = RP_RELEASE_ARC, .end = RP_RELEASE_COUNT)
 {
     char nonce[24];
     size_t peak = 0;
@@ -233,10 +222,9 @@ START_TEST(steady_rate_keeps_a_steady_count)
     ck_assert_uint_ge(peak, 600);
     ck_assert_uint_le(peak, 2 * (601 + 60)); /* swept once a minute */
 }
-END_TEST
 
 /* Nonces come in any order of stamp; each is forgotten at its own time. */
-START_TEST(stamps_in_any_order_expire_in_order)
+TEST(stamps_in_any_order_expire_in_order)
 {
     char nonce[16];
     use(RP_RELEASE_CURRENT, RP_NONCE_COUNT_MAX);
@@ -250,10 +238,9 @@ START_TEST(stamps_in_any_order_expire_in_order)
         ck_assert_uint_eq(rp_nonce_cache_count(cache), (size_t)(500 - (wall - 100) + 1));
     }
 }
-END_TEST
 
 /* Nonces of any length count as a whole, and a huge one takes no more memory than a usual one. */
-START_TEST(long_nonces_differ_in_their_last_byte)
+TEST(long_nonces_differ_in_their_last_byte)
 {
     static char text[100000];
     memset(text, 'a', sizeof text);
@@ -269,10 +256,9 @@ START_TEST(long_nonces_differ_in_their_last_byte)
         ck_assert_int_eq(track(RP_AUTH_JOIN, node, rp_view_make(text, length)), RP_NONCE_REPLAY);
     }
 }
-END_TEST
 
 /* Without memory a nonce cannot be remembered, so the message is refused, and later accepted. */
-START_TEST(no_memory_refuses_and_recovers)
+TEST(no_memory_refuses_and_recovers)
 {
     char nonce[16];
     size_t refused = 0;
@@ -292,7 +278,6 @@ START_TEST(no_memory_refuses_and_recovers)
     ck_assert_uint_gt(refused, 5);
     ck_assert_uint_eq(rp_nonce_cache_count(cache), 200);
 }
-END_TEST
 
 #define MODEL_NONCES 400
 
@@ -337,7 +322,7 @@ static uint32_t draw(uint64_t *state, uint32_t bound)
 }
 
 /* Nonces come again before and after they were forgotten, while the clock jumps both ways. */
-START_TEST(verdicts_agree_with_a_plain_list)
+TEST(verdicts_agree_with_a_plain_list)
 {
     struct model model = {.count_max = 150, .forgotten = INT64_MIN};
     size_t verdict_counts[RP_NONCE_FULL + 1] = {0};
@@ -360,35 +345,5 @@ START_TEST(verdicts_agree_with_a_plain_list)
         ck_assert_uint_gt(verdict_counts[verdict], 100);
     }
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.nonce_cache");
-    TCase *tc = tcase_create("nonce_cache");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_loop_test(tc, second_sight_is_a_replay, RP_RELEASE_ARC, RP_RELEASE_COUNT);
-    tcase_add_loop_test(tc, kinds_are_remembered_per_release, 0, RP_RELEASE_COUNT);
-    tcase_add_test(tc, node_and_kind_are_part_of_the_key);
-    tcase_add_test(tc, stripped_bound_request_is_a_replay);
-    tcase_add_test(tc, arc_forgets_300_s_after_first_sight);
-    tcase_add_test(tc, arc_renews_what_was_not_swept);
-    tcase_add_test(tc, arc_sweeps_once_per_60_s);
-    tcase_add_test(tc, arc_26_09_shares_nonces_among_kinds);
-    tcase_add_test(tc, future_stamp_is_kept_while_acceptable);
-    tcase_add_test(tc, clock_set_back_reopens_nothing);
-    tcase_add_test(tc, full_cache_evicts_nothing_alive);
-    tcase_add_loop_test(tc, steady_rate_keeps_a_steady_count, RP_RELEASE_ARC, RP_RELEASE_COUNT);
-    tcase_add_test(tc, stamps_in_any_order_expire_in_order);
-    tcase_add_test(tc, long_nonces_differ_in_their_last_byte);
-    tcase_add_test(tc, no_memory_refuses_and_recovers);
-    tcase_add_test(tc, verdicts_agree_with_a_plain_list);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -1,10 +1,7 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "protocol/wire/path.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof((table)[0])))
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 
@@ -104,7 +101,7 @@ static const struct {
 /* TestSanitizeFetchPath; TestValidateManifestPath_RejectionMatrix, AcceptsLegitimateShapes,
  * SentinelErrorsViaErrorsIs: one verdict a rule. path-nul-truncation, path-scheme-substring,
  * path-backslash-blind. */
-START_TEST(verdicts_name_the_broken_rule)
+TEST(verdicts_name_the_broken_rule, .end = ROWS(PATHS))
 {
     struct rp_view path = rp_view_make(PATHS[_i].path, PATHS[_i].length_bytes);
     ck_assert_msg(rp_path_sanitise(path) == PATHS[_i].sanitised, "%s", PATHS[_i].path);
@@ -115,10 +112,9 @@ START_TEST(verdicts_name_the_broken_rule)
     ck_assert_int_eq(rp_path_admit(rp_release_traits(RP_RELEASE_PHASE3), path),
                      PATHS[_i].length_bytes == 0 ? RP_PATH_EMPTY : RP_PATH_OK);
 }
-END_TEST
 
 /* behaviour.md 1.4: 4096 bytes are admitted, one more is not; length is judged before content. */
-START_TEST(length_limit_is_4096)
+TEST(length_limit_is_4096)
 {
     const struct rp_traits *traits = rp_release_traits(RP_RELEASE_CURRENT);
     long_path[1] = '/';
@@ -127,10 +123,9 @@ START_TEST(length_limit_is_4096)
     long_path[9] = '\0';
     ck_assert_int_eq(rp_path_admit(traits, rp_view_make(long_path, 4097)), RP_PATH_TOO_LONG);
 }
-END_TEST
 
 /* What current admits can always be fetched: admission implies the sanitiser's consent. */
-START_TEST(what_current_admits_can_be_fetched)
+TEST(what_current_admits_can_be_fetched)
 {
     static const char ALPHABET[] = {'a', '.', '/', '\\', ':', 0};
     const struct rp_traits *traits = rp_release_traits(RP_RELEASE_CURRENT);
@@ -156,10 +151,9 @@ START_TEST(what_current_admits_can_be_fetched)
     }
     ck_assert_uint_gt(admitted, 100);
 }
-END_TEST
 
 /* The canonical form; a path is clean exactly when it is its own canonical form. */
-START_TEST(clean_gives_the_canonical_form)
+TEST(clean_gives_the_canonical_form, .end = ROWS(CLEAN))
 {
     ck_assert_int_eq(rp_path_clean(rp_view_text(CLEAN[_i].path), &buffer), 0);
     ck_assert_msg(is_buffer(CLEAN[_i].clean), "%s", CLEAN[_i].path);
@@ -170,16 +164,14 @@ START_TEST(clean_gives_the_canonical_form)
     bool is_same = strcmp(CLEAN[_i].path, CLEAN[_i].clean) == 0;
     ck_assert(CLEAN[_i].path[0] == '\0' || CLEAN[_i].path[0] == '/' || is_refused == !is_same);
 }
-END_TEST
 
 /* What was in the buffer before stays, and takes no part. */
-START_TEST(clean_appends)
+TEST(clean_appends)
 {
     ck_assert_int_eq(rp_buffer_append_text(&buffer, "x/"), 0);
     ck_assert_int_eq(rp_path_clean(rp_view_text("a/../.."), &buffer), 0);
     ck_assert(is_buffer("x/.."));
 }
-END_TEST
 
 static const struct {
     struct rp_view path;
@@ -199,7 +191,7 @@ static const struct {
 };
 
 /* behaviour.md 5.2: the refusal texts, quoted as Go quotes. */
-START_TEST(refusal_texts_are_the_reference_s)
+TEST(refusal_texts_are_the_reference_s, .end = ROWS(TEXTS))
 {
     struct rp_view text;
     enum rp_path_verdict verdict = rp_path_sanitise(TEXTS[_i].path);
@@ -207,7 +199,6 @@ START_TEST(refusal_texts_are_the_reference_s)
     ck_assert_msg(rp_view_equal(text, rp_view_text(TEXTS[_i].text)), "%.*s", (int)text.length_bytes,
                   (const char *)text.bytes);
 }
-END_TEST
 
 static const struct {
     const char *path;
@@ -236,7 +227,7 @@ static const struct {
 
 /* behaviour.md 8: strip, replace, drop NULs, clean; what leaves the root is refused. `current` keeps
  * names as they are, so that no two paths share an object (path-mapping-not-injective). */
-START_TEST(local_names_follow_the_release)
+TEST(local_names_follow_the_release, .end = ROWS(MAPPED))
 {
     struct rp_view path = rp_view_make(MAPPED[_i].path, MAPPED[_i].length_bytes);
     bool is_refused = false;
@@ -250,7 +241,6 @@ START_TEST(local_names_follow_the_release)
         0);
     ck_assert(rp_view_equal(rp_buffer_view(&buffer), path));
 }
-END_TEST
 
 static bool is_stored(enum rp_release release, size_t length, size_t slash_every, size_t root)
 {
@@ -267,7 +257,7 @@ static bool is_stored(enum rp_release release, size_t length, size_t slash_every
 }
 
 /* The file system's limits: a component, and one with ".part" behind it (arc). */
-START_TEST(component_limits_show)
+TEST(component_limits_show)
 {
     ck_assert(is_stored(RP_RELEASE_PHASE3, 255, 0, 10));
     ck_assert(!is_stored(RP_RELEASE_PHASE3, 256, 0, 10));
@@ -276,20 +266,18 @@ START_TEST(component_limits_show)
     long_path[255] = '/';
     ck_assert(is_stored(RP_RELEASE_ARC, 260, 0, 10));
 }
-END_TEST
 
 /* The whole name counts the root: 4095 bytes in all. */
-START_TEST(full_name_counts_the_root)
+TEST(full_name_counts_the_root)
 {
     ck_assert(is_stored(RP_RELEASE_PHASE3, 4000, 100, 94));
     ck_assert(!is_stored(RP_RELEASE_PHASE3, 4000, 100, 95));
     ck_assert(is_stored(RP_RELEASE_ARC, 4000, 100, 89));
     ck_assert(!is_stored(RP_RELEASE_ARC, 4000, 100, 90));
 }
-END_TEST
 
 /* Every verdict has a name of its own. */
-START_TEST(verdicts_have_names)
+TEST(verdicts_have_names)
 {
     for (int verdict = 0; verdict < RP_PATH_VERDICT_COUNT; verdict += 1) {
         for (int other = 0; other < verdict; other += 1) {
@@ -298,7 +286,6 @@ START_TEST(verdicts_have_names)
         }
     }
 }
-END_TEST
 
 /* behaviour.md 5.2: what the store of Arc 26.09 keeps, and so serves. */
 static const struct {
@@ -324,7 +311,7 @@ static const struct {
 #undef STORED
 };
 
-START_TEST(store_of_arc_26_09_checks_names)
+TEST(store_of_arc_26_09_checks_names, .end = ROWS(STORABLE))
 {
     const struct rp_traits *traits = rp_release_traits(RP_RELEASE_ARC_26_09);
     bool is_refused = false;
@@ -334,9 +321,8 @@ START_TEST(store_of_arc_26_09_checks_names)
     ck_assert_int_eq(is_refused, STORABLE[_i].verdict != RP_PATH_OK);
     ck_assert(rp_view_equal(rp_buffer_view(&buffer), STORABLE[_i].path));
 }
-END_TEST
 
-START_TEST(store_of_arc_26_09_limits_lengths)
+TEST(store_of_arc_26_09_limits_lengths)
 {
     char path[1100];
     memset(path, 'a', sizeof path);
@@ -348,31 +334,5 @@ START_TEST(store_of_arc_26_09_limits_lengths)
     ck_assert_int_eq(rp_path_storable(rp_view_make(path, 1019)), RP_PATH_OK);
     ck_assert_int_eq(rp_path_storable(rp_view_make(path, 1020)), RP_PATH_TOO_LONG);
 }
-END_TEST
 
-/* ---- Main ------------------------------------------------------------------------------------ */
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.path");
-    TCase *tc = tcase_create("path");
-    tcase_add_checked_fixture(tc, setup, teardown);
-    tcase_add_loop_test(tc, verdicts_name_the_broken_rule, 0, ROWS(PATHS));
-    tcase_add_test(tc, length_limit_is_4096);
-    tcase_add_test(tc, what_current_admits_can_be_fetched);
-    tcase_add_loop_test(tc, clean_gives_the_canonical_form, 0, ROWS(CLEAN));
-    tcase_add_test(tc, clean_appends);
-    tcase_add_loop_test(tc, refusal_texts_are_the_reference_s, 0, ROWS(TEXTS));
-    tcase_add_loop_test(tc, local_names_follow_the_release, 0, ROWS(MAPPED));
-    tcase_add_test(tc, component_limits_show);
-    tcase_add_loop_test(tc, store_of_arc_26_09_checks_names, 0, ROWS(STORABLE));
-    tcase_add_test(tc, store_of_arc_26_09_limits_lengths);
-    tcase_add_test(tc, full_name_counts_the_root);
-    tcase_add_test(tc, verdicts_have_names);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown)

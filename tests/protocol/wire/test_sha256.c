@@ -1,9 +1,9 @@
-#include <check.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
 #include "protocol/base/digits.h"
 #include "protocol/wire/sha256.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* Beyond three blocks, so that every case of padding comes up. */
@@ -17,7 +17,7 @@ static void fill(uint8_t bytes[LENGTH_MAX], size_t step)
 }
 
 /* One object serves every length, each fed in two pieces. */
-START_TEST(hash_agrees_with_evp)
+TEST(hash_agrees_with_evp)
 {
     struct test_alloc memory;
     struct rp_sha256 *hash;
@@ -39,7 +39,6 @@ START_TEST(hash_agrees_with_evp)
     rp_sha256_free(hash);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-END_TEST
 
 static bool mac_agrees(struct rp_hmac *hmac, struct rp_view key, struct rp_view text)
 {
@@ -55,7 +54,7 @@ static bool mac_agrees(struct rp_hmac *hmac, struct rp_view key, struct rp_view 
 }
 
 /* Keys that are shorter and longer than a block, each with messages of every length. */
-START_TEST(mac_agrees_with_openssl)
+TEST(mac_agrees_with_openssl)
 {
     static const size_t KEY_LENGTHS[] = {0, 1, 11, 31, 32, 33, 55, 56, 63, 64, 65, 119, 128, 200};
     struct test_alloc memory;
@@ -75,19 +74,4 @@ START_TEST(mac_agrees_with_openssl)
         rp_hmac_free(hmac);
     }
     ck_assert_uint_eq(memory.live_count, 0);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("protocol.sha256");
-    TCase *tcase = tcase_create("sha256");
-    tcase_add_test(tcase, hash_agrees_with_evp);
-    tcase_add_test(tcase, mac_agrees_with_openssl);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? 0 : 1;
 }

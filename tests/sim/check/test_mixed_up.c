@@ -1,8 +1,8 @@
 /* Two clusters that take each other's messages for their own: the checkers of each must tell. */
-#include <check.h>
 #include <stdlib.h>
 
 #include "sim/cluster/world_state.h"
+#include "tests/lib/test.h"
 
 #define STALE_NS (60 * RP_NS_PER_S)
 
@@ -59,7 +59,7 @@ static size_t violation_count(const struct sim_result *result, const char *prope
 
 /* With one secret and one name, heartbeats of the one are believed in the other. With two names
  * nothing is, and nothing is told. */
-START_TEST(message_accepted_in_another_cluster_violates_mac_binds_all)
+TEST(message_accepted_in_another_cluster_violates_mac_binds_all, .end = 2)
 {
     struct story story = {.is_mixed_up = _i != 0};
     struct sim_story face = {.context = &story, .begin = begin};
@@ -79,18 +79,5 @@ START_TEST(message_accepted_in_another_cluster_violates_mac_binds_all)
     sim_world_free(story.first);
     sim_world_spec_clear(&spec);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("mixed_up");
-    TCase *tc = tcase_create("mixed_up");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, message_accepted_in_another_cluster_violates_mac_binds_all, 0, 2);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

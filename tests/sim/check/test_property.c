@@ -1,6 +1,7 @@
 /* Each checker sees stories in which it must speak. */
 #include "protocol/base/error.h"
 #include "sim/result/property.h"
+#include "tests/lib/test.h"
 #include "tests/sim/check/bad_story.h"
 
 /* ---- Stories that break one property ----------------------------------------------------------- */
@@ -636,7 +637,7 @@ static int bad_count(void)
 }
 
 /* Every checker speaks, of its own property and of no other, and tells where in words alone. */
-START_TEST(broken_property_is_reported_by_name)
+TEST(broken_property_is_reported_by_name, .end = bad_count())
 {
     const struct bad_story *bad = bad_at(_i);
     struct sim_world *world = fake_cluster_new();
@@ -648,10 +649,9 @@ START_TEST(broken_property_is_reported_by_name)
     ck_assert_ptr_eq(strpbrk(world->seen[0].place, "0123456789"), NULL);
     fake_cluster_free(world);
 }
-END_TEST
 
 /* A checker that is switched off says nothing: then the property it guards goes unguarded. */
-START_TEST(disabled_property_is_silent)
+TEST(disabled_property_is_silent, .end = bad_count())
 {
     const struct bad_story *bad = bad_at(_i);
     struct sim_world *world = fake_cluster_new();
@@ -660,10 +660,9 @@ START_TEST(disabled_property_is_silent)
     ck_assert_msg(world->seen_count == 0, "%s", bad->name);
     fake_cluster_free(world);
 }
-END_TEST
 
 /* No property is in the table without a story that breaks it, but those of the runner itself. */
-START_TEST(every_property_has_a_breaking_story)
+TEST(every_property_has_a_breaking_story)
 {
     for (int property = 0; property < SIM_PROP_LIVENESS; property += 1) {
         size_t count = 0;
@@ -673,7 +672,6 @@ START_TEST(every_property_has_a_breaking_story)
         ck_assert_msg(count > 0, "%s", sim_property_name((enum sim_property)property));
     }
 }
-END_TEST
 
 /* Stories that break two properties at once: each is reported. */
 static const struct bad_double doubles[] = {
@@ -689,7 +687,7 @@ static const struct bad_double *double_at(size_t row)
     return row < DOUBLE_COUNT ? &doubles[row] : &bad_by_hostile[row - DOUBLE_COUNT];
 }
 
-START_TEST(both_broken_properties_are_reported)
+TEST(both_broken_properties_are_reported, .end = (int)(DOUBLE_COUNT + bad_by_hostile_count))
 {
     const struct bad_double *bad = double_at((size_t)_i);
     struct sim_world *world = fake_cluster_new();
@@ -699,12 +697,11 @@ START_TEST(both_broken_properties_are_reported)
     ck_assert_msg(fake_violations(world, bad->other) > 0, "%s", bad->name);
     fake_cluster_free(world);
 }
-END_TEST
 
 /* ---- Names ------------------------------------------------------------------------------------- */
 
 /* Names are what scenarios and results use: they come back as the same property. */
-START_TEST(name_parses_to_its_property)
+TEST(name_parses_to_its_property)
 {
     for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
         enum sim_property property = SIM_PROPERTY_COUNT;
@@ -714,33 +711,10 @@ START_TEST(name_parses_to_its_property)
         ck_assert_uint_gt(strlen(sim_property_about(property)), 0);
     }
 }
-END_TEST
 
-START_TEST(unknown_name_does_not_parse)
+TEST(unknown_name_does_not_parse)
 {
     enum sim_property property;
     ck_assert(!sim_property_parse(rp_view_text("intact-byte"), &property));
     ck_assert(!sim_property_parse(rp_view_text(""), &property));
-}
-END_TEST
-
-int main(void)
-{
-    TCase *stories = tcase_create("stories");
-    tcase_add_loop_test(stories, broken_property_is_reported_by_name, 0, bad_count());
-    tcase_add_loop_test(stories, disabled_property_is_silent, 0, bad_count());
-    tcase_add_loop_test(stories, both_broken_properties_are_reported, 0,
-                        (int)(DOUBLE_COUNT + bad_by_hostile_count));
-    tcase_add_test(stories, every_property_has_a_breaking_story);
-    TCase *names = tcase_create("names");
-    tcase_add_test(names, name_parses_to_its_property);
-    tcase_add_test(names, unknown_name_does_not_parse);
-    Suite *suite = suite_create("property");
-    suite_add_tcase(suite, stories);
-    suite_add_tcase(suite, names);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

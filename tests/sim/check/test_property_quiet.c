@@ -1,6 +1,7 @@
 /* Honest stories, in which all checkers must be silent. */
 #include "protocol/base/error.h"
 #include "tests/lib/chunk_of.h"
+#include "tests/lib/test.h"
 #include "tests/sim/check/good_story.h"
 
 static void close_down(struct sim_world *world)
@@ -901,7 +902,7 @@ static const struct good_story good[] = {
 #define GOOD_COUNT (sizeof good / sizeof good[0])
 
 /* What an honest node does is reported by no checker. */
-START_TEST(honest_story_breaks_nothing)
+TEST(honest_story_breaks_nothing, .end = (int)(GOOD_COUNT + good_of_rows_count))
 {
     size_t row = (size_t)_i;
     const struct good_story *story =
@@ -911,19 +912,4 @@ START_TEST(honest_story_breaks_nothing)
     ck_assert_msg(world->seen_count == 0, "%s: %s at %s", story->name, world->seen[0].property,
                   world->seen[0].place);
     fake_cluster_free(world);
-}
-END_TEST
-
-int main(void)
-{
-    TCase *stories = tcase_create("stories");
-    tcase_add_loop_test(stories, honest_story_breaks_nothing, 0,
-                        (int)(GOOD_COUNT + good_of_rows_count));
-    Suite *suite = suite_create("property_quiet");
-    suite_add_tcase(suite, stories);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,13 +1,11 @@
 /* Volumes of their own size: where the size goes when pods are replaced, and what a run says of one that is too
  * small (sim/cluster/room.h). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* reader-1, `n`, has room for two of the three files. */
 static void run(const char *story, struct script_outcome *outcome)
@@ -44,7 +42,7 @@ static const struct {
     {"the fault `free` stays", "n:disk{ free = 100 } n:resize('1MB')", 2},
 };
 
-START_TEST(a_node_holds_what_fits_its_volume)
+TEST(a_node_holds_what_fits_its_volume, .end = ROWS(sizes))
 {
     struct script_outcome outcome;
     char story[512];
@@ -55,7 +53,6 @@ START_TEST(a_node_holds_what_fits_its_volume)
     ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s: %s", sizes[_i].name, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 #define TOO_SMALL                                                                                  \
     "the volume of reader-1 is too small: 5000 of 25000 bytes are free, and the files that it "    \
@@ -71,7 +68,7 @@ static const struct {
     {"n:disk{ full = true } n:resize('1MB') c:settle('1m')", "liveness", false},
 };
 
-START_TEST(a_violation_names_the_volume_that_is_too_small)
+TEST(a_violation_names_the_volume_that_is_too_small, .end = ROWS(failures))
 {
     struct script_outcome outcome;
     run(failures[_i].story, &outcome);
@@ -84,19 +81,5 @@ START_TEST(a_violation_names_the_volume_that_is_too_small)
                   "row %d: %s", _i, first->detail);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("capacity");
-    TCase *tcase = tcase_create("capacity");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_loop_test(tcase, a_node_holds_what_fits_its_volume, 0, ROWS(sizes));
-    tcase_add_loop_test(tcase, a_violation_names_the_volume_that_is_too_small, 0, ROWS(failures));
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

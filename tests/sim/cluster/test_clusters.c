@@ -1,12 +1,10 @@
 /* Tests of c:cluster: each handle sees its own cluster only, and all live in one world. */
 #include "sim/script/script.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "tests/lib/case_folder.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -128,7 +126,7 @@ static const struct story_row holding[] = {
 };
 
 /* The calls of a handle work on its own cluster; the other one does not notice. */
-START_TEST(calls_see_their_own_cluster_only)
+TEST(calls_see_their_own_cluster_only, .end = ROWS(holding))
 {
     struct script_outcome outcome;
     run_story(holding[_i].story, &outcome);
@@ -136,7 +134,6 @@ START_TEST(calls_see_their_own_cluster_only)
                   first_detail(&outcome));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- What is refused -------------------------------------------------------------------------------- */
 
@@ -180,7 +177,7 @@ static const struct refused_row refusals[] = {
 };
 
 /* What is wrong with the call ends the run as every error of a script does. */
-START_TEST(wrong_calls_are_told_with_their_line)
+TEST(wrong_calls_are_told_with_their_line, .end = ROWS(refusals))
 {
     const struct refused_row *row = &refusals[_i];
     struct script_outcome outcome;
@@ -191,12 +188,11 @@ START_TEST(wrong_calls_are_told_with_their_line)
                   outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- Results ----------------------------------------------------------------------------------------- */
 
 /* Equal ids in two clusters: the result names the further cluster's nodes behind its name. */
-START_TEST(results_name_the_cluster_of_a_node)
+TEST(results_name_the_cluster_of_a_node)
 {
     struct script_outcome outcome;
     run_story("local o = c:cluster{name='other', readers=1, release='phase2'} o:flush{files=3} "
@@ -215,10 +211,9 @@ START_TEST(results_name_the_cluster_of_a_node)
     ck_assert_str_eq(result->counters[3].node, "other/writer-1");
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* A cluster that never comes up fails `liveness`, and names who is missing. */
-START_TEST(cluster_that_does_not_come_up_fails_liveness)
+TEST(cluster_that_does_not_come_up_fails_liveness)
 {
     struct script_outcome outcome;
     run_story(
@@ -230,10 +225,9 @@ START_TEST(cluster_that_does_not_come_up_fails_liveness)
     ck_assert_ptr_nonnull(strstr(first_detail(&outcome), "other/reader-1 was not ready"));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Each cluster without a leader that could be is told, by its name. */
-START_TEST(what_two_clusters_lost_is_told_of_each)
+TEST(what_two_clusters_lost_is_told_of_each)
 {
     struct script_outcome outcome;
     run_story(OTHER "for _, cluster in ipairs{c, o} do for _, n in ipairs(cluster:nodes()) do "
@@ -247,10 +241,9 @@ START_TEST(what_two_clusters_lost_is_told_of_each)
     ck_assert_str_eq(result->unrecoverable[1].cluster, "other");
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Traces and fingerprints hold both clusters: a story that differs in the other one only differs. */
-START_TEST(fingerprint_holds_both_clusters)
+TEST(fingerprint_holds_both_clusters)
 {
     static const char *const stories[] = {OTHER "o:flush{files=1} c:sleep('5s')",
                                           OTHER "o:flush{files=1} c:sleep('5s')",
@@ -266,7 +259,6 @@ START_TEST(fingerprint_holds_both_clusters)
     ck_assert_uint_eq(prints[0].low, prints[1].low);
     ck_assert_uint_ne(prints[0].low, prints[2].low);
 }
-END_TEST
 
 /* Nodes that start together ask a name that mostly leads to others as new as they are: each hears of
  * the leader before set-up ends all the same. These seeds left one out when the pause between two
@@ -278,7 +270,7 @@ static const struct {
 } crowds[] = {
     {"40, seed 2", 2, 38}, {"40, seed 6", 6, 38}, {"40, seed 12", 12, 38}, {"100", 1, 98}};
 
-START_TEST(crowd_that_starts_at_once_comes_up)
+TEST(crowd_that_starts_at_once_comes_up, .end = ROWS(crowds))
 {
     struct script_options options = {.path = cases.path, .seed = crowds[_i].seed};
     struct script_outcome outcome;
@@ -292,25 +284,5 @@ START_TEST(crowd_that_starts_at_once_comes_up)
                   (int)outcome.end, first_detail(&outcome));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("clusters");
-    TCase *tc = tcase_create("clusters");
-    tcase_set_timeout(tc, 60);
-    tcase_add_checked_fixture(tc, set_up, tear_down);
-    tcase_add_loop_test(tc, calls_see_their_own_cluster_only, 0, ROWS(holding));
-    tcase_add_loop_test(tc, wrong_calls_are_told_with_their_line, 0, ROWS(refusals));
-    tcase_add_test(tc, results_name_the_cluster_of_a_node);
-    tcase_add_test(tc, cluster_that_does_not_come_up_fails_liveness);
-    tcase_add_test(tc, what_two_clusters_lost_is_told_of_each);
-    tcase_add_test(tc, fingerprint_holds_both_clusters);
-    tcase_add_loop_test(tc, crowd_that_starts_at_once_comes_up, 0, ROWS(crowds));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

@@ -1,6 +1,5 @@
 /* Faults as scenarios set them: each row is a run of a story in tests/sim/stories, which checks that
  * the fault changes an outcome and that its end ends that; every property must hold in it too. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,8 +8,7 @@
 #include "sim/result/result.h"
 #include "sim/script/script.h"
 #include "sim/workload/consensus_control.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -154,15 +152,14 @@ static const char *const stories[] = {
 /* ---- Tests ---------------------------------------------------------------------------------------- */
 
 /* docs/scenario-api.md: the fault does what the page says, with each seed. */
-START_TEST(fault_changes_an_outcome)
+TEST(fault_changes_an_outcome, .end = ROWS(stories))
 {
     run(stories[_i], 1, NULL);
     run(stories[_i], 2, NULL);
 }
-END_TEST
 
 /* One seed gives one run, faults included; another gives another. */
-START_TEST(faults_come_from_the_seed)
+TEST(faults_come_from_the_seed, .end = 3)
 {
     static const char *const drawn[] = {"hostile story=chance", "hostile kind=garbage-frame",
                                         "disk story=several"};
@@ -173,7 +170,6 @@ START_TEST(faults_come_from_the_seed)
     ck_assert_str_eq(first, again);
     ck_assert_str_ne(first, other);
 }
-END_TEST
 
 /* ---- What the trace says of a disk ---------------------------------------------------------------- */
 
@@ -253,7 +249,7 @@ static void set_disks_soon(void *context, struct sim_world *world)
 }
 
 /* Only a disk without any fault is marked as healthy, and no two settings have the same notes. */
-START_TEST(faults_of_a_disk_do_not_hide_each_other)
+TEST(faults_of_a_disk_do_not_hide_each_other)
 {
     struct script_options options = {
         .path = REPLISIM_SOURCE_DIR "/tests/sim/stories/disk.lua",
@@ -265,7 +261,6 @@ START_TEST(faults_of_a_disk_do_not_hide_each_other)
     ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- The log on a disk ---------------------------------------------------------------------------- */
 
@@ -296,7 +291,7 @@ static void kill_soon(void *context, struct sim_world *world)
 }
 
 /* lose_unsynced is of the volume, so the log loses with it what was not synced, and else nothing. */
-START_TEST(killed_process_leaves_its_log)
+TEST(killed_process_leaves_its_log, .end = 2)
 {
     uint64_t is_lost = (uint64_t)_i;
     struct script_options options = {
@@ -310,21 +305,5 @@ START_TEST(killed_process_leaves_its_log)
     ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s", outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.faults");
-    TCase *tc = tcase_create("faults");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, fault_changes_an_outcome, 0, ROWS(stories));
-    tcase_add_loop_test(tc, faults_come_from_the_seed, 0, 3);
-    tcase_add_test(tc, faults_of_a_disk_do_not_hide_each_other);
-    tcase_add_loop_test(tc, killed_process_leaves_its_log, 0, 2);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

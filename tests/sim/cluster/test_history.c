@@ -1,13 +1,11 @@
 /* sim/cluster/history.c, volume_snapshot.c and the node's side of both: how a run ends in which a cluster is forced or
  * volumes are restored. Each row runs a story of tests/sim/stories/history.lua. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 struct story {
     const char *name;
@@ -52,7 +50,7 @@ static const struct {
     {{"unsynced", {"release=arc"}}, NULL, NULL},
 };
 
-START_TEST(run_passes_and_tells_what_is_lost)
+TEST(run_passes_and_tells_what_is_lost, .end = ROWS(passes))
 {
     struct script_outcome outcome;
     const char *name = passes[_i].story.name;
@@ -70,7 +68,6 @@ START_TEST(run_passes_and_tells_what_is_lost)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- What stays a violation -------------------------------------------------------------------- */
 
@@ -98,7 +95,7 @@ static bool violates(const struct sim_result *result, const char *property, cons
     return row < result->violation_count;
 }
 
-START_TEST(checkers_still_fire)
+TEST(checkers_still_fire, .end = ROWS(violations))
 {
     struct script_outcome outcome;
     run(&violations[_i].story, &outcome);
@@ -107,12 +104,11 @@ START_TEST(checkers_still_fire)
                   "%s: no %s", violations[_i].story.name, violations[_i].property);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static const struct story splits[] = {{"two_clusters", {NULL}}, {"rivals", {NULL}}};
 
 /* A split is a violation, and is mended all the same. */
-START_TEST(two_clusters_become_one)
+TEST(two_clusters_become_one, .end = ROWS(splits))
 {
     struct script_outcome outcome;
     run(&splits[_i], &outcome);
@@ -122,7 +118,6 @@ START_TEST(two_clusters_become_one)
     ck_assert(!violates(outcome.result, "liveness", ""));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- Mistakes of a scenario -------------------------------------------------------------------- */
 
@@ -141,7 +136,7 @@ static const struct {
     {{"mistake", {"with=force", "consensus=ideal"}}, "ideal consensus"},
 };
 
-START_TEST(mistake_is_named)
+TEST(mistake_is_named, .end = ROWS(mistakes))
 {
     struct script_outcome outcome;
     run(&mistakes[_i].story, &outcome);
@@ -149,21 +144,5 @@ START_TEST(mistake_is_named)
                   mistakes[_i].story.sets[0], outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.history");
-    TCase *tests = tcase_create("history");
-    tcase_set_timeout(tests, 60);
-    tcase_add_loop_test(tests, run_passes_and_tells_what_is_lost, 0, ROWS(passes));
-    tcase_add_loop_test(tests, checkers_still_fire, 0, ROWS(violations));
-    tcase_add_loop_test(tests, two_clusters_become_one, 0, ROWS(splits));
-    tcase_add_loop_test(tests, mistake_is_named, 0, ROWS(mistakes));
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

@@ -1,14 +1,13 @@
 /* Large clusters have a shorter way through set-up and through the final stop (docs/architecture.md, A run). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/raft/bridge.h"
 #include "sim/cluster/world_state.h"
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define NODES_MAX   64
+#define NODES_MAX 64
 
 /* An exception that changes nothing, but makes the nodes come in one by one. */
 #define ONE_BY_ONE "releases = { ['reader-1'] = 'current' }"
@@ -138,7 +137,7 @@ static const struct {
     {"network = { latency = '10ms' },", "readers = 32, files = { count = 3 }, voters = 1"},
 };
 
-START_TEST(founders_begin_as_if_they_had_come_one_by_one)
+TEST(founders_begin_as_if_they_had_come_one_by_one, .end = ROWS(founded))
 {
     struct seen at_once = set_up(founded[_i].keys, founded[_i].cluster, "");
     struct seen one_by_one = set_up(founded[_i].keys, founded[_i].cluster, ONE_BY_ONE);
@@ -150,29 +149,14 @@ START_TEST(founders_begin_as_if_they_had_come_one_by_one)
     free(at_once.state);
     free(one_by_one.state);
 }
-END_TEST
 
 /* Through the rolling restart and the final stop, with all checks: no node is killed, and none is left running. */
-START_TEST(large_cluster_closes_in_good_order)
+TEST(large_cluster_closes_in_good_order)
 {
     struct seen seen =
         run("", "readers = 39", "", "c:flush{ files = 2 } c:settle()", SCRIPT_END_PASS);
     ck_assert_uint_eq(seen.stopped_count, 40);
     free(seen.state);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("large");
-    TCase *cases = tcase_create("large");
-    tcase_set_timeout(cases, 120);
-    tcase_add_loop_test(cases, founders_begin_as_if_they_had_come_one_by_one, 0, ROWS(founded));
-    tcase_add_test(cases, large_cluster_closes_in_good_order);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 120)

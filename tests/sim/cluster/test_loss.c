@@ -1,14 +1,12 @@
 /* sim/cluster/loss.c: which files a run has lost, and why. Each row runs a story of
  * tests/sim/stories/loss.lua. */
-#include <check.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static void run(const char *story, const char *set, struct script_outcome *outcome)
 {
@@ -53,7 +51,7 @@ static const struct {
     {"never_made", NULL, 0, NULL, NULL, NULL},
 };
 
-START_TEST(loss_is_known_with_its_reason)
+TEST(loss_is_known_with_its_reason, .end = ROWS(rows))
 {
     struct script_outcome outcome;
     run(rows[_i].story, rows[_i].set, &outcome);
@@ -73,10 +71,9 @@ START_TEST(loss_is_known_with_its_reason)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Files of a further cluster say which. */
-START_TEST(loss_names_its_cluster)
+TEST(loss_names_its_cluster)
 {
     struct script_outcome outcome;
     run("elsewhere", NULL, &outcome);
@@ -86,7 +83,6 @@ START_TEST(loss_names_its_cluster)
     ck_assert_str_eq(outcome.result->lost[1].node, "staging/writer-1");
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static const struct {
     const char *story, *set;
@@ -97,7 +93,7 @@ static const struct {
 };
 
 /* c:settle does not wait for what nobody has any more, but for what a stopped node has. */
-START_TEST(settle_leaves_out_what_is_lost)
+TEST(settle_leaves_out_what_is_lost, .end = ROWS(settle_rows))
 {
     struct script_outcome outcome;
     run(settle_rows[_i].story, settle_rows[_i].set, &outcome);
@@ -106,20 +102,5 @@ START_TEST(settle_leaves_out_what_is_lost)
         outcome.result->violation_count == 0 ? "passes" : outcome.result->violations[0].detail);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("loss");
-    TCase *cases = tcase_create("loss");
-    tcase_set_timeout(cases, 60);
-    tcase_add_loop_test(cases, loss_is_known_with_its_reason, 0, ROWS(rows));
-    tcase_add_test(cases, loss_names_its_cluster);
-    tcase_add_loop_test(cases, settle_leaves_out_what_is_lost, 0, ROWS(settle_rows));
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

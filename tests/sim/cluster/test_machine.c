@@ -1,5 +1,4 @@
 /* What the machine of a node costs: `hash` and `sync` of a scenario's `storage`. */
-#include <check.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -7,9 +6,8 @@
 #include "sim/script/script.h"
 #include "sim/store/hasher.h"
 #include "tests/lib/hash_contract.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
 
 /* ---- The port ----------------------------------------------------------------------------------- */
 
@@ -18,7 +16,7 @@ static void count(void *context, size_t length_bytes)
     *(size_t *)context += length_bytes;
 }
 
-START_TEST(port_keeps_its_contract_and_tells_each_byte)
+TEST(port_keeps_its_contract_and_tells_each_byte)
 {
     struct test_alloc memory;
     struct sim_bodies *bodies;
@@ -37,7 +35,6 @@ START_TEST(port_keeps_its_contract_and_tells_each_byte)
     sim_bodies_free(bodies);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-END_TEST
 
 /* ---- Runs --------------------------------------------------------------------------------------- */
 
@@ -89,15 +86,14 @@ static const struct {
     {"{ sync = '100ms' }", "takes(0.1, 0.12, function() " FOUR_AT_A_TIME " end)"},
 };
 
-START_TEST(takes_the_time_that_the_figures_demand)
+TEST(takes_the_time_that_the_figures_demand, .end = ROWS(costs))
 {
     struct script_outcome outcome;
     run(costs[_i].storage, costs[_i].story, &outcome);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-START_TEST(two_runs_are_alike)
+TEST(two_runs_are_alike)
 {
     static const char story[] = "c:flush{ files = 20, bytes = '1KiB..300KiB' }"
                                 " n:kill() n:start() c:settle()";
@@ -112,10 +108,9 @@ START_TEST(two_runs_are_alike)
         script_outcome_clear(&outcomes[row]);
     }
 }
-END_TEST
 
 /* Flush, fetch, the check after a kill and the scrub, with all checkers watching. */
-START_TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
+TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
 {
     struct script_outcome outcome;
     run("{}",
@@ -127,21 +122,5 @@ START_TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
     ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies), UINT64_C(5) * 300000);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("machine");
-    TCase *cases = tcase_create("machine");
-    tcase_set_timeout(cases, 60);
-    tcase_add_test(cases, port_keeps_its_contract_and_tells_each_byte);
-    tcase_add_loop_test(cases, takes_the_time_that_the_figures_demand, 0, ROWS(costs));
-    tcase_add_test(cases, two_runs_are_alike);
-    tcase_add_test(cases, an_ordinary_run_makes_no_bytes_and_hashes_each_file_once);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

@@ -1,6 +1,5 @@
 /* sim/cluster/recover.c: what could not come right is no violation, and the result says what it was; what
  * could is owed. Each row runs a story of tests/sim/stories/recover.lua. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,8 +8,7 @@
 #include "sim/cluster/pod.h"
 #include "sim/cluster/recover.h"
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 struct look {
     struct sim_world *world;
@@ -74,7 +72,7 @@ static const struct {
 };
 
 /* Nothing that nobody could bring back is held against the run, and no run passes silently. */
-START_TEST(what_is_lost_is_said_and_not_owed)
+TEST(what_is_lost_is_said_and_not_owed, .end = ROWS(rows))
 {
     struct script_outcome outcome;
     run(rows[_i].words, NULL, &outcome);
@@ -92,7 +90,6 @@ START_TEST(what_is_lost_is_said_and_not_owed)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- What is owed ------------------------------------------------------------------------------ */
 
@@ -108,7 +105,7 @@ static bool has(const struct sim_result *result, const char *property)
 
 /* A release that never looks for what went from its disk: as long as a copy is left somewhere, that
  * is a violation; when none is, it is not. */
-START_TEST(one_copy_left_is_owed)
+TEST(one_copy_left_is_owed, .end = 3)
 {
     static const struct {
         const char *words;
@@ -122,10 +119,9 @@ START_TEST(one_copy_left_is_owed)
     ck_assert_int_eq(outcome.result->unrecoverable_count != 0, !cases[_i].is_owed);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* The messages of a wait in vain name what is gone. */
-START_TEST(a_wait_in_vain_says_why)
+TEST(a_wait_in_vain_says_why)
 {
     struct script_outcome outcome;
     run("story=settle_in_vain", NULL, &outcome);
@@ -136,7 +132,6 @@ START_TEST(a_wait_in_vain_says_why)
     ck_assert_msg(strstr(detail, "converges") == NULL, "%s", detail);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- The questions ------------------------------------------------------------------------------ */
 
@@ -157,7 +152,7 @@ static void ask(struct sim_world *world)
 }
 
 /* One of three voters can be spared, whoever it is; two cannot. */
-START_TEST(a_majority_cannot_be_spared)
+TEST(a_majority_cannot_be_spared)
 {
     struct script_outcome outcome;
     struct look look = {.at_ns = 30 * RP_NS_PER_S, .look = ask};
@@ -165,12 +160,11 @@ START_TEST(a_majority_cannot_be_spared)
     ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- T_conv ------------------------------------------------------------------------------------- */
 
 /* Defaults, five nodes, nothing to transfer: 60 + 3 x 4 x 60 + 0.5 + 1 + 15 seconds. */
-START_TEST(bound_is_the_sum_of_its_terms)
+TEST(bound_is_the_sum_of_its_terms)
 {
     struct sim_world_spec spec;
     struct sim_converge converge;
@@ -187,22 +181,5 @@ START_TEST(bound_is_the_sum_of_its_terms)
     ck_assert_uint_ge(converge.total_ns, UINT64_MAX / 4);
     sim_world_spec_clear(&spec);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("recover");
-    TCase *cases = tcase_create("recover");
-    tcase_set_timeout(cases, 60);
-    tcase_add_loop_test(cases, what_is_lost_is_said_and_not_owed, 0, ROWS(rows));
-    tcase_add_loop_test(cases, one_copy_left_is_owed, 0, 3);
-    tcase_add_test(cases, a_wait_in_vain_says_why);
-    tcase_add_test(cases, a_majority_cannot_be_spared);
-    tcase_add_test(cases, bound_is_the_sum_of_its_terms);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

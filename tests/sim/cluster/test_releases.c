@@ -1,13 +1,11 @@
 /* What older releases do and `current` does not: each story of tests/sim/stories runs under both, and
  * tells them apart by what is violated. */
-#include <check.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/result/property.h"
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 struct story_row {
     const char *story, *words; /* key=value, separated by blanks */
@@ -110,7 +108,7 @@ static bool is_violated(const struct sim_result *result, const char *property)
 }
 
 /* One story, two releases, one property that tells them apart; `current` holds all of them. */
-START_TEST(release_does_what_its_traits_say)
+TEST(release_does_what_its_traits_say, .end = ROWS(rows))
 {
     const struct story_row *row = &rows[_i];
     struct script_outcome outcome;
@@ -126,10 +124,9 @@ START_TEST(release_does_what_its_traits_say)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Messages list the releases in one text. */
-START_TEST(list_of_names_is_complete)
+TEST(list_of_names_is_complete)
 {
     char names[128] = "";
     for (int release = 0; release < RP_RELEASE_COUNT; release += 1) {
@@ -139,10 +136,9 @@ START_TEST(list_of_names_is_complete)
     }
     ck_assert_str_eq(names, RP_RELEASE_NAMES);
 }
-END_TEST
 
 /* What the cluster owes at the moment a wait ends in vain stands behind the scenario's own words. */
-START_TEST(wait_in_vain_names_what_is_owed)
+TEST(wait_in_vain_names_what_is_owed)
 {
     static const struct story_row row = {"wait_in_vain", "", "liveness", true};
     struct script_outcome outcome;
@@ -151,20 +147,5 @@ START_TEST(wait_in_vain_names_what_is_owed)
     ck_assert_str_eq(outcome.result->violations[0].detail, "the moon; not held: converges");
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.releases");
-    TCase *tcase = tcase_create("stories");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_loop_test(tcase, release_does_what_its_traits_say, 0, ROWS(rows));
-    tcase_add_test(tcase, list_of_names_is_complete);
-    tcase_add_test(tcase, wait_in_vain_names_what_is_owed);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

@@ -1,13 +1,11 @@
 /* A second accepted secret in whole worlds (wire.md 8.10): who is let in, and what the checkers know of it. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/world.h"
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static void trust(void *context, struct sim_world *world)
 {
@@ -54,7 +52,7 @@ static const struct {
 };
 
 /* Who is let in gets files, and no request is refused. Of any other the result says why. */
-START_TEST(two_nodes_must_accept_each_other)
+TEST(two_nodes_must_accept_each_other, .end = ROWS(members))
 {
     struct script_outcome outcome;
     char story[512];
@@ -71,9 +69,8 @@ START_TEST(two_nodes_must_accept_each_other)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-START_TEST(request_of_the_second_secret_counts_once)
+TEST(request_of_the_second_secret_counts_once)
 {
     struct script_outcome outcome;
     run("current",
@@ -86,10 +83,9 @@ START_TEST(request_of_the_second_secret_counts_once)
     assert_passes(&outcome, "replay");
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* With a transport that asks for no proof, the checker tells a third secret from the second. */
-START_TEST(consensus_with_a_third_secret_is_found_out)
+TEST(consensus_with_a_third_secret_is_found_out, .end = 2)
 {
     struct script_outcome outcome;
     bool is_seen = false;
@@ -102,20 +98,5 @@ START_TEST(consensus_with_a_third_secret_is_found_out)
     ck_assert(is_seen == (_i == 1));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("second_secret");
-    TCase *tcase = tcase_create("second_secret");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_loop_test(tcase, two_nodes_must_accept_each_other, 0, ROWS(members));
-    tcase_add_test(tcase, request_of_the_second_secret_counts_once);
-    tcase_add_loop_test(tcase, consensus_with_a_third_secret_is_found_out, 0, 2);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

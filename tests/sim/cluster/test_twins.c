@@ -1,5 +1,4 @@
 /* Two pods with one node id: how they are named and told apart, and what nodes make of them (behaviour.md 16). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,8 +6,7 @@
 #include "sim/script/script.h"
 #include "sim/search/shrink/retell.h"
 #include "sim/search/shrink/shrink.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -124,16 +122,15 @@ static const struct refused_row refusals[] = {
 
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
-START_TEST(story_with_twins_holds)
+TEST(story_with_twins_holds, .end = ROWS(holding))
 {
     struct script_outcome outcome;
     run_story(holding[_i].cluster, holding[_i].story, NULL, &outcome);
     expect_pass(holding[_i].name, &outcome);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-START_TEST(wrong_call_is_refused)
+TEST(wrong_call_is_refused, .end = ROWS(refusals))
 {
     struct script_outcome outcome;
     run_story("", refusals[_i].story, NULL, &outcome);
@@ -141,7 +138,6 @@ START_TEST(wrong_call_is_refused)
                   "%s: '%s'", refusals[_i].story, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static uint64_t files_served(const struct sim_result *result, const char *server,
                              const char *puller)
@@ -156,7 +152,7 @@ static uint64_t files_served(const struct sim_result *result, const char *server
 }
 
 /* The second pod serves under the id, and the first under its alias. */
-START_TEST(results_tell_twins_by_their_labels)
+TEST(results_tell_twins_by_their_labels)
 {
     struct script_outcome outcome;
     run_story("",
@@ -170,7 +166,6 @@ START_TEST(results_tell_twins_by_their_labels)
     ck_assert_uint_eq(files_served(outcome.result, "writer-1#2", "reader-1"), 3);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static bool is_decided_on(const struct sim_result *result, const char *name)
 {
@@ -183,7 +178,7 @@ static bool is_decided_on(const struct sim_result *result, const char *name)
     return false;
 }
 
-START_TEST(random_trouble_names_either_twin)
+TEST(random_trouble_names_either_twin)
 {
     struct script_outcome outcome;
     run_story("",
@@ -196,9 +191,8 @@ START_TEST(random_trouble_names_either_twin)
     ck_assert(!is_decided_on(outcome.result, "reader-2"));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-START_TEST(recording_names_either_twin)
+TEST(recording_names_either_twin)
 {
     struct script_outcome outcome;
     struct shrink_story story;
@@ -222,10 +216,9 @@ START_TEST(recording_names_either_twin)
     shrink_story_clear(&story);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* An older release leaves one name to both. */
-START_TEST(shared_name_breaks_lists_members)
+TEST(shared_name_breaks_lists_members)
 {
     struct script_outcome outcome;
     run_story("release = 'arc-26.09'", "c:add{ id = 'reader-2' } c:sleep('30s')", NULL, &outcome);
@@ -238,23 +231,5 @@ START_TEST(shared_name_breaks_lists_members)
     ck_assert(is_found);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("twins");
-    TCase *tc = tcase_create("twins");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, story_with_twins_holds, 0, ROWS(holding));
-    tcase_add_loop_test(tc, wrong_call_is_refused, 0, ROWS(refusals));
-    tcase_add_test(tc, results_tell_twins_by_their_labels);
-    tcase_add_test(tc, random_trouble_names_either_twin);
-    tcase_add_test(tc, recording_names_either_twin);
-    tcase_add_test(tc, shared_name_breaks_lists_members);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

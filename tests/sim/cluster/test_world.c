@@ -1,7 +1,6 @@
 /* Whole worlds under trouble: each row is a run of a story in tests/sim/stories, and every property
  * must hold in it. Without arguments a sample runs; with `whole` every row, a third of the
  * seeds and every eleventh k, which ctest does as `sim.world_whole`; with `every` all of it, by hand. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,8 +12,7 @@
 #include "sim/store/store.h"
 #include "sim/workload/workload.h"
 #include "tests/lib/rounds.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static bool is_whole, is_every;
 static uint64_t event_step;
@@ -114,7 +112,7 @@ static const char *const lives[] = {
 };
 
 /* A life may end at its k-th event, and the cluster converges afterwards. */
-START_TEST(life_may_end_at_any_event)
+TEST(life_may_end_at_any_event, .end = ROWS(lives))
 {
     for (uint64_t event = 1 + (uint64_t)_i % event_step; event <= 260; event += event_step) {
         char words[128];
@@ -122,7 +120,6 @@ START_TEST(life_may_end_at_any_event)
         run("kill_at", words, event);
     }
 }
-END_TEST
 
 /* ---- The network and clocks ------------------------------------------------------------------------ */
 
@@ -163,13 +160,12 @@ static const char *const troubles[] = {
 };
 
 /* Trouble on the way ends, and every file reaches every node. */
-START_TEST(trouble_on_the_way_is_survived)
+TEST(trouble_on_the_way_is_survived, .end = ROWS(troubles))
 {
     for (uint64_t seed = 1; seed <= last_seed(1, 10); seed += 1) {
         run("trouble", troubles[_i], seed);
     }
 }
-END_TEST
 
 /* ---- Disks ------------------------------------------------------------------------------------------ */
 
@@ -200,7 +196,7 @@ static const struct disk_row disks[] = {
 };
 
 /* A reader's disk that fails for a while costs time only. */
-START_TEST(failing_disk_of_a_reader_costs_time_only)
+TEST(failing_disk_of_a_reader_costs_time_only, .end = ROWS(disks))
 {
     for (uint64_t seed = 1; seed <= last_seed(2, 10); seed += 1) {
         struct disk_trouble trouble = {.node = "reader-1",
@@ -210,10 +206,9 @@ START_TEST(failing_disk_of_a_reader_costs_time_only)
         run_with("ingest", "", seed, &trouble);
     }
 }
-END_TEST
 
 /* So does one under a node that stops and starts meanwhile. */
-START_TEST(failing_disk_outlasts_a_restart)
+TEST(failing_disk_outlasts_a_restart, .end = ROWS(disks))
 {
     for (uint64_t seed = 1; seed <= last_seed(1, 10); seed += 1) {
         struct disk_trouble trouble = {.node = "reader-1",
@@ -223,10 +218,9 @@ START_TEST(failing_disk_outlasts_a_restart)
         run_with("ingest", "restart=true", seed, &trouble);
     }
 }
-END_TEST
 
 /* Power loss takes what was not synced, half of it torn, and no more. */
-START_TEST(power_loss_takes_only_what_was_not_synced)
+TEST(power_loss_takes_only_what_was_not_synced)
 {
     for (uint64_t seed = 1; seed <= last_seed(3, 30); seed += 1) {
         struct disk_trouble trouble = {
@@ -237,10 +231,9 @@ START_TEST(power_loss_takes_only_what_was_not_synced)
         run_with("ingest", "restart=true power=true", seed, &trouble);
     }
 }
-END_TEST
 
 /* Damage at rest is found at the next start and repaired from peers. */
-START_TEST(damage_at_rest_is_repaired)
+TEST(damage_at_rest_is_repaired, .end = 5)
 {
     static const char *const kinds[] = {"flip", "truncate", "zero", "swap", "remove"};
     static const char *const nodes[] = {"reader-1", "writer-1"};
@@ -252,7 +245,6 @@ START_TEST(damage_at_rest_is_repaired)
         run("damage", words, 1);
     }
 }
-END_TEST
 
 /* ---- Paths ------------------------------------------------------------------------------------------- */
 
@@ -268,13 +260,12 @@ static const char *const paths[] = {
 };
 
 /* Whatever happens to a path, its last version is everywhere in the end, or none is. */
-START_TEST(path_ends_in_one_state_everywhere)
+TEST(path_ends_in_one_state_everywhere, .end = ROWS(paths))
 {
     for (uint64_t seed = 1; seed <= last_seed(2, 20); seed += 1) {
         run("paths", paths[_i], seed);
     }
 }
-END_TEST
 
 /* ---- Settings and sizes -------------------------------------------------------------------------------- */
 
@@ -295,13 +286,12 @@ static const char *const settings[] = {
 };
 
 /* Edges of what is admissible change how fast files arrive, not whether they do. */
-START_TEST(edge_of_the_settings_converges)
+TEST(edge_of_the_settings_converges, .end = ROWS(settings))
 {
     for (uint64_t seed = 1; seed <= last_seed(1, 10); seed += 1) {
         run("settings", settings[_i], seed);
     }
 }
-END_TEST
 
 static const char *const rotations[] = {
     "identity=stable volume=keep",           "identity=new volume=keep",
@@ -310,13 +300,12 @@ static const char *const rotations[] = {
 };
 
 /* Every pod is replaced under load, and no file with a holder is lost. */
-START_TEST(rotation_under_load_loses_nothing)
+TEST(rotation_under_load_loses_nothing, .end = ROWS(rotations))
 {
     for (uint64_t seed = 1; seed <= last_seed(2, 30); seed += 1) {
         run("rolling", rotations[_i], seed);
     }
 }
-END_TEST
 
 /* ---- Set-up -------------------------------------------------------------------------------------------------- */
 
@@ -332,13 +321,12 @@ static const char *const slow_worlds[] = {
 };
 
 /* The length of set-up follows from what is declared, and time 0 is when all are ready. */
-START_TEST(slow_network_gets_a_longer_set_up)
+TEST(slow_network_gets_a_longer_set_up, .end = ROWS(slow_worlds))
 {
     for (uint64_t seed = 1; seed <= last_seed(2, 30); seed += 1) {
         run("slow_set_up", slow_worlds[_i], seed);
     }
 }
-END_TEST
 
 /* ---- Frozen ------------------------------------------------------------------------------------------------ */
 
@@ -367,12 +355,11 @@ static void look_at_frozen(void *context, uint64_t argument)
 
 /* invariants.md, When: clocks that a story leaves wrong are a fault that ends with it, and ending
  * it sets none back, for that would have nodes refuse their peers for minutes. */
-START_TEST(clocks_left_wrong_agree_in_the_closing)
+TEST(clocks_left_wrong_agree_in_the_closing)
 {
     run("clocks_left", "ahead=20m", 1);
     run("clocks_left", "ahead=2d behind=-299s", 2);
 }
-END_TEST
 
 static void begin_frozen(void *context)
 {
@@ -386,7 +373,7 @@ static void begin_frozen(void *context)
 }
 
 /* A frozen process runs no code: it hears of its stop when it thaws, and stops in time from there. */
-START_TEST(frozen_process_stops_after_it_thaws)
+TEST(frozen_process_stops_after_it_thaws)
 {
     struct sim_world_spec spec;
     char note[160];
@@ -404,33 +391,14 @@ START_TEST(frozen_process_stops_after_it_thaws)
     sim_world_free(story.world);
     sim_world_spec_clear(&spec);
 }
-END_TEST
 
-int main(int argument_count, char **arguments)
+TEST_DEFAULTS(.timeout_s = is_whole ? 300 : 30)
+
+int test_prepare(int argument_count, char **arguments)
 {
     const char *part = argument_count > 1 ? arguments[1] : "";
     is_every = strcmp(part, "every") == 0;
     is_whole = is_every || strcmp(part, "whole") == 0;
     event_step = is_every ? 1 : is_whole ? 11 : TEST_ROUNDS(37, 111);
-    Suite *suite = suite_create("sim.world");
-    TCase *tcase = tcase_create("stories");
-    tcase_set_timeout(tcase, is_whole ? 300 : 30);
-    tcase_add_loop_test(tcase, life_may_end_at_any_event, 0, ROWS(lives));
-    tcase_add_loop_test(tcase, trouble_on_the_way_is_survived, 0, ROWS(troubles));
-    tcase_add_loop_test(tcase, failing_disk_of_a_reader_costs_time_only, 0, ROWS(disks));
-    tcase_add_loop_test(tcase, failing_disk_outlasts_a_restart, 0, ROWS(disks));
-    tcase_add_test(tcase, power_loss_takes_only_what_was_not_synced);
-    tcase_add_loop_test(tcase, damage_at_rest_is_repaired, 0, 5);
-    tcase_add_loop_test(tcase, path_ends_in_one_state_everywhere, 0, ROWS(paths));
-    tcase_add_loop_test(tcase, edge_of_the_settings_converges, 0, ROWS(settings));
-    tcase_add_loop_test(tcase, rotation_under_load_loses_nothing, 0, ROWS(rotations));
-    tcase_add_loop_test(tcase, slow_network_gets_a_longer_set_up, 0, ROWS(slow_worlds));
-    tcase_add_test(tcase, clocks_left_wrong_agree_in_the_closing);
-    tcase_add_test(tcase, frozen_process_stops_after_it_thaws);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
+    return TEST_RUN;
 }

@@ -1,9 +1,9 @@
-#include <check.h>
 #include <stdio.h>
 #include <time.h>
 
 #include "protocol/base/error.h"
 #include "sim/consensus/consensus_raft_internal.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
@@ -33,7 +33,7 @@ static void commit_many(struct cluster *cluster, unsigned count, const char *nam
 static const unsigned SIZES[] = {1, 3, 5};
 
 /* Commands proposed on the leader are applied everywhere, in one order. */
-START_TEST(commits_reach_every_member)
+TEST(commits_reach_every_member, .end = 3)
 {
     struct cluster cluster;
     cluster_open(&cluster, 1, 5);
@@ -43,10 +43,9 @@ START_TEST(commits_reach_every_member)
     ck_assert_uint_ge(cluster.nodes[0].row_count, 50);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A command that the state machine refuses is committed, and its proposer learns why. */
-START_TEST(refused_command_is_an_outcome)
+TEST(refused_command_is_an_outcome)
 {
     struct cluster cluster;
     cluster_open(&cluster, 2, 5);
@@ -61,9 +60,8 @@ START_TEST(refused_command_is_an_outcome)
     ck_assert(cluster_run_until(&cluster, cluster_is_level, RP_NS_PER_S));
     cluster_close(&cluster);
 }
-END_TEST
 
-START_TEST(follower_refuses_a_proposal)
+TEST(follower_refuses_a_proposal)
 {
     struct cluster cluster;
     cluster_open(&cluster, 3, 5);
@@ -74,11 +72,10 @@ START_TEST(follower_refuses_a_proposal)
     ck_assert_int_eq(outcome.error, RP_ERR_NOT_LEADER);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Leaders come and go --------------------------------------------------------------------- */
 
-START_TEST(killed_leader_is_replaced)
+TEST(killed_leader_is_replaced, .end = 4)
 {
     struct cluster cluster;
     cluster_open(&cluster, 4 + (uint64_t)_i, 5);
@@ -94,10 +91,9 @@ START_TEST(killed_leader_is_replaced)
     ck_assert(cluster_is_level(&cluster));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A leader cut off from the others cannot say what becomes of its proposal. */
-START_TEST(isolated_leader_loses_leadership)
+TEST(isolated_leader_loses_leadership)
 {
     struct cluster cluster;
     cluster_open(&cluster, 9, 5);
@@ -115,7 +111,6 @@ START_TEST(isolated_leader_loses_leadership)
     ck_assert(cluster_is_level(&cluster));
     cluster_close(&cluster);
 }
-END_TEST
 
 static unsigned leader_count_elsewhere(struct cluster *cluster, const struct node *node)
 {
@@ -124,7 +119,7 @@ static unsigned leader_count_elsewhere(struct cluster *cluster, const struct nod
 }
 
 /* An orderly stop hands leadership on first, without an election time-out. */
-START_TEST(transfer_moves_leadership_at_once)
+TEST(transfer_moves_leadership_at_once)
 {
     struct cluster cluster;
     cluster_open(&cluster, 10, 5);
@@ -140,11 +135,10 @@ START_TEST(transfer_moves_leadership_at_once)
     commit_many(&cluster, 3, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Joins go to the leader over the peer channel: leadership is not given to a voter whose node does not
  * answer there while another one does. */
-START_TEST(transfer_prefers_who_answers_dials)
+TEST(transfer_prefers_who_answers_dials, .end = 2)
 {
     struct cluster cluster;
     cluster_open(&cluster, 10, 5);
@@ -165,10 +159,9 @@ START_TEST(transfer_prefers_who_answers_dials)
     ck_assert_ptr_eq(cluster_leader(&cluster), others[1 - _i]);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Stop ends everything that waits, then itself. */
-START_TEST(stop_ends_pending_requests)
+TEST(stop_ends_pending_requests)
 {
     struct cluster cluster;
     cluster_open(&cluster, 11, 5);
@@ -185,12 +178,11 @@ START_TEST(stop_ends_pending_requests)
     ck_assert_int_eq(read.error, RP_ERR_STOPPED);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Read index ------------------------------------------------------------------------------ */
 
 /* What was committed before the question is applied here when the answer comes, on any member. */
-START_TEST(read_index_waits_for_what_was_committed)
+TEST(read_index_waits_for_what_was_committed, .end = 5)
 {
     struct cluster cluster;
     cluster_open(&cluster, 20 + (uint64_t)_i, 3);
@@ -210,10 +202,9 @@ START_TEST(read_index_waits_for_what_was_committed)
     }
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A member that hears nobody gives up at the deadline, not later. */
-START_TEST(read_index_gives_up_at_its_deadline)
+TEST(read_index_gives_up_at_its_deadline)
 {
     struct cluster cluster;
     cluster_open(&cluster, 30, 3);
@@ -230,12 +221,11 @@ START_TEST(read_index_gives_up_at_its_deadline)
     ck_assert_uint_eq(sim_event_queue_now(cluster.queue) - start_ns, 10 * RP_NS_PER_S);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Snapshots and folders ------------------------------------------------------------------- */
 
 /* A standby that was away while the log was cut gets the state as a snapshot. */
-START_TEST(lagging_standby_gets_a_snapshot)
+TEST(lagging_standby_gets_a_snapshot)
 {
     struct cluster cluster;
     cluster_open(&cluster, 40, 1);
@@ -252,10 +242,9 @@ START_TEST(lagging_standby_gets_a_snapshot)
     ck_assert(cluster_run_until(&cluster, cluster_is_level, RP_NS_PER_S));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A snapshot asked for cuts the log as told, and the state survives a start from it. */
-START_TEST(start_from_a_snapshot_and_a_cut_log)
+TEST(start_from_a_snapshot_and_a_cut_log)
 {
     struct cluster cluster;
     cluster_open(&cluster, 41, 3);
@@ -274,10 +263,9 @@ START_TEST(start_from_a_snapshot_and_a_cut_log)
     ck_assert_uint_ge(node->row_count, 36);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Power loss everywhere at once, in the middle of traffic: whatever was acknowledged is there. */
-START_TEST(power_loss_keeps_what_was_acknowledged)
+TEST(power_loss_keeps_what_was_acknowledged, .end = 5)
 {
     struct cluster cluster;
     cluster_open(&cluster, 50 + (uint64_t)_i, 3);
@@ -315,12 +303,11 @@ START_TEST(power_loss_keeps_what_was_acknowledged)
     ck_assert_int_lt(acknowledged, COUNT); /* something was in flight: the test bites */
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Sick volumes ---------------------------------------------------------------------------- */
 
 /* The only voter commits nothing while its volume takes nothing, and all of it afterwards. */
-START_TEST(log_waits_for_its_volume)
+TEST(log_waits_for_its_volume, .end = 3)
 {
     static const struct fault_disk_spec rows[] = {
         {.stuck_ns = 3600 * RP_NS_PER_S},
@@ -345,10 +332,9 @@ START_TEST(log_waits_for_its_volume)
     ck_assert(cluster_run_until(&cluster, cluster_is_level, RP_NS_PER_S));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Each write takes longer, but those that wait are written together. */
-START_TEST(slow_volume_delays_a_commit)
+TEST(slow_volume_delays_a_commit)
 {
     enum { COUNT = 20 };
     struct cluster cluster;
@@ -366,11 +352,10 @@ START_TEST(slow_volume_delays_a_commit)
     ck_assert(cluster_await(&cluster, &outcomes[COUNT - 1], 3 * RP_NS_PER_S));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* The log's file has its space already, and term and vote are written in place: a full volume stops the log
  * when it needs another file, as after a start. */
-START_TEST(full_volume_stops_a_new_file_only)
+TEST(full_volume_stops_a_new_file_only)
 {
     struct cluster cluster;
     cluster_open(&cluster, 95, 1);
@@ -390,11 +375,10 @@ START_TEST(full_volume_stops_a_new_file_only)
     ck_assert_int_eq(outcome.error, 0);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Nobody hears of a vote, or of a term, that its voter might forget: without the two no leader is elected, and
  * whatever ends the process ends the vote. */
-START_TEST(vote_counts_once_it_is_written)
+TEST(vote_counts_once_it_is_written, .end = 3)
 {
     struct cluster cluster;
     cluster_open(&cluster, 96 + (uint64_t)_i, 3);
@@ -429,11 +413,10 @@ START_TEST(vote_counts_once_it_is_written)
     ck_assert(cluster_is_level(&cluster));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* What the volume has not taken is gone with the process, also where the host stays: a start does not find it
  * and commit what was never written. */
-START_TEST(restart_on_a_stuck_volume_commits_nothing)
+TEST(restart_on_a_stuck_volume_commits_nothing, .end = 2)
 {
     struct cluster cluster;
     cluster_open(&cluster, 100 + (uint64_t)_i, 1);
@@ -454,7 +437,6 @@ START_TEST(restart_on_a_stuck_volume_commits_nothing)
     ck_assert_uint_eq(voter->row_count, row_count + 1);
     cluster_close(&cluster);
 }
-END_TEST
 
 static struct raft_shared_entry entry_of(struct cluster *cluster, uint64_t term)
 {
@@ -466,7 +448,7 @@ static struct raft_shared_entry entry_of(struct cluster *cluster, uint64_t term)
 }
 
 /* Entries that a new leader replaces are on the disk until their successors are. */
-START_TEST(power_loss_brings_replaced_entries_back)
+TEST(power_loss_brings_replaced_entries_back, .end = 2)
 {
     struct cluster cluster;
     struct sim_raft_folder *folder;
@@ -495,7 +477,6 @@ START_TEST(power_loss_brings_replaced_entries_back)
     sim_raft_folder_free(folder);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* The only voter of this change has the entry's term for its id. */
 static struct raft_shared_entry change_of(struct cluster *cluster, uint64_t term)
@@ -534,7 +515,7 @@ static void cut_log(struct cluster *cluster, struct sim_raft_folder *folder, uin
 }
 
 /* Whatever is written, replaced, lost or cut off, a folder finds the change that a walk through its log finds. */
-START_TEST(folder_knows_its_latest_change)
+TEST(folder_knows_its_latest_change)
 {
     struct cluster cluster;
     struct sim_raft_folder *folder, *copy;
@@ -563,12 +544,11 @@ START_TEST(folder_knows_its_latest_change)
     sim_raft_folder_free(folder);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Authentication -------------------------------------------------------------------------- */
 
 /* A message for another raft id, whose address we have now, stops at the door. */
-START_TEST(unwelcome_messages_are_refused)
+TEST(unwelcome_messages_are_refused)
 {
     struct cluster cluster;
     cluster_open(&cluster, 60, 3);
@@ -585,7 +565,6 @@ START_TEST(unwelcome_messages_are_refused)
     ck_assert_uint_gt(cluster.refused_count, before);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Determinism and cost -------------------------------------------------------------------- */
 
@@ -604,17 +583,16 @@ static uint64_t story_hash(uint64_t seed)
     return hash;
 }
 
-START_TEST(same_seed_same_events)
+TEST(same_seed_same_events)
 {
     uint64_t first = story_hash(77);
     ck_assert_uint_eq(first, story_hash(77));
     ck_assert_uint_ne(first, story_hash(78));
 }
-END_TEST
 
 /* 300 idle seconds of five nodes; the bound is far above what is measured, so only a blunder
  * (a timer that fires without need) fails it. */
-START_TEST(idle_cluster_is_cheap)
+TEST(idle_cluster_is_cheap)
 {
     struct cluster cluster;
     cluster_open(&cluster, 80, 5);
@@ -631,40 +609,5 @@ START_TEST(idle_cluster_is_cheap)
     ck_assert_uint_lt(events, 60000);
     cluster_close(&cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("consensus");
-    TCase *tc = tcase_create("consensus");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, commits_reach_every_member, 0, 3);
-    tcase_add_test(tc, refused_command_is_an_outcome);
-    tcase_add_test(tc, follower_refuses_a_proposal);
-    tcase_add_loop_test(tc, killed_leader_is_replaced, 0, 4);
-    tcase_add_test(tc, isolated_leader_loses_leadership);
-    tcase_add_test(tc, transfer_moves_leadership_at_once);
-    tcase_add_loop_test(tc, transfer_prefers_who_answers_dials, 0, 2);
-    tcase_add_test(tc, stop_ends_pending_requests);
-    tcase_add_loop_test(tc, read_index_waits_for_what_was_committed, 0, 5);
-    tcase_add_test(tc, read_index_gives_up_at_its_deadline);
-    tcase_add_test(tc, lagging_standby_gets_a_snapshot);
-    tcase_add_test(tc, start_from_a_snapshot_and_a_cut_log);
-    tcase_add_loop_test(tc, power_loss_keeps_what_was_acknowledged, 0, 5);
-    tcase_add_loop_test(tc, log_waits_for_its_volume, 0, 3);
-    tcase_add_test(tc, slow_volume_delays_a_commit);
-    tcase_add_test(tc, full_volume_stops_a_new_file_only);
-    tcase_add_loop_test(tc, vote_counts_once_it_is_written, 0, 3);
-    tcase_add_loop_test(tc, restart_on_a_stuck_volume_commits_nothing, 0, 2);
-    tcase_add_loop_test(tc, power_loss_brings_replaced_entries_back, 0, 2);
-    tcase_add_test(tc, folder_knows_its_latest_change);
-    tcase_add_test(tc, unwelcome_messages_are_refused);
-    tcase_add_test(tc, same_seed_same_events);
-    tcase_add_test(tc, idle_cluster_is_cheap);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

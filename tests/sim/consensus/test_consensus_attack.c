@@ -1,6 +1,5 @@
 /* Attackers and consensus messages, whole worlds: each row runs one story of
  * tests/sim/stories/consensus_attack.lua; and that calls change outcomes, of consensus_calls.lua. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +7,7 @@
 #include "sim/cluster/world.h"
 #include "sim/result/property.h"
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static void trust(void *context, struct sim_world *world)
 {
@@ -55,11 +53,10 @@ static void holds(const char *file, const char *story)
 }
 
 /* Nothing of an attacker's is taken, and every property holds. */
-START_TEST(story_holds)
+TEST(story_holds, .end = ROWS(rows))
 {
     holds("consensus_attack", rows[_i]);
 }
-END_TEST
 
 static const char *const calls[] = {
     "duplicate",      "reorder",          "loss",
@@ -69,11 +66,10 @@ static const char *const calls[] = {
 };
 
 /* Without the call, or with one that does nothing, the story's own checks fail. */
-START_TEST(call_changes_the_outcome)
+TEST(call_changes_the_outcome, .end = ROWS(calls))
 {
     holds("consensus_calls", calls[_i]);
 }
-END_TEST
 
 static const struct {
     const char *story, *why;
@@ -86,7 +82,7 @@ static const struct {
 };
 
 /* A transport that asks for no proof is found out by the checker, and the reason is told. */
-START_TEST(transport_without_proof_is_found_out)
+TEST(transport_without_proof_is_found_out, .end = ROWS(bad_rows))
 {
     struct script_outcome outcome;
     bool is_seen = false;
@@ -102,20 +98,5 @@ START_TEST(transport_without_proof_is_found_out)
                   result->violation_count > 0 ? result->violations[0].detail : outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("consensus_attack");
-    TCase *tc = tcase_create("consensus_attack");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, story_holds, 0, ROWS(rows));
-    tcase_add_loop_test(tc, call_changes_the_outcome, 0, ROWS(calls));
-    tcase_add_loop_test(tc, transport_without_proof_is_found_out, 0, ROWS(bad_rows));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

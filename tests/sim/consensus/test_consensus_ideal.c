@@ -1,8 +1,7 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "sim/consensus/consensus_ideal.h"
 #include "sim/engine/clock.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define MEMBER_COUNT 3
@@ -160,7 +159,7 @@ static void close_fixture(struct fixture *fixture)
 }
 
 /* Commands reach every admitted member in order, and no other; a refusal is an outcome. */
-START_TEST(admitted_members_apply_all)
+TEST(admitted_members_apply_all)
 {
     struct fixture fixture;
     open_fixture(&fixture, 0);
@@ -180,10 +179,9 @@ START_TEST(admitted_members_apply_all)
     ck_assert_int_eq(fixture.error, RP_ERR_NOT_LEADER);
     close_fixture(&fixture);
 }
-END_TEST
 
 /* A read index is answered when this member has applied what was committed at the question. */
-START_TEST(read_index_waits_for_the_log)
+TEST(read_index_waits_for_the_log)
 {
     struct fixture fixture;
     open_fixture(&fixture, 0);
@@ -201,10 +199,9 @@ START_TEST(read_index_waits_for_the_log)
     }
     close_fixture(&fixture);
 }
-END_TEST
 
 /* A late joiner gets a snapshot; the oldest of the living follows a dead leader. */
-START_TEST(late_joiner_restores_and_may_lead)
+TEST(late_joiner_restores_and_may_lead)
 {
     struct fixture fixture;
     open_fixture(&fixture, 5);
@@ -229,20 +226,4 @@ START_TEST(late_joiner_restores_and_may_lead)
     sim_consensus_ideal_free(fixture.machines[1].member);
     fixture.machines[1].member = NULL;
     close_fixture(&fixture);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("consensus_ideal");
-    TCase *tc = tcase_create("consensus_ideal");
-    tcase_add_test(tc, admitted_members_apply_all);
-    tcase_add_test(tc, read_index_waits_for_the_log);
-    tcase_add_test(tc, late_joiner_restores_and_may_lead);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,12 +1,14 @@
 /* Random trouble for members alone: sick disks, processes and hosts that die, links that fail in one direction or
  * both, cut logs, and leaders that give way. What was acknowledged is there in the end, everybody has the same, and
  * everything goes on. Cheap: hundreds of seeds take seconds (usage: test [FIRST LAST]). */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
+
+static int first_seed = 1, last_seed = 60; /* The two program arguments replace them. */
 
 #define NODES  4
 #define ROUNDS 150
@@ -121,7 +123,7 @@ static void assert_nothing_acknowledged_is_lost(struct story *story)
     }
 }
 
-START_TEST(nothing_acknowledged_is_lost)
+TEST(nothing_acknowledged_is_lost, .first = first_seed, .end = last_seed + 1)
 {
     struct story *story = calloc(1, sizeof *story);
     struct cluster *cluster = &story->cluster;
@@ -150,20 +152,14 @@ START_TEST(nothing_acknowledged_is_lost)
     cluster_close(cluster);
     free(story);
 }
-END_TEST
 
-int main(int argc, char **argv)
+TEST_DEFAULTS(.timeout_s = 60)
+
+int test_prepare(int argument_count, char **arguments)
 {
-    const int first = argc > 2 ? atoi(argv[1]) : 1;
-    const int last = argc > 2 ? atoi(argv[2]) : 60;
-    Suite *suite = suite_create("consensus_storm");
-    TCase *tc = tcase_create("consensus_storm");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, nothing_acknowledged_is_lost, first, last + 1);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
+    if (argument_count > 2) {
+        first_seed = atoi(arguments[1]);
+        last_seed = atoi(arguments[2]);
+    }
+    return TEST_RUN;
 }

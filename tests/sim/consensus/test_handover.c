@@ -1,11 +1,11 @@
 /* A member is asked to take over while an entry that changes the members is on its way to its disk. */
-#include <check.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/cluster/world_state.h"
 #include "sim/script/script.h"
 #include "sim/workload/consensus_control.h"
+#include "tests/lib/test.h"
 
 #define LOOK_EVERY_NS RP_NS_PER_MS
 
@@ -48,7 +48,7 @@ static void world_begins(void *context, struct sim_world *world)
 
 /* The leadership is handed to a follower whose disk is busy with the demotion of another: whoever leads
  * in the end knows of it, and the demoted one can become voter and leader again. */
-START_TEST(leader_has_the_members_of_its_log)
+TEST(leader_has_the_members_of_its_log, .first = 1, .end = 6)
 {
     struct watch watch = {.is_done = false};
     struct script_options options;
@@ -66,18 +66,5 @@ START_TEST(leader_has_the_members_of_its_log)
                       : outcome.result->violations[0].detail);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("handover");
-    TCase *cases = tcase_create("handover");
-    tcase_set_timeout(cases, 60);
-    tcase_add_loop_test(cases, leader_has_the_members_of_its_log, 1, 6);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

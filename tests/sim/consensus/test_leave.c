@@ -1,8 +1,8 @@
 /* Leave before an orderly stop: protocol/raft/voters_leave.c, behaviour.md 15.3. */
-#include <check.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 /* A member that asks, and is closed as soon as it may go. */
@@ -54,7 +54,7 @@ static struct node *follower_of(struct cluster *cluster)
 }
 
 /* A rolling restart: the voter will be back, so it keeps its vote, and it hardly waits. */
-START_TEST(voter_that_can_be_spared_goes_without_a_change)
+TEST(voter_that_can_be_spared_goes_without_a_change)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -70,7 +70,6 @@ START_TEST(voter_that_can_be_spared_goes_without_a_change)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* The raft ids of the voters, added up: one that goes for another shows. 0: nobody leads. */
 static uint64_t voters_of(struct cluster *cluster)
@@ -91,7 +90,7 @@ static uint64_t voters_of(struct cluster *cluster)
 
 /* behaviour.md 15.3: an orderly stop of a pod that comes back does not change membership, though there are standbys
  * that could vote; the leader's neither. */
-START_TEST(voter_that_comes_back_has_kept_its_vote)
+TEST(voter_that_comes_back_has_kept_its_vote, .end = 8)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -112,10 +111,9 @@ START_TEST(voter_that_comes_back_has_kept_its_vote)
     }
     cluster_close(&cluster);
 }
-END_TEST
 
 /* It has been away for as long as a crashed one would be missed: then a standby votes for it. */
-START_TEST(voter_that_stays_away_is_replaced)
+TEST(voter_that_stays_away_is_replaced, .end = 4)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -130,11 +128,10 @@ START_TEST(voter_that_stays_away_is_replaced)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A process that was let go still answers until it has stopped, seconds later. Whoever votes in its place keeps
  * that vote, or it is missing when the process ends. */
-START_TEST(voter_that_was_let_go_counts_no_more)
+TEST(voter_that_was_let_go_counts_no_more, .end = 4)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -149,10 +146,9 @@ START_TEST(voter_that_was_let_go_counts_no_more)
     cluster_commit(&cluster, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Where one member votes and no more, the vote goes to whoever stays, and returns to the better role. */
-START_TEST(the_only_vote_goes_round)
+TEST(the_only_vote_goes_round, .end = 8)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -173,7 +169,6 @@ START_TEST(the_only_vote_goes_round)
     cluster_commit(&cluster, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -195,7 +190,7 @@ static const struct {
 };
 
 /* Whoever is let go does not come back: those that stay must be able to commit all the same. */
-START_TEST(those_that_stay_have_a_quorum)
+TEST(those_that_stay_have_a_quorum, .end = 8 * ROWS(departures))
 {
     struct cluster cluster;
     struct leaver leavers[HARNESS_NODE_MAX];
@@ -219,10 +214,9 @@ START_TEST(those_that_stay_have_a_quorum)
     cluster_commit(&cluster, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Two of three stop, and the last one is lost with its host. Had it got all votes, so were the cluster. */
-START_TEST(the_last_one_does_not_get_all_votes)
+TEST(the_last_one_does_not_get_all_votes, .end = 4)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -242,10 +236,9 @@ START_TEST(the_last_one_does_not_get_all_votes)
     cluster_commit(&cluster, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 /* The end of a cluster: there is nobody to keep a quorum for. */
-START_TEST(nobody_waits_when_all_go)
+TEST(nobody_waits_when_all_go, .end = 8)
 {
     struct cluster cluster;
     struct leaver leavers[8];
@@ -258,10 +251,9 @@ START_TEST(nobody_waits_when_all_go)
     ck_assert_uint_lt(await_all(&cluster, leavers, 8), 10 * RP_NS_PER_MS);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Two of three were killed. The last voter cannot tell that from being cut off, so it waits until its deadline. */
-START_TEST(voter_without_a_leader_waits)
+TEST(voter_without_a_leader_waits, .end = 2)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -275,10 +267,9 @@ START_TEST(voter_without_a_leader_waits)
     ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* The others were a majority when the leader handed over, but fail before its successor has let it go. */
-START_TEST(former_leader_waits_like_any_voter)
+TEST(former_leader_waits_like_any_voter)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -299,10 +290,9 @@ START_TEST(former_leader_waits_like_any_voter)
     ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Three of five stop for good. One of them keeps its vote, so that the cluster survives the loss of one more log. */
-START_TEST(three_voters_remain)
+TEST(three_voters_remain, .end = 4)
 {
     struct cluster cluster;
     struct leaver leaver;
@@ -322,29 +312,5 @@ START_TEST(three_voters_remain)
     ck_assert_int_eq(leaver.outcome.error, RP_ERR_TIMEOUT);
     cluster_close(&cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("leave");
-    TCase *tc = tcase_create("leave");
-    tcase_set_timeout(tc, 60);
-    tcase_add_test(tc, voter_that_can_be_spared_goes_without_a_change);
-    tcase_add_loop_test(tc, voter_that_comes_back_has_kept_its_vote, 0, 8);
-    tcase_add_loop_test(tc, voter_that_stays_away_is_replaced, 0, 4);
-    tcase_add_loop_test(tc, voter_that_was_let_go_counts_no_more, 0, 4);
-    tcase_add_loop_test(tc, the_only_vote_goes_round, 0, 8);
-    tcase_add_loop_test(tc, those_that_stay_have_a_quorum, 0,
-                        8 * sizeof departures / sizeof departures[0]);
-    tcase_add_loop_test(tc, the_last_one_does_not_get_all_votes, 0, 4);
-    tcase_add_loop_test(tc, nobody_waits_when_all_go, 0, 8);
-    tcase_add_loop_test(tc, voter_without_a_leader_waits, 0, 2);
-    tcase_add_test(tc, former_leader_waits_like_any_voter);
-    tcase_add_loop_test(tc, three_voters_remain, 0, 4);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

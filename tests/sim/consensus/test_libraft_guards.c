@@ -1,10 +1,10 @@
 /* protocol/raft/libraft_guards.c: what libraft gets wrong, by the numbers given there. Each test fails when its guard
  * is taken out. */
-#include <check.h>
 
 #include "protocol/base/error.h"
 #include "protocol/raft/bridge_internal.h"
 #include "sim/consensus/raft_wire.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 #define MEMBERS_MAX 16
@@ -68,7 +68,7 @@ static void assert_gets_level(struct cluster *cluster)
 
 /* 1: what a follower could not write it does not have, and it says so; healed, it has everything, also after a
  * restart. */
-START_TEST(failed_write_is_no_write)
+TEST(failed_write_is_no_write, .first = 1, .end = 4)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -86,11 +86,10 @@ START_TEST(failed_write_is_no_write)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 2: a follower whose answers are lost falls behind what its leader still has in its log, and is told of the
  * leader's snapshot again and again. What it knows to be committed stays committed. */
-START_TEST(commit_index_never_falls)
+TEST(commit_index_never_falls, .first = 1, .end = 4)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -111,11 +110,10 @@ START_TEST(commit_index_never_falls)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 12: a leader that heard nothing of a follower goes back in its log, from what the follower has cut already to the
  * first entry. */
-START_TEST(entries_of_a_snapshot_are_known)
+TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -139,13 +137,12 @@ START_TEST(entries_of_a_snapshot_are_known)
                       sim_raft_folder_last_index(cluster_leader(&cluster)->folder));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Changes of the members ------------------------------------------------------------------ */
 
 /* 3: a follower that was away hears of a new member behind other entries, in one message. It can lead and take in
  * another one. */
-START_TEST(change_behind_an_entry_counts)
+TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -169,11 +166,10 @@ START_TEST(change_behind_an_entry_counts)
     ck_assert_uint_eq(rp_bridge_members(bridge_of(follower), views, MEMBERS_MAX), 5);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 3: a follower hears that a change is committed together with the next change, which is given up later. The first
  * one stays. */
-START_TEST(change_before_one_given_up_stays)
+TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
 {
     struct cluster cluster;
     struct outcome admit = {.error = 0};
@@ -211,11 +207,10 @@ START_TEST(change_before_one_given_up_stays)
     assert_same_members(cluster_leader(&cluster), leader);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 9: after a start all changes in the log turn out to be committed at once, and a snapshot is due. It holds the last
  * members. */
-START_TEST(snapshot_holds_the_last_members)
+TEST(snapshot_holds_the_last_members, .first = 1, .end = 4)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -232,12 +227,11 @@ START_TEST(snapshot_holds_the_last_members)
     assert_same_members(cluster_leader(&cluster), follower);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Snapshots on their way ------------------------------------------------------------------ */
 
 /* 4: a leader's snapshot comes while the follower stores one of its own. */
-START_TEST(snapshots_may_meet)
+TEST(snapshots_may_meet, .first = 1, .end = 5)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -259,10 +253,9 @@ START_TEST(snapshots_may_meet)
     ck_assert_uint_gt(follower->restore_count, 0);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 6: a snapshot is lost on its way, and the leader takes the next one before it hears of the follower again. */
-START_TEST(lost_snapshot_is_sent_again)
+TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -283,11 +276,10 @@ START_TEST(lost_snapshot_is_sent_again)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 8: a leader reads a snapshot of an earlier term for a follower, and what it gets is one of its own term that it has
  * just stored. */
-START_TEST(snapshot_has_its_own_term)
+TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -308,10 +300,9 @@ START_TEST(snapshot_has_its_own_term)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 10: a leader dies while it reads a snapshot for a follower. */
-START_TEST(reader_of_a_snapshot_may_die)
+TEST(reader_of_a_snapshot_may_die, .first = 1, .end = 4)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -328,7 +319,6 @@ START_TEST(reader_of_a_snapshot_may_die)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Terms ----------------------------------------------------------------------------------- */
 
@@ -361,7 +351,7 @@ static void tell_later_term(struct cluster *cluster, const struct node *node,
 
 /* 11: an only voter that led, and leads again, does so in a term of its own; and not before it could write that
  * down. */
-START_TEST(only_voter_begins_a_term)
+TEST(only_voter_begins_a_term, .first = 1, .end = 3)
 {
     struct cluster cluster;
     cluster_open(&cluster, (uint64_t)_i, 1);
@@ -381,10 +371,9 @@ START_TEST(only_voter_begins_a_term)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 13: the member with the longest log has the lowest term, and the one with the shortest the highest. */
-START_TEST(longest_log_learns_the_term)
+TEST(longest_log_learns_the_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
     struct outcome outcome;
@@ -411,7 +400,6 @@ START_TEST(longest_log_learns_the_term)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Starts one more node, and cuts it off as soon as the leader counts its vote. */
 static struct node *add_voter_unawares(struct cluster *cluster)
@@ -428,7 +416,7 @@ static struct node *add_voter_unawares(struct cluster *cluster)
 
 /* 19: a member has not heard of its vote, and that is needed: as the second of two voters, or as the fourth when the
  * third is down. */
-START_TEST(new_voter_votes_before_it_knows)
+TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
 {
     struct cluster cluster;
     const unsigned count = _i % 2 == 0 ? 1 : 3;
@@ -446,10 +434,9 @@ START_TEST(new_voter_votes_before_it_knows)
     assert_gets_level(&cluster);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 19: while it hears its leader, a member without a vote is not moved by a candidate. */
-START_TEST(standby_stays_with_its_leader)
+TEST(standby_stays_with_its_leader, .first = 1, .end = 2)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -471,12 +458,11 @@ START_TEST(standby_stays_with_its_leader)
     assert_same_members(cluster_leader(&cluster), standby);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Pace ------------------------------------------------------------------------------------ */
 
 /* 5: a command after an idle moment takes a round trip and two writes, and waits for no heartbeat. */
-START_TEST(idle_leader_commits_at_once)
+TEST(idle_leader_commits_at_once, .first = 1, .end = 3)
 {
     enum { COUNT = 40 };
     struct cluster cluster;
@@ -491,10 +477,9 @@ START_TEST(idle_leader_commits_at_once)
     ck_assert_uint_le(slow_count, COUNT / 5);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 7: many commands at once over a long line need few round trips. */
-START_TEST(burst_needs_few_round_trips)
+TEST(burst_needs_few_round_trips, .first = 1, .end = 3)
 {
     enum { COUNT = 4000 };
     static struct outcome outcomes[COUNT];
@@ -508,11 +493,10 @@ START_TEST(burst_needs_few_round_trips)
     ck_assert(cluster_await(&cluster, &outcomes[COUNT - 1], RP_NS_PER_S));
     cluster_close(&cluster);
 }
-END_TEST
 
 /* 15: a follower hears of a vote for its former candidacy. Whether that was in the first round it would read from the
  * address of its leader. */
-START_TEST(late_vote_changes_no_term)
+TEST(late_vote_changes_no_term, .first = 1, .end = 3)
 {
     struct cluster cluster;
     open_settled(&cluster, _i, 3);
@@ -532,34 +516,5 @@ START_TEST(late_vote_changes_no_term)
     ck_assert_uint_eq(raft->current_term, term);
     cluster_close(&cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("libraft_guards");
-    TCase *tc = tcase_create("libraft_guards");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, failed_write_is_no_write, 1, 4);
-    tcase_add_loop_test(tc, commit_index_never_falls, 1, 4);
-    tcase_add_loop_test(tc, entries_of_a_snapshot_are_known, 1, 5);
-    tcase_add_loop_test(tc, change_behind_an_entry_counts, 1, 5);
-    tcase_add_loop_test(tc, change_before_one_given_up_stays, 1, 5);
-    tcase_add_loop_test(tc, snapshot_holds_the_last_members, 1, 4);
-    tcase_add_loop_test(tc, snapshots_may_meet, 1, 5);
-    tcase_add_loop_test(tc, lost_snapshot_is_sent_again, 1, 4);
-    tcase_add_loop_test(tc, snapshot_has_its_own_term, 1, 5);
-    tcase_add_loop_test(tc, reader_of_a_snapshot_may_die, 1, 4);
-    tcase_add_loop_test(tc, only_voter_begins_a_term, 1, 3);
-    tcase_add_loop_test(tc, longest_log_learns_the_term, 1, 5);
-    tcase_add_loop_test(tc, new_voter_votes_before_it_knows, 1, 5);
-    tcase_add_loop_test(tc, standby_stays_with_its_leader, 1, 2);
-    tcase_add_loop_test(tc, idle_leader_commits_at_once, 1, 3);
-    tcase_add_loop_test(tc, burst_needs_few_round_trips, 1, 3);
-    tcase_add_loop_test(tc, late_vote_changes_no_term, 1, 3);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

@@ -1,8 +1,8 @@
 /* protocol/raft: a leader was cut off with an entry that nobody else has, and comes back to a leader that
  * has appended nothing. Its own longer log stands until something is appended. */
-#include <check.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 #define STEP_NS (10 * RP_NS_PER_US)
@@ -45,7 +45,7 @@ static struct node *open_longer(struct cluster *cluster, uint64_t seed)
 }
 
 /* It can be handed the leadership like anybody, at the first try. */
-START_TEST(longer_log_may_lead)
+TEST(longer_log_may_lead, .first = 1, .end = 9)
 {
     struct cluster cluster;
     struct node *former = open_longer(&cluster, (uint64_t)_i);
@@ -56,7 +56,6 @@ START_TEST(longer_log_may_lead)
     cluster_commit(&cluster, "after");
     cluster_close(&cluster);
 }
-END_TEST
 
 static void run_until_sent(struct cluster *cluster, uint64_t count)
 {
@@ -68,7 +67,7 @@ static void run_until_sent(struct cluster *cluster, uint64_t count)
 
 /* Its answer to a heartbeat says nothing of entries that the leader appended since: what only the leader
  * has is not committed. */
-START_TEST(longer_log_is_no_copy)
+TEST(longer_log_is_no_copy, .first = 1, .end = 17)
 {
     struct cluster cluster;
     (void)open_longer(&cluster, (uint64_t)_i);
@@ -85,19 +84,5 @@ START_TEST(longer_log_is_no_copy)
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     cluster_close(&cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("longer_log");
-    TCase *tc = tcase_create("longer_log");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, longer_log_may_lead, 1, 9);
-    tcase_add_loop_test(tc, longer_log_is_no_copy, 1, 17);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

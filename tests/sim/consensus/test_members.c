@@ -1,13 +1,13 @@
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 /* ---- Joining --------------------------------------------------------------------------------- */
 
 /* A joiner becomes spare, standby, and voter while the leader wants voters; the rest stay standbys. */
-START_TEST(joiners_become_voters_up_to_the_bound)
+TEST(joiners_become_voters_up_to_the_bound)
 {
     struct cluster cluster;
     cluster_open(&cluster, 1, 3);
@@ -16,10 +16,9 @@ START_TEST(joiners_become_voters_up_to_the_bound)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_STANDBY), 3);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* A member that is known already is admitted at once and only moves. */
-START_TEST(known_member_is_admitted_without_a_change)
+TEST(known_member_is_admitted_without_a_change)
 {
     struct cluster cluster;
     cluster_open(&cluster, 2, 3);
@@ -40,9 +39,8 @@ START_TEST(known_member_is_admitted_without_a_change)
     ck_assert_uint_eq(rp_bridge_last_index(sim_consensus_raft_bridge(leader->member)), last);
     cluster_close(&cluster);
 }
-END_TEST
 
-START_TEST(follower_admits_nobody)
+TEST(follower_admits_nobody)
 {
     struct cluster cluster;
     cluster_open(&cluster, 3, 3);
@@ -60,12 +58,11 @@ START_TEST(follower_admits_nobody)
     ck_assert_int_eq(outcome.error, RP_ERR_NOT_LEADER);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Leaving --------------------------------------------------------------------------------- */
 
 /* A silent voter is replaced by a standby. */
-START_TEST(silent_voter_gives_its_vote_to_a_standby)
+TEST(silent_voter_gives_its_vote_to_a_standby)
 {
     struct cluster cluster;
     cluster_open(&cluster, 4, 3);
@@ -90,10 +87,9 @@ START_TEST(silent_voter_gives_its_vote_to_a_standby)
     cluster_commit(&cluster, "file");
     cluster_close(&cluster);
 }
-END_TEST
 
 /* Two of three reachable, nobody to take the third's place: it keeps its vote, for it may return. */
-START_TEST(last_silent_voter_keeps_its_vote)
+TEST(last_silent_voter_keeps_its_vote)
 {
     struct cluster cluster;
     cluster_open(&cluster, 5, 3);
@@ -104,7 +100,6 @@ START_TEST(last_silent_voter_keeps_its_vote)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     cluster_close(&cluster);
 }
-END_TEST
 
 static unsigned writers_that_vote(struct cluster *cluster)
 {
@@ -123,7 +118,7 @@ static unsigned writers_that_vote(struct cluster *cluster)
 }
 
 /* Writers vote before readers, also when they join last and a reader leads; then nothing changes any more. */
-START_TEST(votes_go_to_the_better_roles_and_stay_there)
+TEST(votes_go_to_the_better_roles_and_stay_there, .end = 6)
 {
     struct cluster cluster;
     cluster_open(&cluster, 60 + (uint64_t)_i, 3);
@@ -145,9 +140,8 @@ START_TEST(votes_go_to_the_better_roles_and_stay_there)
     ck_assert_uint_eq(rp_bridge_last_index(bridge), last);
     cluster_close(&cluster);
 }
-END_TEST
 
-START_TEST(expelled_member_is_removed)
+TEST(expelled_member_is_removed)
 {
     struct cluster cluster;
     cluster_open(&cluster, 6, 5);
@@ -163,7 +157,6 @@ START_TEST(expelled_member_is_removed)
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_VOTER), 3);
     cluster_close(&cluster);
 }
-END_TEST
 
 /* ---- Rotation -------------------------------------------------------------------------------- */
 
@@ -192,7 +185,7 @@ static bool is_whole(struct cluster *cluster)
 
 /* Every member of five replaced in turn, each with a lost folder and so a new raft id, ten times
  * over: the quorum is never lost for 5 s and no acknowledged command ever. */
-START_TEST(fifty_rotations_lose_nothing)
+TEST(fifty_rotations_lose_nothing, .end = 3)
 {
     struct cluster cluster;
     cluster_open(&cluster, 100 + (uint64_t)_i, 5);
@@ -226,25 +219,5 @@ START_TEST(fifty_rotations_lose_nothing)
     ck_assert_uint_lt(cluster.leaderless_max_ns, 5 * RP_NS_PER_S);
     cluster_close(&cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("members");
-    TCase *tc = tcase_create("members");
-    tcase_set_timeout(tc, 60);
-    tcase_add_test(tc, joiners_become_voters_up_to_the_bound);
-    tcase_add_test(tc, known_member_is_admitted_without_a_change);
-    tcase_add_test(tc, follower_admits_nobody);
-    tcase_add_test(tc, silent_voter_gives_its_vote_to_a_standby);
-    tcase_add_test(tc, last_silent_voter_keeps_its_vote);
-    tcase_add_loop_test(tc, votes_go_to_the_better_roles_and_stay_there, 0, 6);
-    tcase_add_test(tc, expelled_member_is_removed);
-    tcase_add_loop_test(tc, fifty_rotations_lose_nothing, 0, 3);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

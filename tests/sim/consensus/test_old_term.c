@@ -1,8 +1,8 @@
 /* Figure 8 of the Raft paper: an entry of an older term is on most disks, and another one can still replace it. So it
  * is not committed by counting copies, but together with an entry of the leader's own term. */
-#include <check.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 #define NODES   5
@@ -86,7 +86,7 @@ static void leave_two_entries(struct story *story, struct outcome outcomes[2])
 
 /* (c) A third leader copies the old entry to a majority. By the time anybody applies it, the leader has an entry of its
  * own term behind it on as many disks, so (d) nobody without it can be elected: whoever leads next has it. */
-START_TEST(old_entry_is_not_committed_by_counting)
+TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
 {
     struct story story = {.first = NULL};
     struct outcome outcomes[2];
@@ -117,18 +117,5 @@ START_TEST(old_entry_is_not_committed_by_counting)
     ck_assert(has_old_entry(story.second));
     cluster_close(cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("old_term");
-    TCase *tc = tcase_create("old_term");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, old_entry_is_not_committed_by_counting, 1, 9);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

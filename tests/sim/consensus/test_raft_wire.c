@@ -1,11 +1,11 @@
 /* sim/consensus/raft_wire.c: consensus messages as attackers see them. */
 #include "sim/consensus/raft_wire.h"
 
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "sim/consensus/consensus_raft_internal.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define SECRET rp_view_text("s3cret")
@@ -59,7 +59,7 @@ static int decode(struct rp_view bytes, struct rp_view secret, struct sim_raft_m
 }
 
 /* What comes out of the bytes is what went in, and its MAC verifies with the secret alone. */
-START_TEST(bytes_bring_back_the_message)
+TEST(bytes_bring_back_the_message, .first = RP_RAFT_APPEND, .end = RP_RAFT_LEAVE + 1)
 {
     struct sim_raft_message *message = sample((enum rp_raft_kind)_i), *back, *other;
     struct rp_buffer bytes, again;
@@ -82,10 +82,9 @@ START_TEST(bytes_bring_back_the_message)
     rp_buffer_clear(&bytes);
     rp_buffer_clear(&again);
 }
-END_TEST
 
 /* Bytes cut short are refused at any length; with a bit flipped they are refused or do not verify. */
-START_TEST(damaged_bytes_never_verify)
+TEST(damaged_bytes_never_verify, .first = RP_RAFT_APPEND, .end = RP_RAFT_LEAVE + 1)
 {
     struct sim_raft_message *message = sample((enum rp_raft_kind)_i), *back;
     struct rp_buffer bytes;
@@ -106,30 +105,14 @@ START_TEST(damaged_bytes_never_verify)
     sim_raft_message_release(message);
     rp_buffer_clear(&bytes);
 }
-END_TEST
 
 /* Names lead back to their kind. */
-START_TEST(name_parses_to_its_kind)
+TEST(name_parses_to_its_kind, .first = RP_RAFT_APPEND, .end = RP_RAFT_LEAVE + 1)
 {
     enum rp_raft_kind kind = RP_RAFT_AUX;
     ck_assert(rp_raft_kind_parse(rp_raft_kind_name((enum rp_raft_kind)_i), &kind));
     ck_assert_int_eq((int)kind, _i);
     ck_assert(!rp_raft_kind_parse("AppendEntry", &kind));
 }
-END_TEST
 
-int main(void)
-{
-    TCase *wire = tcase_create("wire");
-    tcase_add_checked_fixture(wire, set_up, tear_down);
-    tcase_add_loop_test(wire, bytes_bring_back_the_message, RP_RAFT_APPEND, RP_RAFT_LEAVE + 1);
-    tcase_add_loop_test(wire, damaged_bytes_never_verify, RP_RAFT_APPEND, RP_RAFT_LEAVE + 1);
-    tcase_add_loop_test(wire, name_parses_to_its_kind, RP_RAFT_APPEND, RP_RAFT_LEAVE + 1);
-    Suite *suite = suite_create("raft_wire");
-    suite_add_tcase(suite, wire);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -1,8 +1,8 @@
 /* A leader is cut off with one follower and a change of the members that
  * nobody else has. Both have to give it up for what the others agreed on, whatever their logs still hold. */
-#include <check.h>
 
 #include "protocol/base/error.h"
+#include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
 #define NODES       5
@@ -191,7 +191,7 @@ static void assert_leads(struct story *story, struct node *node)
 
 /* Whatever befell the follower, it has the others' members when it is back among them, and so has the
  * leader of before; and it can lead them. */
-START_TEST(given_up_members_are_given_up)
+TEST(given_up_members_are_given_up, .end = ROWS(TROUBLES))
 {
     const struct trouble *trouble = &TROUBLES[_i];
     struct story story;
@@ -210,19 +210,5 @@ START_TEST(given_up_members_are_given_up)
     assert_leads(&story, story.follower);
     cluster_close(&story.cluster);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("rollback");
-    TCase *tc = tcase_create("rollback");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, given_up_members_are_given_up, 0,
-                        (int)(sizeof TROUBLES / sizeof TROUBLES[0]));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

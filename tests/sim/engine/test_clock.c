@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "sim/engine/clock.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 struct world {
@@ -65,7 +64,7 @@ static void run(struct world *world)
 }
 
 /* A timer never fires before its deadline on the node's own clock, whatever the drift. */
-START_TEST(timer_keeps_its_deadline_under_drift)
+TEST(timer_keeps_its_deadline_under_drift, .end = 6)
 {
     static const int64_t DRIFTS[] = {0, 200, -200, 500000, -500000, 1};
     struct world world;
@@ -79,10 +78,9 @@ START_TEST(timer_keeps_its_deadline_under_drift)
     ck_assert_uint_le(sim_clock_now(world.clock), 1000000010);
     world_clear(&world);
 }
-END_TEST
 
 /* What is wrong with the wall clock, whatever made it wrong: skew, jump or drift. */
-START_TEST(clock_tells_how_far_it_is_off)
+TEST(clock_tells_how_far_it_is_off)
 {
     struct world world;
     struct wake wake;
@@ -97,10 +95,9 @@ START_TEST(clock_tells_how_far_it_is_off)
     ck_assert_int_eq(sim_clock_off(world.clock), 700);
     world_clear(&world);
 }
-END_TEST
 
 /* Timers overdue in a freeze fire after it, in order of their deadlines. */
-START_TEST(overdue_timers_fire_in_order_after_a_freeze)
+TEST(overdue_timers_fire_in_order_after_a_freeze)
 {
     struct world world;
     struct wake wakes[3];
@@ -120,10 +117,9 @@ START_TEST(overdue_timers_fire_in_order_after_a_freeze)
     }
     world_clear(&world);
 }
-END_TEST
 
 /* A jump and a skew move the wall clock only; disarm and detach silence a timer. */
-START_TEST(jump_moves_the_wall_only_and_detach_silences)
+TEST(jump_moves_the_wall_only_and_detach_silences)
 {
     struct world world;
     struct wake wakes[2];
@@ -140,21 +136,4 @@ START_TEST(jump_moves_the_wall_only_and_detach_silences)
     run(&world);
     ck_assert_int_eq(world.fired_count, 0);
     world_clear(&world);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("clock");
-    TCase *tcase = tcase_create("clock");
-    tcase_add_loop_test(tcase, timer_keeps_its_deadline_under_drift, 0, 6);
-    tcase_add_test(tcase, clock_tells_how_far_it_is_off);
-    tcase_add_test(tcase, overdue_timers_fire_in_order_after_a_freeze);
-    tcase_add_test(tcase, jump_moves_the_wall_only_and_detach_silences);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

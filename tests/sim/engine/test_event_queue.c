@@ -1,7 +1,6 @@
-#include <check.h>
-
 #include "sim/engine/event_queue.h"
 #include "sim/engine/rng.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define LIVE_MAX 4096
@@ -69,7 +68,7 @@ static void cancel(struct model *model, size_t place)
 }
 
 /* Random adds (near, far by days, past, equal), cancels and steps agree with the naive model. */
-START_TEST(random_operations_agree_with_the_naive_model)
+TEST(random_operations_agree_with_the_naive_model, .end = 3)
 {
     static const uint64_t SPANS[] = {1, 3, 64, 5000, 2000000, RP_NS_PER_S, 86400 * RP_NS_PER_S * 9};
     static const size_t LIVE_BOUNDS[] = {64, 600, 3000};
@@ -96,7 +95,6 @@ START_TEST(random_operations_agree_with_the_naive_model)
     free(model);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 static void collect(void *context, uint64_t argument)
 {
@@ -130,7 +128,7 @@ static void count_up(void *context, uint64_t argument)
 
 /* A look at a far event, then many nearer ones, latest first: still in order, and not in square time.
  */
-START_TEST(nearer_events_after_a_look_ahead_stay_in_order)
+TEST(nearer_events_after_a_look_ahead_stay_in_order)
 {
     struct test_alloc test;
     struct sim_event_queue *queue;
@@ -147,7 +145,6 @@ START_TEST(nearer_events_after_a_look_ahead_stay_in_order)
     ck_assert_uint_eq(next, 200001);
     sim_event_queue_free(queue);
 }
-END_TEST
 
 static void tick_again(void *context, uint64_t argument)
 {
@@ -157,7 +154,7 @@ static void tick_again(void *context, uint64_t argument)
 }
 
 /* A far event was looked at, and near ones come one after the other: the queue does not grow with them. */
-START_TEST(memory_is_bounded_by_what_is_pending)
+TEST(memory_is_bounded_by_what_is_pending)
 {
     struct test_alloc test;
     struct sim_event_queue *queue;
@@ -174,10 +171,9 @@ START_TEST(memory_is_bounded_by_what_is_pending)
     ck_assert_uint_eq(test.call_count, call_count);
     sim_event_queue_free(queue);
 }
-END_TEST
 
 /* A permutation key gives another order of one instant, the same each time, and loses nothing. */
-START_TEST(permutation_reorders_an_instant_repeatably)
+TEST(permutation_reorders_an_instant_repeatably)
 {
     uint64_t plain[16], first[16], second[16];
     uint64_t seen = 0;
@@ -192,21 +188,5 @@ START_TEST(permutation_reorders_an_instant_repeatably)
     ck_assert_int_ne(memcmp(first, plain, sizeof first), 0);
     ck_assert_uint_eq(seen, 0xffff);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("event_queue");
-    TCase *tcase = tcase_create("event_queue");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_loop_test(tcase, random_operations_agree_with_the_naive_model, 0, 3);
-    tcase_add_test(tcase, nearer_events_after_a_look_ahead_stay_in_order);
-    tcase_add_test(tcase, memory_is_bounded_by_what_is_pending);
-    tcase_add_test(tcase, permutation_reorders_an_instant_repeatably);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

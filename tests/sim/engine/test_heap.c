@@ -1,8 +1,7 @@
-#include <check.h>
-
 #include "sim/engine/heap.h"
 #include "sim/engine/rng.h"
 #include "tests/lib/rounds.h"
+#include "tests/lib/test.h"
 
 #define BLOCK_COUNT 3000
 
@@ -43,7 +42,7 @@ static void resize(const struct rp_alloc *alloc, struct block *block, struct sim
 }
 
 /* Blocks are made, resized and released at random. Each is filled, so an overlap would show. */
-START_TEST(blocks_are_aligned_apart_and_keep_their_bytes)
+TEST(blocks_are_aligned_apart_and_keep_their_bytes)
 {
     static struct block blocks[BLOCK_COUNT];
     struct sim_rng rng;
@@ -66,12 +65,11 @@ START_TEST(blocks_are_aligned_apart_and_keep_their_bytes)
     }
     sim_heap_free(heap);
 }
-END_TEST
 
 #ifndef IS_SANITIZED /* the sanitizers hold released blocks back, and stop at absurd sizes */
 
 /* A released block serves the next request of its size, so a long run does not grow. */
-START_TEST(released_block_is_used_again)
+TEST(released_block_is_used_again)
 {
     struct sim_heap *heap = sim_heap_new();
     const struct rp_alloc *alloc = sim_heap_alloc(heap);
@@ -81,10 +79,9 @@ START_TEST(released_block_is_used_again)
     rp_release(alloc, first);
     sim_heap_free(heap);
 }
-END_TEST
 
 /* A size that overflows with the block's own word is refused, and the block stays. */
-START_TEST(absurd_size_is_refused)
+TEST(absurd_size_is_refused)
 {
     struct sim_heap *heap = sim_heap_new();
     const struct rp_alloc *alloc = sim_heap_alloc(heap);
@@ -96,24 +93,7 @@ START_TEST(absurd_size_is_refused)
     rp_release(alloc, block);
     sim_heap_free(heap);
 }
-END_TEST
 
 #endif
 
-int main(void)
-{
-    Suite *suite = suite_create("heap");
-    TCase *tcase = tcase_create("heap");
-    tcase_add_test(tcase, blocks_are_aligned_apart_and_keep_their_bytes);
-#ifndef IS_SANITIZED
-    tcase_add_test(tcase, released_block_is_used_again);
-    tcase_add_test(tcase, absurd_size_is_refused);
-#endif
-    tcase_set_timeout(tcase, 60);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

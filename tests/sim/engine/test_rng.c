@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "sim/engine/rng.h"
+#include "tests/lib/test.h"
 
 static uint64_t first_of(uint64_t seed, const char *purpose, const char *key, uint64_t incarnation)
 {
@@ -10,7 +9,7 @@ static uint64_t first_of(uint64_t seed, const char *purpose, const char *key, ui
 }
 
 /* Each part of a stream's name makes another stream, also when the texts join to the same one. */
-START_TEST(every_part_of_the_name_makes_another_stream)
+TEST(every_part_of_the_name_makes_another_stream)
 {
     uint64_t base = first_of(1, "ab", "c", 0);
     ck_assert_uint_eq(base, first_of(1, "ab", "c", 0));
@@ -19,10 +18,9 @@ START_TEST(every_part_of_the_name_makes_another_stream)
     ck_assert_uint_ne(base, first_of(1, "ab", "d", 0));
     ck_assert_uint_ne(base, first_of(1, "ab", "c", 1));
 }
-END_TEST
 
 /* The generator of a known state gives the published sequence: a run must mean the same for ever. */
-START_TEST(known_state_gives_the_published_sequence)
+TEST(known_state_gives_the_published_sequence)
 {
     static const uint64_t EXPECTED[] = {11520, 0, 1509978240, UINT64_C(1215971899390074240)};
     struct sim_rng rng = {{1, 2, 3, 4}};
@@ -30,10 +28,9 @@ START_TEST(known_state_gives_the_published_sequence)
         ck_assert_uint_eq(sim_rng_next(&rng), EXPECTED[index]);
     }
 }
-END_TEST
 
 /* Draws stay within their bounds, reach both ends, and a fixed value draws nothing. */
-START_TEST(draws_stay_within_bounds_and_fixed_values_draw_nothing)
+TEST(draws_stay_within_bounds_and_fixed_values_draw_nothing)
 {
     struct sim_rng rng;
     sim_rng_init(&rng, 5, "test", rp_view_text(NULL), 0);
@@ -50,10 +47,9 @@ START_TEST(draws_stay_within_bounds_and_fixed_values_draw_nothing)
     ck_assert(sim_rng_chance(&rng, SIM_CHANCE_ALWAYS));
     ck_assert_int_eq(memcmp(&before, &rng, sizeof rng), 0);
 }
-END_TEST
 
 /* A chance of a quarter comes true about every fourth time. */
-START_TEST(chance_comes_true_as_often_as_it_says)
+TEST(chance_comes_true_as_often_as_it_says)
 {
     struct sim_rng rng;
     int true_count = 0;
@@ -63,21 +59,4 @@ START_TEST(chance_comes_true_as_often_as_it_says)
     }
     ck_assert_int_gt(true_count, 2300);
     ck_assert_int_lt(true_count, 2700);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("rng");
-    TCase *tcase = tcase_create("rng");
-    tcase_add_test(tcase, every_part_of_the_name_makes_another_stream);
-    tcase_add_test(tcase, known_state_gives_the_published_sequence);
-    tcase_add_test(tcase, draws_stay_within_bounds_and_fixed_values_draw_nothing);
-    tcase_add_test(tcase, chance_comes_true_as_often_as_it_says);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

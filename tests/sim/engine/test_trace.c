@@ -1,7 +1,7 @@
-#include <check.h>
 #include <jansson.h>
 
 #include "sim/engine/trace.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 struct seen {
@@ -44,7 +44,7 @@ static void write_records(struct sim_trace *trace, uint64_t count)
 }
 
 /* A listener hears each record, whole and in order. */
-START_TEST(listener_hears_records_in_order)
+TEST(listener_hears_records_in_order)
 {
     struct test_alloc test;
     struct sim_trace *trace;
@@ -59,7 +59,6 @@ START_TEST(listener_hears_records_in_order)
     sim_trace_free(trace);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note)
 {
@@ -75,7 +74,7 @@ static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note)
 }
 
 /* Equal records give equal fingerprints; one more or another changes it. */
-START_TEST(fingerprint_depends_on_records_only)
+TEST(fingerprint_depends_on_records_only)
 {
     struct sim_fingerprint base = fingerprint_of(1000, "x");
     struct sim_fingerprint same = fingerprint_of(1000, "x");
@@ -87,10 +86,9 @@ START_TEST(fingerprint_depends_on_records_only)
     sim_fingerprint_text(base, text);
     ck_assert_uint_eq(strlen(text), 32);
 }
-END_TEST
 
 /* A note that is longer than what is gathered at a time: its first and its last byte both count. */
-START_TEST(long_note_counts_in_full)
+TEST(long_note_counts_in_full)
 {
     char text[20000] = {0};
     memset(text, 'a', sizeof text - 1);
@@ -102,11 +100,10 @@ START_TEST(long_note_counts_in_full)
     ck_assert(base.low != first.low && first.low != last.low);
     ck_assert(last.low != fingerprint_of(8, text).low);
 }
-END_TEST
 
 /* A line is valid JSON whatever bytes a path or a log line holds, numbers at their extremes too, and of a
  * long text the digest tells two apart that begin alike. */
-START_TEST(lines_are_valid_json)
+TEST(lines_are_valid_json)
 {
     struct test_alloc test;
     struct sim_trace *trace;
@@ -144,7 +141,6 @@ START_TEST(lines_are_valid_json)
     sim_trace_free(trace);
     ck_assert_uint_eq(test.live_count, 0);
 }
-END_TEST
 
 static void count_record(void *context, const struct sim_trace_record *record)
 {
@@ -153,7 +149,7 @@ static void count_record(void *context, const struct sim_trace_record *record)
 }
 
 /* Listeners hear of everything until they leave; neither they nor marks change the fingerprint. */
-START_TEST(listening_leaves_no_mark_in_the_fingerprint)
+TEST(listening_leaves_no_mark_in_the_fingerprint)
 {
     struct test_alloc test;
     struct sim_trace *trace;
@@ -176,22 +172,4 @@ START_TEST(listening_leaves_no_mark_in_the_fingerprint)
     struct sim_fingerprint unheard = fingerprint_of(400, "x");
     ck_assert(heard_of.low == unheard.low && heard_of.high == unheard.high);
     sim_trace_free(trace);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("trace");
-    TCase *tcase = tcase_create("trace");
-    tcase_add_test(tcase, listener_hears_records_in_order);
-    tcase_add_test(tcase, long_note_counts_in_full);
-    tcase_add_test(tcase, fingerprint_depends_on_records_only);
-    tcase_add_test(tcase, lines_are_valid_json);
-    tcase_add_test(tcase, listening_leaves_no_mark_in_the_fingerprint);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,9 +1,9 @@
-#include <check.h>
 #include <jansson.h>
 
 #include "sim/cluster/world.h"
 #include "sim/engine/trace.h"
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 /* ---- What Perfetto asks of a trace -------------------------------------------------------------- */
@@ -147,7 +147,7 @@ static void see(struct bench *bench, enum rp_observation_kind kind, const char *
 }
 
 /* Two workers' pulls overlap and lie in tracks of their own; fetches lie in attempts. */
-START_TEST(pulls_of_two_workers_do_not_mix)
+TEST(pulls_of_two_workers_do_not_mix)
 {
     struct bench bench;
     static struct tracks tracks;
@@ -173,10 +173,9 @@ START_TEST(pulls_of_two_workers_do_not_mix)
     ck_assert_uint_eq(tracks.fetches_in_attempts, 3);
     ck_assert_uint_ge(tracks.counters, 6);
 }
-END_TEST
 
 /* A kill, and the end of the trace, end whatever is open; what ends without a beginning ends nothing. */
-START_TEST(what_is_open_is_closed)
+TEST(what_is_open_is_closed)
 {
     struct bench bench;
     static struct tracks tracks;
@@ -200,7 +199,6 @@ START_TEST(what_is_open_is_closed)
     bench_end(&bench, &tracks);
     ck_assert_uint_eq(tracks.pulls, 2);
 }
-END_TEST
 
 /* ---- Whole runs --------------------------------------------------------------------------------- */
 
@@ -267,7 +265,7 @@ static void run_traced(struct tracks *tracks, uint64_t left_count)
 }
 
 /* A run with a kill and a cut: pulls of all readers, faults as instants. */
-START_TEST(a_whole_run_is_a_sound_trace)
+TEST(a_whole_run_is_a_sound_trace)
 {
     static struct tracks tracks;
     run_traced(&tracks, 0);
@@ -275,28 +273,10 @@ START_TEST(a_whole_run_is_a_sound_trace)
     ck_assert_uint_ge(tracks.fetches_in_attempts, 60);
     ck_assert_uint_ge(tracks.counters, 60);
 }
-END_TEST
 
 /* Cut off anywhere, the file is as sound. */
-START_TEST(an_interrupted_run_is_a_sound_trace)
+TEST(an_interrupted_run_is_a_sound_trace, .end = 6)
 {
     static struct tracks tracks;
     run_traced(&tracks, 1 + (uint64_t)_i * 1777);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("trace_chrome");
-    TCase *tcase = tcase_create("trace_chrome");
-    tcase_add_test(tcase, pulls_of_two_workers_do_not_mix);
-    tcase_add_test(tcase, what_is_open_is_closed);
-    tcase_add_test(tcase, a_whole_run_is_a_sound_trace);
-    tcase_add_loop_test(tcase, an_interrupted_run_is_a_sound_trace, 0, 6);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,6 +1,5 @@
 /* The containers of those who watch a run, each against the plain way: sim/engine/paths.c and dense.c, sim/check/numbered.c
  * and hashes.c, and the sorted files of sim/cluster/truth.c. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -11,6 +10,7 @@
 #include "sim/engine/paths.h"
 #include "sim/engine/rng.h"
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 
 #define KEY_COUNT  300u
 #define STEP_COUNT 5000u
@@ -35,7 +35,7 @@ static uint32_t draw_key(void)
 }
 
 /* All texts pass through one buffer, as those of a node may. */
-START_TEST(a_path_keeps_the_number_that_it_got_first)
+TEST(a_path_keeps_the_number_that_it_got_first)
 {
     const struct sim_path *known[KEY_COUNT] = {0};
     struct sim_paths paths;
@@ -57,9 +57,8 @@ START_TEST(a_path_keeps_the_number_that_it_got_first)
     sim_paths_clear(&paths);
     ck_assert_ptr_null(memory.blocks);
 }
-END_TEST
 
-START_TEST(the_beginning_of_a_path_is_another_path)
+TEST(the_beginning_of_a_path_is_another_path)
 {
     struct sim_paths paths;
     sim_paths_init(&paths, &memory.alloc);
@@ -69,9 +68,8 @@ START_TEST(the_beginning_of_a_path_is_another_path)
     ck_assert_uint_eq(sim_paths_get(&paths, rp_view_text(""))->number, 2);
     ck_assert_uint_eq(sim_paths_get(&paths, rp_view_text("a"))->number, 1);
 }
-END_TEST
 
-START_TEST(a_dense_array_has_what_was_put_and_not_taken)
+TEST(a_dense_array_has_what_was_put_and_not_taken)
 {
     void *plain[KEY_COUNT] = {0};
     struct sim_dense dense = {0};
@@ -93,14 +91,13 @@ START_TEST(a_dense_array_has_what_was_put_and_not_taken)
     sim_dense_release_all(&memory.alloc, &dense);
     ck_assert_ptr_null(memory.blocks);
 }
-END_TEST
 
 struct record {
     struct check_link link;
     uint32_t step; /* in which it was added */
 };
 
-START_TEST(numbered_records_are_found_and_keep_their_order)
+TEST(numbered_records_are_found_and_keep_their_order)
 {
     struct record *plain[KEY_COUNT] = {0};
     struct check_numbered table = {0};
@@ -128,10 +125,9 @@ START_TEST(numbered_records_are_found_and_keep_their_order)
     }
     ck_assert_uint_eq(count, 0);
 }
-END_TEST
 
 /* Many of them want the same slot, and one is 0. */
-START_TEST(a_set_has_the_hashes_that_were_added)
+TEST(a_set_has_the_hashes_that_were_added)
 {
     bool plain[KEY_COUNT] = {0};
     struct check_hashes hashes = {0};
@@ -145,9 +141,8 @@ START_TEST(a_set_has_the_hashes_that_were_added)
     check_hashes_clear(&hashes, &memory.alloc);
     ck_assert(!check_hashes_contain(&hashes, 0));
 }
-END_TEST
 
-START_TEST(committed_files_are_listed_in_order_after_each_change)
+TEST(committed_files_are_listed_in_order_after_each_change)
 {
     const struct script_options options = {
         .path = REPLISIM_SOURCE_DIR "/tests/sim/stories/pages.lua", .seed = 1};
@@ -156,24 +151,5 @@ START_TEST(committed_files_are_listed_in_order_after_each_change)
     ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s", outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("watching");
-    TCase *containers = tcase_create("containers");
-    tcase_add_checked_fixture(containers, set_up, tear_down);
-    tcase_add_test(containers, a_path_keeps_the_number_that_it_got_first);
-    tcase_add_test(containers, the_beginning_of_a_path_is_another_path);
-    tcase_add_test(containers, a_dense_array_has_what_was_put_and_not_taken);
-    tcase_add_test(containers, numbered_records_are_found_and_keep_their_order);
-    tcase_add_test(containers, a_set_has_the_hashes_that_were_added);
-    tcase_add_test(containers, committed_files_are_listed_in_order_after_each_change);
-    tcase_set_timeout(containers, 60);
-    suite_add_tcase(suite, containers);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

@@ -2,7 +2,6 @@
  * tests/cli/test_import_k8s.sh runs the scenarios. */
 #include "sim/import/import.h"
 
-#include <check.h>
 #include <lauxlib.h>
 #include <stdlib.h>
 
@@ -10,9 +9,9 @@
 #include "sim/base/text.h"
 #include "sim/import/value.h"
 #include "tests/lib/rounds.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define DATA        REPLISIM_SOURCE_DIR "/tests/data/kubernetes/"
+#define DATA REPLISIM_SOURCE_DIR "/tests/data/kubernetes/"
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
@@ -82,13 +81,12 @@ static const struct {
     {"", -1},
 };
 
-START_TEST(quantities_are_those_of_kubernetes)
+TEST(quantities_are_those_of_kubernetes, .end = ROWS(quantities))
 {
     uint64_t bytes = 0;
     bool is_read = import_parse_quantity(quantities[_i].text, &bytes);
     ck_assert_int_eq(is_read ? (int64_t)bytes : -1, quantities[_i].bytes);
 }
-END_TEST
 
 static const struct {
     const char *text;
@@ -106,12 +104,11 @@ static const struct {
     {"2026-03-14", -1},
 };
 
-START_TEST(times_are_those_of_rfc_3339)
+TEST(times_are_those_of_rfc_3339, .end = ROWS(times))
 {
     int64_t unix_s = 0;
     ck_assert_int_eq(import_parse_time(times[_i].text, &unix_s) ? unix_s : -1, times[_i].unix_s);
 }
-END_TEST
 
 /* ---- Incidents ------------------------------------------------------------------------------- */
 
@@ -288,7 +285,7 @@ static void write_call(FILE *calls, const char *line)
                   strstr(line, "estimated") != NULL ? "~" : " ", words[row]);
 }
 
-START_TEST(events_become_calls)
+TEST(events_become_calls, .end = ROWS(incidents))
 {
     struct import_result result = import_plain(incidents[_i].events, incidents[_i].pods);
     ck_assert_msg(result.scenario != NULL, "%s: %s", incidents[_i].name, result.error);
@@ -304,7 +301,6 @@ START_TEST(events_become_calls)
     ck_assert_msg(strcmp(text + 1, incidents[_i].calls) == 0, "%s:%s", incidents[_i].name, text);
     import_result_clear(&result);
 }
-END_TEST
 
 /* ---- Errors ---------------------------------------------------------------------------------- */
 
@@ -390,15 +386,14 @@ static const struct {
     {"a: &a " DEEP SHALLOW "\nb: " DEEP "*a" SHALLOW, NULL, "in:2: nested more than 100 levels"},
 };
 
-START_TEST(errors_name_file_line_and_cause)
+TEST(errors_name_file_line_and_cause, .end = ROWS(errors))
 {
     struct import_result result = import_plain(errors[_i].text, errors[_i].pods);
     ck_assert_msg(import_begins(result.error, errors[_i].error), "%s", result.error);
 }
-END_TEST
 
 /* Wherever a list is cut, what is left does not pass for a whole one. */
-START_TEST(every_truncation_is_refused)
+TEST(every_truncation_is_refused)
 {
     struct sim_text text = sample(DATA "crash_loop.events.json");
     for (size_t length = 1; length + 1 < text.length_bytes; length += TEST_ROUNDS(3, 17)) {
@@ -409,7 +404,6 @@ START_TEST(every_truncation_is_refused)
     }
     sim_text_clear(&text);
 }
-END_TEST
 
 /* ---- Mutations ------------------------------------------------------------------------------- */
 
@@ -491,7 +485,7 @@ static void check_scenario(const char *scenario)
     ck_assert_ptr_null(strstr(scenario, "hunter2"));
 }
 
-START_TEST(mutations_give_a_scenario_or_one_error)
+TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
 {
     struct sim_text text = sample(samples[_i].path);
     struct sim_text events =
@@ -522,23 +516,4 @@ START_TEST(mutations_give_a_scenario_or_one_error)
     free(mutated);
     sim_text_clear(&text);
     sim_text_clear(&events);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("import");
-    TCase *tc = tcase_create("import");
-    tcase_add_loop_test(tc, quantities_are_those_of_kubernetes, 0, ROWS(quantities));
-    tcase_add_loop_test(tc, times_are_those_of_rfc_3339, 0, ROWS(times));
-    tcase_add_loop_test(tc, events_become_calls, 0, ROWS(incidents));
-    tcase_add_loop_test(tc, errors_name_file_line_and_cause, 0, ROWS(errors));
-    tcase_add_test(tc, every_truncation_is_refused);
-    tcase_add_loop_test(tc, mutations_give_a_scenario_or_one_error, 0, ROWS(samples));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,6 +1,5 @@
 #include "sim/lag/copies.h"
 
-#include <check.h>
 #include <jansson.h>
 #include <math.h>
 #include <stdio.h>
@@ -8,6 +7,7 @@
 
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/alloc.h"
+#include "tests/lib/test.h"
 
 static char *copied(const char *text)
 {
@@ -40,7 +40,7 @@ static void assert_member(const struct sim_lag_report *report, const char *key,
 }
 
 /* Of a run without copies every list is there, and no quantile is a number. */
-START_TEST(nothing_measured_has_every_key_and_no_zero_lag)
+TEST(nothing_measured_has_every_key_and_no_zero_lag)
 {
     struct sim_lag_report report = {
         .all = {.p50_s = NAN, .p90_s = NAN, .p99_s = NAN, .max_s = NAN},
@@ -56,10 +56,9 @@ START_TEST(nothing_measured_has_every_key_and_no_zero_lag)
         assert_member(&report, lists[i], "[]");
     }
 }
-END_TEST
 
 /* One row of each kind; a copy that never arrived has no server, and is infinitely late. */
-START_TEST(rows_have_the_keys_of_the_contract)
+TEST(rows_have_the_keys_of_the_contract)
 {
     struct sim_lag_report report = {.window_count = 2,
                                     .part_count = 1,
@@ -126,7 +125,6 @@ START_TEST(rows_have_the_keys_of_the_contract)
     sim_lag_report_clear(&report);
     ck_assert_uint_eq(report.part_count, 0);
 }
-END_TEST
 
 /* ---- Copies ------------------------------------------------------------------------------------ */
 
@@ -236,7 +234,7 @@ static const struct sim_lag_part *part_of(const struct sim_lag_report *report, s
 }
 
 /* One copy for each way to end. The missing one is infinitely late, and so is the maximum. */
-START_TEST(each_copy_ends_in_one_way)
+TEST(each_copy_ends_in_one_way)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -272,10 +270,9 @@ START_TEST(each_copy_ends_in_one_way)
                         "000000000,85.000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
     done(&record, &report);
 }
-END_TEST
 
 /* A node that joins later owes what is there since its own birth, and nothing from before. */
-START_TEST(filling_counts_from_birth)
+TEST(filling_counts_from_birth)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -289,10 +286,9 @@ START_TEST(filling_counts_from_birth)
     ck_assert_double_eq(report.all.max_s, 2);
     done(&record, &report);
 }
-END_TEST
 
 /* A node loses its disk while it is down: the refill counts from its next start, and the copy is not counted twice. */
-START_TEST(lost_disk_is_refilled_and_counted_apart)
+TEST(lost_disk_is_refilled_and_counted_apart)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -317,10 +313,9 @@ START_TEST(lost_disk_is_refilled_and_counted_apart)
                         "000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
     done(&record, &report);
 }
-END_TEST
 
 /* A node is stopped and never starts again: what it had not got is its end, not a loss, and it owes nothing new. */
-START_TEST(node_stopped_for_good_owes_nothing_more)
+TEST(node_stopped_for_good_owes_nothing_more)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -334,10 +329,9 @@ START_TEST(node_stopped_for_good_owes_nothing_more)
     ck_assert(isnan(report.all.p50_s));
     done(&record, &report);
 }
-END_TEST
 
 /* What was committed in a window, or fell due in it, is in its part, and in that of the whole story. */
-START_TEST(windows_divide_the_story)
+TEST(windows_divide_the_story)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -358,10 +352,9 @@ START_TEST(windows_divide_the_story)
     ck_assert_uint_eq(report.part_count, 2);
     done(&record, &report);
 }
-END_TEST
 
 /* A refused attempt, a restart and a second attempt: each second is in one stage, and they add up. */
-START_TEST(stages_add_up_to_the_lag)
+TEST(stages_add_up_to_the_lag)
 {
     struct record record = begun();
     commits(&record, "a", 11);
@@ -399,10 +392,9 @@ START_TEST(stages_add_up_to_the_lag)
     ck_assert_uint_eq(slow->attempts, 2);
     done(&record, &report);
 }
-END_TEST
 
 /* Thirty copies, each later than the one before, and one that is missing: it comes first. */
-START_TEST(slowest_copies_come_first)
+TEST(slowest_copies_come_first)
 {
     struct record record = begun();
     char paths[31][8];
@@ -423,10 +415,9 @@ START_TEST(slowest_copies_come_first)
     }
     done(&record, &report);
 }
-END_TEST
 
 /* Rows come by commit, node and path; commas, quotes and line ends do not break a row. */
-START_TEST(csv_is_sorted_and_quoted)
+TEST(csv_is_sorted_and_quoted)
 {
     struct record record = begun();
     born(&record, LATER, "reader-0", 10);
@@ -443,7 +434,6 @@ START_TEST(csv_is_sorted_and_quoted)
                         "0.000000000,0.000000000,0.000000000,0.000000000\n");
     done(&record, &report);
 }
-END_TEST
 
 /* ---- Quantiles and buckets --------------------------------------------------------------------- */
 
@@ -463,7 +453,7 @@ static const struct quantile_row quantile_rows[] = {
 };
 
 /* Quantiles are the nearest rank, checked by counting on consecutive whole numbers. */
-START_TEST(quantiles_are_nearest_rank)
+TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
 {
     const struct quantile_row *row = &quantile_rows[_i];
     double *lags_s = rows(row->count, sizeof *lags_s);
@@ -477,10 +467,9 @@ START_TEST(quantiles_are_nearest_rank)
                   "%s (%d)", row->name, _i);
     free(lags_s);
 }
-END_TEST
 
 /* 32 buckets an octave: each copy is in the first one whose bound is not below its lag, and that is 2.2 % above it at most. */
-START_TEST(buckets_are_narrow_and_complete)
+TEST(buckets_are_narrow_and_complete)
 {
     struct record record = begun();
     char paths[200][8];
@@ -502,32 +491,4 @@ START_TEST(buckets_are_narrow_and_complete)
                       lag_s, bound_s);
     }
     done(&record, &report);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("lag");
-    TCase *json = tcase_create("json");
-    tcase_add_test(json, nothing_measured_has_every_key_and_no_zero_lag);
-    tcase_add_test(json, rows_have_the_keys_of_the_contract);
-    suite_add_tcase(suite, json);
-    TCase *copies = tcase_create("copies");
-    tcase_add_test(copies, each_copy_ends_in_one_way);
-    tcase_add_test(copies, filling_counts_from_birth);
-    tcase_add_test(copies, lost_disk_is_refilled_and_counted_apart);
-    tcase_add_test(copies, node_stopped_for_good_owes_nothing_more);
-    tcase_add_test(copies, windows_divide_the_story);
-    tcase_add_test(copies, stages_add_up_to_the_lag);
-    tcase_add_test(copies, slowest_copies_come_first);
-    tcase_add_test(copies, csv_is_sorted_and_quoted);
-    tcase_add_loop_test(copies, quantiles_are_nearest_rank, 0,
-                        (int)(sizeof quantile_rows / sizeof quantile_rows[0]));
-    tcase_add_test(copies, buckets_are_narrow_and_complete);
-    suite_add_tcase(suite, copies);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -2,7 +2,6 @@
  * in whole runs, with who served whom. */
 #include "sim/lag/staleness.h"
 
-#include <check.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,9 +9,9 @@
 #include "sim/base/alloc.h"
 #include "sim/lag/faults.h"
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 
 #define S             RP_NS_PER_S
-#define ROWS(table)   ((int)(sizeof(table) / sizeof(table)[0]))
 #define CURVE_HEADER  "node,time_s,staleness_s\n"
 #define LANES_HEADER  "node,from_s,to_s,state\n"
 #define STEP_ROWS_MAX 12
@@ -164,7 +163,7 @@ static char *curve_of(const struct sim_staleness *stale)
     return short_text;
 }
 
-START_TEST(staleness_is_that_of_the_oldest_file)
+TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
 {
     struct sim_staleness *stale = record(rows[_i].steps);
     struct sim_lag_report report = {.staleness_count = 0};
@@ -186,10 +185,9 @@ START_TEST(staleness_is_that_of_the_oldest_file)
     sim_lag_report_clear(&report);
     sim_staleness_free(stale);
 }
-END_TEST
 
 /* All four states, each stretch once; a name is text, whatever is in it. */
-START_TEST(lanes_say_what_a_node_said)
+TEST(lanes_say_what_a_node_said)
 {
     static const struct step steps[] = {
         {SAYS, 1, SIM_NODE_NOT_READY},
@@ -218,10 +216,9 @@ START_TEST(lanes_say_what_a_node_said)
     free(text);
     sim_staleness_free(stale);
 }
-END_TEST
 
 /* Any order of coming and going: the same as looking through all files. */
-START_TEST(the_oldest_is_found_among_many)
+TEST(the_oldest_is_found_among_many)
 {
     enum { FILES = 40, STEPS = 4000 };
     uint64_t since[FILES] = {0}, random = 1;
@@ -248,12 +245,11 @@ START_TEST(the_oldest_is_found_among_many)
     sim_lag_report_clear(&report);
     sim_staleness_free(stale);
 }
-END_TEST
 
 /* ---- Faults ------------------------------------------------------------------------------------------ */
 
 /* Two partitions are two faults; a disk that is set twice is bad once; what is not over ends with the story. */
-START_TEST(faults_last_until_their_end)
+TEST(faults_last_until_their_end)
 {
     static const struct {
         const char *name, *node, *text;
@@ -289,7 +285,6 @@ START_TEST(faults_last_until_their_end)
     free(text);
     sim_faults_free(faults);
 }
-END_TEST
 
 /* ---- Whole runs -------------------------------------------------------------------------------------- */
 
@@ -334,7 +329,7 @@ static const struct {
     {"loses_its_disk", "reader-2", 10, 11, 0, 0, 10, 11},
 };
 
-START_TEST(run_tells_how_far_each_node_was_behind)
+TEST(run_tells_how_far_each_node_was_behind, .end = ROWS(story_rows), .timeout_s = 60)
 {
     struct script_outcome outcome;
     run(story_rows[_i].story, &outcome);
@@ -348,25 +343,4 @@ START_TEST(run_tells_how_far_each_node_was_behind)
     ck_assert_msg(is_right, "%s, %s: %g s, %g s behind, %g s down", story_rows[_i].story,
                   story_rows[_i].node, found->max_s, found->behind_s, found->down_s);
     script_outcome_clear(&outcome);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("staleness");
-    TCase *steps = tcase_create("steps");
-    tcase_add_loop_test(steps, staleness_is_that_of_the_oldest_file, 0, ROWS(rows));
-    tcase_add_test(steps, lanes_say_what_a_node_said);
-    tcase_add_test(steps, the_oldest_is_found_among_many);
-    tcase_add_test(steps, faults_last_until_their_end);
-    suite_add_tcase(suite, steps);
-    TCase *runs = tcase_create("runs");
-    tcase_set_timeout(runs, 60);
-    tcase_add_loop_test(runs, run_tells_how_far_each_node_was_behind, 0, ROWS(story_rows));
-    suite_add_tcase(suite, runs);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

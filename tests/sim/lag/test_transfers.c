@@ -1,15 +1,13 @@
 /* sim/lag/transfers.c: who served whom, by what is seen of the puller. */
 #include "sim/lag/transfers.h"
 
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "protocol/replication/fetch_client.h"
 #include "sim/base/alloc.h"
 #include "sim/script/script.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Attempts, one by one ---------------------------------------------------------------------------- */
 
@@ -88,7 +86,7 @@ static void assert_row(const struct sim_lag_report *report, size_t row, const ch
 }
 
 /* 60 bytes of `a`, of which `b` goes on behind 50; 10 more, and then all anew from `c`. */
-START_TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
+TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
 {
     struct sim_transfers *transfers = make();
     struct sim_lag_report report = {.transfer_count = 0};
@@ -112,10 +110,9 @@ START_TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
     sim_lag_report_clear(&report);
     done(transfers);
 }
-END_TEST
 
 /* What was begun and never published is wasted; a refusal is no broken transfer. */
-START_TEST(an_attempt_ends_in_one_way)
+TEST(an_attempt_ends_in_one_way)
 {
     struct sim_transfers *transfers = make();
     struct sim_lag_report report = {.transfer_count = 0};
@@ -133,10 +130,9 @@ START_TEST(an_attempt_ends_in_one_way)
     sim_lag_report_clear(&report);
     done(transfers);
 }
-END_TEST
 
 /* The largest pairs keep their names, and nothing is lost of the others. */
-START_TEST(pairs_beyond_the_largest_are_one_row)
+TEST(pairs_beyond_the_largest_are_one_row)
 {
     struct sim_transfers *transfers = make();
     struct sim_lag_report report = {.transfer_count = 0};
@@ -158,7 +154,6 @@ START_TEST(pairs_beyond_the_largest_are_one_row)
     sim_lag_report_clear(&report);
     done(transfers);
 }
-END_TEST
 
 /* ---- Whole runs ---------------------------------------------------------------------------------------- */
 
@@ -173,7 +168,7 @@ static const struct {
 };
 
 /* Every byte that nodes downloaded has a server and a puller. */
-START_TEST(bytes_add_up_to_those_of_the_run)
+TEST(bytes_add_up_to_those_of_the_run, .end = ROWS(rows), .timeout_s = 60)
 {
     char word[64];
     const char *sets[1] = {word};
@@ -207,24 +202,4 @@ START_TEST(bytes_add_up_to_those_of_the_run)
         (unsigned long long)pair->files, (unsigned long long)pair->wasted_bytes,
         (unsigned long long)pair->broken);
     script_outcome_clear(&outcome);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("transfers");
-    TCase *attempts = tcase_create("attempts");
-    tcase_add_test(attempts, bytes_are_wasted_when_no_later_attempt_goes_on_with_them);
-    tcase_add_test(attempts, an_attempt_ends_in_one_way);
-    tcase_add_test(attempts, pairs_beyond_the_largest_are_one_row);
-    suite_add_tcase(suite, attempts);
-    TCase *runs = tcase_create("runs");
-    tcase_set_timeout(runs, 60);
-    tcase_add_loop_test(runs, bytes_add_up_to_those_of_the_run, 0, ROWS(rows));
-    suite_add_tcase(suite, runs);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

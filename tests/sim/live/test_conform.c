@@ -1,10 +1,10 @@
 /* sim/live/conform/: the suite itself, on virtual time, with peers that behave badly. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/live/conform/conform.h"
 #include "sim/base/alloc.h"
+#include "tests/lib/test.h"
 
 /* Gives the beginning of its answer at once, and then a byte a second for an hour. */
 struct slow_peer {
@@ -111,7 +111,7 @@ static void check_item(struct slow_peer *peer, const char *name, struct conform_
 }
 
 /* An answer that trickles in costs the suite 5 s, not the hours that a frame of 1 MiB could take. */
-START_TEST(a_trickling_answer_is_given_up)
+TEST(a_trickling_answer_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};
     struct conform_result result;
@@ -120,10 +120,9 @@ START_TEST(a_trickling_answer_is_given_up)
     ck_assert_int_eq(result.verdict, CONFORM_FAILED);
     ck_assert_uint_le(result.took_ns, 6 * RP_NS_PER_S);
 }
-END_TEST
 
 /* So does a body, within the time that a puller has for all of it. */
-START_TEST(a_trickling_body_is_given_up)
+TEST(a_trickling_body_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};
     struct conform_result result;
@@ -135,19 +134,4 @@ START_TEST(a_trickling_body_is_given_up)
     ck_assert_int_eq(result.verdict, CONFORM_FAILED);
     ck_assert_ptr_nonnull(strstr(result.note, "fewer bytes came within 60 s"));
     ck_assert_uint_le(result.took_ns, 61 * RP_NS_PER_S);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("sim.conform");
-    TCase *tcase = tcase_create("slow peers");
-    tcase_add_test(tcase, a_trickling_answer_is_given_up);
-    tcase_add_test(tcase, a_trickling_body_is_given_up);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,6 +1,5 @@
 /* Random trouble: what is drawn, that it can be done again from its record alone, that each decision
  * reads as Lua that does the same, and what it leaves alone. */
-#include <check.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,9 +11,9 @@
 #include "sim/net/net_internal.h"
 #include "sim/script/script.h"
 #include "tests/lib/rounds.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define SETS_MAX    12
+#define SETS_MAX 12
 
 /* ---- Runs ------------------------------------------------------------------------------------- */
 
@@ -95,7 +94,7 @@ static void check_passes(const struct script_outcome *outcome, const char *what)
 /* ---- Drawing ---------------------------------------------------------------------------------- */
 
 /* Every kind alone: it comes about, and the cluster comes right again. */
-START_TEST(each_kind_comes_about_and_is_survived)
+TEST(each_kind_comes_about_and_is_survived, .end = SIM_TROUBLE_COUNT)
 {
     char words[256];
     struct script_outcome outcome;
@@ -115,10 +114,9 @@ START_TEST(each_kind_comes_about_and_is_survived)
         script_outcome_clear(&outcome);
     }
 }
-END_TEST
 
 /* A member's requests are made for the release of their target. They break nothing that it is not known to break. */
-START_TEST(rogue_member_suits_each_release)
+TEST(rogue_member_suits_each_release, .end = RP_RELEASE_CURRENT)
 {
     char words[256];
     struct script_outcome outcome;
@@ -136,10 +134,9 @@ START_TEST(rogue_member_suits_each_release)
     }
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Swarms: over seeds each kind is in some and missing from some, and none is empty. */
-START_TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
+TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
 {
     size_t with[SIM_TROUBLE_COUNT] = {0};
     struct sim_world_spec spec;
@@ -165,10 +162,9 @@ START_TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
     }
     sim_world_spec_clear(&spec);
 }
-END_TEST
 
 /* Of two kinds a quarter of all draws has neither: one is taken then. */
-START_TEST(swarm_of_few_kinds_is_not_empty)
+TEST(swarm_of_few_kinds_is_not_empty)
 {
     struct sim_world_spec spec;
     struct sim_nemesis_spec trouble;
@@ -192,7 +188,6 @@ START_TEST(swarm_of_few_kinds_is_not_empty)
     ck_assert(kills > 10 && kills < 40 && pauses > 10 && pauses < 40);
     sim_world_spec_clear(&spec);
 }
-END_TEST
 
 /* ---- Replay ----------------------------------------------------------------------------------- */
 
@@ -213,7 +208,7 @@ static bool is_same_decision(const struct sim_decision *left, const struct sim_d
 }
 
 /* The list of a run is the run: the same events, to the last one, without a draw. */
-START_TEST(replay_of_all_decisions_is_the_same_run)
+TEST(replay_of_all_decisions_is_the_same_run, .first = 1, .end = TEST_ROUNDS(4, 2))
 {
     struct script_outcome first, again;
     struct watch watch = {.is_replay = true};
@@ -235,7 +230,6 @@ START_TEST(replay_of_all_decisions_is_the_same_run)
     script_outcome_clear(&again);
     script_outcome_clear(&first);
 }
-END_TEST
 
 static struct sim_decision *list_without(const struct sim_result *result, size_t left_out)
 {
@@ -251,7 +245,7 @@ static struct sim_decision *list_without(const struct sim_result *result, size_t
 }
 
 /* Leaving a decision out leaves the others: same times, same nodes, same numbers, all of them done. */
-START_TEST(decision_left_out_leaves_the_others)
+TEST(decision_left_out_leaves_the_others)
 {
     struct script_outcome first, again;
     struct watch watch = {.is_replay = true};
@@ -273,7 +267,6 @@ START_TEST(decision_left_out_leaves_the_others)
     }
     script_outcome_clear(&first);
 }
-END_TEST
 
 /* ---- Lua -------------------------------------------------------------------------------------- */
 
@@ -392,7 +385,7 @@ static const struct sim_decision *sample_decision(struct sim_decision *decision,
 
 /* Every kind, every variant: what the nemesis does and what its line of Lua does are the same, in the
  * middle of it, and when it is over; and it is not what a run without it is like. */
-START_TEST(lua_of_a_decision_brings_the_same_fault)
+TEST(lua_of_a_decision_brings_the_same_fault, .end = SIM_TROUBLE_COUNT)
 {
     static const uint64_t sample_s[] = {6, 8, 40};
     static const char *const words = "length=60 files=4";
@@ -436,7 +429,6 @@ START_TEST(lua_of_a_decision_brings_the_same_fault)
     }
     free(watches);
 }
-END_TEST
 
 static void look_at_disks(struct watch *watch, struct sim_world *world)
 {
@@ -461,7 +453,7 @@ static const struct {
      "reader-1 | reader-1 | "},
 };
 
-START_TEST(trouble_of_a_disk_ends_where_its_volume_is)
+TEST(trouble_of_a_disk_ends_where_its_volume_is, .end = ROWS(replaced_rows))
 {
     static const uint64_t sample_s[] = {20, 40};
     struct sim_decision decision;
@@ -484,10 +476,9 @@ START_TEST(trouble_of_a_disk_ends_where_its_volume_is)
     script_outcome_clear(&outcome);
     sim_decision_clear(&decision);
 }
-END_TEST
 
 /* Names and paths with quotes, line ends and bytes of no text stay what they are. */
-START_TEST(lua_quotes_whatever_a_name_holds)
+TEST(lua_quotes_whatever_a_name_holds)
 {
     struct sim_decision decision = {.kind = SIM_TROUBLE_REMOVE,
                                     .at_ns = 12 * RP_NS_PER_S + 34 * RP_NS_PER_MS};
@@ -499,7 +490,6 @@ START_TEST(lua_quotes_whatever_a_name_holds)
     free(line);
     sim_decision_clear(&decision);
 }
-END_TEST
 
 /* ---- Bounds ----------------------------------------------------------------------------------- */
 
@@ -524,7 +514,7 @@ static const struct {
 };
 
 /* docs/scenario-api.md: never more nodes down or frozen than asked for, and as many at some time. */
-START_TEST(no_more_nodes_are_down_than_asked_for)
+TEST(no_more_nodes_are_down_than_asked_for, .end = ROWS(bounds))
 {
     uint64_t sample_s[60];
     for (uint64_t row = 0; row < 60; row += 1) {
@@ -539,7 +529,6 @@ START_TEST(no_more_nodes_are_down_than_asked_for)
         script_outcome_clear(&outcome);
     }
 }
-END_TEST
 
 static void look_for_lost(struct watch *watch, struct sim_world *world)
 {
@@ -561,7 +550,7 @@ static uint64_t lost_count(const char *words, uint64_t seed)
 }
 
 /* What destroys, densely: each registered file has a copy left in the end; unless all is allowed. */
-START_TEST(what_cannot_come_back_is_not_taken)
+TEST(what_cannot_come_back_is_not_taken, .first = 1, .end = TEST_ROUNDS(4, 2))
 {
     static const char *const words =
         "kinds=remove+corrupt+rotate+disk+kill swarm=false every=200ms..1s recoverable=true "
@@ -571,7 +560,6 @@ START_TEST(what_cannot_come_back_is_not_taken)
     ck_assert_uint_eq(lost_count(words, (uint64_t)_i), 0);
     ck_assert_uint_gt(lost_count(without, (uint64_t)_i), 0);
 }
-END_TEST
 
 /* ---- Vacuity, errors -------------------------------------------------------------------------- */
 
@@ -586,7 +574,7 @@ static const struct {
     {"no nemesis", "asks=false", false},
 };
 
-START_TEST(run_that_was_spared_says_so)
+TEST(run_that_was_spared_says_so, .end = ROWS(vacuities))
 {
     struct script_outcome outcome;
     run(vacuities[_i].words, NULL, 1, NULL, &outcome);
@@ -594,7 +582,6 @@ START_TEST(run_that_was_spared_says_so)
     ck_assert_msg(outcome.result->is_vacuous == vacuities[_i].is_vacuous, "%s", vacuities[_i].name);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static const struct {
     const char *line, *error;
@@ -612,7 +599,7 @@ static const struct {
 };
 
 /* The API page: whatever is wrong with the call is an error with its line. */
-START_TEST(mistake_in_the_call_is_an_error_with_its_line)
+TEST(mistake_in_the_call_is_an_error_with_its_line, .end = ROWS(mistakes))
 {
     struct script_outcome outcome;
     run("", mistakes[_i].line, 1, NULL, &outcome);
@@ -622,7 +609,6 @@ START_TEST(mistake_in_the_call_is_an_error_with_its_line)
     ck_assert_msg(strstr(outcome.error, ":2:") != NULL, "%s: %s", mistakes[_i].line, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- As many nodes as a run may have ------------------------------------------------------------ */
 
@@ -645,7 +631,7 @@ static void fill_up(struct watch *watch, struct sim_world *world)
 static const uint64_t first_s[] = {1};
 
 /* Under a new name a pod is one node more: there is none left, and nothing of it is done. */
-START_TEST(trouble_keeps_to_the_nodes_that_a_run_may_have)
+TEST(trouble_keeps_to_the_nodes_that_a_run_may_have)
 {
     struct watch watch = {.sample_s = first_s, .sample_count = 1, .look = fill_up};
     struct script_outcome outcome;
@@ -664,7 +650,6 @@ START_TEST(trouble_keeps_to_the_nodes_that_a_run_may_have)
     ck_assert_uint_gt(applied_count, 0);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 static const struct {
     const char *line, *error;
@@ -678,7 +663,7 @@ static const struct {
 };
 
 /* What a story asks for beyond that is an error; a rotation in the middle, a violation. */
-START_TEST(calls_keep_to_the_nodes_that_a_run_may_have)
+TEST(calls_keep_to_the_nodes_that_a_run_may_have, .end = ROWS(full_rows))
 {
     struct watch watch = {.sample_s = first_s, .sample_count = 1, .look = fill_up};
     struct script_outcome outcome;
@@ -690,32 +675,5 @@ START_TEST(calls_keep_to_the_nodes_that_a_run_may_have)
     ck_assert_msg(strstr(text, full_rows[_i].error) != NULL, "%s: %s", full_rows[_i].line, text);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.nemesis");
-    TCase *tc = tcase_create("nemesis");
-    tcase_set_timeout(tc, 120);
-    tcase_add_loop_test(tc, each_kind_comes_about_and_is_survived, 0, SIM_TROUBLE_COUNT);
-    tcase_add_loop_test(tc, rogue_member_suits_each_release, 0, RP_RELEASE_CURRENT);
-    tcase_add_test(tc, swarm_is_a_part_of_what_was_asked_and_never_empty);
-    tcase_add_test(tc, swarm_of_few_kinds_is_not_empty);
-    tcase_add_loop_test(tc, replay_of_all_decisions_is_the_same_run, 1, TEST_ROUNDS(4, 2));
-    tcase_add_test(tc, decision_left_out_leaves_the_others);
-    tcase_add_loop_test(tc, lua_of_a_decision_brings_the_same_fault, 0, SIM_TROUBLE_COUNT);
-    tcase_add_loop_test(tc, trouble_of_a_disk_ends_where_its_volume_is, 0, ROWS(replaced_rows));
-    tcase_add_test(tc, lua_quotes_whatever_a_name_holds);
-    tcase_add_loop_test(tc, no_more_nodes_are_down_than_asked_for, 0, ROWS(bounds));
-    tcase_add_loop_test(tc, what_cannot_come_back_is_not_taken, 1, TEST_ROUNDS(4, 2));
-    tcase_add_loop_test(tc, run_that_was_spared_says_so, 0, ROWS(vacuities));
-    tcase_add_loop_test(tc, mistake_in_the_call_is_an_error_with_its_line, 0, ROWS(mistakes));
-    tcase_add_test(tc, trouble_keeps_to_the_nodes_that_a_run_may_have);
-    tcase_add_loop_test(tc, calls_keep_to_the_nodes_that_a_run_may_have, 0, ROWS(full_rows));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 120)

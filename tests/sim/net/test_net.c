@@ -1,4 +1,3 @@
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -6,6 +5,7 @@
 #include "sim/net/line.h"
 #include "sim/net/net.h"
 #include "sim/store/body.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define TOTAL_BYTES ((size_t)4 << 20)
@@ -172,7 +172,7 @@ static void dial_right(struct world *world)
 }
 
 /* A dial takes one round trip of the links' latency. */
-START_TEST(dial_takes_one_round_trip)
+TEST(dial_takes_one_round_trip)
 {
     struct world world;
     world_make(&world);
@@ -181,10 +181,9 @@ START_TEST(dial_takes_one_round_trip)
     ck_assert_uint_eq(world.left.told_ns, 2 * RP_NS_PER_MS);
     world_clear(&world);
 }
-END_TEST
 
 /* A host without a listener refuses; an address without a host never answers. */
-START_TEST(dial_without_listener_is_refused_and_without_host_silent)
+TEST(dial_without_listener_is_refused_and_without_host_silent)
 {
     struct world world;
     world_make(&world);
@@ -197,11 +196,10 @@ START_TEST(dial_without_listener_is_refused_and_without_host_silent)
     ck_assert_int_eq(world.left.connected_count, 1);
     world_clear(&world);
 }
-END_TEST
 
 /* An address that was left answers from where it is forwarded to, whatever way the message takes, until
  * somebody lives there again or the forwarding ends. */
-START_TEST(left_address_answers_from_elsewhere_until_somebody_lives_there)
+TEST(left_address_answers_from_elsewhere_until_somebody_lives_there)
 {
     struct world world;
     struct peer former;
@@ -238,10 +236,9 @@ START_TEST(left_address_answers_from_elsewhere_until_somebody_lives_there)
     ck_assert_int_eq(world.right.accepted_count, 1);
     world_clear(&world);
 }
-END_TEST
 
 /* More than the window goes through in order, the sender being held up meanwhile. */
-START_TEST(body_beyond_window_arrives_whole_and_in_order)
+TEST(body_beyond_window_arrives_whole_and_in_order)
 {
     struct world world;
     world_make(&world);
@@ -259,10 +256,9 @@ START_TEST(body_beyond_window_arrives_whole_and_in_order)
     ck_assert_int_eq(world.right.end_error, 0);
     world_clear(&world);
 }
-END_TEST
 
 /* A receiver that pauses holds its sender up at the window. */
-START_TEST(pause_holds_the_sender_up)
+TEST(pause_holds_the_sender_up)
 {
     struct world world;
     world_make(&world);
@@ -278,10 +274,9 @@ START_TEST(pause_holds_the_sender_up)
     ck_assert_uint_eq(world.right.received_bytes, TOTAL_BYTES);
     world_clear(&world);
 }
-END_TEST
 
 /* Nothing passes a partition, nothing fails because of it, and all comes after the healing. */
-START_TEST(partition_stalls_until_healed)
+TEST(partition_stalls_until_healed)
 {
     struct world world;
     world_make(&world);
@@ -298,10 +293,9 @@ START_TEST(partition_stalls_until_healed)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* What a link loses for good holds up its own connections, and nobody else's to the same site. */
-START_TEST(loss_on_one_link_delays_no_other)
+TEST(loss_on_one_link_delays_no_other)
 {
     struct world world;
     struct peer other;
@@ -328,10 +322,9 @@ START_TEST(loss_on_one_link_delays_no_other)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* Bytes for a connection that was closed are answered with a reset. */
-START_TEST(send_to_a_closed_connection_is_reset)
+TEST(send_to_a_closed_connection_is_reset)
 {
     struct world world;
     world_make(&world);
@@ -347,10 +340,9 @@ START_TEST(send_to_a_closed_connection_is_reset)
     ck_assert_uint_eq(sim_net_live_connections(world.net), 0);
     world_clear(&world);
 }
-END_TEST
 
 /* A process that dies ends its connections; a host that dies falls silent. */
-START_TEST(process_death_ends_and_host_death_is_silent)
+TEST(process_death_ends_and_host_death_is_silent, .end = 2)
 {
     struct world world;
     world_make(&world);
@@ -360,7 +352,6 @@ START_TEST(process_death_ends_and_host_death_is_silent)
     ck_assert_int_eq(world.left.ended_count, _i == 0 ? 1 : 0);
     world_clear(&world);
 }
-END_TEST
 
 /* Bytes that a cut holds up, of a connection that its process has closed already: the kernel goes on
  * sending them, also when the process has ended; a host that was lost sends nothing again, and neither does a
@@ -375,7 +366,7 @@ static const struct {
     {"host lost", true, true, false, 0},
     {"pod taken away", true, false, true, 0},
 };
-START_TEST(lost_host_sends_nothing_again)
+TEST(lost_host_sends_nothing_again, .end = 4)
 {
     struct world world;
     struct rp_chunk chunk;
@@ -404,10 +395,9 @@ START_TEST(lost_host_sends_nothing_again)
                   LEFT_BEHIND[_i].name, world.right.received_bytes);
     world_clear(&world);
 }
-END_TEST
 
 /* A segmented link cuts the stream into the sizes asked for. */
-START_TEST(segment_cuts_into_single_bytes)
+TEST(segment_cuts_into_single_bytes)
 {
     struct world world;
     world_make(&world);
@@ -425,7 +415,6 @@ START_TEST(segment_cuts_into_single_bytes)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* ---- Datagrams and links ------------------------------------------------------------------------- */
 
@@ -481,7 +470,7 @@ static bool is_sorted(const struct mail *mail)
 }
 
 /* Datagrams of one link come once and in order, unless duplicate or reorder say otherwise. */
-START_TEST(datagrams_come_twice_or_out_of_order_when_told)
+TEST(datagrams_come_twice_or_out_of_order_when_told, .end = 3)
 {
     struct world world;
     struct mail mail;
@@ -497,10 +486,9 @@ START_TEST(datagrams_come_twice_or_out_of_order_when_told)
     ck_assert_int_eq(is_sorted(&mail), _i == 0);
     world_clear(&world);
 }
-END_TEST
 
 /* A process that was gone is back: with a pause, what is sent before its end is lost. */
-START_TEST(refused_sender_dials_again_after_its_pause)
+TEST(refused_sender_dials_again_after_its_pause, .end = 2)
 {
     struct world world;
     struct mail mail = {0};
@@ -520,7 +508,6 @@ START_TEST(refused_sender_dials_again_after_its_pause)
     ck_assert_uint_eq(mail.count, _i == 0 ? 2 : 1);
     world_clear(&world);
 }
-END_TEST
 
 static void set_firewall(struct world *world, rp_time_ns idle_s, bool is_reset)
 {
@@ -538,7 +525,7 @@ static void say_after(struct world *world, rp_time_ns silence_s)
 }
 
 /* With a drop nobody is told, and the bytes come after the heal. A reset reaches the sender alone. */
-START_TEST(firewall_forgets_an_idle_connection)
+TEST(firewall_forgets_an_idle_connection, .end = 2)
 {
     struct world world;
     const bool is_reset = _i == 1;
@@ -559,10 +546,9 @@ START_TEST(firewall_forgets_an_idle_connection)
     ck_assert_int_eq(world.right.ended_count, 0);
     world_clear(&world);
 }
-END_TEST
 
 /* Neither a close nor an abort of the forgotten one is seen, and a new connection works. */
-START_TEST(firewall_lets_new_connections_pass)
+TEST(firewall_lets_new_connections_pass, .end = 2)
 {
     struct world world;
     world_make(&world);
@@ -578,10 +564,9 @@ START_TEST(firewall_lets_new_connections_pass)
     ck_assert_uint_eq(world.right.received_bytes, 1);
     world_clear(&world);
 }
-END_TEST
 
 /* What a partition holds up for longer than the firewall remembers does not come after it. */
-START_TEST(firewall_forgets_during_a_partition)
+TEST(firewall_forgets_during_a_partition, .end = 2)
 {
     struct world world;
     world_make(&world);
@@ -593,7 +578,6 @@ START_TEST(firewall_forgets_during_a_partition)
     ck_assert_uint_eq(world.right.received_bytes, _i == 0 ? 1 : 0);
     world_clear(&world);
 }
-END_TEST
 
 static const struct {
     const char *name;
@@ -607,7 +591,7 @@ static const struct {
     {"closed before it is forgotten", 350, 400, false, 0},
 };
 
-START_TEST(firewall_forgets_the_connection_of_datagrams)
+TEST(firewall_forgets_the_connection_of_datagrams, .end = ROWS(silences))
 {
     struct world world;
     struct mail mail = {0};
@@ -625,10 +609,9 @@ START_TEST(firewall_forgets_the_connection_of_datagrams)
                   mail.count);
     world_clear(&world);
 }
-END_TEST
 
 /* What is sent at the moment in which a slow link recovers does not overtake what waited before it. */
-START_TEST(recovered_link_keeps_the_order)
+TEST(recovered_link_keeps_the_order)
 {
     struct world world;
     struct mail mail = {0};
@@ -647,7 +630,6 @@ START_TEST(recovered_link_keeps_the_order)
     ck_assert(is_sorted(&mail));
     world_clear(&world);
 }
-END_TEST
 
 static void end_trouble(struct world *world, bool is_healed)
 {
@@ -661,7 +643,7 @@ static void end_trouble(struct world *world, bool is_healed)
 }
 
 /* What gathered before a slow or stalled line is not kept back when that is over, and keeps its order. */
-START_TEST(recovered_line_delivers_what_waited)
+TEST(recovered_line_delivers_what_waited, .end = 4)
 {
     struct world world;
     struct mail mail;
@@ -685,10 +667,9 @@ START_TEST(recovered_line_delivers_what_waited)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* A line that gets ten times faster needs a tenth of the time for what waits. */
-START_TEST(faster_line_shortens_the_wait)
+TEST(faster_line_shortens_the_wait)
 {
     struct world world;
     struct mail mail;
@@ -706,7 +687,6 @@ START_TEST(faster_line_shortens_the_wait)
     ck_assert(is_sorted(&mail));
     world_clear(&world);
 }
-END_TEST
 
 static void send_some(struct world *world, size_t offset, size_t length)
 {
@@ -718,7 +698,7 @@ static void send_some(struct world *world, size_t offset, size_t length)
 }
 
 /* Pieces that come within a millisecond are given as one. */
-START_TEST(coalesced_pieces_come_as_one)
+TEST(coalesced_pieces_come_as_one, .end = 2)
 {
     struct world world;
     world_make(&world);
@@ -736,10 +716,9 @@ START_TEST(coalesced_pieces_come_as_one)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* A stream that comes together and is read in small sizes is copied about once, however much of it waits. */
-START_TEST(coalesced_stream_in_small_sizes_is_copied_once)
+TEST(coalesced_stream_in_small_sizes_is_copied_once)
 {
     struct world world;
     world_make(&world);
@@ -756,10 +735,9 @@ START_TEST(coalesced_stream_in_small_sizes_is_copied_once)
     ck_assert_uint_lt(world.test.asked_bytes - before_bytes, 8 * (size_t)TOTAL_BYTES);
     world_clear(&world);
 }
-END_TEST
 
 /* A piece that is late on its way (lost often, or on a slow link) holds up nobody else's. */
-START_TEST(late_piece_holds_up_its_own_connection_only)
+TEST(late_piece_holds_up_its_own_connection_only)
 {
     struct world world;
     struct mail mail;
@@ -777,10 +755,9 @@ START_TEST(late_piece_holds_up_its_own_connection_only)
     ck_assert_uint_eq(world.right.received_bytes, 100);
     world_clear(&world);
 }
-END_TEST
 
 /* A handle is never used again, unless the world is told to. */
-START_TEST(handles_are_used_again_when_told)
+TEST(handles_are_used_again_when_told, .end = 2)
 {
     struct world world;
     world_make(&world);
@@ -795,10 +772,9 @@ START_TEST(handles_are_used_again_when_told)
     ck_assert_int_eq(world.left.conn == first, _i == 1);
     world_clear(&world);
 }
-END_TEST
 
 /* Handles that were closed in any order are given out again from the lowest on. */
-START_TEST(lowest_free_handle_comes_first)
+TEST(lowest_free_handle_comes_first)
 {
     static const size_t CLOSED[] = {30, 2, 17}, GIVEN[] = {2, 17, 30};
     struct world world;
@@ -820,10 +796,9 @@ START_TEST(lowest_free_handle_comes_first)
     ck_assert_uint_eq(world.left.conn, conns[39] + 1);
     world_clear(&world);
 }
-END_TEST
 
 /* An address that nobody had when it was dialed answers once somebody lives there. */
-START_TEST(dial_finds_a_host_that_comes_later)
+TEST(dial_finds_a_host_that_comes_later)
 {
     struct world world;
     struct peer late;
@@ -836,10 +811,9 @@ START_TEST(dial_finds_a_host_that_comes_later)
     ck_assert_int_eq(late.accepted_count, 1);
     world_clear(&world);
 }
-END_TEST
 
 /* Healthy links share what says so; a fault of one is not that of another. */
-START_TEST(fault_stays_with_its_link)
+TEST(fault_stays_with_its_link)
 {
     const struct sim_link_faults faults = {.late_ns = RP_NS_PER_S};
     const size_t size_bytes = 1;
@@ -862,10 +836,9 @@ START_TEST(fault_stays_with_its_link)
     ck_assert(sim_net_is_clear(world.net, world.right_site, world.right_site));
     world_clear(&world);
 }
-END_TEST
 
 /* Sites come one by one, so that the rows of links grow while some are in use. */
-START_TEST(each_pair_of_sites_has_its_own_link)
+TEST(each_pair_of_sites_has_its_own_link)
 {
     enum { SITE_COUNT = 70 };
     struct world world;
@@ -887,7 +860,6 @@ START_TEST(each_pair_of_sites_has_its_own_link)
     }
     world_clear(&world);
 }
-END_TEST
 
 /* ---- Shared lines -------------------------------------------------------------------------------- */
 
@@ -960,7 +932,7 @@ static void shared_clear(struct shared *shared)
 
 /* Each flow has the same part of the rate while it has something to send, and what it does not need is
  * the others'. */
-START_TEST(flows_share_a_line_equally)
+TEST(flows_share_a_line_equally)
 {
     struct shared shared;
     shared_make(&shared);
@@ -974,10 +946,9 @@ START_TEST(flows_share_a_line_equally)
     ck_assert_uint_eq(shared.passed_ns[0], 13000);
     shared_clear(&shared);
 }
-END_TEST
 
 /* Two loads of one flow have one part together, and pass in order, however small the second is. */
-START_TEST(loads_of_one_flow_pass_in_order)
+TEST(loads_of_one_flow_pass_in_order)
 {
     struct shared shared;
     shared_make(&shared);
@@ -990,10 +961,9 @@ START_TEST(loads_of_one_flow_pass_in_order)
     ck_assert_uint_eq(shared.passed_ns[2], 8000);
     shared_clear(&shared);
 }
-END_TEST
 
 /* What is given up leaves its part to the others, and a new rate holds from then on. */
-START_TEST(line_goes_on_after_a_change)
+TEST(line_goes_on_after_a_change, .end = 2)
 {
     struct shared shared;
     shared_make(&shared);
@@ -1011,11 +981,10 @@ START_TEST(line_goes_on_after_a_change)
     ck_assert_uint_eq(shared.passed_ns[1], 0);
     shared_clear(&shared);
 }
-END_TEST
 
 /* Whatever comes when: the line is never idle and never faster than its rate, nobody waits longer than
  * for as much of each other flow as it has itself, and there is one event for each load at most. */
-START_TEST(line_carries_its_rate_and_no_more)
+TEST(line_carries_its_rate_and_no_more, .end = 20)
 {
     struct shared shared;
     struct sim_rng rng;
@@ -1047,10 +1016,9 @@ START_TEST(line_carries_its_rate_and_no_more)
     }
     shared_clear(&shared);
 }
-END_TEST
 
 /* A consensus message has a connection of its own, and does not wait behind a body. */
-START_TEST(datagram_does_not_wait_behind_a_body)
+TEST(datagram_does_not_wait_behind_a_body)
 {
     struct world world;
     struct mail mail = {0};
@@ -1069,11 +1037,10 @@ START_TEST(datagram_does_not_wait_behind_a_body)
     ck_assert(world.right.is_in_order);
     world_clear(&world);
 }
-END_TEST
 
 /* Bytes that are still on the line when their receiver closes: the sender hears of it when the next of
  * them arrive, and the rest takes nothing of the line. */
-START_TEST(closed_connection_leaves_the_line)
+TEST(closed_connection_leaves_the_line)
 {
     struct world world;
     world_make_slow(&world, 100000);
@@ -1093,52 +1060,4 @@ START_TEST(closed_connection_leaves_the_line)
     run_for(&world, RP_NS_PER_S);
     ck_assert_uint_ge(world.right.received_bytes, 90000);
     world_clear(&world);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("net");
-    TCase *tcase = tcase_create("net");
-    tcase_add_test(tcase, dial_takes_one_round_trip);
-    tcase_add_test(tcase, dial_without_listener_is_refused_and_without_host_silent);
-    tcase_add_test(tcase, left_address_answers_from_elsewhere_until_somebody_lives_there);
-    tcase_add_test(tcase, body_beyond_window_arrives_whole_and_in_order);
-    tcase_add_test(tcase, pause_holds_the_sender_up);
-    tcase_add_test(tcase, partition_stalls_until_healed);
-    tcase_add_test(tcase, loss_on_one_link_delays_no_other);
-    tcase_add_test(tcase, send_to_a_closed_connection_is_reset);
-    tcase_add_loop_test(tcase, lost_host_sends_nothing_again, 0, 4);
-    tcase_add_loop_test(tcase, process_death_ends_and_host_death_is_silent, 0, 2);
-    tcase_add_test(tcase, segment_cuts_into_single_bytes);
-    tcase_add_loop_test(tcase, datagrams_come_twice_or_out_of_order_when_told, 0, 3);
-    tcase_add_loop_test(tcase, refused_sender_dials_again_after_its_pause, 0, 2);
-    tcase_add_loop_test(tcase, recovered_line_delivers_what_waited, 0, 4);
-    tcase_add_test(tcase, faster_line_shortens_the_wait);
-    tcase_add_loop_test(tcase, coalesced_pieces_come_as_one, 0, 2);
-    tcase_add_test(tcase, coalesced_stream_in_small_sizes_is_copied_once);
-    tcase_add_test(tcase, late_piece_holds_up_its_own_connection_only);
-    tcase_add_loop_test(tcase, handles_are_used_again_when_told, 0, 2);
-    tcase_add_test(tcase, lowest_free_handle_comes_first);
-    tcase_add_test(tcase, dial_finds_a_host_that_comes_later);
-    tcase_add_test(tcase, fault_stays_with_its_link);
-    tcase_add_test(tcase, each_pair_of_sites_has_its_own_link);
-    tcase_add_loop_test(tcase, firewall_forgets_an_idle_connection, 0, 2);
-    tcase_add_loop_test(tcase, firewall_lets_new_connections_pass, 0, 2);
-    tcase_add_loop_test(tcase, firewall_forgets_during_a_partition, 0, 2);
-    tcase_add_loop_test(tcase, firewall_forgets_the_connection_of_datagrams, 0,
-                        (int)(sizeof silences / sizeof silences[0]));
-    tcase_add_test(tcase, recovered_link_keeps_the_order);
-    tcase_add_test(tcase, flows_share_a_line_equally);
-    tcase_add_test(tcase, loads_of_one_flow_pass_in_order);
-    tcase_add_loop_test(tcase, line_goes_on_after_a_change, 0, 2);
-    tcase_add_loop_test(tcase, line_carries_its_rate_and_no_more, 0, 20);
-    tcase_add_test(tcase, datagram_does_not_wait_behind_a_body);
-    tcase_add_test(tcase, closed_connection_leaves_the_line);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,13 +1,11 @@
 /* Tests of sim/expect: which violations fail a run, and what an expectation changes. */
 #include "sim/result/expect.h"
 
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/result/result.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ----------------------------------------------------------------------------------- */
 
@@ -80,7 +78,7 @@ static const struct row rows[] = {
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
 /* invariants, Releases: each line of the table is a sentence of that paragraph. */
-START_TEST(verdict_follows_the_expectation)
+TEST(verdict_follows_the_expectation, .end = ROWS(rows))
 {
     const struct row *row = &rows[_i];
     struct sim_expect expect;
@@ -102,7 +100,6 @@ START_TEST(verdict_follows_the_expectation)
                   "%s: tolerated %d", row->name, result.violations[0].is_tolerated);
     free_violations(&result);
 }
-END_TEST
 
 /* A wait in vain that names these, on nodes of the release. */
 static void add_wait(struct sim_result *result, enum sim_property first, enum sim_property second,
@@ -137,7 +134,7 @@ static const struct wait_row wait_rows[] = {
 };
 
 /* A wait that ended in vain is excused by all that it names, or not at all. */
-START_TEST(wait_is_judged_by_what_it_names)
+TEST(wait_is_judged_by_what_it_names, .end = ROWS(wait_rows))
 {
     const struct wait_row *row = &wait_rows[_i];
     struct sim_expect expect;
@@ -154,10 +151,9 @@ START_TEST(wait_is_judged_by_what_it_names)
     ck_assert_msg(!result.violations[1].is_tolerated, "%s: without a name", row->name);
     free_violations(&result);
 }
-END_TEST
 
 /* A crash that the closing's own restart caused is not the story's. */
-START_TEST(crash_is_excused_in_the_closing_alone)
+TEST(crash_is_excused_in_the_closing_alone)
 {
     struct sim_expect expect;
     struct sim_result result;
@@ -177,10 +173,9 @@ START_TEST(crash_is_excused_in_the_closing_alone)
     }
     free_violations(&result);
 }
-END_TEST
 
 /* A run that lacks its awaited violation says so in the list that people read. */
-START_TEST(unseen_violation_is_listed)
+TEST(unseen_violation_is_listed)
 {
     struct sim_expect expect;
     struct sim_result result;
@@ -195,10 +190,9 @@ START_TEST(unseen_violation_is_listed)
     ck_assert_ptr_nonnull(strstr(result.violations[0].detail, "query-complete"));
     free_violations(&result);
 }
-END_TEST
 
 /* A script error stays one, whatever was expected. */
-START_TEST(error_stays_an_error)
+TEST(error_stays_an_error)
 {
     struct sim_expect expect;
     struct sim_result result;
@@ -211,7 +205,6 @@ START_TEST(error_stays_an_error)
     ck_assert_int_eq(result.verdict, SIM_VERDICT_ERROR);
     ck_assert_uint_eq(result.violation_count, 0);
 }
-END_TEST
 
 static const struct {
     bool has_max;
@@ -227,7 +220,7 @@ static const struct {
 };
 
 /* A loss fails the run only where it may not be, and says which, why, when and by whose disk. */
-START_TEST(lost_files_fail_as_expected)
+TEST(lost_files_fail_as_expected, .end = ROWS(loss_rows))
 {
     struct sim_lost lost = {.path = (char[]){"db/a"},
                             .cluster = (char[]){""},
@@ -259,10 +252,9 @@ START_TEST(lost_files_fail_as_expected)
     }
     free_violations(&result);
 }
-END_TEST
 
 /* A scenario that sets a limit still passes when one of Arc's releases loses its majority. `current` fails it. */
-START_TEST(limit_tolerates_a_majority_lost_by_arc)
+TEST(limit_tolerates_a_majority_lost_by_arc, .end = 2)
 {
     struct sim_expect expect = {0};
     struct sim_result result = {0};
@@ -275,31 +267,9 @@ START_TEST(limit_tolerates_a_majority_lost_by_arc)
     ck_assert_int_eq(result.verdict, _i == 0 ? SIM_VERDICT_PASS : SIM_VERDICT_FAIL);
     free_violations(&result);
 }
-END_TEST
 
 /* `current` has no exceptions at all. */
-START_TEST(current_has_no_exceptions)
+TEST(current_has_no_exceptions, .end = SIM_PROPERTY_COUNT)
 {
     ck_assert_ptr_null(sim_property_exception(RP_RELEASE_CURRENT, (enum sim_property)_i));
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("expect");
-    TCase *tc = tcase_create("expect");
-    tcase_add_loop_test(tc, verdict_follows_the_expectation, 0, ROWS(rows));
-    tcase_add_loop_test(tc, wait_is_judged_by_what_it_names, 0, ROWS(wait_rows));
-    tcase_add_test(tc, crash_is_excused_in_the_closing_alone);
-    tcase_add_test(tc, unseen_violation_is_listed);
-    tcase_add_loop_test(tc, limit_tolerates_a_majority_lost_by_arc, 0, 2);
-    tcase_add_test(tc, error_stays_an_error);
-    tcase_add_loop_test(tc, lost_files_fail_as_expected, 0, ROWS(loss_rows));
-    tcase_add_loop_test(tc, current_has_no_exceptions, 0, SIM_PROPERTY_COUNT);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

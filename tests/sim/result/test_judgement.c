@@ -1,10 +1,8 @@
 /* Judgements of a scenario's own, told one from another by their message. */
-#include <check.h>
 #include <string.h>
 
 #include "sim/result/failure_message.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static const struct {
     const char *name, *place, *detail, *message;
@@ -24,24 +22,10 @@ static const struct {
     {"none of the script's", "reader/idle", "b.lua:9: late", ""},
 };
 
-START_TEST(the_message_is_what_parts_judgements)
+TEST(the_message_is_what_parts_judgements, .end = ROWS(judgements))
 {
     char message[256];
     sim_judgement_message(judgements[_i].place, judgements[_i].detail, message, sizeof message);
     ck_assert_msg(strcmp(message, judgements[_i].message) == 0, "%s: \"%s\"", judgements[_i].name,
                   message);
-}
-END_TEST
-
-int main(void)
-{
-    TCase *tests = tcase_create("judgement");
-    tcase_add_loop_test(tests, the_message_is_what_parts_judgements, 0, ROWS(judgements));
-    Suite *suite = suite_create("judgement");
-    suite_add_tcase(suite, tests);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "sim/result/novelty.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 struct bench {
@@ -56,7 +55,7 @@ static void pull(struct bench *bench, const char *node, const char *path)
     see(bench, node, RP_SEE_PULL_END, path, 0);
 }
 
-START_TEST(what_was_reached_before_is_not_new)
+TEST(what_was_reached_before_is_not_new)
 {
     struct bench bench;
     bench_begin(&bench);
@@ -69,10 +68,9 @@ START_TEST(what_was_reached_before_is_not_new)
     ck_assert_uint_eq(state_count(&bench), 12);
     bench_end(&bench);
 }
-END_TEST
 
 /* The same steps while something is wrong are other states, and the cells tell what met what. */
-START_TEST(faults_make_states_of_their_own)
+TEST(faults_make_states_of_their_own)
 {
     struct bench bench;
     bench_begin(&bench);
@@ -89,7 +87,6 @@ START_TEST(faults_make_states_of_their_own)
     ck_assert_uint_eq(sim_novelty_cell(bench.novelty, SIM_NOVELTY_KILL, SIM_REACH_PULL_BEGUN), 0);
     bench_end(&bench);
 }
-END_TEST
 
 /* What begins a fault, what ends it, and the cell in which it shows meanwhile. */
 static const struct fault_case {
@@ -108,7 +105,7 @@ static const struct fault_case {
     {"a stop", "stop", NULL, "", SIM_NOVELTY_STOP},
 };
 
-START_TEST(a_fault_is_active_until_its_end)
+TEST(a_fault_is_active_until_its_end, .end = ROWS(FAULTS))
 {
     const struct fault_case *row = &FAULTS[_i];
     struct bench bench;
@@ -131,10 +128,9 @@ START_TEST(a_fault_is_active_until_its_end)
     }
     bench_end(&bench);
 }
-END_TEST
 
 /* What is done at once counts for ten seconds. */
-START_TEST(what_has_no_end_lingers)
+TEST(what_has_no_end_lingers)
 {
     struct bench bench;
     bench_begin(&bench);
@@ -148,33 +144,13 @@ START_TEST(what_has_no_end_lingers)
     ck_assert_uint_eq(sim_novelty_cell(bench.novelty, SIM_NOVELTY_NONE, SIM_REACH_RESCAN), 1);
     bench_end(&bench);
 }
-END_TEST
 
 /* Names lead back to their kinds. */
-START_TEST(names_are_read_back)
+TEST(names_are_read_back, .end = SIM_NOVELTY_FAULT_COUNT)
 {
     enum sim_novelty_fault fault;
     const char *name = sim_novelty_fault_name((enum sim_novelty_fault)_i);
     ck_assert(sim_novelty_fault_parse(rp_view_text(name), &fault));
     ck_assert_int_eq((int)fault, _i);
     ck_assert(!sim_novelty_fault_parse(rp_view_text("nosuch"), &fault));
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("novelty");
-    TCase *tcase = tcase_create("novelty");
-    tcase_add_test(tcase, what_was_reached_before_is_not_new);
-    tcase_add_test(tcase, faults_make_states_of_their_own);
-    tcase_add_loop_test(tcase, a_fault_is_active_until_its_end, 0,
-                        sizeof FAULTS / sizeof FAULTS[0]);
-    tcase_add_test(tcase, what_has_no_end_lingers);
-    tcase_add_loop_test(tcase, names_are_read_back, 0, SIM_NOVELTY_FAULT_COUNT);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,10 +1,10 @@
 /* What a run counts of itself. */
-#include <check.h>
 
 #include "fault/catalog.h"
 #include "protocol/base/error.h"
 #include "protocol/replication/puller.h"
 #include "sim/result/reach.h"
+#include "tests/lib/test.h"
 
 static struct sim_reach reach;
 
@@ -43,7 +43,7 @@ static const struct {
     {"dead peer", {.kind = RP_SEE_PEER, .value = 7}, SIM_REACH_PEER_DIED},
 };
 
-START_TEST(observation_enters_its_state_alone)
+TEST(observation_enters_its_state_alone, .end = ROWS(ways))
 {
     see(ways[_i].seen);
     for (int state = 0; state < SIM_REACH_STATE_COUNT; state += 1) {
@@ -51,19 +51,17 @@ START_TEST(observation_enters_its_state_alone)
                       ways[_i].name, sim_reach_row_name(SIM_REACH_STATES, (size_t)state));
     }
 }
-END_TEST
 
 /* Values that no enum has are counted nowhere, and nothing is overwritten. */
-START_TEST(unknown_value_counts_nowhere)
+TEST(unknown_value_counts_nowhere)
 {
     see((struct rp_observation){.kind = RP_SEE_ANNOUNCED, .value = UINT64_MAX});
     see((struct rp_observation){.kind = RP_SEE_PULL_END, .value = 99});
     struct sim_reach none = {0};
     ck_assert_int_eq(memcmp(&reach, &none, sizeof none), 0);
 }
-END_TEST
 
-START_TEST(acks_are_counted_by_code_on_both_sides)
+TEST(acks_are_counted_by_code_on_both_sides)
 {
     see((struct rp_observation){.kind = RP_SEE_ACK, .value2 = 1});
     see((struct rp_observation){.kind = RP_SEE_ACK, .code = rp_view_text("manifest")});
@@ -77,19 +75,17 @@ START_TEST(acks_are_counted_by_code_on_both_sides)
     ck_assert_uint_eq(reach.acks_sent[RP_ACK_CODE_NONE], 1);
     ck_assert_uint_eq(reach.acks_sent[RP_ACK_CODE_AUTH], 1);
 }
-END_TEST
 
 /* Every fault of the catalog has a row of its own, found by its name. */
-START_TEST(each_fault_has_its_row)
+TEST(each_fault_has_its_row)
 {
     for (size_t row = 0; row < fault_catalog_count(); row += 1) {
         sim_reach_fault(&reach, fault_catalog_at(row)->name);
         ck_assert_uint_eq(sim_reach_row_count_of(&reach, SIM_REACH_FAULTS, row), 1);
     }
 }
-END_TEST
 
-START_TEST(sum_has_every_group)
+TEST(sum_has_every_group)
 {
     struct sim_reach other = {0};
     sim_reach_checked(&other, SIM_PROP_CONVERGES);
@@ -105,10 +101,9 @@ START_TEST(sum_has_every_group)
     ck_assert_uint_eq(reach.acks_sent[RP_ACK_CODE_AUTH], 8);
     ck_assert_uint_eq(reach.acks_received[RP_ACK_CODE_AUTH], 10);
 }
-END_TEST
 
 /* Rows are told apart by name, and nearly all have a floor. */
-START_TEST(rows_have_names_of_their_own_and_floors)
+TEST(rows_have_names_of_their_own_and_floors)
 {
     size_t without_floor = 0;
     for (int group = 0; group < SIM_REACH_GROUP_COUNT; group += 1) {
@@ -122,24 +117,5 @@ START_TEST(rows_have_names_of_their_own_and_floors)
     }
     ck_assert_uint_le(without_floor, 12);
 }
-END_TEST
 
-int main(void)
-{
-    TCase *tcase = tcase_create("reach");
-    tcase_add_checked_fixture(tcase, setup, NULL);
-    tcase_add_loop_test(tcase, observation_enters_its_state_alone, 0,
-                        (int)(sizeof ways / sizeof ways[0]));
-    tcase_add_test(tcase, unknown_value_counts_nowhere);
-    tcase_add_test(tcase, acks_are_counted_by_code_on_both_sides);
-    tcase_add_test(tcase, each_fault_has_its_row);
-    tcase_add_test(tcase, sum_has_every_group);
-    tcase_add_test(tcase, rows_have_names_of_their_own_and_floors);
-    Suite *suite = suite_create("reach");
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup)

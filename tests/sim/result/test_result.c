@@ -1,11 +1,11 @@
 #include "sim/result/result.h"
 
-#include <check.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/base/printable.h"
+#include "tests/lib/test.h"
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
@@ -34,7 +34,7 @@ static json_t *parsed_json(const struct sim_result *result)
 /* ---- result.json ----------------------------------------------------------------------------- */
 
 /* A run without nodes, violations or parameters still gives every key of the contract. */
-START_TEST(empty_result_has_every_key)
+TEST(empty_result_has_every_key)
 {
     static const char *const keys[] = {
         "scenario",     "seed",    "verdict", "fingerprint",  "virtual_seconds",
@@ -54,10 +54,9 @@ START_TEST(empty_result_has_every_key)
     ck_assert_uint_eq(json_object_size(json_object_get(root, "params")), 0);
     json_decref(root);
 }
-END_TEST
 
 /* A seed is 0 to 2^64-1, which a signed JSON reader cannot hold: it is written in full. */
-START_TEST(largest_seed_is_written_in_full)
+TEST(largest_seed_is_written_in_full)
 {
     struct sim_result result = {.seed = UINT64_MAX};
     char *text = written_json(&result);
@@ -65,10 +64,9 @@ START_TEST(largest_seed_is_written_in_full)
     ck_assert_ptr_eq(strchr(text, '\n'), text + strlen(text) - 1);
     free(text);
 }
-END_TEST
 
 /* Paths of a hostile world reach `detail`: quotes, control bytes and bytes that are no UTF-8. */
-START_TEST(odd_bytes_become_valid_json)
+TEST(odd_bytes_become_valid_json)
 {
     char property[] = "intact-bytes", node[] = "reader-1", place[] = "a/b";
     char detail[] = "\"\x01\xff\xc0\xaf\xed\xa0\x80 db/\xc3\xa9";
@@ -87,10 +85,9 @@ START_TEST(odd_bytes_become_valid_json)
                      "\"\\x01\\xff\\xc0\\xaf\\xed\\xa0\\x80 db/\xc3\xa9");
     json_decref(root);
 }
-END_TEST
 
 /* Two texts that differ are shown as two, and none holds what a terminal would obey. */
-START_TEST(printable_texts_differ_as_their_bytes_do)
+TEST(printable_texts_differ_as_their_bytes_do)
 {
     static const struct {
         const char *bytes, *shown;
@@ -111,10 +108,9 @@ START_TEST(printable_texts_differ_as_their_bytes_do)
         free(shown);
     }
 }
-END_TEST
 
 /* Parameters keep their types; text that is no object is left out, never copied through. */
-START_TEST(params_are_values_not_text)
+TEST(params_are_values_not_text)
 {
     char good[] = "{\"files\":100,\"mode\":\"x\"}", bad[] = "{\"files\":";
     struct sim_result result = {.params_json = good};
@@ -127,10 +123,9 @@ START_TEST(params_are_values_not_text)
     ck_assert_uint_eq(json_object_size(json_object_get(root, "params")), 0);
     json_decref(root);
 }
-END_TEST
 
 /* A scenario may sample 0/0; JSON has no such number. */
-START_TEST(metric_that_is_no_number_is_null)
+TEST(metric_that_is_no_number_is_null)
 {
     char name[] = "backlog";
     struct sim_metric_summary metric = {name, 3, 0.0 / 1.0, 1.0};
@@ -142,10 +137,9 @@ START_TEST(metric_that_is_no_number_is_null)
     ck_assert_double_eq(json_real_value(json_object_get(row, "max")), 1.0);
     json_decref(root);
 }
-END_TEST
 
 /* Counters stand under their node, by the names that the puller gives them. */
-START_TEST(counters_are_grouped_by_node)
+TEST(counters_are_grouped_by_node)
 {
     char node[] = "reader-1";
     struct sim_node_counters counters = {.node = node, .counter_count = 2};
@@ -159,10 +153,9 @@ START_TEST(counters_are_grouped_by_node)
     ck_assert_int_eq(json_integer_value(json_object_get(row, "failed")), 0);
     json_decref(root);
 }
-END_TEST
 
 /* A disk that is full shows as an error, not as a short file that looks complete. */
-START_TEST(full_disk_is_an_error)
+TEST(full_disk_is_an_error)
 {
     FILE *full = fopen("/dev/full", "w");
     if (full == NULL) {
@@ -171,25 +164,4 @@ START_TEST(full_disk_is_an_error)
     struct sim_result result = {.seed = 1};
     ck_assert_int_ne(sim_result_write_json(&result, full), 0);
     fclose(full);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("result");
-    TCase *json = tcase_create("json");
-    tcase_add_test(json, empty_result_has_every_key);
-    tcase_add_test(json, largest_seed_is_written_in_full);
-    tcase_add_test(json, odd_bytes_become_valid_json);
-    tcase_add_test(json, printable_texts_differ_as_their_bytes_do);
-    tcase_add_test(json, params_are_values_not_text);
-    tcase_add_test(json, metric_that_is_no_number_is_null);
-    tcase_add_test(json, counters_are_grouped_by_node);
-    tcase_add_test(json, full_disk_is_an_error);
-    suite_add_tcase(suite, json);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

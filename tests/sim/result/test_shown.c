@@ -1,13 +1,12 @@
 /* `expect = { violates = ... }` is what a story shows a defect of an older release with: it passes where
  * the defect is, with every seed, and the same story passes as `current` without expecting anything. */
-#include <check.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define SEEDS       3
+#define SEEDS 3
 
 struct row {
     const char *story, *release, *violates; /* violates: "" for nothing */
@@ -79,7 +78,7 @@ static const char *why(const struct sim_result *result)
     return "";
 }
 
-START_TEST(story_shows_its_defect)
+TEST(story_shows_its_defect, .end = ROWS(rows))
 {
     const struct row *row = &rows[_i];
     for (uint64_t seed = 1; seed <= SEEDS; seed += 1) {
@@ -92,10 +91,9 @@ START_TEST(story_shows_its_defect)
         script_outcome_clear(&outcome);
     }
 }
-END_TEST
 
 /* Now and then the closing's restart drops a node of phase 3 from the others' lists. That is not the story's fault. */
-START_TEST(defect_that_the_closing_shows_fails_no_story)
+TEST(defect_that_the_closing_shows_fails_no_story)
 {
     static const struct row row = {"overflow", "phase3", "converges", true};
     bool is_shown = false;
@@ -112,19 +110,5 @@ START_TEST(defect_that_the_closing_shows_fails_no_story)
     }
     ck_assert_msg(is_shown, "no seed made the closing show a defect");
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.shown");
-    TCase *tcase = tcase_create("stories");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_loop_test(tcase, story_shows_its_defect, 0, ROWS(rows));
-    tcase_add_test(tcase, defect_that_the_closing_shows_fails_no_story);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 60)

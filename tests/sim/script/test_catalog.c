@@ -2,13 +2,13 @@
  * row is a run of a cluster in which the example stands. */
 #include "fault/catalog.h"
 
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
 #include "tests/lib/case_folder.h"
+#include "tests/lib/test.h"
 
 /* What the examples speak of: a scenario's own names for its nodes, and an attacker's for its capture.
  * Then what any of them acts on: files from both writers, one of them larger than a disk that is said to
@@ -85,7 +85,7 @@ static void write_example(const struct fault_kind *kind)
 }
 
 /* The script is right, and its fault acts; what that does to the cluster is for other tests. */
-START_TEST(example_is_what_a_scenario_writes_and_acts)
+TEST(example_is_what_a_scenario_writes_and_acts, .end = (int)fault_catalog_count())
 {
     const struct fault_kind *kind = fault_catalog_at((size_t)_i);
     struct script_options options = {.path = cases.path, .seed = 1};
@@ -98,10 +98,9 @@ START_TEST(example_is_what_a_scenario_writes_and_acts)
                   kind->example);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* A name is one fault's, and every row says all that `describe` prints. */
-START_TEST(names_are_unique_and_explained)
+TEST(names_are_unique_and_explained)
 {
     for (size_t row = 0; row < fault_catalog_count(); row += 1) {
         const struct fault_kind *kind = fault_catalog_at(row);
@@ -112,21 +111,5 @@ START_TEST(names_are_unique_and_explained)
         }
     }
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.catalog");
-    TCase *tcase = tcase_create("catalog");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_checked_fixture(tcase, set_up, tear_down);
-    tcase_add_loop_test(tcase, example_is_what_a_scenario_writes_and_acts, 0,
-                        (int)fault_catalog_count());
-    tcase_add_test(tcase, names_are_unique_and_explained);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

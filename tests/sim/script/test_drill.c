@@ -1,8 +1,7 @@
 /* Tests of drills: the steps that a story becomes before a node starts, and what is refused then. */
 #include "sim/script/script_drill.h"
 #include "tests/lib/scratch.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ----------------------------------------------------------------------------------- */
 
@@ -93,7 +92,7 @@ static const struct {
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
-START_TEST(story_becomes_steps)
+TEST(story_becomes_steps, .end = ROWS(stories))
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX] = "", text[2000];
@@ -103,9 +102,8 @@ START_TEST(story_becomes_steps)
     ck_assert_msg(strcmp(text, stories[_i].steps) == 0, "%s:\n%s", stories[_i].name, text);
     script_drill_clear(&drill);
 }
-END_TEST
 
-START_TEST(what_no_real_node_can_do_is_refused)
+TEST(what_no_real_node_can_do_is_refused, .end = ROWS(refusals))
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX] = "";
@@ -113,10 +111,9 @@ START_TEST(what_no_real_node_can_do_is_refused)
     ck_assert_msg(strstr(error, refusals[_i].error) != NULL, "%s: %s", refusals[_i].name, error);
     ck_assert_uint_eq(drill.step_count, 0);
 }
-END_TEST
 
 /* Ranges are drawn from the seed, so that the one in the log repeats the drill. */
-START_TEST(seed_decides_what_is_drawn)
+TEST(seed_decides_what_is_drawn)
 {
     struct script_drill drills[3];
     char error[SCRIPT_TEXT_MAX];
@@ -127,9 +124,8 @@ START_TEST(seed_decides_what_is_drawn)
     ck_assert_uint_eq(drills[0].end_ns, drills[1].end_ns);
     ck_assert_uint_ne(drills[0].end_ns, drills[2].end_ns);
 }
-END_TEST
 
-START_TEST(paths_are_kept)
+TEST(paths_are_kept)
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX];
@@ -140,21 +136,5 @@ START_TEST(paths_are_kept)
     ck_assert_str_eq(drill.steps[0].paths[1], "b");
     script_drill_clear(&drill);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("drill");
-    TCase *tcase = tcase_create("drill");
-    tcase_set_timeout(tcase, 30);
-    tcase_add_loop_test(tcase, story_becomes_steps, 0, ROWS(stories));
-    tcase_add_loop_test(tcase, what_no_real_node_can_do_is_refused, 0, ROWS(refusals));
-    tcase_add_test(tcase, seed_decides_what_is_drawn);
-    tcase_add_test(tcase, paths_are_kept);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.timeout_s = 30)

@@ -2,14 +2,12 @@
  * refused. */
 #include "sim/script/script_literal.h"
 
-#include <check.h>
 #include <math.h>
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Tables ---------------------------------------------------------------------------------- */
 
@@ -148,7 +146,7 @@ static const struct range_row ranges[] = {
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* scenario-api, Literals: durations are exact to the nanosecond, or refused. */
-START_TEST(durations_are_exact_or_refused)
+TEST(durations_are_exact_or_refused, .end = ROWS(durations))
 {
     const struct duration_row *row = &durations[_i];
     int64_t duration_ns = 0;
@@ -157,30 +155,27 @@ START_TEST(durations_are_exact_or_refused)
     ck_assert_msg(error != 0 || duration_ns == row->expected_ns, "row %d '%s': %lld", _i, row->text,
                   (long long)duration_ns);
 }
-END_TEST
 
 /* scenario-api, Literals: binary and decimal sizes, whole bytes only. */
-START_TEST(sizes_are_whole_bytes)
+TEST(sizes_are_whole_bytes, .end = ROWS(sizes))
 {
     uint64_t size = 0;
     int error = script_literal_size(rp_view_text(sizes[_i].text), &size);
     ck_assert_msg(error == sizes[_i].error, "row %d '%s': %d", _i, sizes[_i].text, error);
     ck_assert_msg(error != 0 || size == sizes[_i].expected, "row %d '%s'", _i, sizes[_i].text);
 }
-END_TEST
 
 /* scenario-api, Literals: rates in bits or bytes a second, never zero. */
-START_TEST(rates_are_bytes_a_second)
+TEST(rates_are_bytes_a_second, .end = ROWS(rates))
 {
     uint64_t rate = 0;
     int error = rp_quantity_rate(rp_view_text(rates[_i].text), &rate);
     ck_assert_msg(error == rates[_i].error, "row %d '%s': %d", _i, rates[_i].text, error);
     ck_assert_msg(error != 0 || rate == rates[_i].expected, "row %d '%s'", _i, rates[_i].text);
 }
-END_TEST
 
 /* scenario-api, Literals: ranges in order, both ends in the same kind of unit. */
-START_TEST(ranges_have_ordered_ends_of_one_kind)
+TEST(ranges_have_ordered_ends_of_one_kind, .end = ROWS(ranges))
 {
     const struct range_row *row = &ranges[_i];
     struct sim_range range = {0, 0};
@@ -189,10 +184,9 @@ START_TEST(ranges_have_ordered_ends_of_one_kind)
     ck_assert_msg(error != 0 || (range.low == row->low && range.high == row->high), "row %d '%s'",
                   _i, row->text);
 }
-END_TEST
 
 /* Numbers mean seconds and are rounded to the nearest nanosecond, also late in a long run. */
-START_TEST(seconds_round_to_the_nearest_nanosecond)
+TEST(seconds_round_to_the_nearest_nanosecond)
 {
     int64_t duration_ns = 0;
     ck_assert_int_eq(script_literal_seconds(0.1, SCRIPT_UNSIGNED, &duration_ns), 0);
@@ -208,10 +202,9 @@ START_TEST(seconds_round_to_the_nearest_nanosecond)
     ck_assert_int_eq(script_literal_seconds(INFINITY, SCRIPT_SIGNED, &duration_ns), RP_ERR_TYPE);
     ck_assert_int_eq(script_literal_seconds(1e300, SCRIPT_SIGNED, &duration_ns), RP_ERR_TYPE);
 }
-END_TEST
 
 /* A fractional, negative or absurd count is refused rather than cut. */
-START_TEST(counts_are_whole_and_not_negative)
+TEST(counts_are_whole_and_not_negative)
 {
     uint64_t count = 0;
     ck_assert_int_eq(script_literal_count(7, &count), 0);
@@ -221,10 +214,9 @@ START_TEST(counts_are_whole_and_not_negative)
     ck_assert_int_eq(script_literal_count(NAN, &count), RP_ERR_TYPE);
     ck_assert_int_eq(script_literal_count(1e19, &count), RP_ERR_TYPE);
 }
-END_TEST
 
 /* A percentage is exactly the number that stands for it. */
-START_TEST(shares_may_be_percentages)
+TEST(shares_may_be_percentages)
 {
     static const struct {
         const char *text;
@@ -247,10 +239,9 @@ START_TEST(shares_may_be_percentages)
         ck_assert_msg(error != 0 || share == rows[row].share, "'%s': %g", rows[row].text, share);
     }
 }
-END_TEST
 
 /* Probabilities are multiples of 2^-53; the ends are never and always. */
-START_TEST(chances_are_between_never_and_always)
+TEST(chances_are_between_never_and_always)
 {
     sim_chance chance = 1;
     ck_assert_int_eq(script_literal_chance(0, &chance), 0);
@@ -262,25 +253,4 @@ START_TEST(chances_are_between_never_and_always)
     ck_assert_int_eq(script_literal_chance(1.01, &chance), RP_ERR_TYPE);
     ck_assert_int_eq(script_literal_chance(-0.01, &chance), RP_ERR_TYPE);
     ck_assert_int_eq(script_literal_chance(NAN, &chance), RP_ERR_TYPE);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("literal");
-    TCase *tc = tcase_create("literal");
-    tcase_add_loop_test(tc, durations_are_exact_or_refused, 0, ROWS(durations));
-    tcase_add_loop_test(tc, sizes_are_whole_bytes, 0, ROWS(sizes));
-    tcase_add_loop_test(tc, rates_are_bytes_a_second, 0, ROWS(rates));
-    tcase_add_loop_test(tc, ranges_have_ordered_ends_of_one_kind, 0, ROWS(ranges));
-    tcase_add_test(tc, seconds_round_to_the_nearest_nanosecond);
-    tcase_add_test(tc, counts_are_whole_and_not_negative);
-    tcase_add_test(tc, shares_may_be_percentages);
-    tcase_add_test(tc, chances_are_between_never_and_always);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

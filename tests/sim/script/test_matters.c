@@ -3,7 +3,6 @@
  * row for each name of the catalog, and for each call that the binding registers. */
 #define _XOPEN_SOURCE 700 /* open_memstream */
 
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include "sim/result/result.h"
 #include "sim/script/script.h"
 #include "sim/script/script_story.h"
+#include "tests/lib/test.h"
 
 #define STORY   REPLISIM_SOURCE_DIR "/tests/sim/stories/matters.lua"
 #define ROW_MAX 512
@@ -74,7 +74,7 @@ static void run_row(const char *name, bool is_with, struct script_outcome *outco
 /* ---- Tests ---------------------------------------------------------------------------------------- */
 
 /* docs/scenario-api.md: what each call and each fault is for is seen with it, and not without it. */
-START_TEST(every_call_changes_what_is_seen)
+TEST(every_call_changes_what_is_seen)
 {
     struct rows rows;
     struct script_outcome outcome;
@@ -87,10 +87,9 @@ START_TEST(every_call_changes_what_is_seen)
     }
     free(rows.text);
 }
-END_TEST
 
 /* What a story itself cannot see: the result has it. */
-START_TEST(samples_and_states_are_in_the_result)
+TEST(samples_and_states_are_in_the_result)
 {
     struct script_outcome outcome;
     uint64_t fingerprints[2]; /* a window changes nothing in the run */
@@ -111,10 +110,9 @@ START_TEST(samples_and_states_are_in_the_result)
     }
     ck_assert_uint_eq(fingerprints[0], fingerprints[1]);
 }
-END_TEST
 
 /* A new call of the binding comes with its row. */
-START_TEST(every_registered_call_has_a_row)
+TEST(every_registered_call_has_a_row)
 {
     struct rows rows;
     read_rows(&rows);
@@ -129,7 +127,6 @@ START_TEST(every_registered_call_has_a_row)
     }
     free(rows.text);
 }
-END_TEST
 
 static bool has_fault_row(const struct rows *rows, const char *fault)
 {
@@ -150,7 +147,7 @@ static bool has_fault_row(const struct rows *rows, const char *fault)
 }
 
 /* And so does a new fault of the catalog. */
-START_TEST(every_fault_of_the_catalog_has_a_row)
+TEST(every_fault_of_the_catalog_has_a_row)
 {
     struct rows rows;
     read_rows(&rows);
@@ -160,21 +157,5 @@ START_TEST(every_fault_of_the_catalog_has_a_row)
     }
     free(rows.text);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.matters");
-    TCase *tc = tcase_create("matters");
-    tcase_set_timeout(tc, 300);
-    tcase_add_test(tc, every_call_changes_what_is_seen);
-    tcase_add_test(tc, samples_and_states_are_in_the_result);
-    tcase_add_test(tc, every_registered_call_has_a_row);
-    tcase_add_test(tc, every_fault_of_the_catalog_has_a_row);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 300)

@@ -1,14 +1,12 @@
 /* Tests of the sandbox: limits hold against scripts that try, and nothing depends on addresses. */
-#include <check.h>
 #include <stdlib.h>
 
 #include "protocol/base/buffer.h"
 #include "sim/script/script_internal.h"
 #include "sim/script/script_message.h"
 #include "tests/lib/rounds.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
@@ -172,37 +170,34 @@ static const struct text_row values[] = {
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
 /* scenario-api, limits: whatever the script does, it is stopped, with the line. */
-START_TEST(limits_stop_a_script_and_name_the_line)
+TEST(limits_stop_a_script_and_name_the_line, .end = ROWS(stops))
 {
     char text[SCRIPT_TEXT_MAX];
     ck_assert_msg(!run_chunk(stops[_i].chunk, 1, text), "%s: ran to its end", stops[_i].name);
     ck_assert_msg(strstr(text, stops[_i].place) != NULL, "%s: '%s'", stops[_i].name, text);
     ck_assert_msg(strstr(text, "the script was stopped") != NULL, "%s: '%s'", stops[_i].name, text);
 }
-END_TEST
 
 /* scenario-api, the Lua a scenario sees: what is not there, and what is refused. */
-START_TEST(refused_calls_say_why)
+TEST(refused_calls_say_why, .end = ROWS(refusals))
 {
     char text[SCRIPT_TEXT_MAX];
     ck_assert_msg(!run_chunk(refusals[_i].chunk, 1, text), "%s: ran", refusals[_i].name);
     ck_assert_msg(strstr(text, refusals[_i].expected) != NULL, "%s: '%s'", refusals[_i].name, text);
     ck_assert_msg(strncmp(text, "folder/case.lua", 15) == 0, "%s: '%s'", refusals[_i].name, text);
 }
-END_TEST
 
 /* Replaced functions answer as the manual says, in a fixed order and without addresses. */
-START_TEST(replaced_functions_keep_their_meaning)
+TEST(replaced_functions_keep_their_meaning, .end = ROWS(values))
 {
     char text[SCRIPT_TEXT_MAX];
     bool is_ok = run_chunk(values[_i].chunk, 1, text);
     ck_assert_msg(is_ok && strcmp(text, values[_i].expected) == 0, "%s: '%s'", values[_i].name,
                   text);
 }
-END_TEST
 
 /* math.random is a function of the run's seed, whatever the script asks of randomseed. */
-START_TEST(random_numbers_come_from_the_seed)
+TEST(random_numbers_come_from_the_seed)
 {
     static const char chunk[] = "local a = math.random(1000000) .. '/' .. math.random()\n"
                                 "math.randomseed(7) return a .. '/' .. math.random(5, 500000)";
@@ -213,17 +208,15 @@ START_TEST(random_numbers_come_from_the_seed)
     ck_assert_str_eq(first, again);
     ck_assert_str_ne(first, other);
 }
-END_TEST
 
 /* scenario-api, ids: numbers within ids count as numbers. */
-START_TEST(ids_are_ordered_by_number)
+TEST(ids_are_ordered_by_number)
 {
     ck_assert_int_lt(script_compare_ids("reader-2", "reader-10"), 0);
     ck_assert_int_lt(script_compare_ids("reader-10", "writer-1"), 0);
     ck_assert_int_eq(script_compare_ids("reader-2", "reader-2"), 0);
     ck_assert_int_gt(script_compare_ids("reader-3", "reader-2"), 0);
 }
-END_TEST
 
 /* ---- Buffers --------------------------------------------------------------------------------- */
 
@@ -242,7 +235,7 @@ static int fill_and_finish(lua_State *lua)
 
 /* The limit of memory is hit between a buffer's birth and its end: the script ends, and nothing of it
  * stays. */
-START_TEST(buffer_outlives_no_error)
+TEST(buffer_outlives_no_error)
 {
     struct script *script = NULL;
     struct test_alloc memory;
@@ -255,23 +248,5 @@ START_TEST(buffer_outlives_no_error)
     script_free(script);
     ck_assert_uint_eq(memory.live_count, 0);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sandbox");
-    TCase *tc = tcase_create("sandbox");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, limits_stop_a_script_and_name_the_line, 0, ROWS(stops));
-    tcase_add_loop_test(tc, refused_calls_say_why, 0, ROWS(refusals));
-    tcase_add_loop_test(tc, replaced_functions_keep_their_meaning, 0, ROWS(values));
-    tcase_add_test(tc, random_numbers_come_from_the_seed);
-    tcase_add_test(tc, ids_are_ordered_by_number);
-    tcase_add_test(tc, buffer_outlives_no_error);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

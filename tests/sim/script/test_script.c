@@ -1,14 +1,12 @@
 /* Tests of sim/script: what is wrong with a scenario is told before anything runs, with its place. */
 #include "sim/script/script.h"
 
-#include <check.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "protocol/base/error.h"
 #include "tests/lib/case_folder.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -128,7 +126,7 @@ static const struct wrong_row wrongs[] = {
 /* ---- Tests ---------------------------------------------------------------------------------------- */
 
 /* cli, exit code 2: told with file and line, or file and key; nothing has run. */
-START_TEST(wrong_files_are_told_with_their_place)
+TEST(wrong_files_are_told_with_their_place, .end = ROWS(wrongs))
 {
     const struct wrong_row *row = &wrongs[_i];
     struct script_outcome outcome;
@@ -142,10 +140,9 @@ START_TEST(wrong_files_are_told_with_their_place)
                   "%s: '%s'", row->name, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Lua keeps no lines for the values of a table: the text tells where a key got its value. */
-START_TEST(wrong_value_is_told_with_the_line_of_its_key)
+TEST(wrong_value_is_told_with_the_line_of_its_key, .end = 6)
 {
     static const struct wrong_row rows[] = {
         {"beside comments and strings",
@@ -176,7 +173,6 @@ START_TEST(wrong_value_is_told_with_the_line_of_its_key)
                   "%s: '%s'", rows[_i].name, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 struct set_row {
     const char *set, *expected; /* NULL: accepted, up to the missing `run` */
@@ -211,7 +207,7 @@ static const struct set_row sets[] = {
 };
 
 /* cli, --set: the same type is required, and an unknown parameter is an error. */
-START_TEST(parameters_keep_their_type)
+TEST(parameters_keep_their_type, .end = ROWS(sets))
 {
     const struct set_row *row = &sets[_i];
     struct script_outcome outcome;
@@ -224,10 +220,9 @@ START_TEST(parameters_keep_their_type)
                   "%s: %s", row->set, outcome.params_json);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* cli, repeat: every --set, quoted for a shell. */
-START_TEST(repeat_line_carries_every_set)
+TEST(repeat_line_carries_every_set)
 {
     static const char *const two[] = {"files=3", "kind=it's"};
     struct script_outcome outcome;
@@ -238,10 +233,9 @@ START_TEST(repeat_line_carries_every_set)
     ck_assert_str_eq(outcome.repeat, expected);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* A link that leads out of the scenario's folder is not followed by `require`. */
-START_TEST(require_stays_in_the_folder)
+TEST(require_stays_in_the_folder)
 {
     struct script_outcome outcome;
     write_file("_lib.lua", "return {name = 'from-lib'}");
@@ -256,10 +250,9 @@ START_TEST(require_stays_in_the_folder)
     ck_assert_ptr_nonnull(strstr(outcome.error, "outside the scenario's folder"));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* `list scenarios` reads what a file says about itself without a run. */
-START_TEST(about_is_read_without_a_run)
+TEST(about_is_read_without_a_run)
 {
     struct script_about about;
     write_file("case.lua", "return {name = 'x-1', about = 'Why.', phase = 3, params = {b = 2}}");
@@ -274,23 +267,5 @@ START_TEST(about_is_read_without_a_run)
     ck_assert_ptr_nonnull(strstr(about.error, "case.lua:1:"));
     script_about_clear(&about);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("script");
-    TCase *tc = tcase_create("script");
-    tcase_add_checked_fixture(tc, set_up, tear_down);
-    tcase_add_loop_test(tc, wrong_files_are_told_with_their_place, 0, ROWS(wrongs));
-    tcase_add_loop_test(tc, wrong_value_is_told_with_the_line_of_its_key, 0, 6);
-    tcase_add_loop_test(tc, parameters_keep_their_type, 0, ROWS(sets));
-    tcase_add_test(tc, repeat_line_carries_every_set);
-    tcase_add_test(tc, require_stays_in_the_folder);
-    tcase_add_test(tc, about_is_read_without_a_run);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down)

@@ -1,14 +1,12 @@
 /* Tests of the calls of a scenario, as a user writes them: literals and handles in every form that
  * docs/scenario-api.md has, and what a mistake is answered with. Each row is the body of a story. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
 #include "tests/lib/case_folder.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -268,7 +266,7 @@ static const struct story_row naturals[] = {
 };
 
 /* docs/scenario-api.md: what is written there, or is but a step away from it, runs. */
-START_TEST(natural_story_passes)
+TEST(natural_story_passes, .end = ROWS(naturals))
 {
     const struct story_row *row = &naturals[_i];
     struct script_outcome outcome;
@@ -281,7 +279,6 @@ START_TEST(natural_story_passes)
         script_outcome_clear(&outcome);
     }
 }
-END_TEST
 
 /* ---- Mistakes --------------------------------------------------------------------------------------- */
 
@@ -408,7 +405,7 @@ static const struct story_row mistakes[] = {
 };
 
 /* docs/scenario-api.md, Values: one line with file, line, and what was meant. */
-START_TEST(mistake_is_answered_at_its_line)
+TEST(mistake_is_answered_at_its_line, .end = ROWS(mistakes))
 {
     const struct story_row *row = &mistakes[_i];
     struct script_outcome outcome;
@@ -420,7 +417,6 @@ START_TEST(mistake_is_answered_at_its_line)
                   outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- What the scenario judges itself --------------------------------------------------------------- */
 
@@ -434,7 +430,7 @@ static const struct story_row broken[] = {
 };
 
 /* docs/scenario-api.md, `c:always`: after every event, that in which the story returns too. */
-START_TEST(broken_watch_fails_the_run)
+TEST(broken_watch_fails_the_run, .end = ROWS(broken))
 {
     const struct story_row *row = &broken[_i];
     struct script_outcome outcome;
@@ -445,12 +441,11 @@ START_TEST(broken_watch_fails_the_run)
     ck_assert_ptr_nonnull(strstr(outcome.result->violations[0].detail, "never so"));
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- What the result counts --------------------------------------------------------------------------- */
 
 /* docs/results.md, `files`: those of the committed manifest at the end. */
-START_TEST(files_are_those_of_the_manifest)
+TEST(files_are_those_of_the_manifest)
 {
     static const struct story_row row = {
         .body = "local paths = c:flush{files = 10} c:settle() c:compact{inputs = 4} "
@@ -463,7 +458,6 @@ START_TEST(files_are_those_of_the_manifest)
     ck_assert_uint_eq(outcome.result->files, 6);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* ---- Ends in the middle -------------------------------------------------------------------------- */
 
@@ -482,7 +476,7 @@ static const struct story_row abandoned[] = {
 
 /* The story fails while something is on its way to it: the run ends then and there, and its memory is
  * given back (which the sanitizers see). */
-START_TEST(abandoned_call_leaves_nothing)
+TEST(abandoned_call_leaves_nothing, .end = ROWS(abandoned))
 {
     struct story_row row = abandoned[_i];
     struct script_outcome outcome;
@@ -494,23 +488,5 @@ START_TEST(abandoned_call_leaves_nothing)
     ck_assert_msg(strstr(outcome.error, "enough") != NULL, "%s: %s", row.name, outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("sim.script_calls");
-    TCase *tc = tcase_create("calls");
-    tcase_add_checked_fixture(tc, set_up, tear_down);
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, natural_story_passes, 0, ROWS(naturals));
-    tcase_add_loop_test(tc, mistake_is_answered_at_its_line, 0, ROWS(mistakes));
-    tcase_add_test(tc, files_are_those_of_the_manifest);
-    tcase_add_loop_test(tc, broken_watch_fails_the_run, 0, ROWS(broken));
-    tcase_add_loop_test(tc, abandoned_call_leaves_nothing, 0, ROWS(abandoned));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed_count = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

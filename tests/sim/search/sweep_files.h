@@ -7,8 +7,6 @@
 #include "sim/search/sweep/db.h"
 #include "tests/sim/search/sweep_runs.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-
 extern char note[SWEEP_NOTE_BYTES]; /* of the last call */
 
 /* A folder for each test, and back. */

@@ -1,6 +1,5 @@
 /* Tests of what makes a text smaller, without a run: the search over parts, the shape of Lua, what may be
  * taken out, what is weaker. */
-#include <check.h>
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,8 +12,8 @@
 #include "sim/search/shrink/text.h"
 #include "sim/search/shrink/units.h"
 #include "sim/search/shrink/weaken.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table)  ((int)(sizeof(table) / sizeof(table)[0]))
 #define ELEMENTS_MAX 64
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
@@ -80,7 +79,7 @@ static size_t reduce_row(const struct reduction_row *row, bool kept[ELEMENTS_MAX
 }
 
 /* What is left does it, and nothing of it can go; the same answers give the same part. */
-START_TEST(what_is_left_is_needed)
+TEST(what_is_left_is_needed, .end = ROWS(reductions))
 {
     const struct reduction_row *row = &reductions[_i];
     bool kept[ELEMENTS_MAX], again[ELEMENTS_MAX];
@@ -92,7 +91,6 @@ START_TEST(what_is_left_is_needed)
     struct oracle oracle = {row, 0};
     ck_assert_uint_eq(first_part(&oracle, kept, 1, row->count), 0);
 }
-END_TEST
 
 /* A kill and its start: neither goes alone. */
 static size_t first_even(void *context, const bool *parts, size_t part_count, size_t count)
@@ -107,24 +105,22 @@ static size_t first_even(void *context, const bool *parts, size_t part_count, si
     return part_count;
 }
 
-START_TEST(what_only_goes_in_pairs_goes)
+TEST(what_only_goes_in_pairs_goes)
 {
     bool kept[6] = {true, false, true, false, false, true};
     struct shrink_question question = {NULL, first_even, NULL};
     ck_assert(shrink_reduce(&question, kept, 6));
     ck_assert(!kept[0] && kept[2] && !kept[5]);
 }
-END_TEST
 
 /* One of forty is found with few questions, or a failing night of trouble is never made small. */
-START_TEST(one_of_many_is_found_soon)
+TEST(one_of_many_is_found_soon)
 {
     bool kept[ELEMENTS_MAX];
     size_t asked = 0;
     ck_assert_uint_eq(reduce_row(&reductions[2], kept, &asked), 1);
     ck_assert_uint_lt(asked, 20);
 }
-END_TEST
 
 /* ---- Shape ------------------------------------------------------------------------------------ */
 
@@ -152,17 +148,16 @@ static const struct shape_row shapes[] = {
     {"a statement that is none", "1 = 2", false},
 };
 
-START_TEST(a_text_that_lua_takes_is_parsed)
+TEST(a_text_that_lua_takes_is_parsed, .end = ROWS(shapes))
 {
     struct shrink_tree tree;
     bool is_parsed = shrink_tree_parse(shapes[_i].text, &tree);
     ck_assert_msg(is_parsed == shapes[_i].is_parsed, "%s", shapes[_i].name);
     shrink_tree_clear(&tree);
 }
-END_TEST
 
 /* Depth is bounded: such a text is refused, and no stack overflows. */
-START_TEST(a_text_too_deep_is_refused)
+TEST(a_text_too_deep_is_refused)
 {
     static char text[100002];
     struct shrink_tree tree;
@@ -172,7 +167,6 @@ START_TEST(a_text_too_deep_is_refused)
     memcpy(text, "return ", 7);
     ck_assert(!shrink_tree_parse(text, &tree));
 }
-END_TEST
 
 static void parse_folder(const char *folder, size_t *count)
 {
@@ -201,13 +195,12 @@ static void parse_folder(const char *folder, size_t *count)
 }
 
 /* All that is Lua here. */
-START_TEST(every_scenario_is_parsed)
+TEST(every_scenario_is_parsed)
 {
     size_t count = 0;
     parse_folder(REPLISIM_SOURCE_DIR "/scenarios", &count);
     ck_assert_uint_gt(count, 100);
 }
-END_TEST
 
 /* ---- Units ------------------------------------------------------------------------------------ */
 
@@ -251,7 +244,7 @@ static const struct unit_row units[] = {
      "return { name = 'x', cluster = { } }"},
 };
 
-START_TEST(what_may_go_goes_without_a_trace)
+TEST(what_may_go_goes_without_a_trace, .end = ROWS(units))
 {
     const struct unit_row *row = &units[_i];
     bool kept[16] = {false};
@@ -262,7 +255,6 @@ START_TEST(what_may_go_goes_without_a_trace)
     free(without);
     free(spans);
 }
-END_TEST
 
 struct current_row {
     const char *name, *text, *as_current;
@@ -279,14 +271,13 @@ static const struct current_row currents[] = {
     {"another word", "name = \"arch\"", "name = \"arch\""},
 };
 
-START_TEST(each_release_that_is_set_becomes_current)
+TEST(each_release_that_is_set_becomes_current, .end = ROWS(currents))
 {
     char *changed = shrink_as_current(currents[_i].text);
     ck_assert_msg(strcmp(changed, currents[_i].as_current) == 0, "%s: %s", currents[_i].name,
                   changed);
     free(changed);
 }
-END_TEST
 
 /* ---- Weaker, tidier ---------------------------------------------------------------------------- */
 
@@ -318,7 +309,7 @@ static const struct weaker_row weaker[] = {
      "c:check(n > 3, \"m\") f{ files = 7 } n:flush{ files = 6 }"},
 };
 
-START_TEST(weaker_values_come_boldest_first)
+TEST(weaker_values_come_boldest_first, .end = ROWS(weaker))
 {
     const struct weaker_row *row = &weaker[_i];
     size_t count = 0;
@@ -336,10 +327,9 @@ START_TEST(weaker_values_come_boldest_first)
     ck_assert_uint_eq(count, 0);
     shrink_texts_free(texts, count);
 }
-END_TEST
 
 /* What comes later comes as much earlier, whatever the order of the lines. */
-START_TEST(later_moments_follow_an_earlier_one)
+TEST(later_moments_follow_an_earlier_one)
 {
     size_t count = 0;
     bool is_last = false;
@@ -349,9 +339,8 @@ START_TEST(later_moments_follow_an_earlier_one)
     ck_assert_str_eq(texts[1], "c:at(11, f) c:at(10, g) c:at(12.5, h)");
     shrink_texts_free(texts, count);
 }
-END_TEST
 
-START_TEST(a_guard_goes_and_leaves_what_it_guarded)
+TEST(a_guard_goes_and_leaves_what_it_guarded)
 {
     size_t count = 0;
     bool is_last = false;
@@ -361,15 +350,13 @@ START_TEST(a_guard_goes_and_leaves_what_it_guarded)
     ck_assert_str_eq(texts[0], "c:flush()\nc:sleep(1)");
     shrink_texts_free(texts, count);
 }
-END_TEST
 
-START_TEST(what_removals_leave_is_swept)
+TEST(what_removals_leave_is_swept)
 {
     char *tidy = shrink_tidy("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n");
     ck_assert_str_eq(tidy, "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
     free(tidy);
 }
-END_TEST
 
 /* ---- Loops ------------------------------------------------------------------------------------- */
 
@@ -408,25 +395,23 @@ static const struct fold_row folds[] = {
      "  do\n    for _ = 1, 5 do\n      g()\n    end\n  end"},
 };
 
-START_TEST(repeated_steps_become_a_loop)
+TEST(repeated_steps_become_a_loop, .end = ROWS(folds))
 {
     const struct fold_row *row = &folds[_i];
     char *folded = shrink_fold(row->text);
     ck_assert_msg(strcmp(folded, row->folded) == 0, "%s:\n%s", row->name, folded);
     free(folded);
 }
-END_TEST
 
-START_TEST(sleeps_in_a_row_become_one)
+TEST(sleeps_in_a_row_become_one)
 {
     char *joined = shrink_join_sleeps("c:sleep(\"2s\")\nc:sleep(\"1500ms\") c:sleep(\"1s\")\n"
                                       "g() c:sleep(\"1s\")\nc:sleep(t)");
     ck_assert_str_eq(joined, "c:sleep(\"4500ms\")\ng() c:sleep(\"1s\")\nc:sleep(t)");
     free(joined);
 }
-END_TEST
 
-START_TEST(calls_on_lost_files_go)
+TEST(calls_on_lost_files_go)
 {
     char *live =
         shrink_drop_lost("f[2] = g()\npcall(function() c:delete(f[1][1]) end)\n"
@@ -434,36 +419,4 @@ START_TEST(calls_on_lost_files_go)
                          "pcall(function() c:delete(f[2][1]) end)");
     ck_assert_str_eq(live, "f[2] = g()\npcall(function() c:delete(f[2][1]) end)");
     free(live);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("shrink");
-    TCase *parts = tcase_create("parts");
-    tcase_add_loop_test(parts, what_is_left_is_needed, 0, ROWS(reductions));
-    tcase_add_test(parts, what_only_goes_in_pairs_goes);
-    tcase_add_test(parts, one_of_many_is_found_soon);
-    suite_add_tcase(suite, parts);
-    TCase *shape = tcase_create("shape");
-    tcase_add_loop_test(shape, a_text_that_lua_takes_is_parsed, 0, ROWS(shapes));
-    tcase_add_test(shape, a_text_too_deep_is_refused);
-    tcase_add_test(shape, every_scenario_is_parsed);
-    tcase_add_loop_test(shape, what_may_go_goes_without_a_trace, 0, ROWS(units));
-    tcase_add_loop_test(shape, each_release_that_is_set_becomes_current, 0, ROWS(currents));
-    suite_add_tcase(suite, shape);
-    TCase *values = tcase_create("values");
-    tcase_add_loop_test(values, weaker_values_come_boldest_first, 0, ROWS(weaker));
-    tcase_add_test(values, later_moments_follow_an_earlier_one);
-    tcase_add_test(values, a_guard_goes_and_leaves_what_it_guarded);
-    tcase_add_test(values, what_removals_leave_is_swept);
-    tcase_add_loop_test(values, repeated_steps_become_a_loop, 0, ROWS(folds));
-    tcase_add_test(values, sleeps_in_a_row_become_one);
-    tcase_add_test(values, calls_on_lost_files_go);
-    suite_add_tcase(suite, values);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,6 +1,5 @@
 /* What is recorded of a run can be told again: every call that acts is known, recorded and accepted, and
  * the story told from the record is the same run. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +11,7 @@
 #include "sim/search/shrink/retell.h"
 #include "sim/search/shrink/shrink.h"
 #include "sim/search/shrink/text.h"
+#include "tests/lib/test.h"
 
 #define STORY REPLISIM_SOURCE_DIR "/tests/sim/stories/every_call.lua"
 
@@ -31,7 +31,7 @@ static void run(const char *text, FILE *record, struct script_outcome *outcome)
 }
 
 /* A call without a row would be dropped from every small scenario without a word. */
-START_TEST(every_call_is_known)
+TEST(every_call_is_known)
 {
     for (const struct script_method_table *table = script_method_tables; table->object != NULL;
          table += 1) {
@@ -45,7 +45,6 @@ START_TEST(every_call_is_known)
     ck_assert_int_eq(script_call_named("flush", 5), SCRIPT_CALL_WORK);
     ck_assert_int_eq(script_call_named("stop", 4), SCRIPT_CALL_FAULT);
 }
-END_TEST
 
 static bool is_recorded(const struct shrink_story *story, const char *object, const char *method)
 {
@@ -85,7 +84,7 @@ static void check_recorded(const struct shrink_story *story)
 }
 
 /* Recording changes nothing, and what is told again comes to the same end with the same files. */
-START_TEST(what_is_told_again_is_the_same_run)
+TEST(what_is_told_again_is_the_same_run)
 {
     struct script_outcome plain, recorded, told;
     struct shrink_story story;
@@ -111,7 +110,6 @@ START_TEST(what_is_told_again_is_the_same_run)
     script_outcome_clear(&recorded);
     script_outcome_clear(&told);
 }
-END_TEST
 
 /* ---- With a part left out ---------------------------------------------------------------------- */
 
@@ -162,7 +160,7 @@ static void check_runs(const char *name, const char *text)
 }
 
 /* Any fault may be left out of a told story: what then cannot be done is passed over. */
-START_TEST(a_story_goes_on_without_any_of_its_faults)
+TEST(a_story_goes_on_without_any_of_its_faults, .end = ROWS(gaps))
 {
     char text[2000];
     (void)snprintf(text, sizeof text,
@@ -191,10 +189,9 @@ START_TEST(a_story_goes_on_without_any_of_its_faults)
     }
     shrink_story_clear(&story);
 }
-END_TEST
 
 /* Sixty lines of flushes and sleeps are one loop, and not one event is another. */
-START_TEST(a_folded_story_is_the_same_run)
+TEST(a_folded_story_is_the_same_run)
 {
     static const char text[] =
         "return { name = 'load', about = 'Load and deletes.', closing = 'short', "
@@ -227,22 +224,5 @@ START_TEST(a_folded_story_is_the_same_run)
     }
     shrink_story_clear(&story);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("shrink record");
-    TCase *record = tcase_create("record");
-    tcase_set_timeout(record, 120);
-    tcase_add_test(record, every_call_is_known);
-    tcase_add_test(record, what_is_told_again_is_the_same_run);
-    tcase_add_loop_test(record, a_story_goes_on_without_any_of_its_faults, 0,
-                        (int)(sizeof gaps / sizeof gaps[0]));
-    tcase_add_test(record, a_folded_story_is_the_same_run);
-    suite_add_tcase(suite, record);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 120)

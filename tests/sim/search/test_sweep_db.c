@@ -1,5 +1,4 @@
 /* The database of results: what goes in comes out, and no file, program or kill makes it lie. */
-#include <check.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>
@@ -12,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_files.h"
 
 /* ---- What goes in comes out -------------------------------------------------------------------- */
@@ -32,7 +32,7 @@ static bool note_run(void *context, const struct sweep_run *run)
 }
 
 /* Runs end in any order; the summary is told in one, whatever the seeds. */
-START_TEST(runs_come_out_in_the_order_of_path_and_seed)
+TEST(runs_come_out_in_the_order_of_path_and_seed)
 {
     static const uint64_t order[] = {
         7, 0, UINT64_MAX, 1u, (uint64_t)INT64_MAX, (uint64_t)INT64_MAX + 1, 9999999999999999999u};
@@ -55,7 +55,6 @@ START_TEST(runs_come_out_in_the_order_of_path_and_seed)
     ck_assert(!sweep_db_has(db, "scenarios/b.lua", 2));
     close_db(db);
 }
-END_TEST
 
 static bool compare_run(void *context, const struct sweep_run *run)
 {
@@ -74,7 +73,7 @@ static bool compare_run(void *context, const struct sweep_run *run)
 }
 
 /* One run of each end, after the file was closed and opened again; one of them died before its second line. */
-START_TEST(a_run_comes_out_as_it_went_in)
+TEST(a_run_comes_out_as_it_went_in, .end = SWEEP_END_COUNT)
 {
     struct made_run made;
     run_make(&made, "whole", _i == 0 ? UINT64_MAX : (uint64_t)_i, (enum sweep_end)_i);
@@ -91,10 +90,9 @@ START_TEST(a_run_comes_out_as_it_went_in)
     close_db(db);
     run_clear(&made);
 }
-END_TEST
 
 /* A run that was in flight twice is counted once, as it was first. */
-START_TEST(a_second_result_of_a_run_is_left_out)
+TEST(a_second_result_of_a_run_is_left_out)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     add(db, "a", 3, SWEEP_END_FAIL);
@@ -105,7 +103,6 @@ START_TEST(a_second_result_of_a_run_is_left_out)
     query("x.db", "SELECT end FROM run", answer);
     ck_assert_str_eq(answer, "fail|");
 }
-END_TEST
 
 static const struct {
     const char *sql, *answer;
@@ -143,17 +140,16 @@ static const struct {
 };
 
 /* Tables and views that users are promised, asked as they would. */
-START_TEST(tables_answer_queries)
+TEST(tables_answer_queries, .end = ROWS(queries))
 {
     char answer[200];
     fill("x.db", 1, 20);
     query("x.db", queries[_i].sql, answer);
     ck_assert_msg(strcmp(answer, queries[_i].answer) == 0, "%s: %s", queries[_i].sql, answer);
 }
-END_TEST
 
 /* Time at work is a sum over sittings; the rate is the last one's. */
-START_TEST(sittings_add_up)
+TEST(sittings_add_up)
 {
     char answer[200];
     for (int sitting = 0; sitting < 2; sitting++) {
@@ -165,12 +161,11 @@ START_TEST(sittings_add_up)
     query("x.db", "SELECT wall_seconds, runs_per_second, complete FROM sweep", answer);
     ck_assert_str_eq(answer, "3.0|11.0|1|");
 }
-END_TEST
 
 /* ---- Going on ---------------------------------------------------------------------------------- */
 
 /* cli.md: --resume with another program or other parameters is refused, and it is told which; --force goes on. */
-START_TEST(another_sweep_is_refused_unless_forced)
+TEST(another_sweep_is_refused_unless_forced, .end = ROWS(others))
 {
     struct sweep_identity other = other_identity(_i);
     struct sweep_db *db = NULL;
@@ -184,10 +179,9 @@ START_TEST(another_sweep_is_refused_unless_forced)
     close_db(db);
     ck_assert_int_eq(sweep_db_open("x.db", &identity, SWEEP_DB_RESUME, &db, note), SWEEP_ERR_OTHER);
 }
-END_TEST
 
 /* Results are never mixed by accident; a file without any is as good as none. */
-START_TEST(a_new_sweep_wants_a_file_without_runs)
+TEST(a_new_sweep_wants_a_file_without_runs)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     close_db(db);
@@ -198,12 +192,11 @@ START_TEST(a_new_sweep_wants_a_file_without_runs)
     ck_assert_int_eq(sweep_db_open("x.db", &other, SWEEP_DB_NEW, &db, note), SWEEP_ERR_OTHER);
     ck_assert_ptr_nonnull(strstr(note, "x.db: has 1 runs already"));
 }
-END_TEST
 
 /* ---- One writer -------------------------------------------------------------------------------- */
 
 /* A second sweep on the same file, by its own or another name, is refused at once and told who has it. */
-START_TEST(a_second_writer_is_refused)
+TEST(a_second_writer_is_refused)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     ck_assert_int_eq(symlink("x.db", "y.db"), 0);
@@ -226,10 +219,9 @@ START_TEST(a_second_writer_is_refused)
     ck_assert_int_ne(access("x.db-lock", F_OK), 0);
     ck_assert_uint_eq(count_in("x.db"), 1);
 }
-END_TEST
 
 /* A worker that lives longer than its parent holds no lock. */
-START_TEST(a_forked_worker_holds_no_lock)
+TEST(a_forked_worker_holds_no_lock)
 {
     pid_t parent = fork();
     if (parent == 0) {
@@ -248,7 +240,6 @@ START_TEST(a_forked_worker_holds_no_lock)
     ck_assert_uint_eq(count_runs(db), 1);
     close_db(db);
 }
-END_TEST
 
 static void nap(long milliseconds)
 {
@@ -282,7 +273,7 @@ static pid_t hold(const char *path, long milliseconds)
 
 /* A shell in a transaction is waited for, but not for ever; then the sweep ends with an error, and loses
  * nothing. */
-START_TEST(a_transaction_of_another_program_is_waited_for)
+TEST(a_transaction_of_another_program_is_waited_for, .end = 2)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     struct made_run made;
@@ -300,7 +291,6 @@ START_TEST(a_transaction_of_another_program_is_waited_for)
     close_db(db);
     run_clear(&made);
 }
-END_TEST
 
 /* ---- Kills and full disks ---------------------------------------------------------------------- */
 
@@ -317,7 +307,7 @@ static void write_for_ever(int said)
 }
 
 /* Kills at arbitrary moments: whatever was acknowledged is there when the file is opened again. */
-START_TEST(a_kill_loses_nothing_that_was_written)
+TEST(a_kill_loses_nothing_that_was_written)
 {
     uint32_t seed, last = 0;
     for (int round = 0; round < 10; round++) {
@@ -346,11 +336,10 @@ START_TEST(a_kill_loses_nothing_that_was_written)
     }
     ck_assert_uint_gt(last, 10);
 }
-END_TEST
 
 /* No room for the next run, be it in the log or in the file: a clear error, the runs before it sound, and
  * with room again it goes on. */
-START_TEST(a_full_disk_keeps_what_was_written)
+TEST(a_full_disk_keeps_what_was_written, .end = 6)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     int status = SWEEP_OK;
@@ -373,11 +362,10 @@ START_TEST(a_full_disk_keeps_what_was_written)
     add(db, "full", seed, SWEEP_END_PASS);
     close_db(db);
 }
-END_TEST
 
 /* Where memory cannot be shared between processes there is no write-ahead log. In whichever way SQLite says so,
  * a sweep writes, resumes, and is read by others meanwhile. */
-START_TEST(a_file_system_without_shared_memory_will_do)
+TEST(a_file_system_without_shared_memory_will_do, .end = REFUSALS)
 {
     char answer[200];
     refuse_sharing(_i);
@@ -389,10 +377,9 @@ START_TEST(a_file_system_without_shared_memory_will_do)
     ck_assert(access("x.db-wal", F_OK) != 0 && access("x.db-shm", F_OK) != 0);
     close_db(db);
 }
-END_TEST
 
 /* A killed sweep's file, with its log, taken to such a file system. */
-START_TEST(a_log_is_recovered_without_shared_memory)
+TEST(a_log_is_recovered_without_shared_memory, .end = REFUSALS)
 {
     struct sweep_db *db = open_db("x.db", SWEEP_DB_NEW);
     size_t size_bytes, log_bytes;
@@ -410,12 +397,11 @@ START_TEST(a_log_is_recovered_without_shared_memory)
     close_db(db);
     ck_assert_uint_eq(count_in("y.db"), 2);
 }
-END_TEST
 
 /* ---- Files that are none of ours --------------------------------------------------------------- */
 
 /* Each is told in one line that names the file, and left as it was, with nothing beside it. */
-START_TEST(a_wrong_file_is_refused_and_left_alone)
+TEST(a_wrong_file_is_refused_and_left_alone, .end = ROWS(wrong_files))
 {
     struct sweep_db *db = NULL;
     struct stat before, after;
@@ -441,19 +427,17 @@ START_TEST(a_wrong_file_is_refused_and_left_alone)
     free(old);
     free(now);
 }
-END_TEST
 
 /* A file of no bytes holds nothing that could be lost; mktemp makes such. */
-START_TEST(an_empty_file_becomes_a_database)
+TEST(an_empty_file_becomes_a_database)
 {
     spill("x.db", "", 0);
     fill("x.db", 1, 3);
     ck_assert_uint_eq(count_in("x.db"), 3);
 }
-END_TEST
 
 /* Names that mean something to SQLite are names of files. */
-START_TEST(a_strange_name_is_a_file)
+TEST(a_strange_name_is_a_file, .end = 4)
 {
     static const char *const names[] = {":memory:", "file:x.db?mode=memory", "a b%41#?.db",
                                         "'\"; --"};
@@ -461,7 +445,6 @@ START_TEST(a_strange_name_is_a_file)
     ck_assert_int_eq(access(names[_i], R_OK), 0);
     ck_assert_uint_eq(count_in(names[_i]), 3);
 }
-END_TEST
 
 static bool look_at(void *context, const struct sweep_run *run)
 {
@@ -474,7 +457,7 @@ static bool look_at(void *context, const struct sweep_run *run)
 }
 
 /* Bytes changed anywhere: perhaps not noticed, but never a crash, a hang, or a write to a file that was refused. */
-START_TEST(changed_bytes_never_crash)
+TEST(changed_bytes_never_crash)
 {
     size_t size_bytes, refused_count = 0;
     uint32_t state = 42;
@@ -507,38 +490,5 @@ START_TEST(changed_bytes_never_crash)
     free(bytes);
     free(damaged);
 }
-END_TEST
 
-/* ---- main -------------------------------------------------------------------------------------- */
-
-int main(void)
-{
-    TCase *tcase = tcase_create("db");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_checked_fixture(tcase, setup, teardown);
-    tcase_add_test(tcase, runs_come_out_in_the_order_of_path_and_seed);
-    tcase_add_loop_test(tcase, a_run_comes_out_as_it_went_in, 0, SWEEP_END_COUNT);
-    tcase_add_test(tcase, a_second_result_of_a_run_is_left_out);
-    tcase_add_loop_test(tcase, tables_answer_queries, 0, ROWS(queries));
-    tcase_add_test(tcase, sittings_add_up);
-    tcase_add_loop_test(tcase, another_sweep_is_refused_unless_forced, 0, ROWS(others));
-    tcase_add_test(tcase, a_new_sweep_wants_a_file_without_runs);
-    tcase_add_test(tcase, a_second_writer_is_refused);
-    tcase_add_test(tcase, a_forked_worker_holds_no_lock);
-    tcase_add_loop_test(tcase, a_transaction_of_another_program_is_waited_for, 0, 2);
-    tcase_add_test(tcase, a_kill_loses_nothing_that_was_written);
-    tcase_add_loop_test(tcase, a_full_disk_keeps_what_was_written, 0, 6);
-    tcase_add_loop_test(tcase, a_file_system_without_shared_memory_will_do, 0, REFUSALS);
-    tcase_add_loop_test(tcase, a_log_is_recovered_without_shared_memory, 0, REFUSALS);
-    tcase_add_loop_test(tcase, a_wrong_file_is_refused_and_left_alone, 0, ROWS(wrong_files));
-    tcase_add_test(tcase, an_empty_file_becomes_a_database);
-    tcase_add_loop_test(tcase, a_strange_name_is_a_file, 0, 4);
-    tcase_add_test(tcase, changed_bytes_never_crash);
-    Suite *suite = suite_create("sweep_db");
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)

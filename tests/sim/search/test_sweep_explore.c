@@ -1,10 +1,10 @@
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/search/sweep/explore.h"
 #include "sim/search/sweep/mutate.h"
+#include "tests/lib/test.h"
 
 static const struct sweep_scenario SCENARIOS[] = {
     {"dull.lua", "dull", "00", 1}, {"rich.lua", "rich", "01", 1}, {"off.lua", "off", "02", 0}};
@@ -35,7 +35,7 @@ static json_t *make_list(size_t count)
 }
 
 /* Only what was applied can be replayed; its line of Lua no longer holds when it is changed. */
-START_TEST(applied_ones_are_kept_without_their_lua)
+TEST(applied_ones_are_kept_without_their_lua)
 {
     json_t *list = make_list(8);
     json_t *applied = sweep_mutate_applied(list);
@@ -45,11 +45,10 @@ START_TEST(applied_ones_are_kept_without_their_lua)
     json_decref(applied);
     json_decref(list);
 }
-END_TEST
 
 /* Whatever is drawn, a list is in order, on whole milliseconds, numbered, no longer than allowed, and names a
  * node once in a decision; the parents stay as they were. */
-START_TEST(changed_lists_are_sound)
+TEST(changed_lists_are_sound, .end = 200)
 {
     struct sweep_random random = {(uint64_t)_i};
     json_t *list = make_list(_i % 7 == 0 ? 300 : 1 + (size_t)_i % 12);
@@ -76,7 +75,6 @@ START_TEST(changed_lists_are_sound)
     json_decref(other);
     json_decref(list);
 }
-END_TEST
 
 /* ---- What is picked ----------------------------------------------------------------------------- */
 
@@ -135,7 +133,7 @@ static size_t tell(struct story *story, const struct sweep_plan *plan, size_t co
 
 /* What gives more is run more, changed decisions of it above all; the other is not forgotten, and the same
  * results lead to the same picks. */
-START_TEST(what_gives_new_states_is_run_again)
+TEST(what_gives_new_states_is_run_again)
 {
     const struct sweep_plan plan = make_plan(1000);
     struct story story, again;
@@ -156,10 +154,9 @@ START_TEST(what_gives_new_states_is_run_again)
     sweep_explore_free(story.explore);
     sweep_explore_free(again.explore);
 }
-END_TEST
 
 /* Each run is one of the plan, once: when all seeds are picked there is none any more. */
-START_TEST(picks_end_with_the_seeds)
+TEST(picks_end_with_the_seeds)
 {
     const struct sweep_plan plan = make_plan(15);
     struct story story;
@@ -167,7 +164,6 @@ START_TEST(picks_end_with_the_seeds)
     ck_assert_uint_eq(story.rich, 15);
     sweep_explore_free(story.explore);
 }
-END_TEST
 
 static bool is_low(void *context, const char *path, uint64_t seed)
 {
@@ -177,7 +173,7 @@ static bool is_low(void *context, const char *path, uint64_t seed)
 }
 
 /* Runs of an earlier sitting are passed over. */
-START_TEST(what_is_done_is_not_picked)
+TEST(what_is_done_is_not_picked)
 {
     const struct sweep_plan plan = make_plan(12);
     struct sweep_explore *explore;
@@ -192,12 +188,11 @@ START_TEST(what_is_done_is_not_picked)
     ck_assert_uint_eq(picked, 4);
     sweep_explore_free(explore);
 }
-END_TEST
 
 /* ---- What was seen ------------------------------------------------------------------------------ */
 
 /* The table names what never met, and kinds that no run had. */
-START_TEST(empty_cells_are_listed)
+TEST(empty_cells_are_listed)
 {
     struct sweep_seen *seen = sweep_seen_new();
     json_t *extra = json_pack("{s:[s,s,s], s:[[s,s,i],[s,s,i]]}", "states", "ff", "fe", "ff",
@@ -228,10 +223,9 @@ START_TEST(empty_cells_are_listed)
     fclose(file);
     sweep_seen_free(seen);
 }
-END_TEST
 
 /* What was there before is taken out of a run's second line, so that it is stored once. */
-START_TEST(known_states_are_taken_out)
+TEST(known_states_are_taken_out)
 {
     struct sweep_seen *seen = sweep_seen_new();
     json_t *first = json_pack("{s:[s,s]}", "states", "a", "b");
@@ -252,24 +246,4 @@ START_TEST(known_states_are_taken_out)
     json_decref(first);
     json_decref(second);
     sweep_seen_free(seen);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("sweep_explore");
-    TCase *tcase = tcase_create("sweep_explore");
-    tcase_add_test(tcase, applied_ones_are_kept_without_their_lua);
-    tcase_add_loop_test(tcase, changed_lists_are_sound, 0, 200);
-    tcase_add_test(tcase, what_gives_new_states_is_run_again);
-    tcase_add_test(tcase, picks_end_with_the_seeds);
-    tcase_add_test(tcase, what_is_done_is_not_picked);
-    tcase_add_test(tcase, empty_cells_are_listed);
-    tcase_add_test(tcase, known_states_are_taken_out);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

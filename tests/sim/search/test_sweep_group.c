@@ -1,5 +1,4 @@
 /* Failures by cause, and what JUnit's readers are told. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,9 +6,8 @@
 
 #include "sim/search/sweep/group.h"
 #include "sim/search/sweep/junit.h"
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
 
 /* ---- Groups ------------------------------------------------------------------------------------ */
 
@@ -76,7 +74,7 @@ static const char told[] =
 
 /* Runs arrive in the order in which workers end, which is no two times the same. The example has the fewest
  * events: seeds 5 and 105 have as many, and 105 spends less virtual time. */
-START_TEST(groups_do_not_depend_on_the_order_of_runs)
+TEST(groups_do_not_depend_on_the_order_of_runs, .end = ROWS(story) + 1)
 {
     struct sweep_groups *groups = sweep_groups_new();
     char *text = NULL;
@@ -95,11 +93,10 @@ START_TEST(groups_do_not_depend_on_the_order_of_runs)
     free(text);
     sweep_groups_free(groups);
 }
-END_TEST
 
 /* A second defect of a run has its group, too, but no run begins with it; a cause that shows thrice counts
  * once, and what is tolerated not at all. */
-START_TEST(a_run_belongs_to_each_of_its_causes)
+TEST(a_run_belongs_to_each_of_its_causes)
 {
     struct sweep_groups *groups = sweep_groups_new();
     struct made_run made;
@@ -120,7 +117,6 @@ START_TEST(a_run_belongs_to_each_of_its_causes)
     run_clear(&made);
     sweep_groups_free(groups);
 }
-END_TEST
 
 /* All checks of all scenarios have one place. The scenario and the message part them, not nodes, numbers and
  * places in the file. */
@@ -147,7 +143,7 @@ static int order_of_lines(const void *left, const void *right)
     return strcmp(left, right);
 }
 
-START_TEST(judgements_are_parted_by_scenario_and_message)
+TEST(judgements_are_parted_by_scenario_and_message)
 {
     struct sweep_groups *groups = sweep_groups_new();
     char lines[ROWS(judged)][128], text[ROWS(judged) * 128] = "";
@@ -172,7 +168,6 @@ START_TEST(judgements_are_parted_by_scenario_and_message)
     ck_assert_str_eq(text, judgements);
     sweep_groups_free(groups);
 }
-END_TEST
 
 static const struct {
     const char *error, *kind;
@@ -186,16 +181,15 @@ static const struct {
     {"", ""},
 };
 
-START_TEST(numbers_do_not_part_errors)
+TEST(numbers_do_not_part_errors, .end = ROWS(kinds))
 {
     char kind[SWEEP_CAUSE_BYTES];
     sweep_error_kind(kinds[_i].error, kind);
     ck_assert_str_eq(kind, kinds[_i].kind);
 }
-END_TEST
 
 /* A long line is cut, and not within a character. */
-START_TEST(long_errors_are_cut_between_characters)
+TEST(long_errors_are_cut_between_characters, .end = 2)
 {
     char error[600], kind[SWEEP_CAUSE_BYTES];
     for (size_t i = 0; i + 2 < sizeof error; i += 2) {
@@ -207,7 +201,6 @@ START_TEST(long_errors_are_cut_between_characters)
     ck_assert_ptr_nonnull(text);
     json_decref(text);
 }
-END_TEST
 
 /* ---- JUnit ------------------------------------------------------------------------------------- */
 
@@ -247,7 +240,7 @@ static char *write_valid(struct sweep_junit *junit)
 }
 
 /* A sweep with each kind of case: held, failed, without a verdict, not begun. */
-START_TEST(junit_tells_each_scenario)
+TEST(junit_tells_each_scenario)
 {
     struct sweep_junit *junit = sweep_junit_new("sweep");
     add(junit, "held", 1, SWEEP_END_PASS, NULL);
@@ -279,10 +272,9 @@ START_TEST(junit_tells_each_scenario)
     }
     free(text);
 }
-END_TEST
 
 /* What a budget did not reach is told after the runs of all scenarios: each stays one test case. */
-START_TEST(junit_tells_a_scenario_once)
+TEST(junit_tells_a_scenario_once)
 {
     struct sweep_junit *junit = sweep_junit_new("sweep");
     add(junit, "a", 1, SWEEP_END_PASS, NULL);
@@ -296,7 +288,6 @@ START_TEST(junit_tells_a_scenario_once)
     ck_assert_ptr_nonnull(strstr(text, "1 runs, 0 passed, 4 not begun"));
     free(text);
 }
-END_TEST
 
 static const struct {
     const char *name, *bytes, *shown;
@@ -314,7 +305,7 @@ static const struct {
 };
 
 /* Details come from file names and from the wire: whatever bytes they hold, readers can parse the file. */
-START_TEST(junit_is_valid_whatever_the_bytes)
+TEST(junit_is_valid_whatever_the_bytes, .end = ROWS(nasty))
 {
     struct sweep_junit *junit = sweep_junit_new(nasty[_i].bytes);
     struct made_run made;
@@ -329,10 +320,9 @@ START_TEST(junit_is_valid_whatever_the_bytes)
     ck_assert_msg(strstr(text, nasty[_i].shown) != NULL, "%s: %s", nasty[_i].name, text);
     free(text);
 }
-END_TEST
 
 /* Thousands of failing seeds are not told one by one. */
-START_TEST(junit_counts_what_it_does_not_tell)
+TEST(junit_counts_what_it_does_not_tell)
 {
     struct sweep_junit *junit = sweep_junit_new("sweep");
     for (uint64_t seed = 0; seed < SWEEP_JUNIT_SEEDS_MAX + 7; seed++) {
@@ -343,34 +333,4 @@ START_TEST(junit_counts_what_it_does_not_tell)
     ck_assert_ptr_null(strstr(text, "seed 200: "));
     ck_assert_ptr_nonnull(strstr(text, "and 7 more\n"));
     free(text);
-}
-END_TEST
-
-/* ---- main -------------------------------------------------------------------------------------- */
-
-int main(void)
-{
-    TCase *groups = tcase_create("groups");
-    tcase_add_loop_test(groups, groups_do_not_depend_on_the_order_of_runs, 0, ROWS(story) + 1);
-    tcase_add_test(groups, a_run_belongs_to_each_of_its_causes);
-    tcase_add_test(groups, judgements_are_parted_by_scenario_and_message);
-    tcase_add_loop_test(groups, numbers_do_not_part_errors, 0, ROWS(kinds));
-    tcase_add_loop_test(groups, long_errors_are_cut_between_characters, 0, 2);
-    Suite *suite = suite_create("sweep_group");
-    suite_add_tcase(suite, groups);
-    TCase *junit = tcase_create("junit");
-    if (system("xmllint --version 2>/dev/null") == 0) { /* NOLINT: the command is ours */
-        tcase_add_test(junit, junit_tells_each_scenario);
-        tcase_add_test(junit, junit_tells_a_scenario_once);
-        tcase_add_loop_test(junit, junit_is_valid_whatever_the_bytes, 0, ROWS(nasty));
-        tcase_add_test(junit, junit_counts_what_it_does_not_tell);
-    } else {
-        puts("no xmllint (libxml2-utils): JUnit's XML is not checked");
-    }
-    suite_add_tcase(suite, junit);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

@@ -1,10 +1,10 @@
 /* How late data was in the runs of a sweep, by scenario. */
-#include <check.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/search/sweep/lags.h"
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 
 /* `lag`: what the result says. */
@@ -18,7 +18,7 @@ static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const 
 }
 
 /* Of five runs the middle one counts, whatever the others did; a run without copies is none. */
-START_TEST(the_median_run_stands_for_all)
+TEST(the_median_run_stands_for_all)
 {
     struct sweep_lags lags = {.count = 0};
     add(&lags, "a", 1, "{\"count\":9,\"unbounded\":0,\"p50\":5.0,\"p99\":50,\"max\":60}");
@@ -51,10 +51,9 @@ START_TEST(the_median_run_stands_for_all)
     json_decref(list);
     sweep_lags_clear(&lags);
 }
-END_TEST
 
 /* More than there is room for at first. */
-START_TEST(many_runs_are_summed_up)
+TEST(many_runs_are_summed_up)
 {
     struct sweep_lags lags = {.count = 0};
     for (uint64_t seed = 1; seed <= 201; seed += 1) {
@@ -67,19 +66,4 @@ START_TEST(many_runs_are_summed_up)
     ck_assert_double_eq(lags.list[0].p50_s, 101);
     ck_assert_uint_eq(lags.list[0].worst_seed, 201);
     sweep_lags_clear(&lags);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("sweep_lags");
-    TCase *cases = tcase_create("sweep_lags");
-    tcase_add_test(cases, the_median_run_stands_for_all);
-    tcase_add_test(cases, many_runs_are_summed_up);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,10 +1,10 @@
 /* Committed files that runs of a sweep lost, summed up by scenario. */
-#include <check.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/search/sweep/loss.h"
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 
 static void add(struct sweep_losses *losses, const char *name, uint64_t seed, int file_count)
@@ -26,7 +26,7 @@ static void add(struct sweep_losses *losses, const char *name, uint64_t seed, in
 }
 
 /* Runs of a release that did not say what it lost count as those that lost nothing. */
-START_TEST(losses_add_up_by_scenario)
+TEST(losses_add_up_by_scenario)
 {
     struct sweep_losses losses = {.count = 0};
     add(&losses, "a", 1, 0);
@@ -52,10 +52,9 @@ START_TEST(losses_add_up_by_scenario)
     json_decref(summary);
     sweep_losses_clear(&losses);
 }
-END_TEST
 
 /* What is in a result may come from anywhere. */
-START_TEST(odd_results_are_no_loss)
+TEST(odd_results_are_no_loss, .end = 5)
 {
     static const char *const texts[] = {"null", "4", "[]", "{\"count\": -1}", "{\"count\": \"x\"}"};
     struct made_run made;
@@ -65,19 +64,4 @@ START_TEST(odd_results_are_no_loss)
     ck_assert(!sweep_run_loss(&made.run, &loss));
     ck_assert_str_eq(loss.path, "");
     run_clear(&made);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("sweep_loss");
-    TCase *cases = tcase_create("loss");
-    tcase_add_test(cases, losses_add_up_by_scenario);
-    tcase_add_loop_test(cases, odd_results_are_no_loss, 0, 5);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -1,11 +1,11 @@
 /* Databases of many shards become one. */
-#include <check.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "tests/lib/test.h"
 #include "tests/sim/search/sweep_files.h"
 
 static struct sweep_merge_counts counts;
@@ -52,7 +52,7 @@ static const char *const sums[] = {
 
 /* Shards that overlap, merged in either order, say what one sweep says. Seeds that differ by 100 have equally many
  * events: which of them stands for a group must not depend on the order. */
-START_TEST(merged_shards_equal_one_sweep)
+TEST(merged_shards_equal_one_sweep, .end = 2)
 {
     char answer[200], whole_answer[200];
     fill("whole.db", 101, 200);
@@ -78,11 +78,10 @@ START_TEST(merged_shards_equal_one_sweep)
     free(all);
     free(whole);
 }
-END_TEST
 
 /* A source whose sweep was killed, or still runs, gives what it holds; and one alone in a folder nobody may
  * write to is read as it is. */
-START_TEST(a_source_with_a_log_is_read)
+TEST(a_source_with_a_log_is_read)
 {
     size_t size_bytes, log_bytes;
     struct sweep_db *db = open_db("one.db", SWEEP_DB_NEW);
@@ -99,11 +98,10 @@ START_TEST(a_source_with_a_log_is_read)
     free(file);
     free(log);
 }
-END_TEST
 
 /* Shards on a file system where memory cannot be shared: one has a log that a killed sweep left, one the mark of a
  * log in its header alone. */
-START_TEST(sources_are_read_without_shared_memory)
+TEST(sources_are_read_without_shared_memory, .end = REFUSALS)
 {
     size_t size_bytes, log_bytes;
     struct sweep_db *db = open_db("one.db", SWEEP_DB_NEW);
@@ -126,11 +124,10 @@ START_TEST(sources_are_read_without_shared_memory)
     free(file);
     free(log);
 }
-END_TEST
 
 /* The tables of lag came into version 3 after the others: a file without them is merged as it is, and gains them when a
  * sweep goes on with it. */
-START_TEST(a_file_without_tables_of_lag_will_do)
+TEST(a_file_without_tables_of_lag_will_do)
 {
     static const char *const changes[] = {"DROP TABLE stretch",
                                           "DROP TABLE lag_part",
@@ -155,10 +152,9 @@ START_TEST(a_file_without_tables_of_lag_will_do)
     query("old.db", "SELECT count(*), (SELECT label FROM sweep) FROM slow_copy", answer);
     ck_assert_str_eq(answer, "2|NULL|");
 }
-END_TEST
 
 /* One run, two results: nobody can say which is true, and --force does not help. */
-START_TEST(a_run_with_two_results_is_refused)
+TEST(a_run_with_two_results_is_refused, .end = 2)
 {
     fill("one.db", 1, 5);
     struct sweep_db *db = open_db("two.db", SWEEP_DB_NEW);
@@ -176,10 +172,9 @@ START_TEST(a_run_with_two_results_is_refused)
         ck_assert_int_ne(access("all.db", F_OK), 0);
     }
 }
-END_TEST
 
 /* Of the parts of an identity, shards differ in seeds and number only. */
-START_TEST(other_programs_are_joined_by_force_only)
+TEST(other_programs_are_joined_by_force_only, .end = ROWS(others))
 {
     struct sweep_identity other = other_identity(_i);
     struct sweep_db *db = NULL;
@@ -198,10 +193,9 @@ START_TEST(other_programs_are_joined_by_force_only)
     ck_assert_int_eq(merge("all.db", true, "one.db", "two.db"), SWEEP_OK);
     ck_assert_uint_eq(counts.runs, 6);
 }
-END_TEST
 
 /* What cannot be read, or written, leaves no new file and no half of one. */
-START_TEST(a_failed_merge_leaves_nothing)
+TEST(a_failed_merge_leaves_nothing, .end = ROWS(wrong_files))
 {
     char answer[200];
     wrong_files[_i].make();
@@ -214,10 +208,9 @@ START_TEST(a_failed_merge_leaves_nothing)
     pclose(list);
     ck_assert_int_eq(atoi(answer), 0);
 }
-END_TEST
 
 /* No room for the new file; one of that name; no folder. */
-START_TEST(a_target_that_cannot_be_is_told)
+TEST(a_target_that_cannot_be_is_told)
 {
     fill("one.db", 1, 60);
     fill("two.db", 50, 99);
@@ -231,10 +224,9 @@ START_TEST(a_target_that_cannot_be_is_told)
     ck_assert_msg(strstr(note, "all.db: cannot be written: the disk is full") == note, "%s", note);
     ck_assert_int_ne(access("all.db", F_OK), 0);
 }
-END_TEST
 
 /* Damage that opening does not see must not crash a merge either. */
-START_TEST(merging_changed_bytes_never_crashes)
+TEST(merging_changed_bytes_never_crashes)
 {
     size_t size_bytes;
     uint32_t state = 7;
@@ -253,27 +245,5 @@ START_TEST(merging_changed_bytes_never_crashes)
     }
     free(bytes);
 }
-END_TEST
 
-int main(void)
-{
-    TCase *tcase = tcase_create("merge");
-    tcase_set_timeout(tcase, 60);
-    tcase_add_checked_fixture(tcase, setup, teardown);
-    tcase_add_loop_test(tcase, merged_shards_equal_one_sweep, 0, 2);
-    tcase_add_test(tcase, a_source_with_a_log_is_read);
-    tcase_add_loop_test(tcase, sources_are_read_without_shared_memory, 0, REFUSALS);
-    tcase_add_test(tcase, a_file_without_tables_of_lag_will_do);
-    tcase_add_loop_test(tcase, a_run_with_two_results_is_refused, 0, 2);
-    tcase_add_loop_test(tcase, other_programs_are_joined_by_force_only, 0, ROWS(others));
-    tcase_add_loop_test(tcase, a_failed_merge_leaves_nothing, 0, ROWS(wrong_files));
-    tcase_add_test(tcase, a_target_that_cannot_be_is_told);
-    tcase_add_test(tcase, merging_changed_bytes_never_crashes);
-    Suite *suite = suite_create("sweep_merge");
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = setup, .teardown = teardown, .timeout_s = 60)

@@ -1,12 +1,10 @@
 /* sim/search/sweep/plan.c: which runs a sweep has, in which order, whose they are, and which are left. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/search/sweep/plan.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 /* ---- Fixture ------------------------------------------------------------------------------------ */
 
@@ -39,7 +37,7 @@ static void write_runs(const struct sweep_plan *plan, char text_out[4096])
 /* ---- Order ---------------------------------------------------------------------------------------- */
 
 /* Every scenario runs with one seed before any runs with the next; weight 2 has two seeds a round. */
-START_TEST(all_scenarios_run_with_a_seed_before_the_next)
+TEST(all_scenarios_run_with_a_seed_before_the_next)
 {
     char text[4096];
     struct sweep_plan plan = plan_of(three, 3, 5, 7);
@@ -47,10 +45,9 @@ START_TEST(all_scenarios_run_with_a_seed_before_the_next)
     ck_assert_str_eq(text, "a5 b5 b6 c5 a6 b7 b8 c6 a7 b9 b10 c7");
     ck_assert_uint_eq(sweep_plan_count(&plan), 12);
 }
-END_TEST
 
 /* A weight of 0 leaves a scenario out, and the rest has no gap where it was. */
-START_TEST(weight_zero_leaves_a_scenario_out)
+TEST(weight_zero_leaves_a_scenario_out)
 {
     struct sweep_scenario rows[] = {{"a.lua", "a", "", 0}, {"b.lua", "b", "", 1}};
     char text[4096], note[SWEEP_NOTE_BYTES];
@@ -61,10 +58,9 @@ START_TEST(weight_zero_leaves_a_scenario_out)
     rows[1].weight = 0;
     ck_assert_int_eq(sweep_plan_check(&plan, note), SWEEP_ERR_OTHER);
 }
-END_TEST
 
 /* The largest range of seeds there is: counted without an overflow, begun and ended at its ends. */
-START_TEST(all_seeds_there_are_make_a_plan)
+TEST(all_seeds_there_are_make_a_plan)
 {
     struct sweep_plan plan = plan_of(even, 1, 0, UINT64_MAX);
     char note[SWEEP_NOTE_BYTES];
@@ -80,12 +76,11 @@ START_TEST(all_seeds_there_are_make_a_plan)
     ck_assert_int_eq(sweep_plan_check(&plan, note), SWEEP_ERR_OTHER);
     ck_assert_ptr_nonnull(strstr(note, "weight 2"));
 }
-END_TEST
 
 /* ---- Shards --------------------------------------------------------------------------------------- */
 
 /* Whatever their number, shards share no run, miss none, and agree with what a run is asked about. */
-START_TEST(shards_are_disjoint_and_complete)
+TEST(shards_are_disjoint_and_complete, .end = 8)
 {
     static const uint32_t counts[] = {1, 2, 3, 4, 5, 7, 12, 40};
     struct sweep_plan plan = plan_of(three, 3, 1, 10);
@@ -111,10 +106,9 @@ START_TEST(shards_are_disjoint_and_complete)
         ck_assert_int_eq(seen[2][seed], seed <= 10);
     }
 }
-END_TEST
 
 /* Four scenarios on four machines: each machine tries each scenario, not one of them again and again. */
-START_TEST(each_shard_comes_to_each_scenario)
+TEST(each_shard_comes_to_each_scenario)
 {
     char text[4096];
     struct sweep_plan plan = plan_of(even, 4, 1, 4);
@@ -123,10 +117,9 @@ START_TEST(each_shard_comes_to_each_scenario)
     write_runs(&plan, text);
     ck_assert_str_eq(text, "b1 a2 d3 c4");
 }
-END_TEST
 
 /* A run that is beside the range, of another shard or of no scenario is not the plan's. */
-START_TEST(what_is_not_planned_is_known)
+TEST(what_is_not_planned_is_known)
 {
     struct sweep_plan plan = plan_of(even, 4, 10, 20);
     size_t scenario = 9;
@@ -139,7 +132,6 @@ START_TEST(what_is_not_planned_is_known)
     ck_assert(sweep_plan_has(&plan, "c.lua", 10, NULL));
     ck_assert(!sweep_plan_has(&plan, "c.lua", 11, NULL));
 }
-END_TEST
 
 /* ---- What was not reached --------------------------------------------------------------------------- */
 
@@ -169,7 +161,7 @@ static const struct missing_row {
 };
 
 /* Ranges of seeds by scenario, whatever holes killed workers left. */
-START_TEST(what_is_missing_is_told_in_ranges)
+TEST(what_is_missing_is_told_in_ranges, .end = ROWS(missing_rows))
 {
     const struct missing_row *row = &missing_rows[_i];
     struct sweep_plan plan = plan_of(three, 3, 1, 4);
@@ -187,10 +179,9 @@ START_TEST(what_is_missing_is_told_in_ranges)
     ck_assert_msg(strcmp(text, row->missing) == 0, "%s: %s, not %s", row->name, text, row->missing);
     sweep_ranges_clear(&ranges);
 }
-END_TEST
 
 /* The rest of a sweep of all seeds there are is told without going through them. */
-START_TEST(the_rest_of_an_endless_sweep_is_told_at_once)
+TEST(the_rest_of_an_endless_sweep_is_told_at_once)
 {
     struct sweep_plan plan = plan_of(even, 1, 0, UINT64_MAX);
     struct done done = {" a0 a1 "};
@@ -202,7 +193,6 @@ START_TEST(the_rest_of_an_endless_sweep_is_told_at_once)
     ck_assert_uint_eq(ranges.ranges[0].count, UINT64_MAX - 1);
     sweep_ranges_clear(&ranges);
 }
-END_TEST
 
 /* ---- Reading ---------------------------------------------------------------------------------------- */
 
@@ -228,7 +218,7 @@ static const struct text_row {
     {" 1..3", false, 0, 0},
 };
 
-START_TEST(seeds_are_read_or_refused_with_a_word)
+TEST(seeds_are_read_or_refused_with_a_word, .end = ROWS(seeds_rows))
 {
     const struct text_row *row = &seeds_rows[_i];
     char note[SWEEP_NOTE_BYTES] = "";
@@ -242,7 +232,6 @@ START_TEST(seeds_are_read_or_refused_with_a_word)
         ck_assert_ptr_nonnull(strstr(note, "--seeds "));
     }
 }
-END_TEST
 
 static const struct text_row shard_rows[] = {
     {"0/1", true, 0, 1},  {"3/4", true, 3, 4},    {"4/4", false, 0, 0},      {"0/0", false, 0, 0},
@@ -250,7 +239,7 @@ static const struct text_row shard_rows[] = {
     {"a/b", false, 0, 0}, {"1/2/3", false, 0, 0}, {"0/999999", false, 0, 0},
 };
 
-START_TEST(shards_are_read_or_refused_with_a_word)
+TEST(shards_are_read_or_refused_with_a_word, .end = ROWS(shard_rows))
 {
     const struct text_row *row = &shard_rows[_i];
     char note[SWEEP_NOTE_BYTES] = "";
@@ -263,27 +252,4 @@ START_TEST(shards_are_read_or_refused_with_a_word)
     } else {
         ck_assert_ptr_nonnull(strstr(note, "--shard "));
     }
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("sweep_plan");
-    TCase *tc = tcase_create("plan");
-    tcase_add_test(tc, all_scenarios_run_with_a_seed_before_the_next);
-    tcase_add_test(tc, weight_zero_leaves_a_scenario_out);
-    tcase_add_test(tc, all_seeds_there_are_make_a_plan);
-    tcase_add_loop_test(tc, shards_are_disjoint_and_complete, 0, 8);
-    tcase_add_test(tc, each_shard_comes_to_each_scenario);
-    tcase_add_test(tc, what_is_not_planned_is_known);
-    tcase_add_loop_test(tc, what_is_missing_is_told_in_ranges, 0, ROWS(missing_rows));
-    tcase_add_test(tc, the_rest_of_an_endless_sweep_is_told_at_once);
-    tcase_add_loop_test(tc, seeds_are_read_or_refused_with_a_word, 0, ROWS(seeds_rows));
-    tcase_add_loop_test(tc, shards_are_read_or_refused_with_a_word, 0, ROWS(shard_rows));
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

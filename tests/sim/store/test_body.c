@@ -1,6 +1,5 @@
-#include <check.h>
-
 #include "sim/store/body.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #ifndef __has_feature
@@ -40,7 +39,7 @@ static sim_body_key key_of(struct world *world, int sort)
 }
 
 /* Any cut of a body gives the same bytes. */
-START_TEST(pieces_agree_with_the_whole)
+TEST(pieces_agree_with_the_whole, .end = 3)
 {
     struct world world;
     uint8_t whole[1000];
@@ -61,10 +60,9 @@ START_TEST(pieces_agree_with_the_whole)
     }
     world_clear(&world);
 }
-END_TEST
 
 /* A chunk has no room until it is read, and then only the range that was asked for is made. */
-START_TEST(bytes_are_made_when_asked_for)
+TEST(bytes_are_made_when_asked_for)
 {
     struct world world;
     struct rp_chunk chunk;
@@ -89,10 +87,9 @@ START_TEST(bytes_are_made_when_asked_for)
     rp_block_release(chunk.block);
     world_clear(&world);
 }
-END_TEST
 
 /* A content made of a body's pieces is that body by identity, and made of copies by its bytes. */
-START_TEST(content_is_the_body_by_identity_or_by_bytes)
+TEST(content_is_the_body_by_identity_or_by_bytes, .end = 2)
 {
     struct world world;
     struct sim_content content;
@@ -122,7 +119,6 @@ START_TEST(content_is_the_body_by_identity_or_by_bytes)
     sim_content_clear(&content);
     world_clear(&world);
 }
-END_TEST
 
 static void read_all(const struct sim_content *content, uint8_t *bytes)
 {
@@ -136,7 +132,7 @@ static void read_all(const struct sim_content *content, uint8_t *bytes)
 }
 
 /* Damage does to the content exactly what it would do to the bytes. */
-START_TEST(damage_agrees_with_damaged_bytes)
+TEST(damage_agrees_with_damaged_bytes)
 {
     struct world world;
     struct sim_content content;
@@ -170,10 +166,9 @@ START_TEST(damage_agrees_with_damaged_bytes)
     sim_content_clear(&content);
     world_clear(&world);
 }
-END_TEST
 
 /* The hash of a literal is that of its bytes. */
-START_TEST(hash_is_of_the_bytes)
+TEST(hash_is_of_the_bytes)
 {
     struct world world;
     char hex[65] = {0};
@@ -187,22 +182,4 @@ START_TEST(hash_is_of_the_bytes)
         ck_assert_str_eq(hex, "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855");
     }
     world_clear(&world);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("body");
-    TCase *tcase = tcase_create("body");
-    tcase_add_loop_test(tcase, pieces_agree_with_the_whole, 0, 3);
-    tcase_add_test(tcase, bytes_are_made_when_asked_for);
-    tcase_add_loop_test(tcase, content_is_the_body_by_identity_or_by_bytes, 0, 2);
-    tcase_add_test(tcase, damage_agrees_with_damaged_bytes);
-    tcase_add_test(tcase, hash_is_of_the_bytes);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

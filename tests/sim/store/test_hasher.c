@@ -1,5 +1,4 @@
 /* The simulator's hash port gives the SHA-256 of what it is fed, and computes as little as it can. */
-#include <check.h>
 #include <openssl/sha.h>
 #include <stdio.h>
 
@@ -9,6 +8,7 @@
 #include "sim/store/joined.h"
 #include "sim/store/lazy.h"
 #include "tests/lib/hash_contract.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define LITERAL_BYTES 40000U
@@ -157,7 +157,7 @@ static void feed_a_mixture(void)
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
 /* Every other round is with --check-hashes, which must find nothing. */
-START_TEST(any_mixture_has_the_hash_of_its_bytes)
+TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
 {
     struct sim_hash_check *check = sim_bodies_check(bodies);
     check->is_on = _i % 2 == 1;
@@ -172,10 +172,9 @@ START_TEST(any_mixture_has_the_hash_of_its_bytes)
     ck_assert_uint_eq(check->differing_count, 0);
     ck_assert(!check->is_on || (check->compared_count > 300 && check->compared_count < 700));
 }
-END_TEST
 
 /* Three copies, cut differently, one through reads that span pieces. Then a prefix, which is another digest. */
-START_TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes)
+TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .end = LITERAL)
 {
     const uint64_t length_bytes = 2 * SIM_BODY_PIECE_BYTES + 100;
     for (size_t round = 0; round < 3; round += 1) {
@@ -196,20 +195,18 @@ START_TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes)
     ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), length_bytes + 100);
     ck_assert_uint_eq(sim_bodies_made_bytes(bodies), 0);
 }
-END_TEST
 
 /* The first piece twice: that is a sparse body, and no generated one. */
-START_TEST(a_repeated_piece_has_the_hash_of_its_bytes)
+TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITERAL)
 {
     begin();
     feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
     feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
     expect_hash_of_fed();
 }
-END_TEST
 
 /* Memory to remember it fails: the digest is right, and is computed again the next time. */
-START_TEST(a_digest_needs_no_memory)
+TEST(a_digest_needs_no_memory)
 {
     for (size_t round = 1; round <= 2; round += 1) {
         begin();
@@ -219,23 +216,5 @@ START_TEST(a_digest_needs_no_memory)
         ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), 100 * round);
     }
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("hasher");
-    TCase *cases = tcase_create("hasher");
-    tcase_set_timeout(cases, 60);
-    tcase_add_checked_fixture(cases, set_up, tear_down);
-    tcase_add_loop_test(cases, any_mixture_has_the_hash_of_its_bytes, 0, 4);
-    tcase_add_loop_test(cases, copies_of_a_body_are_hashed_once_and_need_no_bytes, GENERATED,
-                        LITERAL);
-    tcase_add_loop_test(cases, a_repeated_piece_has_the_hash_of_its_bytes, GENERATED, LITERAL);
-    tcase_add_test(cases, a_digest_needs_no_memory);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

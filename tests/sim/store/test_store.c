@@ -1,7 +1,6 @@
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "sim/store/store.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define BODY_BYTES ((uint64_t)300000)
@@ -154,7 +153,7 @@ static int publish(struct world *world, rp_store_handle writer)
 }
 
 /* A staged object is invisible until it is published, and then whole. */
-START_TEST(publish_shows_the_object_in_one_step)
+TEST(publish_shows_the_object_in_one_step)
 {
     struct world world;
     world_make(&world, 1 << 30);
@@ -168,10 +167,9 @@ START_TEST(publish_shows_the_object_in_one_step)
     ck_assert_uint_eq(sim_store_staged_count(world.store), 0);
     world_clear(&world);
 }
-END_TEST
 
 /* Power loss takes staged bytes and keeps what was published; a killed process loses neither. */
-START_TEST(power_loss_takes_what_was_not_synced)
+TEST(power_loss_takes_what_was_not_synced, .end = 2)
 {
     struct world world;
     world_make(&world, 1 << 30);
@@ -191,10 +189,9 @@ START_TEST(power_loss_takes_what_was_not_synced)
     ck_assert_uint_eq(sim_store_count(world.store), 1);
     world_clear(&world);
 }
-END_TEST
 
 /* A disk that lies about sync gives up at power loss what it showed. */
-START_TEST(lying_disk_loses_a_published_object)
+TEST(lying_disk_loses_a_published_object)
 {
     struct world world;
     world_make(&world, 1 << 30);
@@ -208,10 +205,9 @@ START_TEST(lying_disk_loses_a_published_object)
     ck_assert_int_eq(world.vanished_count, 1);
     world_clear(&world);
 }
-END_TEST
 
 /* Calls complete in their order, and one that was cancelled completes once, as cancelled. */
-START_TEST(calls_complete_in_order_and_cancel_completes_once)
+TEST(calls_complete_in_order_and_cancel_completes_once)
 {
     struct world world;
     struct call calls[20];
@@ -232,10 +228,9 @@ START_TEST(calls_complete_in_order_and_cancel_completes_once)
     }
     world_clear(&world);
 }
-END_TEST
 
 /* A sync holds up calls for its name, which see what it made durable, and no others. */
-START_TEST(calls_for_a_name_wait_for_its_sync)
+TEST(calls_for_a_name_wait_for_its_sync)
 {
     struct world world;
     struct call calls[4];
@@ -260,10 +255,9 @@ START_TEST(calls_for_a_name_wait_for_its_sync)
     ck_assert_uint_ge(sim_event_queue_now(world.queue), 2 * RP_NS_PER_S);
     world_clear(&world);
 }
-END_TEST
 
 /* Whoever cancels a publish has no writer any more to tidy up with: nothing may stay behind. */
-START_TEST(cancelled_publish_leaves_nothing)
+TEST(cancelled_publish_leaves_nothing)
 {
     struct world world;
     struct call call;
@@ -279,10 +273,9 @@ START_TEST(cancelled_publish_leaves_nothing)
     ck_assert_uint_eq(sim_store_used_bytes(world.store), 0);
     world_clear(&world);
 }
-END_TEST
 
 /* What a life that is over left half written goes, by whatever path; what is being written stays. */
-START_TEST(swept_is_what_an_earlier_life_staged)
+TEST(swept_is_what_an_earlier_life_staged)
 {
     struct world world;
     struct call call;
@@ -301,10 +294,9 @@ START_TEST(swept_is_what_an_earlier_life_staged)
     ck_assert_uint_eq(sim_store_count(world.store), 1);
     world_clear(&world);
 }
-END_TEST
 
 /* After the life's end no call completes. */
-START_TEST(detach_drops_calls_in_flight)
+TEST(detach_drops_calls_in_flight)
 {
     struct world world;
     struct call call;
@@ -315,7 +307,6 @@ START_TEST(detach_drops_calls_in_flight)
     ck_assert_int_eq(call.done_count, 0);
     world_clear(&world);
 }
-END_TEST
 
 static uint64_t staged_after(struct world *world, const struct fault_disk_spec *faults,
                              bool is_killed, bool is_power_lost)
@@ -335,7 +326,7 @@ static uint64_t staged_after(struct world *world, const struct fault_disk_spec *
 }
 
 /* What a kill takes of staged bytes, by the faults that are set; an orderly end takes nothing. */
-START_TEST(kill_takes_what_the_faults_say)
+TEST(kill_takes_what_the_faults_say)
 {
     static const struct {
         const char *name;
@@ -364,10 +355,9 @@ START_TEST(kill_takes_what_the_faults_say)
         world_clear(&world);
     }
 }
-END_TEST
 
 /* Each fault alone makes a disk sick, for as long as it is this volume: a new one is healthy. */
-START_TEST(fault_stays_with_the_volume)
+TEST(fault_stays_with_the_volume, .end = FAULT_DISK_COUNT)
 {
     struct world world;
     struct fault_disk_spec faults = {.torn = 0};
@@ -384,10 +374,9 @@ START_TEST(fault_stays_with_the_volume)
     ck_assert_msg(sim_store_is_healthy(world.store), "%s", fault_disk_rows[_i].key);
     world_clear(&world);
 }
-END_TEST
 
 /* A disk without appends refuses a resumed body; one whose listings fail gives no page. */
-START_TEST(appends_and_listings_fail_when_told)
+TEST(appends_and_listings_fail_when_told)
 {
     struct world world;
     struct call call;
@@ -403,10 +392,9 @@ START_TEST(appends_and_listings_fail_when_told)
     ck_assert_int_eq(call.error, RP_ERR_IO);
     world_clear(&world);
 }
-END_TEST
 
 /* A disk that is no longer stuck goes on at once, not when it would have. */
-START_TEST(unstuck_disk_goes_on_at_once)
+TEST(unstuck_disk_goes_on_at_once)
 {
     struct world world;
     struct call call;
@@ -425,10 +413,9 @@ START_TEST(unstuck_disk_goes_on_at_once)
     ck_assert_uint_lt(sim_event_queue_now(world.queue), RP_NS_PER_S);
     world_clear(&world);
 }
-END_TEST
 
 /* Bytes beyond the capacity are refused, and room comes back with a discard. */
-START_TEST(capacity_bounds_what_is_staged)
+TEST(capacity_bounds_what_is_staged)
 {
     struct world world;
     struct call call;
@@ -442,10 +429,9 @@ START_TEST(capacity_bounds_what_is_staged)
     ck_assert_uint_eq(sim_store_used_bytes(world.store), 0);
     world_clear(&world);
 }
-END_TEST
 
 /* Short writes take a part each, and the whole still comes together. */
-START_TEST(short_writes_add_up_to_the_body)
+TEST(short_writes_add_up_to_the_body)
 {
     struct world world;
     world_make(&world, 1 << 30);
@@ -457,10 +443,9 @@ START_TEST(short_writes_add_up_to_the_body)
     ck_assert(sim_store_verify(world.store, rp_view_text("a"), 9, BODY_BYTES));
     world_clear(&world);
 }
-END_TEST
 
 /* Every sort of damage shows in the truth; a reader still reads what is there. */
-START_TEST(damage_is_seen_by_content)
+TEST(damage_is_seen_by_content, .end = 4)
 {
     struct world world;
     world_make(&world, 1 << 30);
@@ -471,10 +456,9 @@ START_TEST(damage_is_seen_by_content)
     ck_assert(!sim_store_verify(world.store, rp_view_text("a"), 9, BODY_BYTES));
     world_clear(&world);
 }
-END_TEST
 
 /* A reader keeps its object though the name goes; pages of names are sorted and end. */
-START_TEST(reader_outlives_the_name_and_lists_are_sorted)
+TEST(reader_outlives_the_name_and_lists_are_sorted)
 {
     struct world world;
     struct call open, read, list;
@@ -500,7 +484,6 @@ START_TEST(reader_outlives_the_name_and_lists_are_sorted)
     world.port->read_close(world.port->state, open.request.handle);
     world_clear(&world);
 }
-END_TEST
 
 /* ---- Plain files --------------------------------------------------------------------------------- */
 
@@ -533,7 +516,7 @@ static uint64_t size_of(struct world *world, const char *path)
 
 /* A plain file is seen and counted from its first byte on; appending never makes one; a rename takes
  * one step and frees what it replaces. */
-START_TEST(plain_file_is_visible_while_it_grows)
+TEST(plain_file_is_visible_while_it_grows)
 {
     struct world world;
     struct call call;
@@ -558,10 +541,9 @@ START_TEST(plain_file_is_visible_while_it_grows)
     ck_assert_uint_eq(sim_store_count(world.store), 1);
     world_clear(&world);
 }
-END_TEST
 
 /* What is written into a file that was removed meanwhile counts for nothing and is gone at the end. */
-START_TEST(removed_file_takes_its_bytes_along)
+TEST(removed_file_takes_its_bytes_along)
 {
     struct world world;
     struct call call;
@@ -574,11 +556,10 @@ START_TEST(removed_file_takes_its_bytes_along)
     world.port->file_close(world.port->state, call.request.handle);
     world_clear(&world);
 }
-END_TEST
 
 /* Nobody syncs a plain file: power loss within half a minute of the last write takes it, a killed
  * process keeps it, and after that the system has written it back. */
-START_TEST(plain_file_is_durable_only_after_a_while)
+TEST(plain_file_is_durable_only_after_a_while, .end = 3)
 {
     static const struct {
         rp_time_ns age_ns;
@@ -599,36 +580,4 @@ START_TEST(plain_file_is_durable_only_after_a_while)
     ck_assert_uint_eq(sim_store_count(world.store), rows[_i].is_kept ? 1 : 0);
     ck_assert_uint_eq(sim_store_used_bytes(world.store), rows[_i].is_kept ? BODY_BYTES : 0);
     world_clear(&world);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("store");
-    TCase *tcase = tcase_create("store");
-    tcase_add_test(tcase, publish_shows_the_object_in_one_step);
-    tcase_add_loop_test(tcase, power_loss_takes_what_was_not_synced, 0, 2);
-    tcase_add_test(tcase, lying_disk_loses_a_published_object);
-    tcase_add_test(tcase, calls_complete_in_order_and_cancel_completes_once);
-    tcase_add_test(tcase, calls_for_a_name_wait_for_its_sync);
-    tcase_add_test(tcase, cancelled_publish_leaves_nothing);
-    tcase_add_test(tcase, swept_is_what_an_earlier_life_staged);
-    tcase_add_test(tcase, detach_drops_calls_in_flight);
-    tcase_add_test(tcase, kill_takes_what_the_faults_say);
-    tcase_add_loop_test(tcase, fault_stays_with_the_volume, 0, FAULT_DISK_COUNT);
-    tcase_add_test(tcase, appends_and_listings_fail_when_told);
-    tcase_add_test(tcase, unstuck_disk_goes_on_at_once);
-    tcase_add_test(tcase, capacity_bounds_what_is_staged);
-    tcase_add_test(tcase, short_writes_add_up_to_the_body);
-    tcase_add_loop_test(tcase, damage_is_seen_by_content, 0, 4);
-    tcase_add_test(tcase, reader_outlives_the_name_and_lists_are_sorted);
-    tcase_add_test(tcase, plain_file_is_visible_while_it_grows);
-    tcase_add_test(tcase, removed_file_takes_its_bytes_along);
-    tcase_add_loop_test(tcase, plain_file_is_durable_only_after_a_while, 0, 3);
-    suite_add_tcase(suite, tcase);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_NORMAL);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

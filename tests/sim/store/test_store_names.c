@@ -1,12 +1,9 @@
 /* Tests of the names that files have on a disk, as each release keeps them (behaviour.md 8). */
 #include "sim/store/store.h"
 
-#include <check.h>
-
 #include "protocol/base/error.h"
 #include "tests/lib/pull_bench.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static struct pull_bench bench;
 
@@ -86,7 +83,7 @@ static const struct {
 };
 
 /* What a release's node writes has the name on the disk that the reference would give it. */
-START_TEST(written_name_is_the_release_s)
+TEST(written_name_is_the_release_s, .end = ROWS(NAMES))
 {
     const struct rp_store_port *port = port_of(NAMES[_i].release);
     int error = make(port, NAMES[_i].path);
@@ -99,10 +96,9 @@ START_TEST(written_name_is_the_release_s)
     ck_assert_uint_eq(sim_store_count(bench.store), NAMES[_i].stored == NULL ? 0 : 1);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Two paths of one name are one file: what the second writes the first reads, renames and removes. */
-START_TEST(two_paths_are_one_file)
+TEST(two_paths_are_one_file)
 {
     const struct rp_store_port *port = port_of(RP_RELEASE_ARC);
     struct call call;
@@ -122,10 +118,9 @@ START_TEST(two_paths_are_one_file)
     ck_assert_uint_eq(sim_store_count(bench.store), 0);
     pull_bench_end(&bench);
 }
-END_TEST
 
 /* Part files are listed, hidden names are not; a cancelled list completes once. */
-START_TEST(list_leaves_hidden_names_out)
+TEST(list_leaves_hidden_names_out)
 {
     const struct rp_store_port *port = port_of(RP_RELEASE_ARC);
     struct call call;
@@ -140,20 +135,4 @@ START_TEST(list_leaves_hidden_names_out)
     run(&call);
     ck_assert_int_eq(call.error, RP_ERR_CANCELLED);
     pull_bench_end(&bench);
-}
-END_TEST
-
-int main(void)
-{
-    Suite *suite = suite_create("store_names");
-    TCase *tc = tcase_create("names");
-    tcase_add_loop_test(tc, written_name_is_the_release_s, 0, ROWS(NAMES));
-    tcase_add_test(tc, two_paths_are_one_file);
-    tcase_add_test(tc, list_leaves_hidden_names_out);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
 }

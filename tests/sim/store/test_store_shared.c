@@ -1,9 +1,9 @@
 /* The disks of a run share names and the objects that were put on them alike. None of that may show. */
-#include <check.h>
 #include <stdio.h>
 
 #include "protocol/base/error.h"
 #include "sim/store/store.h"
+#include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
 #define DISK_COUNT 3
@@ -152,7 +152,7 @@ static void replace(int disk, int source)
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
 /* Few names are held at a time, so that the index is swept often and its numbers are used again. */
-START_TEST(each_disk_shows_what_was_done_to_it)
+TEST(each_disk_shows_what_was_done_to_it, .end = 4)
 {
     struct sim_rng rng;
     sim_rng_init(&rng, (uint64_t)_i, "test", rp_view_text("disks"), 0);
@@ -177,10 +177,9 @@ START_TEST(each_disk_shows_what_was_done_to_it)
         }
     }
 }
-END_TEST
 
 /* A further disk with the same files needs one block of memory, however many they are. */
-START_TEST(disks_that_are_filled_alike_share_their_memory)
+TEST(disks_that_are_filled_alike_share_their_memory)
 {
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
         put(0, row, 1 + row);
@@ -191,10 +190,9 @@ START_TEST(disks_that_are_filled_alike_share_their_memory)
     }
     ck_assert_uint_eq(memory.live_count, live_count + 1);
 }
-END_TEST
 
 /* The same name and identity, but another body, length or time; then all the same but the identity. */
-START_TEST(objects_that_differ_are_not_shared)
+TEST(objects_that_differ_are_not_shared, .end = 4)
 {
     const sim_body_key key = _i == 0 ? 2 : 1;
     const uint64_t length_bytes = _i == 1 ? 2 * FILE_BYTES : FILE_BYTES;
@@ -208,10 +206,9 @@ START_TEST(objects_that_differ_are_not_shared)
     ck_assert_int_eq(stat.mtime_unix_ns, _i == 2);
     ck_assert_uint_eq(stat.identity, _i == 3 ? 2 : 1);
 }
-END_TEST
 
 /* Damage, emptying, and renaming, which stamps a file and makes it not durable. */
-START_TEST(a_change_stays_on_its_disk)
+TEST(a_change_stays_on_its_disk, .end = 3)
 {
     struct rp_store_request request = {.done = on_done};
     put(0, 0, 1);
@@ -232,9 +229,8 @@ START_TEST(a_change_stays_on_its_disk)
         ck_assert_uint_eq(sim_store_stat(stores[disk], name_of(0)).identity, 1);
     }
 }
-END_TEST
 
-START_TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
+TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
 {
     struct rp_store_request requests[2] = {{.done = on_done}, {.done = on_done}};
     for (int disk = 0; disk < 2; disk += 1) {
@@ -251,10 +247,9 @@ START_TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
     ck_assert_uint_lt(requests[0].chunk.length_bytes, FILE_BYTES);
     ck_assert_uint_eq(requests[1].chunk.length_bytes, FILE_BYTES);
 }
-END_TEST
 
 /* Each allocation of a first put fails in turn. */
-START_TEST(a_put_without_memory_leaves_nothing)
+TEST(a_put_without_memory_leaves_nothing, .first = 1, .end = 9)
 {
     memory.fail_at = memory.call_count + (size_t)_i;
     int error = sim_store_put(stores[0], name_of(0), 1, FILE_BYTES, 0);
@@ -265,24 +260,5 @@ START_TEST(a_put_without_memory_leaves_nothing)
     put(0, 0, 1);
     ck_assert(sim_store_verify(stores[0], name_of(0), 1, FILE_BYTES));
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("store_shared");
-    TCase *cases = tcase_create("store_shared");
-    tcase_set_timeout(cases, 60);
-    tcase_add_checked_fixture(cases, set_up, tear_down);
-    tcase_add_loop_test(cases, each_disk_shows_what_was_done_to_it, 0, 4);
-    tcase_add_test(cases, disks_that_are_filled_alike_share_their_memory);
-    tcase_add_loop_test(cases, objects_that_differ_are_not_shared, 0, 4);
-    tcase_add_loop_test(cases, a_change_stays_on_its_disk, 0, 3);
-    tcase_add_test(cases, an_open_reader_sees_the_damage_of_its_disk_alone);
-    tcase_add_loop_test(cases, a_put_without_memory_leaves_nothing, 1, 9);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? 0 : 1;
-}
+TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

@@ -1,14 +1,12 @@
 /* sim/workload/consensus_control.c, compact.c, query.c and their calls: each row runs one story of
  * tests/sim/stories/chosen.lua, which checks for itself what the call changed, and every property. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
 #include "sim/workload/consensus_control.h"
-
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
+#include "tests/lib/test.h"
 
 static void run_watched(const char *words, uint64_t seed, void *context,
                         void (*world_begins)(void *context, struct sim_world *world))
@@ -74,16 +72,15 @@ static const char *const rows[] = {
 };
 
 /* Each story holds, whatever the seed. */
-START_TEST(story_holds)
+TEST(story_holds, .end = ROWS(rows))
 {
     for (uint64_t seed = 1; seed <= 3; seed += 1) {
         run(rows[_i], seed);
     }
 }
-END_TEST
 
 /* The compactor's life ends at the k-th event from the call on, killed or stopped. */
-START_TEST(compaction_survives_any_end)
+TEST(compaction_survives_any_end, .end = 6)
 {
     for (int event = 1 + _i % 3; event <= 100; event += 3) {
         char words[96];
@@ -92,7 +89,6 @@ START_TEST(compaction_survives_any_end)
         run(words, (uint64_t)event);
     }
 }
-END_TEST
 
 /* Which nodes have a snapshot at a moment of the story. */
 struct snapshots {
@@ -121,7 +117,7 @@ static void look_later(void *context, struct sim_world *world)
 }
 
 /* c:snapshot(n) leaves a snapshot on n, and on nobody else. */
-START_TEST(snapshot_is_taken_where_asked)
+TEST(snapshot_is_taken_where_asked)
 {
     struct snapshots snapshots = {
         .node = "reader-2", .other = "reader-1", .at_ns = 5 * RP_NS_PER_S};
@@ -129,11 +125,10 @@ START_TEST(snapshot_is_taken_where_asked)
     ck_assert(snapshots.has_node);
     ck_assert(!snapshots.has_other);
 }
-END_TEST
 
 /* c:truncate_log() cuts the log under whoever was away: it has no snapshot while it is cut off, and
  * once it is back it has one, which only the leader can have given to it. */
-START_TEST(cut_log_reaches_the_late_as_a_snapshot)
+TEST(cut_log_reaches_the_late_as_a_snapshot, .end = 2)
 {
     static const rp_time_ns moments[] = {7 * RP_NS_PER_S, 11 * RP_NS_PER_S};
     struct snapshots snapshots = {.node = "reader-3", .other = "reader-1", .at_ns = moments[_i]};
@@ -141,21 +136,5 @@ START_TEST(cut_log_reaches_the_late_as_a_snapshot)
     ck_assert_int_eq(snapshots.has_node, _i == 1);
     ck_assert(snapshots.has_other);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("chosen");
-    TCase *tc = tcase_create("chosen");
-    tcase_set_timeout(tc, 60);
-    tcase_add_loop_test(tc, story_holds, 0, ROWS(rows));
-    tcase_add_loop_test(tc, compaction_survives_any_end, 0, 6);
-    tcase_add_test(tc, snapshot_is_taken_where_asked);
-    tcase_add_loop_test(tc, cut_log_reaches_the_late_as_a_snapshot, 0, 2);
-    suite_add_tcase(suite, tc);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 60)

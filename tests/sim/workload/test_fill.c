@@ -1,14 +1,13 @@
 /* sim/workload/fill.c: a cluster that begins with files is in the state that a flush leads to. Each row runs
  * tests/sim/stories/fill.lua in both ways. */
-#include <check.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "sim/script/script.h"
+#include "tests/lib/test.h"
 
-#define ROWS(table) ((int)(sizeof(table) / sizeof(table)[0]))
-#define SETS_MAX    4
+#define SETS_MAX 4
 
 /* What the story tells; owned by the caller. */
 static char *tell(const char *full, const char *const *sets, struct script_outcome *outcome)
@@ -41,7 +40,7 @@ static const char *const rows[][SETS_MAX] = {
     {"files=600", "bytes=100", "compactors=1", NULL}, /* several batches */
 };
 
-START_TEST(begins_as_if_files_had_been_flushed)
+TEST(begins_as_if_files_had_been_flushed, .end = ROWS(rows))
 {
     struct script_outcome full, flushed;
     char *begun = tell("full=true", rows[_i], &full), *got = tell("full=false", rows[_i], &flushed);
@@ -58,7 +57,6 @@ START_TEST(begins_as_if_files_had_been_flushed)
     free(begun);
     free(got);
 }
-END_TEST
 
 static const struct {
     const char *files, *error;
@@ -72,7 +70,7 @@ static const struct {
     {"{ count = 3, bytes = '1MiB' }", "cluster.files: the disks are too small for them"},
 };
 
-START_TEST(wrong_files_are_told)
+TEST(wrong_files_are_told, .end = ROWS(wrong))
 {
     struct script_outcome outcome;
     char text[512];
@@ -86,10 +84,9 @@ START_TEST(wrong_files_are_told)
     ck_assert_msg(strstr(outcome.error, wrong[_i].error) != NULL, "%s", outcome.error);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
 /* Of large files few bodies are hashed; neighbours differ all the same. */
-START_TEST(large_files_differ_from_their_neighbours)
+TEST(large_files_differ_from_their_neighbours)
 {
     static const char text[] =
         "return { name = 'x', about = 'x', closing = 'short', params = { bytes = '128MiB' },\n"
@@ -105,20 +102,5 @@ START_TEST(large_files_differ_from_their_neighbours)
     ck_assert_uint_lt(outcome.result->bytes_hashed, 1000);
     script_outcome_clear(&outcome);
 }
-END_TEST
 
-int main(void)
-{
-    Suite *suite = suite_create("fill");
-    TCase *cases = tcase_create("fill");
-    tcase_set_timeout(cases, 120);
-    tcase_add_loop_test(cases, begins_as_if_files_had_been_flushed, 0, ROWS(rows));
-    tcase_add_loop_test(cases, wrong_files_are_told, 0, ROWS(wrong));
-    tcase_add_test(cases, large_files_differ_from_their_neighbours);
-    suite_add_tcase(suite, cases);
-    SRunner *runner = srunner_create(suite);
-    srunner_run_all(runner, CK_ENV);
-    int failed = srunner_ntests_failed(runner);
-    srunner_free(runner);
-    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
-}
+TEST_DEFAULTS(.timeout_s = 120)

@@ -1,0 +1,70 @@
+/* The main function of every libcheck test program. */
+#include "tests/lib/test.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+static struct test_entry *entries; /* sorted by line */
+
+void test_register(struct test_entry *entry)
+{
+    struct test_entry **link = &entries;
+    while (*link != NULL && (*link)->line < entry->line) {
+        link = &(*link)->next;
+    }
+    entry->next = *link;
+    *link = entry;
+}
+
+__attribute__((weak)) struct test_options test_defaults(void)
+{
+    return (struct test_options){0};
+}
+
+__attribute__((weak)) int test_prepare(int argument_count, char **arguments)
+{
+    (void)argument_count;
+    (void)arguments;
+    return TEST_RUN;
+}
+
+static TCase *make_case(const struct test_options *test)
+{
+    const struct test_options defaults = test_defaults();
+    const bool has_own_fixture = test->has_no_fixture || test->setup != NULL;
+    const struct test_options *fixture = has_own_fixture ? test : &defaults;
+    const double timeout_s = test->timeout_s > 0 ? test->timeout_s : defaults.timeout_s;
+    const int end = test->first == 0 && test->end == 0 ? 1 : test->end;
+
+    TCase *test_case = tcase_create(test->function->name);
+    tcase_add_checked_fixture(test_case, fixture->setup, fixture->teardown);
+    if (timeout_s > 0) {
+        tcase_set_timeout(test_case, timeout_s);
+    }
+    tcase_add_loop_test_raise_signal(test_case, test->function, test->signal, test->first, end);
+    return test_case;
+}
+
+int main(int argument_count, char **arguments)
+{
+    const int code = test_prepare(argument_count, arguments);
+    if (code != TEST_RUN) {
+        return code;
+    }
+    Suite *suite = suite_create(arguments[0]);
+    for (const struct test_entry *entry = entries; entry != NULL; entry = entry->next) {
+        const struct test_options test = entry->options();
+        if (!test.is_left_out) {
+            suite_add_tcase(suite, make_case(&test));
+        }
+    }
+    SRunner *runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    const int run_count = srunner_ntests_run(runner);
+    const int failed_count = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    if (run_count == 0) {
+        (void)fputs("error: no test was run\n", stderr);
+    }
+    return run_count > 0 && failed_count == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
