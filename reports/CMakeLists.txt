@@ -1,4 +1,4 @@
-replisim_library(replisim_reports FOLDERS run DEPENDS replisim_base m)
+replisim_library(replisim_reports FOLDERS run DEPENDS replisim_lua)
 replisim_library(replisim_lag_reports FOLDERS lag DEPENDS replisim_sweep replisim_reports PRIVATE PkgConfig::SQLITE3)
 
 install(DIRECTORY plots DESTINATION ${REPLISIM_DATA}/reports FILES_MATCHING PATTERN *.gp)

@@ -1,11 +1,12 @@
 # These libraries are deterministic: they use no clock, randomness or environment (layering.symbols).
 replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON)
+replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
     FOLDERS engine lag result store consensus net cluster workload attack check check/* kubernetes nemesis run
         live/conform live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim PkgConfig::LUA m)
-replisim_library(replisim_import FOLDERS import DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
+replisim_library(replisim_import FOLDERS import DEPENDS replisim_sim replisim_lua PRIVATE PkgConfig::YAML)
 
 # These libraries start processes, read clocks and write files.
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
@@ -13,6 +14,14 @@ replisim_library(replisim_shrink FOLDERS search/shrink DEPENDS replisim_script r
 replisim_library(replisim_sweep FOLDERS search/sweep
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)
+
+# The program's own Lua modules are embedded (base/lua/host.h).
+file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} *.lua ../reports/*.lua)
+list(TRANSFORM modules PREPEND ${CMAKE_SOURCE_DIR}/ OUTPUT_VARIABLE module_files)
+add_custom_command(OUTPUT lua_modules.c DEPENDS base/lua/embed.cmake ${module_files} VERBATIM
+    COMMAND ${CMAKE_COMMAND} -DROOT=${CMAKE_SOURCE_DIR} "-DMODULES=${modules}" -DOUTPUT=lua_modules.c
+        -P ${CMAKE_CURRENT_SOURCE_DIR}/base/lua/embed.cmake)
+target_sources(replisim_lua PRIVATE lua_modules.c)
 
 add_subdirectory(cli)
 add_subdirectory(package)

@@ -1,14 +1,14 @@
 #include "sim/base/dense.h"
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 void *sim_dense_grow(const struct rp_alloc *alloc, void *items, size_t *max, size_t needed,
                      size_t item_bytes)
 {
     RP_ASSERT(needed > *max);
     size_t more = *max * 2 > needed ? *max * 2 : needed + 7;
-    items = rp_resize(alloc, items, more * item_bytes);
-    RP_ASSERT(items != NULL);
+    items = sim_must(rp_resize(alloc, items, more * item_bytes));
     memset((char *)items + *max * item_bytes, 0, (more - *max) * item_bytes);
     *max = more;
     return items;

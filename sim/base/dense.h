@@ -1,5 +1,4 @@
-/* Arrays by small numbers, such as those of paths and pods, that grow as higher ones are used. Out of memory is a
- * panic. */
+/* Arrays by small numbers, such as those of paths and pods, that grow as higher ones are used. */
 #ifndef REPLISIM_SIM_BASE_DENSE_H
 #define REPLISIM_SIM_BASE_DENSE_H
 

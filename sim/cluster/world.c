@@ -11,7 +11,7 @@
 
 /* A world's birth and death, its pods, and what it says of itself. The run is in run_phases.c. */
 
-char *sim_copy_text(const struct sim_world *world, const char *text, size_t length)
+char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length)
 {
     char *copy = rp_allocate(&world->alloc, length + 1);
     RP_ASSERT(copy != NULL);
@@ -284,7 +284,8 @@ static int fill_pod(struct sim_world *world, struct sim_pod *pod, const struct s
         config = config == NULL ? exception->config : config;
         zone = zone == NULL ? exception->zone : zone;
     }
-    pod->zone = sim_copy_text(world, zone == NULL ? "" : zone, zone == NULL ? 0 : strlen(zone));
+    pod->zone =
+        sim_world_copy_text(world, zone == NULL ? "" : zone, zone == NULL ? 0 : strlen(zone));
     int error = rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config);
     if (error == 0) {
         sim_world_note_macs(world, pod);
@@ -310,7 +311,7 @@ static int fill_pod(struct sim_world *world, struct sim_pod *pod, const struct s
 static char *make_label(const struct sim_world *world, const char *id)
 {
     if (sim_world_is_first(world)) {
-        return sim_copy_text(world, id, strlen(id));
+        return sim_world_copy_text(world, id, strlen(id));
     }
     size_t name_bytes = strlen(world->spec.cluster.name), id_bytes = strlen(id);
     char *label = rp_allocate(&world->alloc, name_bytes + id_bytes + 2);
@@ -399,14 +400,14 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
     }
     pod->world = world;
     pod->id_bytes = strlen(name);
-    pod->id = sim_copy_text(world, name, pod->id_bytes);
+    pod->id = sim_world_copy_text(world, name, pod->id_bytes);
     pod->label_bytes = strlen(label);
     pod->label = label;
     pod->own_label = label + pod->label_bytes - strlen(rank == 1 ? name : rank_name);
     pod->rank_name = rank_name;
     number_pod(world->run, pod);
     pod->checked = world->check->pod_added(world->checks, pod);
-    pod->role = sim_copy_text(world, spec->role, strlen(spec->role));
+    pod->role = sim_world_copy_text(world, spec->role, strlen(spec->role));
     list_pod(world, pod);
     int error = fill_pod(world, pod, spec);
     sim_truth_pod_added(world->truth, pod);

@@ -261,7 +261,7 @@ RP_MUST_USE int sim_world_make(struct sim_run *run, const struct sim_world_spec 
                                struct sim_world **world_out);
 void sim_world_end_lives(struct sim_world *world); /* for run.c: first all lives, then the rest */
 void sim_world_clear(struct sim_world *world);     /* but for the struct itself */
-char *sim_copy_text(const struct sim_world *world, const char *text, size_t length);
+char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length);
 /* `liveness`, and what it names: SIM_UNMET_COUNT rows. Texts and rows are copied. */
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet);

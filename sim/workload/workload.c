@@ -111,7 +111,7 @@ static void keep_path(struct sim_flush *flush)
                                   flush->stored_max * sizeof *flush->stored);
         RP_ASSERT(flush->stored != NULL);
     }
-    char *copy = sim_copy_text(flush->world, flush->path, flush->path_bytes);
+    char *copy = sim_world_copy_text(flush->world, flush->path, flush->path_bytes);
     flush->stored[flush->stored_count++] = rp_view_make(copy, flush->path_bytes);
 }
 
@@ -351,7 +351,7 @@ static int read_files(struct sim_flush *flush, const struct sim_flush_spec *spec
               flush->literal_names != NULL);
     for (size_t row = 0; row < spec->from_count; row += 1) {
         flush->literal_names[row] =
-            sim_copy_text(flush->world, spec->from_names[row], strlen(spec->from_names[row]));
+            sim_world_copy_text(flush->world, spec->from_names[row], strlen(spec->from_names[row]));
         int error = read_file(flush, spec->from_paths[row], row, note_out);
         if (error != 0) {
             return error;
@@ -365,7 +365,7 @@ static int read_files(struct sim_flush *flush, const struct sim_flush_spec *spec
 static char *copy_or(struct sim_world *world, const char *text, const char *fallback)
 {
     const char *source = text == NULL ? fallback : text;
-    return sim_copy_text(world, source, strlen(source));
+    return sim_world_copy_text(world, source, strlen(source));
 }
 
 static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
@@ -391,7 +391,7 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
     flush->is_for_any_writer = spec->is_for_any_writer;
     if (spec->path.length_bytes != 0) {
         flush->fixed_path =
-            sim_copy_text(world, (const char *)spec->path.bytes, spec->path.length_bytes);
+            sim_world_copy_text(world, (const char *)spec->path.bytes, spec->path.length_bytes);
         flush->fixed_path_bytes = spec->path.length_bytes;
     }
     sim_rng_init(&flush->rng, world->spec.seed, "workload", sim_pod_label(pod), flush->number);

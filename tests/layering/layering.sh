@@ -80,7 +80,7 @@ symbols()
         [ "${2:-}" != globals ] || globals "$library"
     done
     for library in "$1/protocol/libreplisim_raft.a" "$1/sim/libreplisim_script.a" \
-        "$1/sim/libreplisim_base.a" "$1/sim/libreplisim_import.a"; do
+        "$1/sim/libreplisim_base.a" "$1/sim/libreplisim_lua.a" "$1/sim/libreplisim_import.a"; do
         [ -f "$library" ] || continue
         undefined "$library" "$everywhere"
         [ "${2:-}" != globals ] || globals "$library"

@@ -1,12 +1,13 @@
 #!/bin/sh
 # Lints C, C++, shell, Python and Lua, except those from before lint began (unlinted.txt).
 #
-# usage: lint.sh list|c|shell|python|lua ROOT [BUILD]
+# usage: lint.sh list|c|shell|python|lua|lua_types ROOT [BUILD]
 #   list   unlinted.txt names files that exist, and the files of its beginning only
 #   c      clang-tidy with ROOT/.clang-tidy; BUILD holds compile_commands.json
 #   shell  shellcheck
 #   python pyflakes, and mypy for types
 #   lua    luacheck with ROOT/.luacheckrc
+#   lua_types  lua-language-server with ROOT/.luarc.json: the annotations of the program's own modules
 # Exit codes: 0 nothing found, 1 findings, 77 (skipped) the linter is not installed.
 set -eu
 
@@ -99,8 +100,16 @@ lua)
     [ -s "$work/scripts" ] || exit 0
     xargs luacheck --config .luacheckrc --codes --no-color --quiet <"$work/scripts" || exit 1
     ;;
+lua_types)
+    need lua-language-server
+    lua-language-server --check="$PWD" --checklevel=Warning --logpath="$work/log" --metapath="$work/meta" \
+        >"$work/found" || {
+        tr '\r' '\n' <"$work/found" | grep -v '^[ >=]*\([0-9]*/[0-9]*.*\)\{0,1\}$'
+        exit 1
+    }
+    ;;
 *)
-    sed -n '2,10s/^# \{0,1\}//p' "$0" >&2
+    sed -n '2,11s/^# \{0,1\}//p' "$0" >&2
     exit 2
     ;;
 esac

@@ -87,6 +87,12 @@ echo 'return { run = function(c) c:check(os.time(), string.dump) end }' >scenari
 expect 1 "planted.lua.*undefined variable 'os'" lua "a library that the sandbox lacks"
 expect 1 "planted.lua.*undefined field 'dump'" lua "a function that the sandbox lacks"
 
+if command -v lua-language-server >/dev/null; then
+    cp "$(dirname "$lint")/../../.luarc.json" .
+    printf '%s\n' '---@param count integer' 'local function show(count) print(count) end' 'show("one")' >sim/planted.lua
+    expect 1 'param-type-mismatch' lua_types "a wrong type in Lua"
+fi
+
 expect 1 'no file sim/cluster/address.c' list "a file that moved"
 sed 's/^[^#][^ ]* /- /' tests/rules/unlinted.txt >list && mv list tests/rules/unlinted.txt
 expect 0 '' list "files that are gone"

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 #define ERROR_BYTES (2 * PROCESS_NOISE_BYTES)
 
@@ -32,7 +33,7 @@ static bool is_sanitizer_report(const char *noise, char line_out[SWEEP_NOTE_BYTE
            find_line(noise, "Sanitizer:", line_out);
 }
 
-/* With a limit of memory, an assertion that follows a refusal of memory is that limit's doing. */
+/* Under a memory limit, a failed assertion after a refused allocation is due to that limit. */
 static bool is_refused_memory(const struct process_ended *ended, const struct sweep_task *task)
 {
     return task->memory_bytes > 0 && ended->signal == SIGABRT &&
@@ -80,7 +81,9 @@ static enum sweep_end explain(const struct process_ended *ended, const struct sw
     if (ended->is_signalled) {
         return explain_signal(ended, task, why_out);
     }
-    if (ended->code == SWEEP_EXIT_BASE + SWEEP_END_MEMORY) {
+    if (ended->code == SWEEP_EXIT_BASE + SWEEP_END_MEMORY ||
+        (ended->code == SIM_OUT_OF_MEMORY_EXIT_CODE &&
+         strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL)) {
         (void)snprintf(why_out, SWEEP_NOTE_BYTES, "out of memory");
         return SWEEP_END_MEMORY;
     }

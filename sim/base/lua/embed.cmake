@@ -1,0 +1,13 @@
+# Writes the C file that embeds Lua modules: cmake -DROOT=folder -DMODULES=a.lua;b.lua -DOUTPUT=file -P embed.cmake
+set(rows "")
+foreach(path IN LISTS MODULES)
+    file(READ ${ROOT}/${path} hex HEX)
+    file(SIZE ${ROOT}/${path} size)
+    string(REGEX REPLACE "(..)" "\\\\x\\1" source "${hex}")
+    string(REGEX REPLACE "\\.lua$" "" name ${path})
+    string(REPLACE "/" "." name ${name})
+    string(APPEND rows "    {\"${name}\", \"@${path}\", \"${source}\", ${size}},\n")
+endforeach()
+file(WRITE ${OUTPUT} "#include \"sim/base/lua/modules_internal.h\"
+#pragma GCC diagnostic ignored \"-Woverlength-strings\"
+const struct sim_lua_module sim_lua_modules[] = {\n${rows}    {0},\n};\n")

@@ -1,0 +1,33 @@
+-- Formats quantities in the same way on pages, in plots and on the terminal.
+local format = {}
+
+--- Returns "0 s", "12.5 us", "181 ms", "9.1 s", "5 min 02 s" or "3 days 4 h", and "never" for infinity.
+---@param s number seconds, not negative
+---@return string
+function format.seconds(s)
+  if s == math.huge then return "never" end
+  if s == 0 then return "0 s" end
+  -- From 0.9995 on, three digits would round up to the next unit.
+  if s < 0.9995e-3 then return ("%.3g us"):format(s * 1e6) end
+  if s < 0.9995 then return ("%.3g ms"):format(s * 1e3) end
+  if s < 120 then return ("%.3g s"):format(s) end
+  if s < 2 * 3600 then return ("%.0f min %02.0f s"):format(s // 60, s % 60 // 1) end
+  if s < 2 * 86400 then return ("%.0f h %02.0f min"):format(s // 3600, s % 3600 // 60) end
+  return ("%.0f days %.0f h"):format(s // 86400, s % 86400 // 3600)
+end
+
+local BYTE_UNITS = { "B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB" }
+
+--- Returns "512 B", "64.0 KiB" or "1.50 GiB".
+---@param bytes number
+---@return string
+function format.bytes(bytes)
+  local unit = 1
+  while bytes >= 1023.5 and unit < #BYTE_UNITS do
+    bytes, unit = bytes / 1024, unit + 1
+  end
+  local decimals = (unit == 1 or bytes >= 99.95) and 0 or bytes >= 9.995 and 1 or 2
+  return ("%." .. decimals .. "f %s"):format(bytes, BYTE_UNITS[unit])
+end
+
+return format

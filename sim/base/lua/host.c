@@ -1,0 +1,183 @@
+#include "sim/base/lua/host.h"
+
+#include <lauxlib.h>
+#include <lualib.h>
+#include <stdlib.h>
+
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "sim/base/lua/modules_internal.h"
+#include "sim/base/memory.h"
+
+struct host {
+    size_t used_bytes, max_bytes;
+    void (*body)(lua_State *lua, void *context);
+    void *context;
+};
+
+static void *allocate(void *state, void *block, size_t old_bytes, size_t new_bytes)
+{
+    struct host *host = state;
+    /* For a new block, Lua passes the type of the object in old_bytes. */
+    const size_t used_bytes = host->used_bytes - (block == NULL ? 0 : old_bytes) + new_bytes;
+    if (host->max_bytes > 0 && used_bytes > host->max_bytes) {
+        return NULL;
+    }
+    host->used_bytes = used_bytes;
+    if (new_bytes == 0) {
+        free(block);
+        return NULL;
+    }
+    return sim_must(realloc(block, new_bytes));
+}
+
+static int load_module(lua_State *lua)
+{
+    const char *name = lua_tostring(lua, 1);
+    const struct sim_lua_module *module = sim_lua_modules;
+    while (module->name != NULL && strcmp(module->name, name) != 0) {
+        module += 1;
+    }
+    if (module->name == NULL) {
+        return luaL_error(lua, "no embedded module %s", name);
+    }
+    if (luaL_loadbufferx(lua, module->source, module->length_bytes, module->chunk_name, "t") !=
+        LUA_OK) {
+        return lua_error(lua);
+    }
+    lua_call(lua, 0, 1);
+    return 1;
+}
+
+static int require(lua_State *lua)
+{
+    luaL_requiref(lua, luaL_checkstring(lua, 1), load_module, false);
+    return 1;
+}
+
+void sim_lua_push_function(lua_State *lua, const char *module, const char *function)
+{
+    luaL_requiref(lua, module, load_module, false);
+    if (lua_getfield(lua, -1, function) != LUA_TFUNCTION) {
+        (void)luaL_error(lua, "module %s has no function %s", module, function);
+    }
+    lua_remove(lua, -2);
+}
+
+/* The metatable of an object lists its keys in document order (json.lua). */
+static void push_object(lua_State *lua, json_t *object)
+{
+    const int count = (int)json_object_size(object);
+    lua_createtable(lua, 0, count);
+    lua_createtable(lua, count, 0);
+    lua_Integer index = 0;
+    for (void *member = json_object_iter(object); member != NULL;
+         member = json_object_iter_next(object, member)) {
+        lua_pushlstring(lua, json_object_iter_key(member), json_object_iter_key_len(member));
+        if (!json_is_null(json_object_iter_value(member))) {
+            lua_pushvalue(lua, -1);
+            sim_lua_push_json(lua, json_object_iter_value(member));
+            lua_rawset(lua, -5);
+        }
+        lua_rawseti(lua, -2, ++index);
+    }
+    lua_setmetatable(lua, -2);
+}
+
+void sim_lua_push_json(lua_State *lua, json_t *value)
+{
+    luaL_checkstack(lua, 5, "the document is nested too deeply");
+    switch (value == NULL ? JSON_NULL : json_typeof(value)) {
+    case JSON_OBJECT: push_object(lua, value); break;
+    case JSON_ARRAY:
+        lua_createtable(lua, (int)json_array_size(value), 0);
+        for (size_t index = 0; index < json_array_size(value); index++) {
+            sim_lua_push_json(lua, json_array_get(value, index));
+            lua_rawseti(lua, -2, (lua_Integer)index + 1);
+        }
+        break;
+    case JSON_STRING:
+        lua_pushlstring(lua, json_string_value(value), json_string_length(value));
+        break;
+    case JSON_INTEGER: lua_pushinteger(lua, json_integer_value(value)); break;
+    case JSON_REAL: lua_pushnumber(lua, json_real_value(value)); break;
+    case JSON_TRUE: lua_pushboolean(lua, true); break;
+    case JSON_FALSE:
+    case JSON_NULL: lua_pushboolean(lua, false); break;
+    }
+}
+
+static int run_body(lua_State *lua)
+{
+    static const luaL_Reg libraries[] = {{LUA_GNAME, luaopen_base},
+                                         {LUA_STRLIBNAME, luaopen_string},
+                                         {LUA_TABLIBNAME, luaopen_table},
+                                         {LUA_MATHLIBNAME, luaopen_math},
+                                         {LUA_UTF8LIBNAME, luaopen_utf8}};
+    static const char *const removed[] = {"dofile", "loadfile", "print", "warn"};
+    void *state = NULL;
+    (void)lua_getallocf(lua, &state);
+    const struct host *host = state;
+
+    for (size_t index = 0; index < sizeof libraries / sizeof libraries[0]; index++) {
+        luaL_requiref(lua, libraries[index].name, libraries[index].func, true);
+    }
+    for (size_t index = 0; index < sizeof removed / sizeof removed[0]; index++) {
+        lua_pushnil(lua);
+        lua_setglobal(lua, removed[index]);
+    }
+    lua_register(lua, "require", require);
+    sim_lua_push_function(lua, "sim.base.lua.json", "pairs");
+    lua_setglobal(lua, "pairs");
+    lua_settop(lua, 0);
+    host->body(lua, host->context);
+    return 0;
+}
+
+int sim_lua_run(void (*body)(lua_State *lua, void *context), void *context, size_t memory_max_bytes,
+                struct sim_builder *error_out)
+{
+    RP_ASSERT(body != NULL && error_out != NULL);
+    struct host host = {.max_bytes = memory_max_bytes, .body = body, .context = context};
+    lua_State *lua = lua_newstate(allocate, &host);
+    if (lua == NULL) {
+        return RP_ERR_TOO_LARGE;
+    }
+    lua_pushcfunction(lua, run_body);
+    const int status = lua_pcall(lua, 0, 0, 0);
+    if (status != LUA_OK && status != LUA_ERRMEM) {
+        const bool has_message = lua_type(lua, -1) == LUA_TSTRING;
+        sim_builder_text(error_out,
+                         has_message ? lua_tostring(lua, -1) : "error without a message");
+    }
+    lua_close(lua);
+    RP_ASSERT(host.used_bytes == 0);
+    return status == LUA_OK ? RP_OK : status == LUA_ERRMEM ? RP_ERR_TOO_LARGE : RP_ERR_INVALID;
+}
+
+struct rendering {
+    const char *module, *function;
+    json_t *document;
+    struct sim_builder *text;
+};
+
+static void render(lua_State *lua, void *context)
+{
+    const struct rendering *rendering = context;
+    sim_lua_push_function(lua, rendering->module, rendering->function);
+    sim_lua_push_json(lua, rendering->document);
+    lua_call(lua, 1, 1);
+    size_t length_bytes = 0;
+    const char *text = lua_tolstring(lua, -1, &length_bytes);
+    if (text == NULL) {
+        (void)luaL_error(lua, "%s.%s returned no string", rendering->module, rendering->function);
+    }
+    sim_builder_append(rendering->text, rp_view_make(text, length_bytes));
+}
+
+int sim_lua_render(const char *module, const char *function, json_t *document,
+                   struct sim_builder *text_out)
+{
+    struct rendering rendering = {module, function, document, text_out};
+    return sim_lua_run(render, &rendering, 0, text_out);
+}

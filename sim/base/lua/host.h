@@ -1,0 +1,31 @@
+/* Runs the program's own Lua modules, which turn results into text. Scenarios run elsewhere, in a sandbox.
+ *
+ * The build embeds every .lua file below sim/ and reports/. A module is named by its path: require "reports.run.page".
+ * Modules have the string, table, math and utf8 libraries, and no I/O. `pairs` is deterministic: it visits the members
+ * of a JSON object in document order, and the keys of any other table in sorted order. json.lua describes how JSON
+ * values appear in Lua. */
+#ifndef REPLISIM_SIM_BASE_LUA_HOST_H
+#define REPLISIM_SIM_BASE_LUA_HOST_H
+
+#include <jansson.h>
+
+#include "sim/base/builder.h"
+
+struct lua_State;
+
+/* Calls `function` of `module` with the document, and appends the string that it returns to `text_out`.
+ * Errors: RP_ERR_INVALID if the function raised an error; its message is appended instead. */
+RP_MUST_USE int sim_lua_render(const char *module, const char *function, json_t *document,
+                               struct sim_builder *text_out);
+
+/* Calls `body` in protected mode in a new Lua state, and closes the state. `memory_max_bytes` limits the state;
+ * zero means no limit.
+ * Errors: RP_ERR_TOO_LARGE at the limit; RP_ERR_INVALID for any other error, whose message is appended to `error_out`. */
+RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), void *context,
+                            size_t memory_max_bytes, struct sim_builder *error_out);
+
+/* These functions may raise a Lua error, so only a body may call them. */
+void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);
+void sim_lua_push_json(struct lua_State *lua, json_t *value);
+
+#endif

@@ -1,0 +1,15 @@
+/* The table of embedded Lua modules, which embed.cmake generates. */
+#ifndef REPLISIM_SIM_BASE_LUA_MODULES_INTERNAL_H
+#define REPLISIM_SIM_BASE_LUA_MODULES_INTERNAL_H
+
+#include <stddef.h>
+
+struct sim_lua_module {
+    const char *name;       /* "reports.run.page"; NULL ends the table */
+    const char *chunk_name; /* "@reports/run/page.lua" */
+    const char *source;
+    size_t length_bytes;
+};
+extern const struct sim_lua_module sim_lua_modules[];
+
+#endif

@@ -1,0 +1,76 @@
+/* Tests of sim/base/lua: the host of embedded modules, and the modules that all others share. */
+#include "sim/base/lua/host.h"
+
+#include <lauxlib.h>
+
+#include "protocol/base/error.h"
+#include "tests/lib/test.h"
+
+struct chunk {
+    const char *name, *json, *source;
+    int error;
+    const char *message;
+};
+
+static const struct chunk chunks[] = {
+    {"members keep document order", "{\"z\":1,\"n\":null,\"a\":2.0}",
+     "local text = '' for k, v in pairs(...) do text = text .. k .. tostring(v) end "
+     "assert(text == 'z1nnila2.0', text)",
+     RP_OK, ""},
+    {"other tables are sorted", "0",
+     "local text = '' for k in pairs{b=1, a=1, [2]=1, c=1, [1]=1} do text = text .. k end "
+     "assert(text == '12abc', text)",
+     RP_OK, ""},
+    {"null leaves no hole", "[1,null,{},[]]",
+     "local json, list = require 'sim.base.lua.json', ... "
+     "assert(#list == 4 and json.is_object(list[3]) and json.is_array(list[4]))",
+     RP_OK, ""},
+    {"modules have no I/O", "0", "assert(not (io or os or dofile or loadfile or package or debug))",
+     RP_OK, ""},
+    {"quantities", "0",
+     "local f = require 'sim.base.lua.format' "
+     "local text = f.seconds(0.9996) .. f.seconds(302.9) .. f.seconds(273600) .. f.bytes(65536) "
+     "assert(text == '1 s5 min 02 s3 days 4 h64.0 KiB', text)",
+     RP_OK, ""},
+    {"unknown module", "0", "require 'os'", RP_ERR_INVALID, "no embedded module os"},
+    {"memory limit", "0", "local text = ('x'):rep(2 << 20)", RP_ERR_TOO_LARGE, ""},
+};
+
+struct call {
+    const char *source;
+    json_t *argument;
+};
+
+static void call_chunk(lua_State *lua, void *context)
+{
+    const struct call *call = context;
+    ck_assert_int_eq(luaL_loadstring(lua, call->source), LUA_OK);
+    sim_lua_push_json(lua, call->argument);
+    lua_call(lua, 1, 0);
+}
+
+TEST(chunk_ends_as_its_row_says, .end = ROWS(chunks))
+{
+    const struct chunk *chunk = &chunks[_i];
+    struct call call = {chunk->source, json_loads(chunk->json, JSON_DECODE_ANY, NULL)};
+    struct sim_builder message = {0};
+    const int error = sim_lua_run(call_chunk, &call, 1 << 20, &message);
+    sim_builder_text(&message, "");
+    ck_assert_msg(error == chunk->error && strstr(message.bytes, chunk->message) != NULL,
+                  "%s: error %d: %s", chunk->name, error, message.bytes);
+    sim_builder_clear(&message);
+    json_decref(call.argument);
+}
+
+TEST(render_appends_the_text_or_the_error)
+{
+    json_t *number = json_integer(1536);
+    struct sim_builder text = {0};
+    ck_assert_int_eq(sim_lua_render("sim.base.lua.format", "bytes", number, &text), RP_OK);
+    ck_assert_str_eq(text.bytes, "1.50 KiB");
+    ck_assert_int_eq(sim_lua_render("sim.base.lua.format", "bytes", json_true(), &text),
+                     RP_ERR_INVALID);
+    ck_assert_ptr_nonnull(strstr(text.bytes, "KiBsim/base/lua/format.lua:"));
+    sim_builder_clear(&text);
+    json_decref(number);
+}
