@@ -105,6 +105,17 @@ setup_test_packages="check faketime parallel clang clang-format clang-tidy dpkg-
     iproute2 libclang-rt-dev git libxml2-utils lua-check mold mypy procps pyflakes3 python3 python3-yaml
     rsync shellcheck sqlite3"
 
+# setup_lua_language_server FOLDER: puts Lua's type checker on the PATH. Debian has no package of it, so it is installed
+# from conda-forge into FOLDER if micromamba is available. Without it, the tests that need it are skipped.
+setup_lua_language_server()
+{
+    PATH=$PATH:$1/bin
+    command -v lua-language-server >/dev/null 2>&1 && return
+    command -v micromamba >/dev/null 2>&1 &&
+        micromamba create -y -q -p "$1" -c conda-forge 'lua-language-server=3.17' >&2 && return
+    setup_say "warning: the types in Lua files are not checked; install lua-language-server or micromamba"
+}
+
 setup_jobs()
 {
     getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2

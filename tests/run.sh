@@ -1,14 +1,18 @@
 #!/bin/sh
-# Installs what is missing, builds with warnings as errors and runs every test.
+# Installs what is missing, builds with warnings as errors and runs the quick tests: do this before a commit.
 #
-# usage: sh tests/run.sh [--sanitize | --clang | --bench | --long] [CTEST OPTION...]
+# usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
+#        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
-#   --sanitize  the same tests under AddressSanitizer and UndefinedBehaviorSanitizer, by clang
-#   --clang     the same tests, built by clang without them
-#   --bench     the benches instead: ratios that want a quiet machine
-#   --long      instead every scenario with twenty seeds, and lives that end at more events
-#   --nemesis   random trouble instead, over many seeds: tests/scenarios/soak.sh
-# The last line says "N passed, N failed"; the exit code is 0 only when none failed.
+#   --slow      instead, the slow tests and those of real processes
+#   --lint      instead, the linters and type checkers
+#   --sanitize  the quick tests and those of real processes, under AddressSanitizer and UndefinedBehaviorSanitizer
+#   --clang     the same tests, built by clang without sanitizers
+#   --bench     instead, the benches, which need a quiet machine
+#   --long      instead, every scenario with twenty seeds, and crashes at more events
+#   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
+# "-R PATTERN" also selects slow tests and linters. The last line says "N passed, N failed"; the exit code is 0
+# only if none failed.
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -17,20 +21,27 @@ cd "$root"
 
 preset=check
 only=
-case ${1:-} in
---sanitize) preset=asan && shift ;;
---clang) preset=clang && shift ;;
---bench) only=bench && shift ;;
---long) only=long && shift ;;
---nemesis) only=nemesis && shift ;;
--h | --help)
-    sed -n '2,11s/^# \{0,1\}//p' "$0"
-    exit 0
-    ;;
-esac
+while :; do
+    case ${1:-} in
+    --sanitize) preset=asan ;;
+    --clang) preset=clang ;;
+    --slow) only="${only:+$only|}slow|real" ;;
+    --lint) only="${only:+$only|}lint" ;;
+    --bench | --long | --nemesis) only=${1#--} ;;
+    -h | --help)
+        sed -n '2,15s/^# \{0,1\}//p' "$0"
+        exit 0
+        ;;
+    *) break ;;
+    esac
+    shift
+done
 
 # shellcheck disable=SC2086 # lists of words
 setup_packages $setup_build_packages $setup_test_packages
+case $only in
+*lint*) setup_lua_language_server "$root/build/tools" ;;
+esac
 jobs=$(setup_jobs)
 if ! cmake --preset "$preset" || ! cmake --build --preset "$preset" -j "$jobs"; then
     setup_say "error: the build failed"
@@ -51,18 +62,21 @@ if [ "$only" = nemesis ]; then
     REPLISIM_PROGRAM=$root/build/$preset/sim/cli/replisim exec sh tests/scenarios/soak.sh "$@"
 fi
 
-# Benches measure time, which is no proof on a busy machine: they have a run of their own. The slow
-# tests run once, in the plain build. (A second -LE would not add to the first: ctest leaves out
-# only what every one of them names.)
-left_out='bench|long'
-if [ "$preset" != check ]; then
-    left_out='slow|bench|long'
-elif [ -n "$only" ]; then
+# docs/testing.md describes the labels. A second -LE would not add to the first: ctest skips only the tests that
+# match all of them.
+if [ -n "$only" ]; then
     left_out='^$'
+elif [ "$preset" != check ]; then
+    left_out='source|lint|slow|bench|long'
+else
+    case " $* " in
+    *' -R'*) left_out='bench|long' ;;
+    *) left_out='real|lint|slow|bench|long' ;;
+    esac
 fi
 # Tests of real nodes mostly wait, so one test more than there are processors keeps these busy.
 [ "$only" = bench ] || jobs=$((jobs + 1))
-report=$root/build/$preset/tests.xml
+report=$root/build/$preset/${only:+more_}tests.xml
 rm -f "$report"
 status=0
 ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure --no-tests=error \

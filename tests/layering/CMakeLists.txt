@@ -11,7 +11,7 @@ add_test(NAME layering.self_test
 add_test(NAME format COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/format.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(layering.symbols PROPERTIES LABELS unit TIMEOUT 600)
 # These read the sources alone: once is enough.
-set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;slow" TIMEOUT 600)
+set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source" TIMEOUT 600)
 set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
 
 # Pages that map rules to tests name what is there; and the check fires on a name that is not.
@@ -21,5 +21,5 @@ add_test(NAME docs.named_tests
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/wrong.md "`test_frame: no_such_claim`\n")
 add_test(NAME docs.named_tests_fires
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR}/wrong.md)
-set_tests_properties(docs.named_tests docs.named_tests_fires PROPERTIES LABELS "unit;slow" TIMEOUT 60)
+set_tests_properties(docs.named_tests docs.named_tests_fires PROPERTIES LABELS "unit;source" TIMEOUT 60)
 set_tests_properties(docs.named_tests_fires PROPERTIES WILL_FAIL TRUE)
