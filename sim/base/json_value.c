@@ -3,7 +3,18 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/printable.h"
+
+static void *allocate(size_t size_bytes)
+{
+    return sim_must(malloc(size_bytes));
+}
+
+void sim_json_set_allocator(void)
+{
+    json_set_alloc_funcs(allocate, free);
+}
 
 json_t *sim_json_text(const char *text)
 {

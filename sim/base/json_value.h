@@ -1,13 +1,17 @@
-/* Values of a run as JSON, which takes neither every byte nor every number. Each is the caller's; NULL: no memory. */
+/* Converts C values to JSON, which cannot hold every byte or number. The caller owns each result. */
 #ifndef REPLISIM_SIM_BASE_JSON_VALUE_H
 #define REPLISIM_SIM_BASE_JSON_VALUE_H
 
 #include <jansson.h>
 #include <stdint.h>
 
-/* Printable, as in sim/base/printable.h; NULL becomes null. */
+/* Makes Jansson follow the policy of sim/base/memory.h, so that no JSON call fails for lack of memory. The program
+ * calls this once, before it creates any JSON value. */
+void sim_json_set_allocator(void);
+
+/* Escapes invalid UTF-8 as sim/base/printable.h describes. NULL becomes null. */
 json_t *sim_json_text(const char *text);
-/* Jansson's integers are signed: above them it is the largest. */
+/* Clamps the count to INT64_MAX, because Jansson's integers are signed. */
 json_t *sim_json_count(uint64_t count);
 /* Infinity and NaN become null. */
 json_t *sim_json_real(double value);

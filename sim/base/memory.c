@@ -3,8 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
-
 _Noreturn void sim_out_of_memory(void)
 {
     (void)fputs("error: out of memory" RP_PANIC_NO_MEMORY "\n", stderr);

@@ -6,6 +6,9 @@
 #ifndef REPLISIM_SIM_BASE_MEMORY_H
 #define REPLISIM_SIM_BASE_MEMORY_H
 
+#include "protocol/base/error.h"
+#include "protocol/base/panic.h"
+#include "protocol/base/table.h"
 #include "sim/base/alloc.h"
 #include "sim/base/dense.h"
 
@@ -20,6 +23,28 @@ __attribute__((returns_nonnull)) static inline void *sim_must(void *pointer)
         sim_out_of_memory();
     }
     return pointer;
+}
+
+/* Checks the result of a protocol/ function that can fail only for lack of memory. */
+static inline void sim_must_succeed(int error)
+{
+    if (error == RP_ERR_NOMEM) {
+        sim_out_of_memory();
+    }
+    RP_ASSERT(error == RP_OK);
+}
+
+/* Returns zeroed memory that the caller releases with rp_release. */
+__attribute__((returns_nonnull)) static inline void *sim_allocate(const struct rp_alloc *alloc,
+                                                                  size_t size_bytes)
+{
+    return sim_must(rp_allocate_zeroed(alloc, size_bytes));
+}
+
+/* Adds or replaces a pair, as rp_table_put does. */
+static inline void sim_table_put(struct rp_table *table, struct rp_view key, void *value)
+{
+    sim_must_succeed(rp_table_put(table, key, value, NULL));
 }
 
 /* These functions return memory that the caller releases with free. */

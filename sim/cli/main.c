@@ -8,6 +8,7 @@
 
 #include "sim/cli/version.h"
 #include "protocol/base/nearest.h"
+#include "sim/base/json_value.h"
 #include "sim/base/printable.h"
 #include "sim/run/process.h"
 
@@ -181,6 +182,7 @@ int main(int argc, char **argv)
 {
     /* A file that reaches the limit of its size is an error to be told, not the end. */
     signal(SIGXFSZ, SIG_IGN);
+    sim_json_set_allocator();
     if (argc < 2) {
         print_help(stderr);
         return CLI_EXIT_WRONG;

@@ -52,6 +52,7 @@ replisim_add_test(sim.second_secret SOURCES cluster/test_second_secret.c LINK re
 replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.shrink SOURCES search/test_shrink.c LINK replisim_shrink LABELS unit)
 replisim_add_test(sim.shrink_record SOURCES search/test_shrink_record.c LINK replisim_shrink LABELS sim TIMEOUT 120)
+replisim_add_test(sim.spawn SOURCES base/test_spawn.c LINK replisim_process LABELS unit)
 replisim_add_test(sim.staleness SOURCES lag/test_staleness.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.store SOURCES store/test_store.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.store_shared SOURCES store/test_store_shared.c LINK replisim_sim LABELS unit)

@@ -1,4 +1,4 @@
-/* Tests of sim/base/memory.c and builder.c. */
+/* Tests of sim/base/memory.c, builder.c and literal.c. */
 #include "sim/base/memory.h"
 
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/literal.h"
 #include "tests/lib/test.h"
 
 TEST(refused_memory_ends_the_process_with_code_3)
@@ -52,4 +53,17 @@ TEST(builder_is_terminated_at_every_length)
     char *empty = sim_builder_take(&builder);
     ck_assert_str_eq(empty, "");
     free(empty);
+}
+
+TEST(literals_are_ascii_and_use_the_largest_exact_unit)
+{
+    const int64_t durations_ns[] = {0, 7, 1500000, -5000000, 540000000000, 600000000000};
+    struct sim_builder builder = {0};
+    sim_literal_string(&builder, rp_view_make("a\"\\\n\0\xff", 6));
+    for (int row = 0; row < ROWS(durations_ns); row++) {
+        sim_literal_duration(&builder, durations_ns[row]);
+    }
+    ck_assert_str_eq(builder.bytes, "\"a\\034\\092\\010\\000\\255\""
+                                    "\"0s\"\"7ns\"\"1500us\"\"-5ms\"\"540s\"\"10m\"");
+    sim_builder_clear(&builder);
 }

@@ -1,0 +1,59 @@
+#include "sim/base/process/spawn.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+
+#include "tests/lib/test.h"
+
+static char output[256];
+
+/* Runs the program, stores what it printed in `output`, and returns its exit code. */
+static int run(struct process_spec spec)
+{
+    FILE *file = tmpfile();
+    ck_assert_ptr_nonnull(file);
+    spec.output = spec.output == PROCESS_DISCARD ? PROCESS_DISCARD : fileno(file);
+    spec.errors = fileno(file);
+    const int status = process_run(&spec);
+    ck_assert(status >= 0 && WIFEXITED(status));
+    ck_assert_int_eq(fseek(file, 0, SEEK_SET), 0);
+    output[fread(output, 1, sizeof output - 1, file)] = '\0';
+    (void)fclose(file);
+    return WEXITSTATUS(status);
+}
+
+TEST(child_gets_its_folder_and_streams)
+{
+    const char *const arguments[] = {"sh", "-c", "echo hidden; pwd >&2; exit 5", NULL};
+    ck_assert_int_eq(run((struct process_spec){
+                         .arguments = arguments, .folder = "/", .output = PROCESS_DISCARD}),
+                     5);
+    ck_assert_str_eq(output, "/\n");
+}
+
+TEST(variables_are_set_removed_and_inherited)
+{
+    const char *const names[] = {"T_SET", "T_GONE", "T_GONE_NOT", "U_ONE", "U_TWO"};
+    for (int row = 0; row < ROWS(names); row += 1) {
+        ck_assert_int_eq(setenv(names[row], "old", 1), 0);
+    }
+    const char *const arguments[] = {
+        "sh", "-c", "echo $T_SET ${T_GONE-none} $T_GONE_NOT ${U_ONE-none} $U_TWO", NULL};
+    const char *const changes[] = {"T_SET=new", "T_GONE=", "U_", "U_TWO=new", NULL};
+    ck_assert_int_eq(run((struct process_spec){.arguments = arguments, .environment = changes}), 0);
+    ck_assert_str_eq(output, "new none old none new\n");
+}
+
+TEST(failure_to_start_shows_in_the_exit_code)
+{
+    const char *const arguments[] = {"/nonexistent/program", NULL};
+    struct process_spec spec = {.arguments = arguments};
+    ck_assert_int_eq(run(spec), PROCESS_EXIT_EXEC_FAILED);
+    ck_assert_str_eq(output, "");
+    spec.prints_exec_error = true;
+    ck_assert_int_eq(run(spec), PROCESS_EXIT_EXEC_FAILED);
+    ck_assert_str_eq(output, "No such file or directory\n");
+    spec.folder = "/nonexistent";
+    ck_assert_int_eq(run(spec), PROCESS_EXIT_SETUP_FAILED);
+}
