@@ -3,7 +3,7 @@ project(replisim VERSION 0.1.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
 
 include(GNUInstallDirs)
-# Below the prefix, beside bin: the program finds them from its own place (sim/cli/data.c).
+# Below the prefix, beside bin: the program finds them from its own place (sim/cli/common/data.c).
 set(REPLISIM_DATA share/replisim)
 set(REPLISIM_HELPERS libexec/replisim)
 

@@ -14,6 +14,9 @@ replisim_library(replisim_shrink FOLDERS search/shrink DEPENDS replisim_script r
 replisim_library(replisim_sweep FOLDERS search/sweep
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)
+replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep)
+replisim_library(replisim_live FOLDERS live live/node live/conform/sockets live/calibrate
+    DEPENDS replisim_script replisim_process replisim_uv)
 
 # The program's own Lua modules are embedded (base/lua/host.h).
 file(GLOB_RECURSE modules CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR} *.lua ../reports/*.lua)

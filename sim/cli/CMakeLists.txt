@@ -9,14 +9,14 @@ if(EXISTS ${CMAKE_SOURCE_DIR}/.git/logs/HEAD)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS
         ${CMAKE_SOURCE_DIR}/.git/logs/HEAD)
 endif()
-configure_file(version.h.in version.h @ONLY)
+configure_file(common/version.h.in common/version.h @ONLY)
 
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.c)
 add_executable(replisim ${sources})
 target_include_directories(replisim PRIVATE ${CMAKE_BINARY_DIR})
 target_compile_options(replisim PRIVATE ${replisim_path_options})
 target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_sweep replisim_lag_reports replisim_reports
-    replisim_import replisim_uv replisim_options PkgConfig::JANSSON)
+    replisim_search replisim_live replisim_import replisim_options PkgConfig::JANSSON)
 install(TARGETS replisim RUNTIME DESTINATION bin)
 
 # Where each shell looks for completions by itself: zsh in the one folder below /usr, in the other below /usr/local.

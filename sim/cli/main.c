@@ -1,4 +1,4 @@
-#include "sim/cli/cli.h"
+#include "sim/cli/common/cli.h"
 
 #include <signal.h>
 #include <stdarg.h>
@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/cli/version.h"
+#include "sim/cli/common/version.h"
 #include "protocol/base/nearest.h"
 #include "sim/base/json_value.h"
 #include "sim/base/printable.h"

@@ -1,7 +1,7 @@
 /* Lua's own string.* and table.*, bounded and deterministic.
  *
  * string.rep and string.format make no text longer than a limit and show no address. A pattern that runs away is ended
- * from outside (sim/cli/interrupt.c). Loops in table.* that no instruction counts are paid for in advance, and sorting is
+ * from outside (sim/cli/common/interrupt.c). Loops in table.* that no instruction counts are paid for in advance, and sorting is
  * a stable merge: the stock sort picks pivots by the clock. */
 #include "sim/script/script_internal.h"
 

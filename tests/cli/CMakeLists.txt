@@ -25,5 +25,4 @@ target_link_options(replisim_planted PRIVATE
     -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
 # Which addresses `replisim conform` may dial.
-replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c ${CMAKE_SOURCE_DIR}/sim/cli/conform_peer.c
-    LINK replisim_uv LABELS unit)
+replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_live LABELS unit)

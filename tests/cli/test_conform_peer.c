@@ -1,8 +1,8 @@
-/* sim/cli/conform_peer.c: which addresses the suite may dial. Nothing here dials; names are resolved by the test itself. */
+/* sim/live/conform/sockets/peer.c: which addresses the suite may dial. Nothing here dials; names are resolved by the test itself. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/cli/conform_peer.h"
+#include "sim/live/conform/sockets/peer.h"
 #include "tests/lib/test.h"
 
 /* A name and the addresses that it has here. */

@@ -52,7 +52,7 @@ fault/a.c|#include "protocol/b.h"|-
 fault/a.c|#include "sim/cluster/world.h"|sim/cluster/world.h
 sim/cluster/a.c|#include "fault/link.h"|-
 sim/cluster/a.c|#include "sim/check/check.h"|check.h
-sim/cluster/a.c|#include "sim/cli/cli.h"|sim/cli/cli.h
+sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
 sim/run/a.c|#include "reports/lag/many.h"|reports/lag/many.h
 sim/engine/a.c|#include <pthread.h>|pthread.h
 sim/engine/a.c|#include <lua.h>|lua.h

@@ -1,0 +1,374 @@
+#include <errno.h>
+#include <string.h>
+
+#include "protocol/base/error.h"
+#include "sim/cli/common/cli.h"
+#include "sim/live/conform/sockets/listener.h"
+#include "sim/live/conform/sockets/peer.h"
+#include "sim/cli/views/conform_report.h"
+#include "sim/live/node/real_config.h"
+#include "sim/base/alloc.h"
+
+const char cli_help_conform[] =
+    "usage: replisim conform HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
+    "       replisim conform HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]\n"
+    "\n"
+    "Checks whether a running node keeps to the protocol of the peer channel (docs/wire.md). It\n"
+    "sends right and wrong requests, each over a connection of its own, and changes nothing in "
+    "the\n"
+    "cluster. What the release of the node is known not to hold is told, and is no failure.\n"
+    "\n"
+    "With --listen it checks how the node fetches. It joins the cluster of the node, registers\n"
+    "files there, and gives right and wrong answers when the node asks for them. So let the node\n"
+    "lead a cluster of its own, without files that matter.\n"
+    "\n"
+    "Arc before 26.09.2 gives every member a vote, and the suite never casts it. There the suite\n"
+    "joins only if --voters shows that the cluster keeps its majority: all of 2 or 3 voters must "
+    "be\n"
+    "up, or 4 of 5. The suite does not speak TLS.\n"
+    "\n"
+    "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
+    "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
+    "  replisim conform --list\n"
+    "\n"
+    "options:\n"
+    "  --secret-file FILE   its first line is the secret of the cluster; default:\n"
+    "                       ARC_CLUSTER_SHARED_SECRET\n"
+    "  --cluster NAME       default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster\n"
+    "  --release NAME       what the node runs (`replisim list releases`); default: current\n"
+    "  --listen HOST:PORT   checks how the node fetches, from this address; port 0: any\n"
+    "  --voters HOST:PORT,..\n"
+    "                       with --listen: the peer addresses of all voters of the cluster, even\n"
+    "                       those that are down. `none`: the node gives a compactor no vote\n"
+    "  --file PATH          a file that the node has, as `replisim flush` tells it. Without one,\n"
+    "                       items about bodies and offsets are skipped\n"
+    "  --sha256 HEX, --size BYTES\n"
+    "                       of that file; default: what the node says\n"
+    "  --quick              leaves out what waits for a time limit (11 s; with --listen 65 s)\n"
+    "  --junit FILE         writes the results as JUnit's XML, too\n"
+    "  --json               prints the results as one JSON object\n"
+    "  --list               prints the items, and which releases do not hold them\n"
+    "  --i-own-this-peer    the node is on another machine, and yours. Without this option only\n"
+    "                       loopback addresses are used\n"
+    "  --help\n"
+    "\n"
+    "exit codes: 0 no item failed; 1 an item failed; 2 no item was checked: an option or a file "
+    "is\n"
+    "wrong, the node wants TLS, or a join could cost its cluster the majority; 3 the node cannot "
+    "be\n"
+    "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n";
+
+enum {
+    OPTION_SECRET,
+    OPTION_CLUSTER,
+    OPTION_RELEASE,
+    OPTION_FILE,
+    OPTION_SHA256,
+    OPTION_SIZE,
+    OPTION_LISTEN,
+    OPTION_VOTERS,
+    OPTION_QUICK,
+    OPTION_JUNIT,
+    OPTION_JSON,
+    OPTION_LIST,
+    OPTION_OWN
+};
+
+static const struct cli_option options_known[] = {
+    [OPTION_SECRET] = {"--secret-file", NULL, true},   [OPTION_CLUSTER] = {"--cluster", NULL, true},
+    [OPTION_RELEASE] = {"--release", NULL, true},      [OPTION_FILE] = {"--file", NULL, true},
+    [OPTION_SHA256] = {"--sha256", NULL, true},        [OPTION_SIZE] = {"--size", NULL, true},
+    [OPTION_LISTEN] = {"--listen", NULL, true},        [OPTION_VOTERS] = {"--voters", NULL, true},
+    [OPTION_QUICK] = {"--quick", NULL, false},         [OPTION_JUNIT] = {"--junit", NULL, true},
+    [OPTION_JSON] = {"--json", NULL, false},           [OPTION_LIST] = {"--list", NULL, false},
+    [OPTION_OWN] = {"--i-own-this-peer", NULL, false},
+};
+
+struct conform_options {
+    struct cli_settings settings;
+    struct rp_config config;
+    struct cli_peer peer;
+    struct conform_port port;
+    struct conform_spec spec;
+    const char *address, *secret_file, *junit, *listen, *voters;
+    bool is_json, is_list, is_own;
+};
+
+/* ---- Running ----------------------------------------------------------------------------------- */
+
+static const struct conform_suite SERVER_SUITE = {conform_count, conform_at,
+                                                  "The node does not answer even a heartbeat: are "
+                                                  "secret, cluster name, release and clock right?"};
+
+static const struct conform_suite *suite_of(const struct conform_options *options)
+{
+    return options->listen != NULL ? &CLI_PULLER_SUITE : &SERVER_SUITE;
+}
+
+/* All items, one after the other. Errors: RP_ERR_NOMEM. */
+static int check_all(struct conform_session *session, struct conform_report *report)
+{
+    int error = 0;
+    for (size_t i = 0; i < conform_count() && error == 0; i++) {
+        struct conform_result result;
+        error = conform_check(session, i, &result);
+        if (error == 0) {
+            conform_report_add(report, i, &result);
+        }
+    }
+    return error;
+}
+
+static int check_server(const struct conform_options *options, struct conform_report *report)
+{
+    struct conform_session *session = NULL;
+    int error = conform_session_new(&options->spec, &session);
+    if (error == 0) {
+        error = check_all(session, report);
+    }
+    conform_session_free(session);
+    return error;
+}
+
+/* What would make all of the items fail, though the node is right. Gives the exit code. */
+static int look(struct conform_options *options)
+{
+    struct conform_session *session = NULL;
+    enum conform_outlook outlook = CONFORM_GOOD;
+    int error = conform_session_new(&options->spec, &session);
+    if (error == 0) {
+        error = conform_look(session, &outlook);
+    }
+    conform_session_free(session);
+    if (error != 0) {
+        cli_error("replisim conform: %s", rp_strerror(error));
+        return CLI_EXIT_BROKEN;
+    }
+    switch (outlook) {
+    case CONFORM_STRANGER:
+        return cli_error("replisim conform: %s refuses all that is signed: give the secret, "
+                         "--cluster and --release of the node, and set the clocks alike",
+                         options->address);
+    case CONFORM_NO_FILE:
+        return cli_error("replisim conform: --file %s: the node says that it has no such file; "
+                         "name one as `replisim flush` tells it, or none",
+                         options->spec.file.path);
+    case CONFORM_MUTE:
+        return cli_error("replisim conform: %s %s; no item was checked", options->address,
+                         cli_peer_speaks_tls(&options->peer, options->spec.alloc)
+                             ? "wants TLS, which the suite does not speak: run the node with "
+                               "tls_enabled = false"
+                             : "answers neither a heartbeat nor a fetch: name the node's port for "
+                               "peers (coordinator_addr)");
+    default: return CLI_EXIT_PASS;
+    }
+}
+
+static int check_node(const struct conform_options *options, const char *peer_address)
+{
+    bool is_listener = options->listen != NULL;
+    struct conform_report report = {.suite = suite_of(options),
+                                    .address = options->address,
+                                    .release = options->spec.release,
+                                    .is_json = options->is_json};
+    const struct cli_listen_options listen = {options->listen, peer_address, options->voters,
+                                              options->is_own};
+    int code = CLI_EXIT_BROKEN;
+    int error = !conform_report_begin(&report) ? RP_ERR_NOMEM
+                : is_listener ? cli_conform_listen(&options->spec, &listen, &report)
+                              : check_server(options, &report);
+    if (error == 0) {
+        code = conform_report_end(&report, options->junit);
+    } else if (error == RP_ERR_IO) {
+        code = CLI_EXIT_WRONG; /* it has told why */
+    } else if (error == RP_ERR_CANCELLED) {
+        code = CLI_EXIT_INTERRUPTED;
+    } else if (error == RP_ERR_NO_LEADER) {
+        cli_error("replisim conform: %s: its cluster has no leader now; try again when `replisim "
+                  "status` names one",
+                  options->address);
+    } else {
+        cli_error("replisim conform: %s", rp_strerror(error));
+    }
+    conform_report_clear(&report);
+    return code;
+}
+
+/* Only addresses of this machine, unless the user owns the others. */
+static bool may_listen(const struct conform_options *options)
+{
+    struct cli_peer own;
+    char note[CONFORM_NOTE_BYTES];
+    if (options->listen == NULL) {
+        return true;
+    }
+    if (cli_peer_find(options->listen, options->is_own, getaddrinfo, &own, note) !=
+        CLI_PEER_FOUND) {
+        cli_error("replisim conform: --listen %s: %s", options->listen, note);
+        return false;
+    }
+    cli_peer_clear(&own);
+    return true;
+}
+
+static int find_and_check(struct conform_options *options)
+{
+    char note[CONFORM_NOTE_BYTES], reached[CLI_PEER_ADDRESS_BYTES];
+    if (!may_listen(options)) {
+        return CLI_EXIT_WRONG;
+    }
+    if (cli_peer_find(options->address, options->is_own, getaddrinfo, &options->peer, note) !=
+        CLI_PEER_FOUND) {
+        return cli_error("replisim conform: %s: %s", options->address, note);
+    }
+    const struct conform_port *port = &options->port;
+    options->port = cli_peer_port(&options->peer);
+    options->spec.port = port;
+    int connection = port->dial(port->state);
+    int code = CLI_EXIT_BROKEN;
+    if (connection < 0 || !cli_peer_reached(connection, reached)) {
+        cli_error("replisim conform: %s: %s", options->address, strerror(errno));
+    } else {
+        port->hang_up(port->state, connection);
+        code = look(options);
+        code = code == CLI_EXIT_PASS ? check_node(options, reached) : code;
+    }
+    cli_peer_clear(&options->peer);
+    return code;
+}
+
+/* ---- The command ------------------------------------------------------------------------------- */
+
+static bool take_sha256(struct conform_options *options, const char *value)
+{
+    if (strlen(value) != RP_SHA256_HEX || strspn(value, "0123456789abcdef") != RP_SHA256_HEX) {
+        cli_error("replisim conform: --sha256 %s: is no hash of 64 lowercase hex digits", value);
+        return false;
+    }
+    options->spec.file.sha256 = value;
+    return true;
+}
+
+static bool take_size(struct conform_options *options, const char *value)
+{
+    uint64_t size_bytes = 0;
+    bool is_right = cli_take_number("conform", "--size", value, 0, INT64_MAX, &size_bytes);
+    options->spec.file.size_bytes = (int64_t)size_bytes;
+    return is_right;
+}
+
+static bool take_option(void *context, size_t option, const char *value)
+{
+    struct conform_options *options = context;
+    switch (option) {
+    case OPTION_SECRET: options->secret_file = value; return true;
+    case OPTION_CLUSTER: return cli_settings_add(&options->settings, "cluster_name", value);
+    case OPTION_RELEASE: return cli_take_release("conform", value, &options->spec.release);
+    case OPTION_FILE: options->spec.file.path = value; return true;
+    case OPTION_SHA256: return take_sha256(options, value);
+    case OPTION_SIZE: return take_size(options, value);
+    case OPTION_LISTEN: options->listen = value; return true;
+    case OPTION_VOTERS: options->voters = value; return true;
+    case OPTION_QUICK: options->spec.is_quick = true; return true;
+    case OPTION_JUNIT: options->junit = value; return true;
+    case OPTION_JSON: options->is_json = true; return true;
+    case OPTION_LIST: options->is_list = true; return true;
+    default: options->is_own = true; return true;
+    }
+}
+
+static bool take_word(void *context, const char *word)
+{
+    struct conform_options *options = context;
+    if (options->address != NULL) {
+        cli_error("replisim conform: %s: one peer at a time", word);
+        return false;
+    }
+    options->address = word;
+    return true;
+}
+
+/* A file that is named here stands above the environment. */
+static bool find_secret(struct conform_options *options)
+{
+    struct rp_config *config = &options->config;
+    char note[160];
+    if (!cli_settings_apply(&options->settings, config)) {
+        return false;
+    }
+    if (options->secret_file != NULL) {
+        if (rp_config_set_text(config, rp_view_text("shared_secret"), rp_view_text(""), note) !=
+                0 ||
+            rp_config_set_text(config, rp_view_text("shared_secret_file"),
+                               rp_view_text(options->secret_file), note) != 0) {
+            cli_error("replisim conform: --secret-file: %s", note);
+            return false;
+        }
+        if (!cli_secret_read("conform", config)) {
+            return false;
+        }
+    }
+    if (config->shared_secret[0] == '\0') {
+        cli_error("replisim conform: the secret of the cluster is needed: name its file with "
+                  "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
+        return false;
+    }
+    options->spec.secret = rp_view_text(config->shared_secret);
+    options->spec.cluster = rp_view_text(config->cluster_name);
+    return true;
+}
+
+static int conform(struct conform_options *options)
+{
+    if (options->is_list) {
+        conform_report_catalogue(suite_of(options));
+        return CLI_EXIT_PASS;
+    }
+    if (options->address == NULL) {
+        return cli_error(
+            "replisim conform: name a peer, as in 127.0.0.1:9100; see replisim conform --help");
+    }
+    const struct conform_file *file = &options->spec.file;
+    if (file->path == NULL && (file->sha256 != NULL || file->size_bytes >= 0)) {
+        return cli_error(
+            "replisim conform: --sha256 and --size tell of the file that --file names");
+    }
+    if (options->listen == NULL && options->voters != NULL) {
+        return cli_error("replisim conform: --voters goes with --listen");
+    }
+    if (options->listen != NULL && file->path != NULL) {
+        return cli_error("replisim conform: --file: with --listen the suite has files of its own");
+    }
+    if (options->listen != NULL &&
+        rp_release_traits(options->spec.release)->forwarded_commands == 0) {
+        return cli_error("replisim conform: --listen: nodes of release %s take no registrations "
+                         "from others",
+                         rp_release_name(options->spec.release));
+    }
+    return find_secret(options) ? find_and_check(options) : CLI_EXIT_WRONG;
+}
+
+int cli_conform(int argc, char **argv)
+{
+    struct conform_options options = {
+        .settings = {.command = "conform"},
+        .spec = {.alloc = sim_libc_alloc(),
+                 .release = RP_RELEASE_CURRENT,
+                 .file = {.size_bytes = -1}},
+    };
+    const struct cli_reader reader = {
+        .command = "conform",
+        .options = options_known,
+        .option_count = sizeof options_known / sizeof options_known[0],
+        .context = &options,
+        .take_option = take_option,
+        .take_word = take_word,
+    };
+    if (rp_config_init(&options.config, options.spec.alloc) != 0) {
+        cli_error("replisim conform: out of memory");
+        return CLI_EXIT_BROKEN;
+    }
+    int code = cli_read(&reader, argc, argv) ? conform(&options) : CLI_EXIT_WRONG;
+    rp_config_clear(&options.config);
+    return code;
+}

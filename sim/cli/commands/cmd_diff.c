@@ -1,0 +1,498 @@
+#include "sim/cli/common/cli.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "protocol/base/error.h"
+#include "sim/search/first_difference.h"
+#include "sim/cluster/world.h"
+#include "sim/script/script.h"
+
+const char cli_help_diff[] =
+    "usage: replisim diff FILE.lua [--against PROGRAM | --against TRACE.jsonl] [OPTION...]\n"
+    "       replisim diff A.jsonl B.jsonl\n"
+    "\n"
+    "Finds the first event in which two runs differ, and prints it with the events before it. Use "
+    "it\n"
+    "to see what another build of replisim, or another machine, does differently:\n"
+    "\n"
+    "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n"
+    "\n"
+    "Without --against it runs the scenario twice, which must give the same events. Traces come "
+    "from\n"
+    "`replisim run FILE.lua --trace TRACE.jsonl`.\n"
+    "\n"
+    "options:\n"
+    "  --against PROGRAM    another build of replisim, which runs the same scenario\n"
+    "  --against FILE.jsonl a trace of the same scenario, parameters and seed\n"
+    "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
+    "  --set KEY=VALUE      sets a parameter of the scenario; may be given again\n"
+    "  --config KEY=VALUE   sets a configuration key of every node; may be given again\n"
+    "  --events-only        compares events only: other versions of replisim may write other "
+    "notes\n"
+    "                       between them\n"
+    "  --timeout TIME       stops after so much real time, such as 10m; default: no limit\n"
+    "  --help\n"
+    "\n"
+    "exit codes: 0 both runs are the same; 1 they differ; 2 the command, the scenario, a trace or "
+    "the\n"
+    "other program is wrong; 3 two runs of this program differ, or it failed\n"
+    "\n"
+    "examples:\n"
+    "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
+    "  replisim diff here.jsonl there.jsonl\n";
+
+struct diff_options {
+    const char *words[2]; /* a scenario, or two traces */
+    size_t word_count;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
+    uint64_t seed;
+    const char *seed_text; /* NULL: not given */
+    struct cli_sets sets;
+    const char *against; /* a program or a trace; NULL: this program again */
+    double timeout_s;
+    const char *timeout_text; /* NULL: none */
+    bool is_events_only;
+};
+
+/* ---- Options --------------------------------------------------------------------------------- */
+
+enum { OPTION_SEED, OPTION_SET, OPTION_CONFIG, OPTION_AGAINST, OPTION_TIMEOUT, OPTION_EVENTS_ONLY };
+
+static const struct cli_option options_known[] = {
+    [OPTION_SEED] = {"--seed", NULL, true},
+    [OPTION_SET] = {"--set", NULL, true},
+    [OPTION_CONFIG] = {"--config", NULL, true},
+    [OPTION_AGAINST] = {"--against", NULL, true},
+    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
+    [OPTION_EVENTS_ONLY] = {"--events-only", NULL, false},
+};
+
+static bool take_option(void *context, size_t option, const char *value)
+{
+    struct diff_options *options = context;
+    switch (option) {
+    case OPTION_SEED:
+        options->seed_text = value;
+        return cli_take_number("diff", "--seed", value, 0, UINT64_MAX, &options->seed);
+    case OPTION_SET: return cli_take_set("diff", value, &options->sets);
+    case OPTION_CONFIG: return cli_take_config("diff", value, &options->sets);
+    case OPTION_TIMEOUT:
+        options->timeout_text = value;
+        return cli_take_seconds("diff", "--timeout", value, &options->timeout_s);
+    case OPTION_AGAINST: options->against = value; return true;
+    case OPTION_EVENTS_ONLY: options->is_events_only = true; return true;
+    default: return false;
+    }
+}
+
+static bool is_trace(const char *path)
+{
+    return cli_has_ending(path, ".jsonl");
+}
+
+static bool check_words(const struct diff_options *options)
+{
+    bool is_run_asked = options->against != NULL || options->seed_text != NULL ||
+                        options->sets.count > 0 || options->timeout_text != NULL;
+    if (options->word_count == 0) {
+        cli_error(
+            "replisim diff: name a scenario file or two traces; replisim diff --help has examples");
+        return false;
+    }
+    if (options->word_count == 1 && is_trace(options->words[0])) {
+        cli_error("replisim diff: %s: name what to compare it with: another trace, or FILE.lua "
+                  "--against %s",
+                  options->words[0], options->words[0]);
+        return false;
+    }
+    if (options->word_count == 2 && !(is_trace(options->words[0]) && is_trace(options->words[1]))) {
+        cli_error("replisim diff: takes one scenario or two .jsonl traces, not %s and %s",
+                  options->words[0], options->words[1]);
+        return false;
+    }
+    if (options->word_count == 2 && is_run_asked) {
+        cli_error("replisim diff: two traces are compared without a run: leave out --seed, --set, "
+                  "--against and --timeout");
+        return false;
+    }
+    return true;
+}
+
+static bool take_word(void *context, const char *word)
+{
+    struct diff_options *options = context;
+    if (options->word_count == 2) {
+        cli_error("replisim diff: takes one scenario or two traces; %s is one too many", word);
+        return false;
+    }
+    options->words[options->word_count++] = word;
+    return true;
+}
+
+static bool read_options(struct diff_options *options, int argc, char **argv)
+{
+    const struct cli_reader reader = {
+        .command = "diff",
+        .options = options_known,
+        .option_count = sizeof options_known / sizeof options_known[0],
+        .context = options,
+        .take_option = take_option,
+        .take_word = take_word,
+    };
+    if (!cli_read(&reader, argc, argv) || !check_words(options)) {
+        return false;
+    }
+    if (options->word_count == 2) {
+        return true;
+    }
+    options->words[0] = cli_scenario_locate(options->words[0], options->located);
+    return cli_scenario_check(options->words[0]);
+}
+
+static FILE *open_trace(const char *path)
+{
+    FILE *file = fopen(path, "r");
+    int first = file == NULL ? EOF : fgetc(file);
+    if (file == NULL || ferror(file)) {
+        cli_error("%s: cannot be read: %s", path, strerror(errno));
+    } else if (first != '{') {
+        cli_error("%s: is no trace; replisim run FILE.lua --trace %s writes one", path, path);
+    } else {
+        rewind(file);
+        return file;
+    }
+    if (file != NULL) {
+        fclose(file);
+    }
+    return NULL;
+}
+
+/* ---- Another program ------------------------------------------------------------------------- */
+
+/* A folder for what it writes. */
+struct other {
+    char folder[CLI_PATH_MAX], trace[CLI_PATH_MAX + 16], errors[CLI_PATH_MAX + 16];
+};
+
+static bool other_open(struct other *other)
+{
+    const char *root = getenv("TMPDIR");
+    if (root == NULL || root[0] == '\0' || strlen(root) > CLI_PATH_MAX - 32) {
+        root = "/tmp";
+    }
+    snprintf(other->folder, sizeof other->folder, "%s/replisim-diff.XXXXXX", root);
+    if (mkdtemp(other->folder) == NULL) {
+        cli_error("%s: the folder for the trace of the other program cannot be made: %s", root,
+                  strerror(errno));
+        return false;
+    }
+    snprintf(other->trace, sizeof other->trace, "%s/run.jsonl", other->folder);
+    snprintf(other->errors, sizeof other->errors, "%s/errors", other->folder);
+    return true;
+}
+
+static void other_close(const struct other *other)
+{
+    unlink(other->trace);
+    unlink(other->errors);
+    rmdir(other->folder);
+}
+
+/* In the child: never returns. Without a result that anyone reads, and with its errors in a file. */
+static void become_other(const struct diff_options *options, const struct other *other)
+{
+    const char **words = calloc(2 * options->sets.count + 12, sizeof *words);
+    size_t count = 0;
+    if (words == NULL || freopen("/dev/null", "w", stdout) == NULL ||
+        freopen(other->errors, "w", stderr) == NULL) {
+        _exit(126);
+    }
+    words[count++] = options->against;
+    words[count++] = "run";
+    words[count++] = options->words[0];
+    words[count++] = "--seed";
+    words[count++] = options->seed_text == NULL ? "1" : options->seed_text;
+    for (size_t k = 0; k < options->sets.count; k++) {
+        const char *set = options->sets.list[k];
+        size_t length = strlen(SCRIPT_SET_CONFIG);
+        bool is_config = strncmp(set, SCRIPT_SET_CONFIG, length) == 0;
+        words[count++] = is_config ? "--config" : "--set";
+        words[count++] = set + (is_config ? length : 0);
+    }
+    if (options->timeout_text != NULL) {
+        words[count++] = "--timeout";
+        words[count++] = options->timeout_text;
+    }
+    words[count++] = "--quiet";
+    words[count++] = "--trace";
+    words[count++] = other->trace;
+    /* execvp takes them as they are, and changes none: an old signature. */
+    char **arguments = calloc(count + 1, sizeof *arguments);
+    if (arguments != NULL) {
+        memcpy(arguments, words, count * sizeof *arguments);
+        execvp(options->against, arguments);
+    }
+    fprintf(stderr, "%s\n", strerror(errno));
+    fflush(stderr);
+    _exit(127);
+}
+
+static void tell_failure(const struct diff_options *options, const struct other *other, int status)
+{
+    char line[512] = "";
+    FILE *file = fopen(other->errors, "r");
+    if (file != NULL) {
+        if (fgets(line, sizeof line, file) == NULL) {
+            line[0] = '\0';
+        }
+        fclose(file);
+        line[strcspn(line, "\n")] = '\0';
+    }
+    if (WIFSIGNALED(status)) {
+        cli_error("%s: was ended by signal %d before it wrote a trace", options->against,
+                  WTERMSIG(status));
+    } else if (WEXITSTATUS(status) == 127) {
+        cli_error("%s: cannot be run: %s", options->against, line);
+    } else {
+        cli_error("%s run %s: ended with exit code %d and wrote no trace: %s", options->against,
+                  options->words[0], WEXITSTATUS(status), line);
+    }
+}
+
+/* Its trace, or NULL: told. */
+static FILE *run_other(const struct diff_options *options, const struct other *other)
+{
+    int status = 0;
+    fflush(NULL);
+    pid_t child = fork();
+    if (child == 0) {
+        become_other(options, other);
+    }
+    if (child < 0) {
+        cli_error("%s: cannot be run: %s", options->against, strerror(errno));
+        return NULL;
+    }
+    while (waitpid(child, &status, 0) < 0) {
+        if (errno != EINTR) {
+            cli_error("%s: %s", options->against, strerror(errno));
+            return NULL;
+        }
+    }
+    if (access(other->trace, R_OK) != 0) {
+        tell_failure(options, other, status);
+        return NULL;
+    }
+    return open_trace(other->trace);
+}
+
+/* ---- This program ---------------------------------------------------------------------------- */
+
+struct side {
+    struct cli_parting *parting; /* borrowed */
+    bool is_first, is_broken;
+    uint64_t events;
+    char fingerprint[33];
+};
+
+static bool is_cut_short(void)
+{
+    return cli_watch_is_timed_out() || cli_watch_is_interrupted();
+}
+
+static void world_begins(void *context, struct sim_world *world)
+{
+    struct side *side = context;
+    if (side->is_first) {
+        cli_parting_record(side->parting, world);
+    } else {
+        cli_parting_compare(side->parting, world);
+    }
+    cli_watch_world(world);
+}
+
+static void world_ends(void *context, struct sim_world *world)
+{
+    struct side *side = context;
+    cli_watch_world(NULL);
+    if (side->is_first) {
+        side->is_broken = !cli_parting_record_end(side->parting, world);
+    } else {
+        cli_parting_compare_end(side->parting, world, !is_cut_short());
+    }
+}
+
+/* CLI_EXIT_PASS: it ran to an end; whether all held in it does not matter here. */
+static int run_side(const struct diff_options *options, struct side *side)
+{
+    struct script_outcome outcome;
+    struct script_options script = {
+        .path = options->words[0],
+        .sets = options->sets.list,
+        .set_count = options->sets.count,
+        .seed = options->seed,
+        .watch_context = side,
+        .world_begins = world_begins,
+        .world_ends = world_ends,
+    };
+    cli_watch_script(script.path);
+    int status = script_run_file(&script, &outcome);
+    int code = status != 0 ? CLI_EXIT_BROKEN : (int)outcome.end;
+    if (outcome.result != NULL) {
+        side->events = outcome.result->events;
+        sim_fingerprint_text(outcome.result->fingerprint, side->fingerprint);
+    }
+    if (cli_watch_is_interrupted()) {
+        code = CLI_EXIT_INTERRUPTED;
+    } else if (cli_watch_is_timed_out()) {
+        cli_error("%s: stopped after %g s of real time, as --timeout says", options->words[0],
+                  options->timeout_s);
+        code = CLI_EXIT_BROKEN;
+    } else if (cli_parting_is_found(side->parting)) {
+        code = CLI_EXIT_PASS; /* it was stopped there */
+    } else if (status != 0 || code > CLI_EXIT_FAIL) {
+        cli_error("%s", status != 0 ? rp_strerror(status) : outcome.error);
+    } else {
+        code = side->is_broken ? CLI_EXIT_BROKEN : CLI_EXIT_PASS;
+    }
+    script_outcome_clear(&outcome);
+    return code;
+}
+
+/* ---- Sides ----------------------------------------------------------------------------------- */
+
+static void print_same(const struct side *side)
+{
+    printf("both runs are the same: %llu events, fingerprint %s\n",
+           (unsigned long long)side->events, side->fingerprint);
+}
+
+static int tell(const struct diff_options *options, const struct cli_parting *parting,
+                const char *first_name, const char *second_name, int code)
+{
+    char what[CLI_PATH_MAX + 64];
+    snprintf(what, sizeof what, "%s: the runs differ", options->words[0]);
+    cli_parting_print(parting, stdout, what, first_name, second_name);
+    return code;
+}
+
+static int diff_traces(const struct diff_options *options)
+{
+    FILE *first = open_trace(options->words[0]);
+    FILE *second = first == NULL ? NULL : open_trace(options->words[1]);
+    if (second == NULL) {
+        if (first != NULL) {
+            fclose(first);
+        }
+        return CLI_EXIT_WRONG;
+    }
+    struct cli_parting *parting = cli_parting_of(first);
+    int code = CLI_EXIT_BROKEN;
+    if (parting != NULL) {
+        if (options->is_events_only) {
+            cli_parting_events_only(parting);
+        }
+        bool is_read = cli_parting_compare_file(parting, second);
+        code = is_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+        if (is_read && cli_parting_is_found(parting)) {
+            code = tell(options, parting, options->words[0], options->words[1], CLI_EXIT_FAIL);
+        } else if (is_read) {
+            printf("both traces are the same\n");
+        }
+    }
+    cli_parting_free(parting);
+    fclose(second);
+    return code;
+}
+
+/* Two runs of this program must be the same: else it is broken. */
+static int diff_runs(const struct diff_options *options)
+{
+    struct side first = {.parting = cli_parting_new(), .is_first = true};
+    if (first.parting == NULL) {
+        return CLI_EXIT_BROKEN;
+    }
+    struct side second = {.parting = first.parting};
+    int code = run_side(options, &first);
+    if (code == CLI_EXIT_PASS) {
+        code = run_side(options, &second);
+    }
+    if (code == CLI_EXIT_PASS && cli_parting_is_found(first.parting)) {
+        code = tell(options, first.parting, "first run", "second run", CLI_EXIT_BROKEN);
+    } else if (code == CLI_EXIT_PASS) {
+        print_same(&second);
+    }
+    cli_parting_free(first.parting);
+    return code;
+}
+
+static int diff_with(const struct diff_options *options, FILE *trace)
+{
+    struct side own = {.parting = cli_parting_of(trace)};
+    if (own.parting == NULL) {
+        return CLI_EXIT_BROKEN;
+    }
+    if (options->is_events_only) {
+        cli_parting_events_only(own.parting);
+    }
+    int code = run_side(options, &own);
+    if (code == CLI_EXIT_PASS && cli_parting_is_found(own.parting)) {
+        code = tell(options, own.parting, options->against, "this program", CLI_EXIT_FAIL);
+    } else if (code == CLI_EXIT_PASS) {
+        print_same(&own);
+    }
+    cli_parting_free(own.parting);
+    return code;
+}
+
+static int diff_with_program(const struct diff_options *options)
+{
+    struct other other;
+    if (!other_open(&other)) {
+        return CLI_EXIT_BROKEN;
+    }
+    FILE *trace = run_other(options, &other);
+    int code = CLI_EXIT_WRONG;
+    if (cli_watch_is_interrupted()) {
+        code = CLI_EXIT_INTERRUPTED;
+        if (trace != NULL) {
+            fclose(trace);
+        }
+    } else if (trace != NULL) {
+        code = diff_with(options, trace);
+    }
+    other_close(&other);
+    return code;
+}
+
+static int diff(const struct diff_options *options)
+{
+    if (options->word_count == 2) {
+        return diff_traces(options);
+    }
+    if (options->against == NULL) {
+        return diff_runs(options);
+    }
+    if (is_trace(options->against)) {
+        FILE *trace = open_trace(options->against);
+        return trace == NULL ? CLI_EXIT_WRONG : diff_with(options, trace);
+    }
+    return diff_with_program(options);
+}
+
+int cli_diff(int argc, char **argv)
+{
+    struct diff_options options = {.seed = 1};
+    int code = CLI_EXIT_WRONG;
+    if (read_options(&options, argc, argv) &&
+        cli_sets_resolve("diff", &options.sets, options.words, 1)) {
+        cli_watch_begin(options.timeout_s);
+        code = diff(&options);
+        cli_watch_end();
+    }
+    cli_sets_end(&options.sets);
+    return code;
+}

@@ -1,0 +1,211 @@
+/* `replisim flush`: gives files to a running node. */
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "protocol/uv/control/request.h"
+#include "protocol/wire/auth.h"
+#include "sim/cli/common/cli.h"
+#include "sim/live/node/signed.h"
+#include "sim/base/alloc.h"
+
+const char cli_help_flush[] =
+    "usage: replisim flush [OPTION...] FILE...\n"
+    "\n"
+    "Gives files to a running writer, as a database does that has just written them: the node "
+    "stores\n"
+    "and registers each, and the other nodes fetch it. Prints the path, the SHA-256 and the size "
+    "of\n"
+    "each. The path is DATABASE/MEASUREMENT/YEAR/MONTH/DAY/HOUR/NAME, so a file replaces one that "
+    "was\n"
+    "flushed with the same name in the same hour; standard error says so.\n"
+    "\n"
+    "Names are UTF-8, end in .parquet, contain no colon, and do not begin with a dot or an\n"
+    "underscore. Different files of one command need different names.\n"
+    "\n"
+    "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n"
+    "\n" CLI_SIGNED_HELP "  --database NAME      default: default\n"
+    "  --measurement NAME   default: files\n"
+    "  --help\n"
+    "\n"
+    "exit codes: 0 the node has all files; 2 a file or option is wrong; 3 the node refused one, "
+    "or\n"
+    "did not answer\n";
+
+#define RETRY_S    30
+#define PATH_BYTES 4096
+
+struct file {
+    const char *name;
+    bool is_first; /* of the command */
+    int fd;
+    uint64_t size_bytes;
+    char path[PATH_BYTES]; /* in the cluster */
+    char sha256[RP_SHA256_HEX + 1];
+};
+
+/* ---- One file ---------------------------------------------------------------------------------- */
+
+/* Prints the error and returns false. */
+static bool fail(const struct file *file, const char *why)
+{
+    cli_error("replisim flush: %s: %s", file->name, why);
+    return false;
+}
+
+static bool hash(struct file *file)
+{
+    static char piece[262144];
+    struct rp_sha256 *sha256 = NULL;
+    if (rp_sha256_new(sim_libc_alloc(), &sha256) != 0) {
+        return fail(file, "out of memory");
+    }
+    rp_sha256_begin(sha256);
+    ssize_t length = read(file->fd, piece, sizeof piece);
+    for (; length > 0; length = read(file->fd, piece, sizeof piece)) {
+        rp_sha256_update(sha256, rp_view_make(piece, (size_t)length));
+        file->size_bytes += (uint64_t)length;
+    }
+    bool is_read = length == 0 || fail(file, strerror(errno));
+    rp_sha256_hex(sha256, file->sha256);
+    rp_sha256_free(sha256);
+    return is_read;
+}
+
+/* Without O_NONBLOCK, opening a named pipe would wait for a writer. */
+static bool open_file(struct file *file)
+{
+    struct stat stat;
+    file->fd = open(file->name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (file->fd < 0 || fstat(file->fd, &stat) != 0) {
+        return fail(file, strerror(errno));
+    }
+    return S_ISREG(stat.st_mode) || fail(file, "is not a regular file");
+}
+
+static void close_file(const struct file *file)
+{
+    if (file->fd >= 0) {
+        (void)close(file->fd);
+    }
+}
+
+static const char *base_of(const char *name)
+{
+    const char *slash = strrchr(name, '/');
+    return slash == NULL ? name : slash + 1;
+}
+
+/* Sets the path to database/measurement/year/month/day/hour/name, with the current hour, as a database would. */
+static bool place(const struct cli_signed_options *options, struct file *file)
+{
+    char hour[32];
+    struct tm parts;
+    time_t now = time(NULL);
+    if (gmtime_r(&now, &parts) == NULL || strftime(hour, sizeof hour, "%Y/%m/%d/%H", &parts) == 0) {
+        return fail(file, "the clock cannot be read");
+    }
+    (void)snprintf(file->path, sizeof file->path, "%s/%s/%s/%s", options->database,
+                   options->measurement, hour, base_of(file->name));
+    const char *defect = real_request_check_path(rp_view_text(file->path));
+    return defect == NULL || fail(file, defect);
+}
+
+/* After the barrier of the first file, the node knows all files of earlier commands. */
+static int send_file(const struct cli_signed_options *options, const struct file *file)
+{
+    const struct cli_signed_request request = {.subject = file->name,
+                                               .path = file->path,
+                                               .body_fd = file->fd,
+                                               .body_bytes = file->size_bytes,
+                                               .sha256 = file->sha256,
+                                               .skips_barrier = !file->is_first,
+                                               .retry_s = RETRY_S};
+    enum cli_signed_result result = cli_signed_send(options, &request);
+    if (result == CLI_SIGNED_REPLACED) {
+        cli_error("replisim flush: %s replaced the earlier file at %s", file->name, file->path);
+    } else if (result != CLI_SIGNED_DONE) {
+        return CLI_EXIT_BROKEN;
+    }
+    printf("%s  %s  %" PRIu64 "\n", file->path, file->sha256, file->size_bytes);
+    (void)fflush(stdout);
+    return CLI_EXIT_PASS;
+}
+
+static int flush_file(const struct cli_signed_options *options, size_t index)
+{
+    struct file file = {.name = options->words[index], .is_first = index == 0, .fd = -1};
+    bool is_ready = open_file(&file) && hash(&file) && place(options, &file);
+    int code = is_ready ? send_file(options, &file) : CLI_EXIT_WRONG;
+    close_file(&file);
+    return code;
+}
+
+/* ---- Checks before the first request ----------------------------------------------------------- */
+
+/* Checks `name` as the first folder of an otherwise valid path. */
+static bool is_folder_name(const char *option, const char *name)
+{
+    char path[PATH_BYTES];
+    (void)snprintf(path, sizeof path, "%s/cpu/2026/04/11/16/a.parquet", name);
+    const char *defect = name[0] == '\0'             ? "the name is empty"
+                         : strchr(name, '/') != NULL ? "a name must not contain a slash"
+                                                     : real_request_check_path(rp_view_text(path));
+    if (defect != NULL) {
+        cli_error("replisim flush: %s: %s", option, defect);
+    }
+    return defect == NULL;
+}
+
+/* Two files with one name would get one path, where the second replaces the first. One file may be named twice. */
+static bool has_own_name(json_t *owners, const struct file *file)
+{
+    const char *name = base_of(file->name);
+    const char *owner = json_string_value(json_object_get(owners, name));
+    if (owner != NULL && strcmp(owner, file->name) != 0) {
+        cli_error("replisim flush: %s and %s would get the same path in the cluster: rename one, "
+                  "or flush it with another --measurement",
+                  owner, file->name);
+        return false;
+    }
+    return json_object_set_new_nocheck(owners, name, json_string_nocheck(file->name)) == 0 ||
+           fail(file, "out of memory");
+}
+
+/* Reports every file that is wrong. */
+static bool check_files(const struct cli_signed_options *options)
+{
+    json_t *owners = json_object(); /* by name: the file that has it */
+    bool is_valid = true;
+    for (size_t i = 0; i < options->word_count; i++) {
+        struct file file = {.name = options->words[i], .fd = -1};
+        if (!open_file(&file) || !place(options, &file) || !has_own_name(owners, &file)) {
+            is_valid = false;
+        }
+        close_file(&file);
+    }
+    json_decref(owners);
+    return is_valid;
+}
+
+static int flush_all(const struct cli_signed_options *options)
+{
+    bool is_valid = is_folder_name("--database", options->database) &&
+                    is_folder_name("--measurement", options->measurement) && check_files(options);
+    int code = is_valid ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+    for (size_t i = 0; i < options->word_count && code == CLI_EXIT_PASS; i++) {
+        code = flush_file(options, i);
+    }
+    return code;
+}
+
+int cli_flush(int argc, char **argv)
+{
+    const struct cli_signed_command command = {"flush", "file", true, flush_all};
+    return cli_signed_main(&command, argc, argv);
+}

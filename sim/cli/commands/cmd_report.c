@@ -1,0 +1,393 @@
+/* replisim report: what many runs say of replication lag, and whether it changed. */
+#include "sim/cli/common/cli.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "reports/lag/pages.h"
+#include "reports/lag/report.h"
+#include "sim/cli/commands/report_again.h"
+#include "sim/live/traces/traces.h"
+
+#define GATES_MAX 32
+
+const char cli_help_report[] =
+    "usage: replisim report FILE... [OPTION...]\n"
+    "\n"
+    "Sums up replication lag of many runs, simulated or real. FILE is\n"
+    "\n"
+    "  a database           of `replisim sweep --db`\n"
+    "  a folder             of `replisim run --out`\n"
+    "  a folder of traces   of a real cluster: a file a node, by `replisim node --trace`. A folder "
+    "with\n"
+    "                       such folders has a run in each\n"
+    "  a trace              of `replisim run --trace FILE.jsonl`\n"
+    "\n"
+    "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
+    "  replisim report new.db\n"
+    "\n"
+    "It says first whether a node was behind while it said that it was ready, then how late data "
+    "was, and\n"
+    "why. \"p99 9.1 s (8.8..9.5)\": 99 % of all copies arrived within 9.1 s, and with other seeds "
+    "that\n"
+    "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n"
+    "\n"
+    "what is told:\n"
+    "  --window NAME        only what was committed in that part of the story (c:window)\n"
+    "  --by NAME            one column a value of that parameter or configuration key; --by label "
+    "has\n"
+    "                       one a sweep, by its --label or version\n"
+    "  --fresh TIME         a node may be so stale and still counts as complete; default 1s\n"
+    "\n"
+    "did it change, and may it:\n"
+    "  --against FILE       compares with these results, seed by seed; may be given again\n"
+    "  --gate WHAT=LIMIT    fails when WHAT got worse by more than LIMIT, as in lag.p99=5%,\n"
+    "                       stale.max=200ms, missing=0; may be given again\n"
+    "  --at-most WHAT=LIMIT fails when WHAT is above LIMIT in any run, as in lag.p99=10s; needs "
+    "no\n"
+    "                       other results; may be given again\n"
+    "  --unpaired           the two sides have other seeds on purpose\n"
+    "\n"
+    "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost;\n"
+    "`replisim describe stale.max` explains one.\n"
+    "\n"
+    "Runs are compared by scenario and seed. Whatever else differs between the two sides "
+    "(program,\n"
+    "release, configuration, parameters) is the question, and is named first. The verdict is\n"
+    "\"slower\", \"faster\" or \"same\" when the seeds prove it, else \"cannot tell\", with the "
+    "number of\n"
+    "seeds that would probably do. Only \"slower\" closes a gate, and more missing copies than "
+    "before\n"
+    "close any.\n"
+    "\n"
+    "results:\n"
+    "  --out DIR, -o DIR    pages, plots and tables; DIR/index.html opens offline. The worst run "
+    "of "
+    "each\n"
+    "                       scenario is repeated for its curves, so call it where the sweep ran\n"
+    "\n"
+    "on standard output, instead of the summary:\n"
+    "  --markdown           for a pull request; fits into a comment\n"
+    "  --csv                a row a scenario, node and statistic\n"
+    "  --openmetrics        for Prometheus and its dashboards\n"
+    "  --json               everything\n"
+    "\n"
+    "  --help\n"
+    "\n"
+    "exit codes: 0 reported; 1 a gate closed, or a limit was exceeded; 2 the command or a file is\n"
+    "wrong; 3 the report could not be written\n"
+    "\n"
+    "examples:\n"
+    "  replisim report results.db\n"
+    "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
+    "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
+    "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
+    "  replisim report traces/ new.db --out out/both\n";
+
+enum form { FORM_SUMMARY, FORM_MARKDOWN, FORM_CSV, FORM_OPENMETRICS, FORM_JSON };
+
+struct report_options {
+    const char **paths, **against; /* owned arrays */
+    size_t path_count, against_count;
+    struct many_gate gates[GATES_MAX];
+    size_t gate_count;
+    struct many_gate limits[GATES_MAX]; /* of --at-most */
+    size_t limit_count;
+    struct many_query query;
+    const char *out; /* NULL: not asked for */
+    enum form form;
+    bool is_unpaired;
+};
+
+/* ---- Options ----------------------------------------------------------------------------------- */
+
+enum {
+    OPTION_AGAINST,
+    OPTION_BY,
+    OPTION_WINDOW,
+    OPTION_FRESH,
+    OPTION_GATE,
+    OPTION_AT_MOST,
+    OPTION_OUT,
+    OPTION_UNPAIRED,
+    OPTION_MARKDOWN,
+    OPTION_CSV,
+    OPTION_OPENMETRICS,
+    OPTION_JSON
+};
+
+static const struct cli_option options_known[] = {
+    [OPTION_AGAINST] = {"--against", NULL, true},
+    [OPTION_BY] = {"--by", NULL, true},
+    [OPTION_WINDOW] = {"--window", NULL, true},
+    [OPTION_FRESH] = {"--fresh", NULL, true},
+    [OPTION_GATE] = {"--gate", NULL, true},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
+    [OPTION_OUT] = {"--out", "-o", true},
+    [OPTION_UNPAIRED] = {"--unpaired", NULL, false},
+    [OPTION_MARKDOWN] = {"--markdown", NULL, false},
+    [OPTION_CSV] = {"--csv", NULL, false},
+    [OPTION_OPENMETRICS] = {"--openmetrics", NULL, false},
+    [OPTION_JSON] = {"--json", NULL, false},
+};
+
+static bool take_gate(const char *value, struct many_gate *gates, size_t *count,
+                      bool (*read)(const char *text, struct many_gate *gate_out,
+                                   char note_out[MANY_NOTE_BYTES]))
+{
+    char note[MANY_NOTE_BYTES];
+    if (*count == GATES_MAX) {
+        cli_error("replisim report: more than %d gates or limits", GATES_MAX);
+        return false;
+    }
+    if (!read(value, &gates[*count], note)) {
+        cli_error("replisim report: %s", note);
+        return false;
+    }
+    *count += 1;
+    return true;
+}
+
+/* "lag.p99=5" is 5 seconds, and most who write it mean 5 %: such a gate would never close. */
+static bool warn_of_unit(const char *value, const struct many_gate *gate)
+{
+    char amount[64];
+    bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
+    if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->what) != SIM_UNIT_COUNT) {
+        many_limit_text(gate, amount);
+        cli_error("replisim report: warning: --gate %s lets it get worse by %s; for %s %% write "
+                  "%s%%",
+                  value, amount, strchr(value, '=') + 1, value);
+    }
+    return true;
+}
+
+static bool take_form(struct report_options *options, enum form form)
+{
+    if (options->form != FORM_SUMMARY && options->form != form) {
+        cli_error(
+            "replisim report: standard output takes one of --markdown, --csv, --openmetrics and "
+            "--json");
+        return false;
+    }
+    options->form = form;
+    return true;
+}
+
+static bool take_option(void *context, size_t option, const char *value)
+{
+    struct report_options *options = context;
+    switch (option) {
+    case OPTION_AGAINST: options->against[options->against_count++] = value; return true;
+    case OPTION_BY: options->query.by = value; return true;
+    case OPTION_WINDOW: options->query.window = value[0] != '\0' ? value : NULL; return true;
+    case OPTION_FRESH: return cli_take_seconds("report", "--fresh", value, &options->query.fresh_s);
+    case OPTION_GATE:
+        return take_gate(value, options->gates, &options->gate_count, many_gate_read) &&
+               warn_of_unit(value, &options->gates[options->gate_count - 1]);
+    case OPTION_AT_MOST:
+        return take_gate(value, options->limits, &options->limit_count, many_limit_read);
+    case OPTION_OUT: options->out = value; return true;
+    case OPTION_UNPAIRED: options->is_unpaired = true; return true;
+    case OPTION_MARKDOWN: return take_form(options, FORM_MARKDOWN);
+    case OPTION_CSV: return take_form(options, FORM_CSV);
+    case OPTION_OPENMETRICS: return take_form(options, FORM_OPENMETRICS);
+    case OPTION_JSON: return take_form(options, FORM_JSON);
+    default: return false;
+    }
+}
+
+static bool take_word(void *context, const char *word)
+{
+    struct report_options *options = context;
+    options->paths[options->path_count++] = word;
+    return true;
+}
+
+static bool read_options(struct report_options *options, int argc, char **argv)
+{
+    const struct cli_reader reader = {
+        .command = "report",
+        .options = options_known,
+        .option_count = sizeof options_known / sizeof options_known[0],
+        .context = options,
+        .take_option = take_option,
+        .take_word = take_word,
+    };
+    if (!cli_read(&reader, argc, argv)) {
+        return false;
+    }
+    if (options->path_count == 0) {
+        cli_error("replisim report: no results named, as in `replisim report results.db`; replisim "
+                  "sweep --db makes them");
+        return false;
+    }
+    if (options->against_count == 0 && (options->gate_count > 0 || options->is_unpaired)) {
+        cli_error("replisim report: --gate and --unpaired need results to compare with: --against "
+                  "FILE; a limit by itself is --at-most");
+        return false;
+    }
+    return options->out == NULL || cli_folder_check(options->out);
+}
+
+/* ---- Progress ---------------------------------------------------------------------------------- */
+
+#define PROGRESS_FIRST_S 1.0
+#define PROGRESS_EVERY_S 0.2
+
+struct progress {
+    double began_s, told_s;
+};
+
+/* Traces of real clusters may be large. */
+static void tell_progress(void *context, double share)
+{
+    struct progress *progress = context;
+    double now_s = cli_watch_now();
+    if (now_s > progress->began_s + PROGRESS_FIRST_S &&
+        now_s > progress->told_s + PROGRESS_EVERY_S) {
+        progress->told_s = now_s;
+        (void)fprintf(stderr, "\r\x1b[Kreading traces: %.0f %%", 100 * share);
+    }
+}
+
+static void hide_progress(const struct progress *progress)
+{
+    if (progress->told_s > 0) {
+        (void)fputs("\r\x1b[K", stderr);
+    }
+}
+
+/* ---- Telling ----------------------------------------------------------------------------------- */
+
+static int tell_error(int status, const char *note)
+{
+    cli_error("replisim report: %s", status == MANY_ERR_NOMEM ? "out of memory" : note);
+    return status == MANY_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+}
+
+static int print(const struct report_options *options, const struct many_report *report)
+{
+    const char *const colours[MANY_TONE_COUNT] = {
+        [MANY_PLAIN] = cli_colour(stdout, CLI_PLAIN),
+        [MANY_GOOD] = cli_colour(stdout, CLI_GREEN),
+        [MANY_BAD] = cli_colour(stdout, CLI_RED),
+        [MANY_DOUBT] = cli_colour(stdout, CLI_YELLOW),
+    };
+    switch (options->form) {
+    case FORM_MARKDOWN: return many_markdown(report, stdout);
+    case FORM_CSV: many_csv(report, stdout); return MANY_OK;
+    case FORM_OPENMETRICS: many_openmetrics(report, stdout); return MANY_OK;
+    case FORM_JSON: return many_json(report, stdout);
+    default: many_print(report, colours, stdout); return MANY_OK;
+    }
+}
+
+/* Gives an exit code. */
+static int write_pages(const struct report_options *options, const struct many_report *report)
+{
+    struct cli_again again = {.runs = NULL};
+    struct cli_folder folder;
+    char note[MANY_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
+    int status = MANY_ERR_WRITE;
+    if (cli_again_run(&again, report) && cli_folder_open(&folder, options->out)) {
+        cli_data_path("reports/plots", plots);
+        status = many_pages_write(report, again.runs, folder.temporary, plots, note);
+        if (status != MANY_OK) {
+            cli_error("replisim report: %s: %s%s", options->out, note,
+                      status == MANY_ERR_READ
+                          ? "; the program needs the share folder that it was installed with"
+                          : "");
+            cli_folder_drop(&folder);
+        } else if (note[0] != '\0') {
+            cli_error("warning: %s", note);
+        }
+        status = status == MANY_OK && !cli_folder_commit(&folder) ? MANY_ERR_WRITE : status;
+        if (status == MANY_OK && options->form == FORM_SUMMARY) {
+            printf("\nreport: %s/index.html\n", options->out);
+        }
+    }
+    cli_again_clear(&again);
+    return status == MANY_OK ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+}
+
+/* Gives the exit code. */
+static int tell(const struct report_options *options, const struct many_set *set,
+                const struct many_comparison *comparison)
+{
+    struct many_report report;
+    struct many_limits limits = {.list = NULL};
+    char note[MANY_NOTE_BYTES] = "";
+    int status = many_report_make(&report, set, &options->query);
+    report.comparison = comparison;
+    report.is_unpaired = comparison != NULL && comparison->is_unpaired;
+    if (status == MANY_OK && options->limit_count > 0) {
+        status = many_limits_check(set, options->limits, options->limit_count, &limits, note);
+        report.limits = &limits;
+    }
+    status = status == MANY_OK ? print(options, &report) : status;
+    int code = status != MANY_OK      ? tell_error(status, note)
+               : options->out != NULL ? write_pages(options, &report)
+                                      : CLI_EXIT_PASS;
+    bool is_closed = limits.exceeded > 0 || (comparison != NULL && comparison->closed > 0);
+    many_report_clear(&report);
+    many_limits_clear(&limits);
+    return code == CLI_EXIT_PASS && is_closed ? CLI_EXIT_FAIL : code;
+}
+
+static int compare_and_tell(const struct report_options *options, const struct many_set *set)
+{
+    struct many_set old;
+    struct many_comparison comparison = {.changes = NULL};
+    char note[MANY_NOTE_BYTES] = "";
+    int status = many_read(&old, options->against, options->against_count, &options->query, note);
+    if (status == MANY_OK) {
+        status = many_compare(&old, set, options->gates, options->gate_count, options->is_unpaired,
+                              &comparison, note);
+    }
+    size_t needed =
+        status == MANY_OK && options->gate_count > 0 ? many_comparison_lacks_seeds(&comparison) : 0;
+    if (needed > 0) {
+        cli_error(
+            "replisim report: warning: with so few seeds only missing copies can close a gate; "
+            "run at least %zu",
+            needed);
+    }
+    int code = status == MANY_OK ? tell(options, set, &comparison) : tell_error(status, note);
+    many_comparison_clear(&comparison);
+    many_clear(&old);
+    return code;
+}
+
+static int report(const struct report_options *options, struct progress *progress)
+{
+    struct many_set set;
+    char note[MANY_NOTE_BYTES] = "";
+    int status = many_read(&set, options->paths, options->path_count, &options->query, note);
+    hide_progress(progress);
+    int code = status != MANY_OK             ? tell_error(status, note)
+               : options->against_count == 0 ? tell(options, &set, NULL)
+                                             : compare_and_tell(options, &set);
+    many_clear(&set);
+    return code;
+}
+
+int cli_report(int argc, char **argv)
+{
+    struct report_options options = {.paths = calloc((size_t)argc + 1, sizeof(const char *)),
+                                     .against = calloc((size_t)argc + 1, sizeof(const char *)),
+                                     .query = {.fresh_s = 1}};
+    int code = CLI_EXIT_BROKEN;
+    if (options.paths == NULL || options.against == NULL) {
+        cli_error("replisim report: out of memory");
+    } else {
+        struct progress progress = {.began_s = cli_watch_now()};
+        const struct sim_traces_progress watch = {&progress, tell_progress};
+        options.query.progress = cli_has_terminal() ? &watch : NULL;
+        code = read_options(&options, argc, argv) ? report(&options, &progress) : CLI_EXIT_WRONG;
+    }
+    free(options.paths);
+    free(options.against);
+    return code;
+}

@@ -1,0 +1,646 @@
+#include "sim/cli/common/cli.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "protocol/base/error.h"
+#include "reports/run/report.h"
+#include "sim/search/decision_file.h"
+#include "sim/search/first_difference.h"
+#include "sim/cluster/world.h"
+#include "sim/engine/trace.h"
+#include "sim/nemesis/nemesis.h"
+#include "sim/result/result.h"
+#include "sim/script/script.h"
+#include "sim/store/body.h"
+
+const char cli_help_run[] =
+    "usage: replisim run FILE.lua|NAME [OPTION...]\n"
+    "\n"
+    "Runs one scenario and checks every property (rule) that a cluster has to keep:\n"
+    "\n"
+    "  replisim run pod-rotation\n"
+    "\n"
+    "It ends with PASS or FAIL. Below FAIL are the reason, the violations, the command that "
+    "repeats\n"
+    "the run, and those that explain it and make it smaller. The same program, scenario, "
+    "parameters\n"
+    "and seed give the same run on every machine.\n"
+    "\n"
+    "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
+    "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. Your own file with\n"
+    "that path takes precedence.\n"
+    "\n"
+    "what is run:\n"
+    "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
+    "  --set KEY=VALUE      sets a parameter of the scenario; may be given again. Each scenario "
+    "takes\n"
+    "                       release=arc, which runs all its nodes as that older release, and keys "
+    "of its\n"
+    "                       cluster, network and storage such as storage.write=300MiB/s\n"
+    "  --set FILE           sets all that a file of TOML assigns, such as machine.toml\n"
+    "  --config KEY=VALUE   sets a configuration key of every node over what the scenario sets; "
+    "may be\n"
+    "                       given again. `replisim list config` lists them\n"
+    "  --config FILE        the same with the keys of a configuration file of Arc, such as "
+    "arc.toml; "
+    "of\n"
+    "                       --config that name one key, the last counts\n"
+    "  --decisions FILE     repeats the random faults that FILE lists (a result.json, or its\n"
+    "                       `decisions`) instead of drawing new ones\n"
+    "  --without PROPERTY   does not check this property; may be given again\n"
+    "  --no-loss            fails when a file is lost: when no disk has it any more\n"
+    "  --at-most WHAT=LIMIT fails when WHAT is above LIMIT, as in stale.max=10s; may be given "
+    "again.\n"
+    "                       WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes,\n"
+    "                       missing or lost; `replisim describe stale.max` explains one\n"
+    "  --check-determinism  runs twice and names the first event that differs\n"
+    "  --check-hashes       computes the SHA-256 of every copy from its bytes, and compares it "
+    "with\n"
+    "                       the one that the simulator has remembered; slower, and the same run\n"
+    "  --timeout TIME       stops after so much real time, such as 10m; default: no limit\n"
+    "\n"
+    "results:\n"
+    "  --out DIR, -o DIR    writes result.json, lag.csv and a report, DIR/index.html\n"
+    "  --json               prints the result as one JSON object instead of the summary\n"
+    "  --trace FILE         records the run: FILE.json opens in ui.perfetto.dev, FILE.jsonl has "
+    "one\n"
+    "                       event on each line\n"
+    "  -q, --quiet          prints only warnings, one line for each violation, and one for lost "
+    "files\n"
+    "  --help\n"
+    "\n"
+    "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n2 the "
+    "command, an option or "
+    "the\n"
+    "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that "
+    "differ,\n"
+    "a wrong hash)\n"
+    "\n"
+    "examples:\n"
+    "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
+    "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n";
+
+struct run_options {
+    const char *path;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
+    uint64_t seed;
+    struct cli_sets sets;
+    enum sim_property withouts[SIM_PROPERTY_COUNT]; /* checkers that are off */
+    size_t without_count;
+    const char *out, *trace; /* NULL: not asked for */
+    bool is_out_made;        /* before the run; of its path, so much was there: */
+    size_t out_there;
+    const char *decisions_path;     /* NULL: random trouble draws */
+    struct cli_decisions decisions; /* owned; of that file */
+    enum sim_trace_format trace_format;
+    double timeout_s; /* 0: none */
+    bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
+};
+
+/* One run of the script, and the sink of its trace. */
+struct run {
+    struct script_outcome outcome;
+    FILE *sink;                        /* borrowed; NULL: no trace */
+    const struct run_options *options; /* borrowed */
+    int replay_status;
+    enum sim_trace_format sink_format;
+    bool is_sink_failed, is_record_failed;
+    bool is_repeated;              /* a second run was the same */
+    int sink_errno;                /* why */
+    struct cli_parting *recording; /* borrowed: this run is the first side; NULL: not asked for */
+    struct cli_parting *parting;   /* borrowed: it is the second one; NULL likewise */
+    struct sim_hash_check hashes;  /* as it was when the world ended */
+    double wall_s;
+    struct cli_run_progress progress;
+};
+
+/* ---- Options --------------------------------------------------------------------------------- */
+
+enum {
+    OPTION_SEED,
+    OPTION_SET,
+    OPTION_CONFIG,
+    OPTION_JSON,
+    OPTION_OUT,
+    OPTION_TRACE,
+    OPTION_CHECK,
+    OPTION_CHECK_HASHES,
+    OPTION_TIMEOUT,
+    OPTION_WITHOUT,
+    OPTION_DECISIONS,
+    OPTION_NO_LOSS,
+    OPTION_AT_MOST,
+    OPTION_QUIET
+};
+
+static const struct cli_option options_known[] = {
+    [OPTION_SEED] = {"--seed", NULL, true},
+    [OPTION_SET] = {"--set", NULL, true},
+    [OPTION_CONFIG] = {"--config", NULL, true},
+    [OPTION_JSON] = {"--json", NULL, false},
+    [OPTION_OUT] = {"--out", "-o", true},
+    [OPTION_TRACE] = {"--trace", NULL, true},
+    [OPTION_CHECK] = {"--check-determinism", NULL, false},
+    [OPTION_CHECK_HASHES] = {"--check-hashes", NULL, false},
+    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
+    [OPTION_WITHOUT] = {"--without", NULL, true},
+    [OPTION_DECISIONS] = {"--decisions", NULL, true},
+    [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
+    [OPTION_QUIET] = {"--quiet", "-q", false},
+};
+
+static bool take_trace(struct run_options *options, const char *value)
+{
+    options->trace = value;
+    if (cli_has_ending(value, ".json")) {
+        options->trace_format = SIM_TRACE_CHROME;
+        return true;
+    }
+    options->trace_format = SIM_TRACE_LINES;
+    if (!cli_has_ending(value, ".jsonl")) {
+        cli_error("replisim run: --trace %s: the name ends neither in .json nor in .jsonl; "
+                  "ui.perfetto.dev opens .json, and .jsonl has one event a line",
+                  value);
+        return false;
+    }
+    return true;
+}
+
+static bool take_option(void *context, size_t option, const char *value)
+{
+    struct run_options *options = context;
+    switch (option) {
+    case OPTION_SEED: return cli_take_number("run", "--seed", value, 0, UINT64_MAX, &options->seed);
+    case OPTION_SET: return cli_take_set("run", value, &options->sets);
+    case OPTION_CONFIG: return cli_take_config("run", value, &options->sets);
+    case OPTION_AT_MOST: return cli_take_limit("run", value, &options->sets);
+    case OPTION_TIMEOUT: return cli_take_seconds("run", "--timeout", value, &options->timeout_s);
+    case OPTION_WITHOUT:
+        return cli_take_without("run", value, options->withouts, &options->without_count);
+    case OPTION_TRACE: return take_trace(options, value);
+    case OPTION_DECISIONS: options->decisions_path = value; return true;
+    case OPTION_OUT: options->out = value; return true;
+    case OPTION_NO_LOSS: options->is_no_loss = true; return true;
+    case OPTION_JSON: options->is_json = true; return true;
+    case OPTION_CHECK: options->is_determinism_checked = true; return true;
+    case OPTION_CHECK_HASHES: options->are_hashes_checked = true; return true;
+    case OPTION_QUIET: options->is_quiet = true; return true;
+    default: return false;
+    }
+}
+
+static bool take_word(void *context, const char *word)
+{
+    struct run_options *options = context;
+    if (options->path != NULL && strchr(word, '=') != NULL) {
+        cli_error("replisim run: %s: did you mean --set %s?", word, word);
+        return false;
+    }
+    if (options->path != NULL) {
+        cli_error(
+            "replisim run: one scenario at a time, not %s and %s; replisim sweep runs several",
+            options->path, word);
+        return false;
+    }
+    options->path = cli_scenario_locate(word, options->located);
+    return true;
+}
+
+static bool read_options(struct run_options *options, int argc, char **argv)
+{
+    const struct cli_reader reader = {
+        .command = "run",
+        .options = options_known,
+        .option_count = sizeof options_known / sizeof options_known[0],
+        .context = options,
+        .take_option = take_option,
+        .take_word = take_word,
+    };
+    if (!cli_read(&reader, argc, argv)) {
+        return false;
+    }
+    if (options->path == NULL) {
+        cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; replisim list "
+                  "scenarios lists those that come with the program");
+    }
+    return options->path != NULL;
+}
+
+/* ---- One run --------------------------------------------------------------------------------- */
+
+static void world_begins(void *context, struct sim_world *world)
+{
+    struct run *run = context;
+    sim_world_hash_check(world)->is_on = run->options->are_hashes_checked;
+    if (run->sink != NULL) {
+        sim_trace_sink(sim_world_trace(world), run->sink, run->sink_format);
+    }
+    if (run->options->decisions_path != NULL) {
+        const struct cli_decisions *decisions = &run->options->decisions;
+        run->replay_status = sim_nemesis_replay(world, decisions->rows, decisions->count);
+    }
+    if (run->recording != NULL) {
+        cli_parting_record(run->recording, world);
+    }
+    if (run->parting != NULL) {
+        cli_parting_compare(run->parting, world);
+    }
+    cli_run_progress_watch(&run->progress, world);
+    cli_watch_world(world);
+}
+
+static void world_ends(void *context, struct sim_world *world)
+{
+    struct run *run = context;
+    cli_watch_world(NULL);
+    run->hashes = *sim_world_hash_check(world);
+    if (run->sink != NULL) {
+        errno = 0; /* the trace may have come to grief long ago */
+        run->is_sink_failed = sim_trace_sink_end(sim_world_trace(world)) != 0;
+        run->sink_errno = errno != 0 ? errno : EIO;
+    }
+    if (run->recording != NULL && !cli_parting_record_end(run->recording, world)) {
+        run->is_record_failed = true;
+    }
+    if (run->parting != NULL) {
+        cli_parting_compare_end(run->parting, world,
+                                !cli_watch_is_timed_out() && !cli_watch_is_interrupted());
+    }
+}
+
+/* The sinks of `run` are set, everything else in it is zero. False: out of memory, told. The outcome is
+ * the caller's to clear in any case. */
+static bool run_once(const struct run_options *options, struct run *run, FILE *log)
+{
+    run->options = options;
+    cli_run_progress_begin(&run->progress, options->is_quiet);
+    struct script_options script = {
+        .path = options->path,
+        .sets = options->sets.list,
+        .set_count = options->sets.count,
+        .seed = options->seed,
+        .withouts = options->withouts,
+        .without_count = options->without_count,
+        .is_no_loss = options->is_no_loss,
+        .decisions_path = options->decisions_path,
+        .log = log != NULL && run->progress.is_shown ? run->progress.log : log,
+        .watch_context = run,
+        .world_begins = world_begins,
+        .world_ends = world_ends,
+    };
+    double began_s = cli_watch_now();
+    cli_watch_script(options->path);
+    int status = script_run_file(&script, &run->outcome);
+    status = status == 0 ? run->replay_status : status;
+    run->wall_s = cli_watch_now() - began_s;
+    cli_watch_world(NULL);
+    cli_run_progress_hide(&run->progress);
+    if (run->outcome.result != NULL) {
+        run->outcome.result->seed = options->seed;
+        run->outcome.result->wall_seconds = (double)(uint64_t)(run->wall_s * 1e6) / 1e6;
+    }
+    if (status != 0) {
+        cli_error("%s: %s", options->path, rp_strerror(status));
+    }
+    return status == 0;
+}
+
+/* ---- Determinism ----------------------------------------------------------------------------- */
+
+static bool is_same(const struct run *left, const struct run *right)
+{
+    const struct sim_result *a = left->outcome.result, *b = right->outcome.result;
+    if (a == NULL || b == NULL) {
+        return a == b && left->outcome.end == right->outcome.end;
+    }
+    return a->fingerprint.low == b->fingerprint.low && a->fingerprint.high == b->fingerprint.high &&
+           a->events == b->events && a->verdict == b->verdict;
+}
+
+/* Once more, compared with the record of the first run as it goes. True: it was the same. */
+static bool check_determinism(const struct run_options *options, const struct run *first)
+{
+    struct run second = {.parting = first->recording};
+    if (first->is_record_failed) {
+        return false;
+    }
+    bool is_run = run_once(options, &second, NULL);
+    bool is_parted = cli_parting_is_found(first->recording);
+    bool is_cut = cli_watch_is_timed_out() || cli_watch_is_interrupted();
+    bool is_equal = is_run && !is_parted && (is_cut || is_same(first, &second));
+    script_outcome_clear(&second.outcome);
+    cli_run_progress_end(&second.progress);
+    if (is_parted) {
+        char what[SCRIPT_TEXT_MAX];
+        snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", options->path);
+        cli_parting_print(first->recording, stderr, what, "first run", "second run");
+    } else if (is_run && !is_equal) {
+        cli_error("%s: not deterministic: two runs with the same events had different results",
+                  options->path);
+    }
+    return is_equal;
+}
+
+/* ---- Output ---------------------------------------------------------------------------------- */
+
+static int write_result(struct sim_world *world, FILE *file)
+{
+    return sim_result_write_json(sim_world_result(world), file);
+}
+
+static bool write_result_files(const struct cli_folder *folder, const struct run *run)
+{
+    static const struct {
+        const char *name;
+        int (*write)(struct sim_world *world, FILE *file);
+    } files[] = {
+        {"result.json", write_result},
+        {"lag.csv", sim_world_write_lag_csv},
+        {"staleness.csv", sim_world_write_staleness_csv},
+        {"lanes.csv", sim_world_write_lanes_csv},
+        {"faults.csv", sim_world_write_faults_csv},
+    };
+    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+        char path[CLI_PATH_MAX + 64];
+        snprintf(path, sizeof path, "%s/%s", folder->temporary, files[i].name);
+        FILE *file = fopen(path, "w");
+        int status = file == NULL ? RP_ERR_IO : files[i].write(run->outcome.world, file);
+        if (file != NULL && fclose(file) != 0 && status == 0) {
+            status = RP_ERR_IO;
+        }
+        if (status != 0) {
+            cli_error("%s/%s: %s", folder->path, files[i].name, rp_strerror(status));
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool write_folder(const struct run_options *options, const struct run *run,
+                         bool *has_page_out)
+{
+    struct cli_folder folder;
+    char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
+    if (!cli_folder_open(&folder, options->out)) {
+        return false;
+    }
+    if (!write_result_files(&folder, run)) {
+        cli_folder_drop(&folder);
+        return false;
+    }
+    cli_data_path("reports/plots", plots);
+    int error = report_run_write(folder.temporary, plots, note);
+    *has_page_out = error == 0;
+    if (error == REPORT_ERR_READ) {
+        cli_error("warning: %s: no index.html: %s; the program needs the share folder that it was "
+                  "installed with",
+                  options->out, note);
+    } else if (error != 0) {
+        cli_error("%s: the report could not be written: %s", options->out, note);
+        cli_folder_drop(&folder);
+        return false;
+    } else if (note[0] != '\0') {
+        cli_error("warning: %s", note);
+    }
+    return cli_folder_commit(&folder);
+}
+
+/* With --json even a scenario that never ran gives an object. */
+static int print_json(const struct run_options *options, const struct script_outcome *outcome)
+{
+    if (outcome->result != NULL) {
+        return sim_result_write_json(outcome->result, stdout);
+    }
+    char error[SCRIPT_TEXT_MAX];
+    snprintf(error, sizeof error, "%s", outcome->error);
+    struct sim_result result = {
+        .scenario = outcome->scenario,
+        .seed = options->seed,
+        .verdict = SIM_VERDICT_ERROR,
+        .error = error,
+        .params_json = outcome->params_json,
+        .repeat = outcome->repeat,
+    };
+    return sim_result_write_json(&result, stdout);
+}
+
+static void print_quiet(const struct sim_result *result)
+{
+    bool is_loss_told = false;
+    if (result->warnings.count > 0) {
+        cli_result_remarks_print(result, "", stdout);
+    }
+    for (size_t i = 0; i < result->violation_count; i++) {
+        const struct sim_violation *violation = &result->violations[i];
+        if (!violation->is_tolerated) {
+            cli_line(stdout, "%s at %.3f s: %s%s%s: %s", violation->property,
+                     (double)violation->time_ns / 1e9, violation->node,
+                     violation->node[0] == '\0' ? "" : " ", violation->place, violation->detail);
+            is_loss_told = is_loss_told || sim_is_loss(violation->place);
+        }
+    }
+    if (!is_loss_told && result->lost_count > 0) {
+        cli_line(stdout, "lost %" PRIu64 " file%s: %s: %s", result->lost_count,
+                 result->lost_count == 1 ? "" : "s, the first", result->lost[0].path,
+                 result->lost[0].reason);
+    }
+    if (result->verdict == SIM_VERDICT_FAIL || result->lost_count > 0) {
+        cli_line(stdout, "repeat: %s", result->repeat);
+    }
+}
+
+/* `out`: where the report lies; NULL: there is none. */
+static void print_outcome(const struct run_options *options, const struct run *run, const char *out)
+{
+    const struct script_outcome *outcome = &run->outcome;
+    bool is_wrong = outcome->end == SCRIPT_END_ERROR;
+    if (is_wrong || outcome->end == SCRIPT_END_BROKEN) {
+        cli_scenario_error(options->path, outcome->error);
+    }
+    if (options->is_json) {
+        if (print_json(options, outcome) != 0) {
+            cli_error("%s: the result could not be printed", options->path);
+        }
+    } else if (is_wrong) {
+        return; /* nothing was judged, so there is nothing to sum up */
+    } else if (outcome->result != NULL && options->is_quiet) {
+        print_quiet(outcome->result);
+    } else if (outcome->result != NULL) {
+        const struct cli_summary summary = {options->path, out, run->is_repeated, &run->hashes};
+        cli_summary_print(outcome->result, &summary, stdout);
+    }
+}
+
+/* The program has failed, as `outcome->error` says, whatever held until then. */
+static void note_broken(struct script_outcome *outcome)
+{
+    outcome->end = SCRIPT_END_BROKEN;
+    if (outcome->result != NULL) {
+        outcome->result->verdict = SIM_VERDICT_ERROR;
+        free(outcome->result->error);
+        outcome->result->error = strdup(outcome->error);
+    }
+}
+
+static void note_timeout(const struct run_options *options, struct script_outcome *outcome)
+{
+    snprintf(outcome->error, sizeof outcome->error,
+             "%s: stopped after %g s of real time, as --timeout says", options->path,
+             options->timeout_s);
+    note_broken(outcome);
+}
+
+static void note_wrong_hashes(const struct run_options *options, struct run *run)
+{
+    const struct sim_hash_check *check = &run->hashes;
+    snprintf(run->outcome.error, sizeof run->outcome.error,
+             "%s: --check-hashes: %" PRIu64 " of %" PRIu64 " remembered hashes are wrong, which is "
+             "a bug in replisim. The first, of %" PRIu64
+             " bytes, is %.64s, but the bytes give %.64s",
+             options->path, check->differing_count, check->compared_count,
+             check->first.length_bytes, check->first.given, check->first.computed);
+    note_broken(&run->outcome);
+}
+
+/* False: told. */
+static bool write_trace(const struct run_options *options, const struct run *run,
+                        struct cli_file *trace)
+{
+    if (trace->file != NULL && run->is_sink_failed) {
+        cli_error("%s: cannot be written: %s", options->trace, strerror(run->sink_errno));
+        return false;
+    }
+    return trace->file == NULL || cli_file_commit(trace);
+}
+
+/* What it did until then is what one wants to see. */
+static int leave_interrupted(const struct run_options *options, const struct run *run,
+                             struct cli_file *trace)
+{
+    if (run->outcome.is_run) {
+        (void)write_trace(options, run, trace);
+    }
+    return CLI_EXIT_INTERRUPTED;
+}
+
+static int write_and_print(const struct run_options *options, const struct run *run,
+                           struct cli_file *trace, int code)
+{
+    bool is_written = true, has_page = false;
+    /* A script that is wrong leaves nothing behind that could be taken for a result. */
+    if (run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR) {
+        is_written = write_trace(options, run, trace);
+        is_written = (options->out == NULL || write_folder(options, run, &has_page)) && is_written;
+    }
+    print_outcome(options, run, has_page ? options->out : NULL);
+    /* A property that failed is graver than a file that could not be written. */
+    return code == CLI_EXIT_PASS && !is_written ? CLI_EXIT_WRONG : code;
+}
+
+static int run_and_tell(const struct run_options *options, struct run *run, struct cli_file *trace)
+{
+    FILE *log = options->is_quiet ? NULL : stderr;
+    run->sink = trace->file;
+    run->sink_format = options->trace_format;
+    if (!run_once(options, run, log)) {
+        return CLI_EXIT_BROKEN;
+    }
+    if (cli_watch_is_interrupted()) {
+        return leave_interrupted(options, run, trace);
+    }
+    if (cli_watch_is_timed_out()) {
+        note_timeout(options, &run->outcome);
+    }
+    if (run->hashes.differing_count > 0) {
+        note_wrong_hashes(options, run);
+    }
+    int code = (int)run->outcome.end;
+    if (code != CLI_EXIT_BROKEN && run->outcome.is_run && options->is_determinism_checked) {
+        bool is_equal = check_determinism(options, run);
+        if (cli_watch_is_interrupted()) {
+            return leave_interrupted(options, run, trace);
+        }
+        run->is_repeated = is_equal && !cli_watch_is_timed_out();
+        code = is_equal ? code : CLI_EXIT_BROKEN;
+    }
+    return write_and_print(options, run, trace, code);
+}
+
+/* ---- Where it goes --------------------------------------------------------------------------- */
+
+static const char *skip_here(const char *path)
+{
+    return strncmp(path, "./", 2) == 0 ? path + 2 : path;
+}
+
+/* "out/t.json" with --out out: the trace is there before the folder is. */
+static bool is_trace_in_out(const struct run_options *options)
+{
+    if (options->trace == NULL || options->out == NULL) {
+        return false;
+    }
+    const char *trace = skip_here(options->trace), *out = skip_here(options->out);
+    const char *slash = strrchr(trace, '/');
+    size_t length = strlen(out);
+    while (length > 1 && out[length - 1] == '/') {
+        length -= 1;
+    }
+    return slash != NULL && (size_t)(slash - trace) == length && strncmp(trace, out, length) == 0;
+}
+
+/* All that may be found wrong with it is found before the run. */
+static bool open_outputs(struct run_options *options, struct cli_file *trace)
+{
+    if (options->out != NULL && !cli_folder_check(options->out)) {
+        return false;
+    }
+    if (is_trace_in_out(options)) {
+        options->is_out_made = cli_folder_make(options->out, &options->out_there);
+        if (!options->is_out_made) {
+            return false;
+        }
+    }
+    return options->trace == NULL || cli_file_open(trace, options->trace);
+}
+
+static void close_outputs(const struct run_options *options, struct cli_file *trace)
+{
+    cli_file_drop(trace);
+    if (options->is_out_made) {
+        cli_folder_unmake(options->out, options->out_there);
+    }
+}
+
+int cli_run(int argc, char **argv)
+{
+    struct run_options options = {.seed = 1};
+    struct cli_file trace = {.file = NULL};
+    struct run run = {.sink = NULL};
+    int code = CLI_EXIT_WRONG;
+    bool is_ready = read_options(&options, argc, argv) &&
+                    cli_sets_resolve("run", &options.sets, &options.path, 1) &&
+                    (options.decisions_path == NULL ||
+                     cli_decisions_read(&options.decisions, options.decisions_path)) &&
+                    open_outputs(&options, &trace);
+    if (is_ready && options.is_determinism_checked) {
+        run.recording = cli_parting_new();
+        is_ready = run.recording != NULL;
+        code = is_ready ? code : CLI_EXIT_BROKEN;
+    }
+    if (is_ready) {
+        cli_watch_begin(options.timeout_s);
+        code = run_and_tell(&options, &run, &trace);
+        cli_watch_end();
+        script_outcome_clear(&run.outcome);
+        cli_run_progress_end(&run.progress);
+    }
+    cli_parting_free(run.recording);
+    close_outputs(&options, &trace);
+    cli_decisions_clear(&options.decisions);
+    cli_sets_end(&options.sets);
+    return code;
+}

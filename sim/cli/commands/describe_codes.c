@@ -1,0 +1,169 @@
+#include "sim/cli/commands/describe.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "fault/catalog.h"
+#include "protocol/replication/fetch_client.h"
+#include "sim/cli/common/cli.h"
+#include "sim/result/decision.h"
+
+/* ---- Ack codes ------------------------------------------------------------------------------- */
+
+static const struct {
+    enum rp_ack_code code;
+    const char *about, *then;
+} codes[] = {
+    {RP_ACK_CODE_AUTH, "the request is not authentic: too old, repeated, or with a wrong MAC",
+     "The answer is the same whatever was wrong. The node that asked tries the next peer. Look "
+     "for a wrong clock, shared_secret or cluster_name."},
+    {RP_ACK_CODE_INVALID_PATH, "the path of the file is not allowed",
+     "It is absolute, contains \"..\" or a NUL, or is not in its shortest form."},
+    {RP_ACK_CODE_RAFT, "the node that was asked has no consensus or no manifest yet",
+     "It has just started, or runs standalone. The node that asked tries the next peer."},
+    {RP_ACK_CODE_MANIFEST, "the node that was asked does not have the file in its manifest",
+     "It may be behind in its log, or the file was deleted. The node that asked tries the next "
+     "peer."},
+    {RP_ACK_CODE_BACKEND, "the disk of the node that was asked failed or did not answer in time",
+     "The node that asked tries the next peer."},
+    {RP_ACK_CODE_NOT_FOUND,
+     "the node that was asked knows the file and does not have it on its disk",
+     "The node that asked tries the next peer at once."},
+    {RP_ACK_CODE_BAD_OFFSET, "the download was to go on at a byte that the file does not have",
+     "The node that asked starts the file again from its beginning."},
+};
+#define CODE_COUNT (sizeof codes / sizeof codes[0])
+
+size_t cli_code_count(void)
+{
+    return CODE_COUNT;
+}
+
+const char *cli_code_name(size_t index)
+{
+    return rp_ack_code_name(codes[index].code);
+}
+
+const char *cli_code_about(size_t index)
+{
+    return codes[index].about;
+}
+
+bool cli_describe_code(const char *name)
+{
+    for (size_t i = 0; i < CODE_COUNT; i++) {
+        if (strcmp(name, cli_code_name(i)) == 0) {
+            cli_describe_heading(name, "code of a refused fetch");
+            printf("  %s\n  %s\n", codes[i].about, codes[i].then);
+            printf("  Nodes send codes since release phase3; phase2 sends a text only.\n");
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Groups of faults ------------------------------------------------------------------------ */
+
+static const struct {
+    const char *name, *about, *example;
+    const char *const *members; /* ended by NULL; or NULL: all faults whose about begins so */
+    const char *prefix; /* of names (disk.) or of abouts (hostile peer:); NULL: of nemesis */
+} groups[] = {
+    {"disk",
+     "Faults of one node's disk. They last until they are set to false; `n:disk{}` ends all.",
+     "n:disk{ full = true }", NULL, "disk."},
+    {"hostile",
+     "A member of the cluster that answers a share p of the fetches wrongly, on purpose.",
+     "n:hostile{ kind = \"corrupt-body\", p = 0.5, for_ = \"1m\" }", NULL, "hostile peer: "},
+    {"nemesis", "Random faults, drawn from the seed. The result lists them under `decisions`.",
+     "c:nemesis{ faults = { \"partition\", \"kill\" }, every = \"5s..30s\", until_ = \"10m\" }",
+     NULL, NULL},
+    {"attacker",
+     "Somebody who does not know the shared_secret. Between two nodes (`on_path`) it reads and\n"
+     "  changes their messages; elsewhere it can only connect to nodes. With `member` it has the\n"
+     "  secret of that node.",
+     "local a = c:attacker{ on_path = { x, y } }",
+     (const char *const[]){"tamper", "drop", "replay", "flood", "send", NULL}, NULL},
+};
+#define GROUP_COUNT (sizeof groups / sizeof groups[0])
+
+size_t cli_group_count(void)
+{
+    return GROUP_COUNT;
+}
+
+const char *cli_group_name(size_t index)
+{
+    return groups[index].name;
+}
+
+static bool begins_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* A kind that the nemesis draws, with its variants. */
+static void print_trouble(enum sim_trouble kind)
+{
+    size_t count = sim_variant_count(kind);
+    printf("    %-12s %s", sim_trouble_name(kind), sim_trouble_about(kind));
+    for (size_t variant = 0; count > 1 && variant < count; variant++) {
+        printf("%s%s", variant % 5 == 0 ? "\n                   " : ", ",
+               sim_variant_at(kind, variant)->name);
+    }
+    printf("\n");
+}
+
+bool cli_describe_trouble(const char *name)
+{
+    for (int row = 0; row < SIM_TROUBLE_COUNT; row++) {
+        if (strcmp(name, sim_trouble_name((enum sim_trouble)row)) == 0) {
+            cli_describe_heading(name, "random fault");
+            print_trouble((enum sim_trouble)row);
+            printf("  in a scenario: c:nemesis{ faults = { \"%s\" } }\n", name);
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_listed(const char *const *names, const char *name)
+{
+    while (*names != NULL && strcmp(*names, name) != 0) {
+        names++;
+    }
+    return *names != NULL;
+}
+
+static void print_members(size_t group)
+{
+    const char *const *members = groups[group].members;
+    const char *prefix = groups[group].prefix;
+    if (members == NULL && prefix == NULL) {
+        for (int row = 0; row < SIM_TROUBLE_COUNT; row++) {
+            print_trouble((enum sim_trouble)row);
+        }
+        return;
+    }
+    for (size_t i = 0; i < fault_catalog_count(); i++) {
+        const struct fault_kind *kind = fault_catalog_at(i);
+        if (members != NULL ? is_listed(members, kind->name) : begins_with(kind->name, prefix)) {
+            printf("    %-24s %s\n", kind->name, kind->about);
+        } else if (prefix != NULL && begins_with(kind->about, prefix)) {
+            printf("    %-24s %s\n", kind->name, kind->about + strlen(prefix));
+        }
+    }
+}
+
+bool cli_describe_group(const char *name)
+{
+    for (size_t i = 0; i < GROUP_COUNT; i++) {
+        if (strcmp(name, groups[i].name) == 0) {
+            cli_describe_heading(name, "group of faults");
+            printf("  %s\n  in a scenario: %s\n  kinds:\n", groups[i].about, groups[i].example);
+            print_members(i);
+            return true;
+        }
+    }
+    return false;
+}

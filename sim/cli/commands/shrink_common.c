@@ -1,0 +1,283 @@
+#include "sim/cli/commands/shrink_common.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/result/property.h"
+#include "sim/script/script.h"
+#include "sim/search/shrink/text.h"
+
+#define TRIES_DEFAULT 3000
+
+/* ---- Options ---------------------------------------------------------------------------------- */
+
+enum {
+    OPTION_SEED,
+    OPTION_SET,
+    OPTION_CONFIG,
+    OPTION_PROPERTY,
+    OPTION_JOBS,
+    OPTION_TRIES,
+    OPTION_BUDGET,
+    OPTION_TIMEOUT,
+    OPTION_NO_LOSS,
+    OPTION_AT_MOST,
+    OPTION_JSON,
+    OPTION_QUIET,
+    OPTION_OUT
+};
+
+static const struct cli_option options_known[] = {
+    [OPTION_SEED] = {"--seed", NULL, true},         [OPTION_SET] = {"--set", NULL, true},
+    [OPTION_CONFIG] = {"--config", NULL, true},     [OPTION_JOBS] = {"--jobs", "-j", true},
+    [OPTION_TRIES] = {"--tries", NULL, true},       [OPTION_BUDGET] = {"--budget", NULL, true},
+    [OPTION_TIMEOUT] = {"--timeout", NULL, true},   [OPTION_JSON] = {"--json", NULL, false},
+    [OPTION_QUIET] = {"--quiet", "-q", false},      [OPTION_OUT] = {"--out", "-o", true},
+    [OPTION_PROPERTY] = {"--property", NULL, true}, [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
+    [OPTION_AT_MOST] = {"--at-most", NULL, true},
+};
+
+static bool take_property(struct cli_small *small, const char *value)
+{
+    enum sim_property property;
+    if (!sim_property_parse(rp_view_text(value), &property)) {
+        cli_error("replisim %s: --property %s: no property of that name; see replisim list "
+                  "properties",
+                  small->command, value);
+        return false;
+    }
+    small->request.property = sim_property_name(property);
+    return true;
+}
+
+static bool take_option(void *context, size_t option, const char *value)
+{
+    struct cli_small *small = context;
+    struct shrink_request *request = &small->request;
+    uint64_t number = 0;
+    switch (option) {
+    case OPTION_SEED:
+        return cli_take_number(small->command, "--seed", value, 0, UINT64_MAX, &request->seed);
+    case OPTION_SET: return cli_take_set(small->command, value, &small->sets);
+    case OPTION_CONFIG: return cli_take_config(small->command, value, &small->sets);
+    case OPTION_AT_MOST: return cli_take_limit(small->command, value, &small->sets);
+    case OPTION_PROPERTY: return take_property(small, value);
+    case OPTION_JOBS:
+        if (!cli_take_number(small->command, "--jobs", value, 1, SHRINK_JOBS_MAX, &number)) {
+            return false;
+        }
+        request->jobs = (unsigned)number;
+        return true;
+    case OPTION_TRIES:
+        return cli_take_number(small->command, "--tries", value, 1, UINT64_MAX,
+                               &request->tries_max);
+    case OPTION_BUDGET:
+        return cli_take_seconds(small->command, "--budget", value, &request->budget_s);
+    case OPTION_TIMEOUT:
+        return cli_take_seconds(small->command, "--timeout", value, &request->timeout_s);
+    case OPTION_OUT: small->out = value; return true;
+    case OPTION_NO_LOSS: request->is_no_loss = true; return true;
+    case OPTION_JSON: small->is_json = true; return true;
+    default: small->is_quiet = true; return true;
+    }
+}
+
+static bool take_word(void *context, const char *path)
+{
+    struct cli_small *small = context;
+    if (small->request.path != NULL) {
+        cli_error("replisim %s: one scenario at a time: %s or %s?", small->command,
+                  small->request.path, path);
+        return false;
+    }
+    small->request.path = cli_scenario_locate(path, small->located);
+    return cli_scenario_check(small->request.path);
+}
+
+static bool read_all(struct cli_small *small, int argc, char **argv)
+{
+    const struct cli_reader reader = {
+        .command = small->command,
+        .options = options_known,
+        .option_count = sizeof options_known / sizeof options_known[0],
+        .context = small,
+        .take_option = take_option,
+        .take_word = take_word,
+    };
+    return cli_read(&reader, argc, argv);
+}
+
+static unsigned processor_count(void)
+{
+    long count = sysconf(_SC_NPROCESSORS_ONLN);
+    return count < 1 ? 1 : count > SHRINK_JOBS_MAX ? SHRINK_JOBS_MAX : (unsigned)count;
+}
+
+/* ---- Progress --------------------------------------------------------------------------------- */
+
+static bool is_told(const struct cli_small *small)
+{
+    return !small->is_quiet && cli_has_terminal();
+}
+
+void cli_small_end_line(struct cli_small *small)
+{
+    if (small->is_line_open) {
+        (void)fputc('\n', stderr);
+        small->is_line_open = false;
+    }
+}
+
+/* What most searches take. */
+#define RUNS_OF_EXPLAIN 20
+#define RUNS_OF_SHRINK  150
+
+static void tell_length(struct cli_small *small, const struct shrink_trials *trials)
+{
+    char run[32], all[32];
+    unsigned runs = small->request.is_faults_only ? RUNS_OF_EXPLAIN : RUNS_OF_SHRINK;
+    small->is_length_told = true;
+    cli_format_seconds(trials->run_s, run);
+    cli_format_seconds(trials->run_s * runs / trials->jobs, all);
+    (void)fprintf(
+        stderr,
+        "One run takes %s. Some %u runs are usual, %u at a time: about %s in all. Ctrl-C ends "
+        "the search and keeps what it found.\n",
+        run, runs, trials->jobs, all);
+}
+
+/* One line that is written over. */
+static void on_progress(void *context, const char *what, const struct shrink_trials *trials,
+                        size_t fault_count)
+{
+    struct cli_small *small = context;
+    if (!is_told(small)) {
+        return;
+    }
+    if (!small->is_length_told && trials->run_s > 0) {
+        tell_length(small, trials);
+    }
+    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", what, fault_count,
+                  (unsigned long long)trials->run_count);
+    small->is_line_open = true;
+}
+
+/* ---- All -------------------------------------------------------------------------------------- */
+
+bool cli_small_read(struct cli_small *small, const char *command, const char *plan, int argc,
+                    char **argv)
+{
+    memset(small, 0, sizeof *small);
+    small->command = command;
+    small->plan = plan;
+    small->request.seed = 1;
+    small->request.jobs = processor_count();
+    small->request.tries_max = TRIES_DEFAULT;
+    small->request.now = cli_watch_now;
+    small->request.is_interrupted = cli_watch_is_interrupted;
+    small->request.context = small;
+    small->request.tell = on_progress;
+    if (!read_all(small, argc, argv)) {
+        return false;
+    }
+    if (small->request.path == NULL) {
+        cli_error("replisim %s: no scenario named; see replisim %s --help", command, command);
+        return false;
+    }
+    if (!cli_sets_resolve(command, &small->sets, &small->request.path, 1)) {
+        return false;
+    }
+    small->request.sets = small->sets.list;
+    small->request.set_count = small->sets.count;
+    if (is_told(small)) {
+        (void)fprintf(stderr, "%s\n", plan);
+    }
+    return true;
+}
+
+void cli_small_clear(struct cli_small *small)
+{
+    cli_sets_end(&small->sets);
+    memset(small, 0, sizeof *small);
+}
+
+int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)
+{
+    const char *path = small->request.path;
+    unsigned long long seed = (unsigned long long)small->request.seed;
+    cli_small_end_line(small);
+    if (cli_watch_is_interrupted()) {
+        return CLI_EXIT_INTERRUPTED;
+    }
+    switch (found->end) {
+    case SHRINK_PASSES:
+        return cli_error(
+            "%s: passes with seed %llu: there is no failure to %s%s", path, seed, small->command,
+            found->first.lost_count > 0 ? ", but files are lost: --no-loss makes that one" : "");
+    case SHRINK_ERROR: return cli_error("%s", found->error);
+    case SHRINK_UNLIKE:
+    case SHRINK_CUT_SHORT:
+    case SHRINK_DONE: break;
+    }
+    cli_error("%s: %s at %s with seed %llu: %s", path, found->failure.property,
+              found->failure.place, seed,
+              found->error[0] != '\0'
+                  ? found->error
+                  : "no scenario that stands alone was found to fail in the same way");
+    return CLI_EXIT_BROKEN;
+}
+
+void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out)
+{
+    json_t *object = json_loads(report->remarks, 0, NULL);
+    *remarks_out = (struct report_remarks){.run_count = 0};
+    if (object != NULL) {
+        report_remarks_add(remarks_out, "", object);
+    }
+    json_decref(object);
+}
+
+void cli_small_remarks_print(const struct shrink_small *found, FILE *file)
+{
+    struct report_remarks remarks;
+    cli_small_remarks(&found->first, &remarks);
+    cli_remarks_print(&remarks, "", file);
+    report_remarks_clear(&remarks);
+}
+
+void cli_small_remarks_json(const struct shrink_small *found, json_t *object)
+{
+    struct report_remarks remarks;
+    cli_small_remarks(&found->first, &remarks);
+    report_remarks_json(&remarks, object);
+    report_remarks_clear(&remarks);
+}
+
+char *cli_small_command(const struct cli_small *small, const char *command, const char *path,
+                        bool has_sets, const char *rest)
+{
+    static const char opening[] = "replisim run ";
+    struct shrink_text line = {.bytes = NULL};
+    char *repeat = cli_small_repeat(small, path, has_sets);
+    bool is_run = strncmp(repeat, opening, sizeof opening - 1) == 0;
+    bool has_property = small->request.property != NULL && strcmp(command, "run") != 0;
+    shrink_say(&line, "replisim %s %s%s%s%s", command, repeat + (is_run ? sizeof opening - 1 : 0),
+               has_property ? " --property " : "", has_property ? small->request.property : "",
+               rest);
+    free(repeat);
+    return shrink_take(&line);
+}
+
+char *cli_small_repeat(const struct cli_small *small, const char *path, bool has_sets)
+{
+    const struct script_options options = {
+        .path = path,
+        .seed = small->request.seed,
+        .sets = small->sets.list,
+        .set_count = has_sets ? small->sets.count : 0,
+        .is_no_loss = has_sets && small->request.is_no_loss,
+    };
+    char *repeat = script_repeat(&options);
+    return repeat != NULL ? repeat : shrink_copy("", 0);
+}

@@ -1,0 +1,42 @@
+/* What shrink and explain share: their options, progress, and the words about a failure. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
+#define REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
+
+#include "reports/run/remarks.h"
+#include "sim/cli/common/cli.h"
+#include "sim/search/shrink/shrink.h"
+
+struct cli_small {
+    const char *command;
+    struct shrink_request request;
+    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
+    struct cli_sets sets;
+    const char *plan;
+    const char *out; /* NULL: standard output */
+    bool is_json, is_quiet;
+    bool is_line_open;   /* of the progress */
+    bool is_length_told; /* how long it may take */
+};
+
+/* False: told, or out of memory. `plan`: what the command is about to do, in a sentence. */
+bool cli_small_read(struct cli_small *small, const char *command, const char *plan, int argc,
+                    char **argv);
+void cli_small_clear(struct cli_small *small);
+/* Tells why there is nothing small. Gives the exit code. */
+int cli_small_refuse(struct cli_small *small, const struct shrink_small *found);
+/* Ends the line of the progress, if one is open. */
+void cli_small_end_line(struct cli_small *small);
+/* "run", "explain" or "shrink" of that path with that seed, and with the parameters or without; the property, if
+ * one was asked for, and `rest` follow. Owned by the caller. */
+char *cli_small_command(const struct cli_small *small, const char *command, const char *path,
+                        bool has_sets, const char *rest);
+/* The line that runs `path` with that seed, and with the parameters or without. Owned by the caller. */
+char *cli_small_repeat(const struct cli_small *small, const char *path, bool has_sets);
+
+/* Reads the releases and warnings of a run; the caller clears them. */
+void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out);
+/* These print those of the failing run, and add them to an object. */
+void cli_small_remarks_print(const struct shrink_small *found, FILE *file);
+void cli_small_remarks_json(const struct shrink_small *found, json_t *object);
+
+#endif

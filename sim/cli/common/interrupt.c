@@ -1,0 +1,193 @@
+/* The one changing global of the program: a signal handler can reach nothing else. */
+#include "sim/cli/common/cli.h"
+
+#include <signal.h>
+#include <string.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "sim/cluster/world.h"
+
+/* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
+ * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
+#define RUN_GRACE_S    2
+#define OUTPUT_GRACE_S 5
+
+/* A script that goes on for so long, of processor time, without an event of its run is stuck: in a text pattern,
+ * which no count of instructions ends. */
+#define STUCK_S 60
+
+static struct {
+    struct sim_world *volatile world;
+    const char *script;               /* borrowed: the scenario that is loaded and run */
+    uint64_t progress;                /* at the last look; UINT64_MAX: there was none */
+    volatile sig_atomic_t has_script; /* it is loaded or runs */
+    const char *volatile temporary;   /* borrowed: a file to remove if the process ends at once */
+    volatile sig_atomic_t overdue_s;  /* since the time-out */
+    volatile sig_atomic_t is_timed_out;
+    volatile sig_atomic_t is_interrupted;
+} watch;
+
+double cli_watch_now(void)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
+}
+
+static void say(const char *text)
+{
+    ssize_t ignored = write(STDERR_FILENO, text, strlen(text));
+    (void)ignored;
+}
+
+static void end_process(enum cli_exit code)
+{
+    if (watch.temporary != NULL) {
+        unlink(watch.temporary);
+    }
+    _exit((int)code);
+}
+
+/* Runs at the time-out or after an interrupt, and every RUN_GRACE_S from then on. */
+static void on_alarm(int signal_number)
+{
+    (void)signal_number;
+    if (watch.is_interrupted && watch.has_script) {
+        end_process(CLI_EXIT_INTERRUPTED);
+    } else if (watch.is_interrupted) {
+        return;
+    } else if (!watch.is_timed_out) {
+        watch.is_timed_out = 1;
+        if (watch.world != NULL) {
+            sim_world_abandon(watch.world);
+        }
+    } else if (watch.has_script || (watch.overdue_s += RUN_GRACE_S) >= OUTPUT_GRACE_S) {
+        say("replisim: the run exceeded --timeout and did not react; the program ends\n");
+        end_process(CLI_EXIT_BROKEN);
+    }
+}
+
+static void look_each(time_t seconds)
+{
+    struct itimerval timer = {.it_interval = {.tv_sec = seconds}, .it_value = {.tv_sec = seconds}};
+    watch.progress = UINT64_MAX;
+    setitimer(ITIMER_VIRTUAL, &timer, NULL);
+}
+
+static void on_look(int signal_number)
+{
+    (void)signal_number;
+    uint64_t progress = watch.world != NULL ? sim_world_progress(watch.world) : 0;
+    if (progress == watch.progress) {
+        if (watch.is_interrupted) {
+            end_process(CLI_EXIT_INTERRUPTED);
+        }
+        say("replisim: ");
+        say(watch.script);
+        say(": the script did not return control for a minute; "
+            "can one of its text patterns match in too many ways?\n");
+        end_process(CLI_EXIT_WRONG);
+    }
+    watch.progress = progress;
+}
+
+static void on_interrupt(int signal_number)
+{
+    (void)signal_number;
+    if (watch.is_interrupted) {
+        end_process(CLI_EXIT_INTERRUPTED);
+    }
+    watch.is_interrupted = 1;
+    if (watch.world != NULL) {
+        sim_world_abandon(watch.world);
+    }
+    if (watch.has_script) {
+        alarm(RUN_GRACE_S); /* The run may be stuck in one event. */
+    }
+}
+
+static void handle(int signal_number, void (*handler)(int))
+{
+    struct sigaction action;
+    memset(&action, 0, sizeof action);
+    action.sa_handler = handler;
+    action.sa_flags = SA_RESTART;
+    sigemptyset(&action.sa_mask);
+    sigaction(signal_number, &action, NULL);
+}
+
+static void set_alarm(double timeout_s)
+{
+    watch.is_timed_out = 0;
+    watch.overdue_s = 0;
+    if (timeout_s > 0) {
+        struct itimerval timer = {.it_interval = {.tv_sec = RUN_GRACE_S}};
+        timer.it_value.tv_sec = (time_t)timeout_s;
+        timer.it_value.tv_usec =
+            (suseconds_t)((timeout_s - (double)timer.it_value.tv_sec) * 1e6) + 1;
+        if (timer.it_value.tv_usec >= 1000000) {
+            timer.it_value.tv_usec = 999999;
+        }
+        handle(SIGALRM, on_alarm);
+        setitimer(ITIMER_REAL, &timer, NULL);
+    }
+}
+
+void cli_watch_alarm(double timeout_s)
+{
+    watch.temporary = NULL; /* The temporary file belongs to the parent process. */
+    set_alarm(timeout_s);
+}
+
+void cli_watch_begin(double timeout_s)
+{
+    handle(SIGALRM, on_alarm);
+    handle(SIGINT, on_interrupt);
+    handle(SIGTERM, on_interrupt);
+    set_alarm(timeout_s);
+}
+
+void cli_watch_script(const char *path)
+{
+    watch.script = path;
+    watch.has_script = 1;
+    handle(SIGVTALRM, on_look);
+    look_each(STUCK_S);
+}
+
+/* A signal that came before there was a world is passed on to it now. */
+void cli_watch_world(struct sim_world *world)
+{
+    watch.world = world;
+    if (world == NULL) {
+        watch.has_script = 0;
+        look_each(0);
+    } else if (watch.is_timed_out || watch.is_interrupted) {
+        sim_world_abandon(world);
+    }
+}
+
+void cli_watch_temporary(const char *path)
+{
+    watch.temporary = path;
+}
+
+void cli_watch_end(void)
+{
+    struct itimerval none;
+    memset(&none, 0, sizeof none);
+    setitimer(ITIMER_REAL, &none, NULL);
+    cli_watch_world(NULL);
+}
+
+bool cli_watch_is_timed_out(void)
+{
+    return watch.is_timed_out != 0;
+}
+
+bool cli_watch_is_interrupted(void)
+{
+    return watch.is_interrupted != 0;
+}

@@ -1,0 +1,355 @@
+#include "sim/live/conform/sockets/listener.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/address.h"
+#include "protocol/uv/ports/clock.h"
+#include "protocol/uv/ports/net.h"
+#include "protocol/uv/ports/random.h"
+#include "protocol/wire/hasher.h"
+#include "sim/cli/common/cli.h"
+#include "sim/live/conform/sockets/peer.h"
+#include "sim/live/conform/listen.h"
+
+#define ADDRESS_BYTES   (REAL_HOST_BYTES + 16)
+#define VOTER_COUNT_MAX 64
+
+static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
+#define SIGNAL_COUNT (sizeof SIGNALS / sizeof SIGNALS[0])
+
+const struct conform_suite CLI_PULLER_SUITE = {
+    conform_listen_count, conform_listen_at,
+    "The node must lead its cluster: are secret, cluster name, release and clock right, too?"};
+
+/* The node under test, or one of --voters. */
+struct member {
+    char address[ADDRESS_BYTES];
+    struct cli_peer peer;
+    struct conform_port port;
+    struct conform_spec spec;
+    struct conform_session *session;  /* owned */
+    char node_id[CONFORM_NOTE_BYTES]; /* "": it is down */
+};
+
+struct run {
+    struct member members[1 + VOTER_COUNT_MAX]; /* the first is the node under test */
+    size_t member_count;
+    uv_loop_t loop;
+    uv_signal_t signals[SIGNAL_COUNT];
+    struct real_clock *clock;
+    struct real_net *net;
+    struct rp_hasher *hasher;
+    struct conform_listener *listener;
+    struct conform_report *report;
+    size_t told_count;
+    bool is_judged[CONFORM_LISTEN_MAX];
+    bool is_interrupted, is_over;
+    int error;
+};
+
+/* ---- The majority --------------------------------------------------------------------------------- */
+
+/* Errors: RP_ERR_NOMEM; RP_ERR_IO, after printing an error. */
+static int add_member(struct run *run, const struct conform_spec *spec, struct rp_view address,
+                      bool is_own)
+{
+    char note[CONFORM_NOTE_BYTES];
+    if (run->member_count > VOTER_COUNT_MAX || address.length_bytes >= ADDRESS_BYTES) {
+        cli_error("replisim conform: --voters: takes at most %d addresses of %d characters",
+                  VOTER_COUNT_MAX, (int)ADDRESS_BYTES - 1);
+        return RP_ERR_IO;
+    }
+    struct member *member = &run->members[run->member_count++];
+    (void)snprintf(member->address, sizeof member->address, "%.*s", (int)address.length_bytes,
+                   (const char *)address.bytes);
+    if (cli_peer_find(member->address, is_own, getaddrinfo, &member->peer, note) !=
+        CLI_PEER_FOUND) {
+        cli_error("replisim conform: --voters \"%s\": %s", member->address, note);
+        return RP_ERR_IO;
+    }
+    member->port = cli_peer_port(&member->peer);
+    member->spec = *spec;
+    member->spec.port = &member->port;
+    int error = conform_session_new(&member->spec, &member->session);
+    return error != 0 ? error : conform_ask_name(member->session, member->node_id);
+}
+
+static bool says_no_vote(const struct cli_listen_options *options)
+{
+    return options->voters != NULL && strcmp(options->voters, "none") == 0;
+}
+
+static int add_members(struct run *run, const struct conform_spec *spec,
+                       const struct cli_listen_options *options)
+{
+    int error = add_member(run, spec, rp_view_text(options->peer_address), options->is_own);
+    const char *rest = says_no_vote(options) ? NULL : options->voters;
+    while (error == 0 && rest != NULL) {
+        rest += strspn(rest, " ");
+        size_t length = strcspn(rest, ",");
+        error = add_member(run, spec, rp_view_make(rest, length), options->is_own);
+        rest = rest[length] == '\0' ? NULL : rest + length + 1;
+    }
+    return error;
+}
+
+/* Several addresses may lead to one node. */
+static bool is_listed_before(const struct run *run, size_t index)
+{
+    const struct member *member = &run->members[index];
+    for (size_t i = 0; i < index; i++) {
+        if (strcmp(run->members[i].address, member->address) == 0 ||
+            (member->node_id[0] != '\0' && strcmp(run->members[i].node_id, member->node_id) == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns false after printing an error. */
+static bool keeps_majority(const struct run *run)
+{
+    size_t voter_count = 0, up_count = 0;
+    for (size_t i = 0; i < run->member_count; i++) {
+        if (!is_listed_before(run, i)) {
+            voter_count += 1;
+            up_count += run->members[i].node_id[0] != '\0';
+        }
+    }
+    size_t majority_count = (voter_count + 1) / 2 + 1;
+    if (up_count >= majority_count) {
+        return true;
+    }
+    cli_error("replisim conform: --listen: not joining, since the cluster would lose its majority: "
+              "with the suite it has %zu voters and needs %zu healthy ones, but has %zu",
+              voter_count + 1, majority_count, up_count);
+    for (size_t i = 0; i < run->member_count; i++) {
+        if (run->members[i].node_id[0] == '\0') {
+            cli_error("  %s does not answer a heartbeat; if it is up, check --release",
+                      run->members[i].address);
+        }
+    }
+    return false;
+}
+
+/* The peer channel reveals the members only to a node that has joined, so the user must name them.
+ * Errors: RP_ERR_NOMEM; RP_ERR_IO, after printing an error. */
+static int check_join_is_safe(struct run *run, const struct cli_listen_options *options)
+{
+    enum conform_vote vote = CONFORM_VOTE_UNKNOWN;
+    int error = conform_ask_vote(run->members[0].session, &vote);
+    if (error != 0 || vote == CONFORM_VOTE_NONE ||
+        (vote == CONFORM_VOTE_UNKNOWN && says_no_vote(options))) {
+        return error;
+    }
+    if (run->member_count > 1) {
+        return keeps_majority(run) ? 0 : RP_ERR_IO;
+    }
+    bool is_arc = vote == CONFORM_VOTE_GIVEN;
+    cli_error("replisim conform: --listen: not joining, since the cluster could lose its majority: "
+              "%s %s the suite a vote, which it never casts. One of these is needed:\n"
+              "  - at least 2 healthy voters, and --voters with the addresses of all voters\n"
+              "  - Arc 26.09.2 or later, where only writers vote, and --release arc-26.09%s",
+              run->report->address,
+              is_arc ? "is an Arc before 26.09.2, and would give" : "may give",
+              is_arc ? "" : "\n  - a node that gives a compactor no vote, and --voters none");
+    return RP_ERR_IO;
+}
+
+/* Only the leader removes a member, and leadership may have moved, so every voter gets the notice. */
+static void leave(const struct run *run)
+{
+    for (size_t i = 0; i < run->member_count; i++) {
+        const struct member *member = &run->members[i];
+        if (!is_listed_before(run, i) && !conform_leave(member->session) &&
+            member->node_id[0] != '\0') {
+            cli_error("replisim conform: %s did not take the leave notice. If its cluster still "
+                      "lists " CONFORM_NODE_ID ", remove that member (Arc: DELETE "
+                      "/api/v1/cluster/nodes/" CONFORM_NODE_ID ")",
+                      member->address);
+        }
+    }
+}
+
+/* ---- Events --------------------------------------------------------------------------------------- */
+
+/* Items end in any order, and are told in that of the catalogue. */
+static void on_judged(void *context, size_t index)
+{
+    struct run *run = context;
+    run->is_judged[index] = true;
+    while (run->told_count < conform_listen_count() && run->is_judged[run->told_count]) {
+        conform_report_add(run->report, run->told_count,
+                           conform_listener_result(run->listener, run->told_count));
+        run->told_count += 1;
+    }
+}
+
+static void on_done(void *context, int error)
+{
+    struct run *run = context;
+    run->error = error;
+    run->is_over = true;
+}
+
+/* Further signals are ignored: every step of the clean-up has a time limit. */
+static void on_signal(uv_signal_t *handle, int number)
+{
+    struct run *run = handle->data;
+    (void)number;
+    if (!run->is_interrupted && !run->is_over) {
+        run->is_interrupted = true;
+        cli_error("replisim conform: interrupted; leaving the cluster");
+        conform_listener_cancel(run->listener);
+    }
+}
+
+/* Why it cannot listen. */
+static void on_log(void *state, enum rp_log_level level, struct rp_view text)
+{
+    (void)state;
+    (void)level;
+    cli_error("replisim conform: --listen: %.*s", (int)text.length_bytes, (const char *)text.bytes);
+}
+
+/* ---- The run -------------------------------------------------------------------------------------- */
+
+/* A SIGHUP that nohup ignores stays ignored. */
+static void open_signals(struct run *run)
+{
+    for (size_t i = 0; i < SIGNAL_COUNT; i++) {
+        struct sigaction former;
+        (void)uv_signal_init(&run->loop, &run->signals[i]);
+        run->signals[i].data = run;
+        if (SIGNALS[i] != SIGHUP || sigaction(SIGHUP, NULL, &former) != 0 ||
+            former.sa_handler != SIG_IGN) {
+            (void)uv_signal_start(&run->signals[i], on_signal, SIGNALS[i]);
+        }
+    }
+}
+
+/* Signals are blocked meanwhile, since they would interrupt the waits for the leave notices. */
+static void leave_and_close_signals(struct run *run)
+{
+    sigset_t blocked, former;
+    (void)sigemptyset(&blocked);
+    for (size_t i = 0; i < SIGNAL_COUNT; i++) {
+        (void)sigaddset(&blocked, SIGNALS[i]);
+    }
+    (void)pthread_sigmask(SIG_BLOCK, &blocked, &former);
+    leave(run);
+    (void)pthread_sigmask(SIG_SETMASK, &former, NULL);
+    for (size_t i = 0; i < SIGNAL_COUNT; i++) {
+        uv_close((uv_handle_t *)&run->signals[i], NULL);
+    }
+}
+
+static int check(struct run *run, const struct conform_listen_spec *spec)
+{
+    int error = conform_listener_new(spec, &run->listener);
+    if (error != 0) {
+        return error;
+    }
+    open_signals(run);
+    real_net_attach(run->net, conform_listener_events(run->listener));
+    conform_listener_start(run->listener);
+    while (!run->is_over) {
+        (void)uv_run(&run->loop, UV_RUN_ONCE);
+    }
+    error = run->error;
+    if (error == RP_ERR_NOT_LEADER) {
+        cli_error(
+            "replisim conform: --listen needs the node that leads the cluster: name %s instead",
+            conform_listener_leader(run->listener));
+        error = RP_ERR_IO;
+    }
+    conform_listener_free(run->listener);
+    leave_and_close_signals(run);
+    return error;
+}
+
+/* The address as it was given, with the port that it listens at. */
+static void write_own_address(const struct run *run, const char *given,
+                              char text_out[ADDRESS_BYTES])
+{
+    int host_bytes = (int)(strrchr(given, ':') - given);
+    (void)snprintf(text_out, ADDRESS_BYTES, "%.*s:%u", host_bytes, given,
+                   real_net_listen_port(run->net));
+}
+
+static int open_and_check(struct run *run, const struct conform_spec *spec,
+                          const struct cli_listen_options *options)
+{
+    const char *own_address = options->own_address;
+    char address[ADDRESS_BYTES];
+    const struct real_net_spec net = {.listen_address = rp_view_text(own_address),
+                                      .log = {NULL, on_log}};
+    int error = real_net_new(spec->alloc, &run->loop, &net, &run->net);
+    if (error != 0) {
+        return error;
+    }
+    struct conform_listen_spec listen_spec = {
+        .alloc = spec->alloc,
+        .net = real_net_port(run->net),
+        .clock = real_clock_port(run->clock),
+        .random = real_random_port(),
+        .hash = rp_hasher_port(run->hasher),
+        .release = spec->release,
+        .secret = spec->secret,
+        .cluster = spec->cluster,
+        .peer_address = rp_view_text(options->peer_address),
+        .is_quick = spec->is_quick,
+        .context = run,
+        .judged = on_judged,
+        .done = on_done,
+    };
+    error = listen_spec.net.listen(listen_spec.net.state);
+    if (error == 0) {
+        error = check_join_is_safe(run, options);
+    }
+    if (error == 0) {
+        write_own_address(run, own_address, address);
+        listen_spec.own_address = rp_view_text(address);
+        error = check(run, &listen_spec);
+    }
+    real_net_close(run->net);
+    return error;
+}
+
+static int run_loop(struct run *run, const struct conform_spec *spec,
+                    const struct cli_listen_options *options)
+{
+    (void)signal(SIGPIPE, SIG_IGN);
+    if (uv_loop_init(&run->loop) != 0) {
+        return RP_ERR_NOMEM;
+    }
+    int error = rp_hasher_new(spec->alloc, &run->hasher);
+    if (error == 0) {
+        error = real_clock_new(spec->alloc, &run->loop, &run->clock);
+    }
+    if (error == 0) {
+        error = open_and_check(run, spec, options);
+        real_clock_close(run->clock);
+    }
+    (void)uv_run(&run->loop, UV_RUN_DEFAULT);
+    (void)uv_loop_close(&run->loop);
+    rp_hasher_free(run->hasher);
+    return error;
+}
+
+int cli_conform_listen(const struct conform_spec *spec, const struct cli_listen_options *options,
+                       struct conform_report *report)
+{
+    struct run run = {.report = report};
+    int error = add_members(&run, spec, options);
+    if (error == 0) {
+        error = run_loop(&run, spec, options);
+    }
+    for (size_t i = 0; i < run.member_count; i++) {
+        conform_session_free(run.members[i].session);
+        cli_peer_clear(&run.members[i].peer);
+    }
+    return error;
+}

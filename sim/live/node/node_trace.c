@@ -1,0 +1,238 @@
+#include "sim/live/node/node_trace.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "protocol/base/buffer.h"
+#include "protocol/base/panic.h"
+#include "sim/cli/common/cli.h"
+#include "sim/base/alloc.h"
+#include "sim/engine/trace.h"
+
+#define WAITING_BYTES_MAX (UINT32_C(1) << 20)
+#define WRITE_BYTES       (UINT32_C(1) << 16) /* so much is written without waiting for the second */
+#define WRITE_NS          RP_NS_PER_S
+#define ALIVE_NS          (10 * RP_NS_PER_S)
+
+struct node_trace {
+    const char *path;      /* borrowed */
+    char *node_id, *role;  /* owned */
+    struct rp_ports ports; /* borrowed: those of the process */
+    int file;
+    uint64_t number;
+    struct sim_trace_line line; /* scratch */
+    struct rp_buffer waiting;
+    uint64_t lost_count; /* lines since there was no more room */
+    bool is_failing;     /* the last write failed, and the log knows */
+    struct rp_timer write_timer, alive_timer;
+};
+
+/* Many, or with nonces: nothing that anybody looks for later. */
+static bool is_left_out(enum rp_observation_kind kind)
+{
+    switch (kind) {
+    case RP_SEE_SERVE_BYTES:
+    case RP_SEE_HEARTBEAT:
+    case RP_SEE_SIGNED:
+    case RP_SEE_REQUEST_ACCEPTED:
+    case RP_SEE_JOIN_SAID:
+    case RP_SEE_JOIN_BELIEVED: return true;
+    default: return false;
+    }
+}
+
+/* ---- Writing ----------------------------------------------------------------------------------- */
+
+static void tell(const struct node_trace *trace, enum rp_log_level level, const char *what)
+{
+    char text[400];
+    (void)snprintf(text, sizeof text, "trace %.250s: %s", trace->path, what);
+    trace->ports.log.write(trace->ports.log.state, level, rp_view_text(text));
+}
+
+static void arm(struct node_trace *trace, struct rp_timer *timer, rp_time_ns span_ns)
+{
+    const struct rp_clock_port *clock = &trace->ports.clock;
+    clock->arm(clock->state, timer, clock->now_ns(clock->state) + span_ns);
+}
+
+/* A line that is written in part goes on where it ended. */
+static void write_waiting(struct node_trace *trace)
+{
+    struct rp_buffer *waiting = &trace->waiting;
+    size_t done = 0;
+    int error = 0;
+    while (done < waiting->length_bytes && error == 0) {
+        ssize_t written = write(trace->file, waiting->bytes + done, waiting->length_bytes - done);
+        done += written > 0 ? (size_t)written : 0;
+        error = written < 0 && errno != EINTR ? errno : 0;
+    }
+    if (done > 0) {
+        memmove(waiting->bytes, waiting->bytes + done, waiting->length_bytes - done);
+        waiting->length_bytes -= done;
+    }
+    if (error != 0 && !trace->is_failing) {
+        char text[120];
+        (void)snprintf(text, sizeof text, "%s; lines will be missing", strerror(error));
+        tell(trace, RP_LOG_WARN, text);
+    } else if (error == 0 && trace->is_failing) {
+        tell(trace, RP_LOG_INFO, "written again");
+    }
+    trace->is_failing = error != 0;
+}
+
+static void on_write(void *context)
+{
+    struct node_trace *trace = context;
+    write_waiting(trace);
+    if (trace->waiting.length_bytes > 0) {
+        arm(trace, &trace->write_timer, WRITE_NS);
+    }
+}
+
+/* False: there is no room. */
+static bool put(struct node_trace *trace, struct sim_trace_record *record)
+{
+    const struct rp_clock_port *clock = &trace->ports.clock;
+    record->time_ns = (rp_time_ns)clock->wall_unix_ns(clock->state);
+    record->number = trace->number;
+    record->node_id = rp_view_text(trace->node_id);
+    sim_trace_line_set(&trace->line, record);
+    trace->line.text[trace->line.length_bytes] = '\n'; /* in place of its end */
+    if (rp_buffer_append(&trace->waiting,
+                         rp_view_make(trace->line.text, trace->line.length_bytes + 1)) != 0) {
+        return false;
+    }
+    trace->number += 1;
+    return true;
+}
+
+static bool put_mark(struct node_trace *trace, const char *name, struct rp_view text)
+{
+    struct sim_trace_record record = {.sort = SIM_TRACE_MARK, .name = name, .data = text};
+    return put(trace, &record);
+}
+
+static void put_lost(struct node_trace *trace)
+{
+    char text[24];
+    (void)snprintf(text, sizeof text, "%" PRIu64, trace->lost_count);
+    if (put_mark(trace, "lost", rp_view_text(text))) {
+        trace->lost_count = 0;
+    }
+}
+
+static void add(struct node_trace *trace, struct sim_trace_record *record)
+{
+    if (trace->lost_count > 0) {
+        put_lost(trace);
+    }
+    if (trace->lost_count > 0 || !put(trace, record)) {
+        trace->lost_count += 1;
+    }
+    if (trace->waiting.length_bytes >= WRITE_BYTES && !trace->is_failing) {
+        write_waiting(trace);
+    }
+    if (trace->waiting.length_bytes > 0 && !rp_timer_is_armed(&trace->write_timer)) {
+        arm(trace, &trace->write_timer, WRITE_NS);
+    }
+}
+
+void node_trace_see(struct node_trace *trace, const struct rp_observation *seen)
+{
+    if (!is_left_out(seen->kind)) {
+        struct sim_trace_record record = {
+            .sort = SIM_TRACE_OBSERVATION, .is_observation = true, .observation = *seen};
+        add(trace, &record);
+    }
+}
+
+void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view text)
+{
+    struct sim_trace_record record = {.sort = SIM_TRACE_MARK, .name = name, .data = text};
+    add(trace, &record);
+}
+
+/* A node at rest observes nothing; so a reader knows until when a life that was killed lasted. */
+static void on_alive(void *context)
+{
+    struct node_trace *trace = context;
+    node_trace_mark(trace, "alive", rp_view_text(""));
+    arm(trace, &trace->alive_timer, ALIVE_NS);
+}
+
+/* ---- Life -------------------------------------------------------------------------------------- */
+
+/* Was an earlier life killed within a line? */
+static bool ends_in_line(int file)
+{
+    struct stat status;
+    char last = '\n';
+    return fstat(file, &status) == 0 && S_ISREG(status.st_mode) && status.st_size > 0 &&
+           pread(file, &last, 1, status.st_size - 1) == 1 && last != '\n';
+}
+
+/* -1: told. What is no file may have a slow reader, for whom the node does not wait. */
+static int open_file(const char *path)
+{
+    int file = open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0644);
+    if (file < 0) {
+        cli_error("replisim node: --trace %s: %s", path, strerror(errno));
+        return -1;
+    }
+    if (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        cli_error("replisim node: --trace %s: another process writes it; each node needs a file of "
+                  "its own",
+                  path);
+        (void)close(file);
+        return -1;
+    }
+    return file;
+}
+
+struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
+                                   const struct rp_ports *ports)
+{
+    int file = open_file(path);
+    if (file < 0) {
+        return NULL;
+    }
+    struct node_trace *trace = calloc(1, sizeof *trace);
+    RP_ASSERT(trace != NULL); /* as for the lines themselves: sim/engine/trace.h */
+    trace->path = path;
+    trace->node_id = strdup(config->node_id);
+    trace->role = strdup(config->role);
+    trace->ports = *ports;
+    trace->file = file;
+    rp_buffer_init(&trace->waiting, sim_libc_alloc(), WAITING_BYTES_MAX);
+    trace->write_timer = (struct rp_timer){.fire = on_write, .context = trace};
+    trace->alive_timer = (struct rp_timer){.fire = on_alive, .context = trace};
+    if (ends_in_line(file) && rp_buffer_append_byte(&trace->waiting, '\n') != 0) {
+        cli_error("replisim node: out of memory");
+        node_trace_close(trace);
+        return NULL;
+    }
+    node_trace_mark(trace, "process", rp_view_text(trace->role));
+    arm(trace, &trace->alive_timer, ALIVE_NS);
+    return trace;
+}
+
+void node_trace_close(struct node_trace *trace)
+{
+    if (trace == NULL) {
+        return;
+    }
+    write_waiting(trace);
+    (void)close(trace->file);
+    sim_trace_line_clear(&trace->line);
+    rp_buffer_clear(&trace->waiting);
+    free(trace->node_id);
+    free(trace->role);
+    free(trace);
+}
