@@ -25,7 +25,7 @@ const char *sim_judgement_said(const char *place, const char *detail)
     return strcmp(place, "story/check") == 0 ? skip_position(detail) : detail;
 }
 
-/* As sim/script/script_story.c and sim/run/run_unmet.c put it together: "settle timed out: reader-1 lacks 3 files;
+/* As sim/script/scheduler/script_story.c and sim/run/run_unmet.c put it together: "settle timed out: reader-1 lacks 3 files;
  * not held: converges; no majority ...". */
 static void take_wait(const char *detail, char *text_out, size_t text_bytes)
 {

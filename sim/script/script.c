@@ -6,9 +6,9 @@
 #include "protocol/base/error.h"
 #include "sim/base/printable.h"
 #include "sim/net/net.h"
-#include "sim/script/script_declare.h"
-#include "sim/script/script_record.h"
-#include "sim/script/script_story.h"
+#include "sim/script/declare/script_declare.h"
+#include "sim/script/record/script_record.h"
+#include "sim/script/scheduler/script_story.h"
 
 /* The state with what a run added to it. */
 static void free_run(struct script *script)

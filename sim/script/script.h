@@ -32,7 +32,7 @@ struct script_options {
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
-    FILE *record; /* what the story does (sim/script/script_record.h); borrowed; NULL: nowhere */
+    FILE *record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
     FILE *log;    /* `print` and the world's log lines; NULL: dropped */
     /* With the new world, before its first event: attach a trace, remember it for an interrupt.
      * NULL: nothing. And with the same world once it has come to its end. */

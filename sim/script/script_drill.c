@@ -7,9 +7,9 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/printable.h"
-#include "sim/script/script_declare.h"
-#include "sim/script/script_record_text.h"
-#include "sim/script/script_story.h"
+#include "sim/script/declare/script_declare.h"
+#include "sim/script/record/script_record_text.h"
+#include "sim/script/scheduler/script_story.h"
 
 #define TELLER_KEY "script.drill"
 

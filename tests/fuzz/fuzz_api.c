@@ -9,7 +9,7 @@
 #include "fault/disk.h"
 #include "protocol/wire/message_table.h"
 #include "sim/script/script.h"
-#include "sim/script/script_story.h"
+#include "sim/script/scheduler/script_story.h"
 #include "tests/fuzz/input.h"
 
 #define TEXT_BYTES_MAX  32768

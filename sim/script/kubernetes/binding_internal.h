@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_SCRIPT_KUBERNETES_BINDING_INTERNAL_H
 
 #include "sim/kubernetes/kubernetes.h"
-#include "sim/script/script_story.h"
+#include "sim/script/scheduler/script_story.h"
 
 /* How long a rollout or a drain is waited for. */
 #define SCRIPT_KUBERNETES_TIMEOUT_NS (600 * RP_NS_PER_S)

@@ -1,6 +1,6 @@
 /* StatefulSets and Deployments as objects of a story (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/binding_internal.h"
-#include "sim/script/script_record.h"
+#include "sim/script/record/script_record.h"
 #include "sim/workload/settle.h"
 
 #define HANDLES_KEY "script.kubernetes"

@@ -1,4 +1,4 @@
-/* A story as it went, from the record of its run (sim/script/script_record.h), and as a scenario of its own that
+/* A story as it went, from the record of its run (sim/script/record/script_record.h), and as a scenario of its own that
  * does the same call by call: without loops, draws and parameters. */
 #ifndef REPLISIM_SIM_SEARCH_SHRINK_RETELL_H
 #define REPLISIM_SIM_SEARCH_SHRINK_RETELL_H

@@ -86,7 +86,7 @@ struct shrink_trials {
     size_t known_count, known_max;
 };
 
-/* Runs once to the end; `text` NULL: the file itself, with the parameters. `record`: sim/script/script_record.h.
+/* Runs once to the end; `text` NULL: the file itself, with the parameters. `record`: sim/script/record/script_record.h.
  * A crash is told in `failure`. False: the system refused, told in report->error. */
 bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
                       size_t set_count, FILE *record, struct shrink_report *report_out);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/script/script_literal.h"
+#include "sim/script/values/script_literal.h"
 #include "sim/search/shrink/lua_tree.h"
 #include "sim/search/shrink/text.h"
 #include "sim/search/shrink/units.h"

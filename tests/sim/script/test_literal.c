@@ -1,6 +1,6 @@
 /* Tests of sim/script_literal and of protocol/base/quantity below it: what people write is exact or
  * refused. */
-#include "sim/script/script_literal.h"
+#include "sim/script/values/script_literal.h"
 
 #include <math.h>
 #include <stdlib.h>

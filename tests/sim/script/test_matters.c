@@ -10,7 +10,7 @@
 #include "fault/catalog.h"
 #include "sim/result/result.h"
 #include "sim/script/script.h"
-#include "sim/script/script_story.h"
+#include "sim/script/scheduler/script_story.h"
 #include "tests/lib/test.h"
 
 #define STORY   REPLISIM_SOURCE_DIR "/tests/sim/stories/matters.lua"

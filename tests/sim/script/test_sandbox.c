@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/buffer.h"
-#include "sim/script/script_internal.h"
-#include "sim/script/script_message.h"
+#include "sim/script/sandbox/script_state.h"
+#include "sim/script/attacker/script_message.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"

@@ -6,7 +6,7 @@
 
 #include "sim/script/script.h"
 #include "sim/script/script_call_kinds.h"
-#include "sim/script/script_story.h"
+#include "sim/script/scheduler/script_story.h"
 #include "sim/search/shrink/fold.h"
 #include "sim/search/shrink/retell.h"
 #include "sim/search/shrink/shrink.h"

@@ -1,0 +1,170 @@
+#include "sim/script/declare/key_line.h"
+
+#include "sim/base/text.h"
+
+/* A reader of Lua's tokens, as far as keys need it: NAME = and ["NAME"] = . What is no Lua gives odd
+ * tokens, and at worst no line. */
+struct reader {
+    struct rp_view text;
+    size_t at, line;
+    size_t depth;       /* of braces */
+    struct rp_view key; /* the latest, and where it stood */
+    size_t key_line, key_depth;
+};
+
+static uint8_t byte_at(const struct reader *reader, size_t offset)
+{
+    size_t at = reader->at + offset;
+    return at < reader->text.length_bytes ? reader->text.bytes[at] : 0;
+}
+
+static void advance(struct reader *reader, size_t count)
+{
+    for (; count > 0 && reader->at < reader->text.length_bytes; count -= 1) {
+        reader->line += reader->text.bytes[reader->at] == '\n';
+        reader->at += 1;
+    }
+}
+
+static bool is_name_byte(uint8_t byte)
+{
+    return (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z') ||
+           (byte >= '0' && byte <= '9') || byte == '_';
+}
+
+/* Over the string or comment that begins here; false: none does. */
+static bool skip_literal(struct reader *reader)
+{
+    const char *at = (const char *)reader->text.bytes + reader->at;
+    const char *end = (const char *)reader->text.bytes + reader->text.length_bytes;
+    size_t length = (size_t)(sim_text_skip(at, end) - at);
+    advance(reader, length);
+    return length > 0;
+}
+
+static void skip_blanks(struct reader *reader)
+{
+    for (;;) {
+        uint8_t byte = byte_at(reader, 0);
+        if (byte == '-' && byte_at(reader, 1) == '-') {
+            (void)skip_literal(reader);
+        } else if (byte == ' ' || (byte >= '\t' && byte <= '\r')) {
+            advance(reader, 1);
+        } else {
+            return;
+        }
+    }
+}
+
+/* Without its quotes. */
+static struct rp_view read_quoted(struct reader *reader)
+{
+    size_t begin = reader->at + 1;
+    (void)skip_literal(reader);
+    size_t end = reader->at > begin ? reader->at - 1 : begin;
+    return rp_view_make(reader->text.bytes + begin, end - begin);
+}
+
+static struct rp_view read_name(struct reader *reader)
+{
+    const uint8_t *begin = reader->text.bytes + reader->at;
+    size_t length = 0;
+    for (; is_name_byte(byte_at(reader, 0)); length += 1) {
+        advance(reader, 1);
+    }
+    return rp_view_make(begin, length);
+}
+
+/* To behind the next key; false: there is none. */
+static bool find_key(struct reader *reader)
+{
+    while (reader->at < reader->text.length_bytes) {
+        struct rp_view name = rp_view_make(NULL, 0);
+        skip_blanks(reader);
+        size_t line = reader->line;
+        uint8_t byte = byte_at(reader, 0);
+        if (is_name_byte(byte)) {
+            name = read_name(reader);
+        } else if (byte == '"' || byte == '\'') {
+            name = read_quoted(reader);
+            skip_blanks(reader);
+            if (byte_at(reader, 0) != ']') {
+                continue;
+            }
+            advance(reader, 1);
+        } else if (!skip_literal(reader)) {
+            reader->depth += byte == '{';
+            reader->depth -= byte == '}' && reader->depth > 0;
+            advance(reader, 1);
+        }
+        skip_blanks(reader);
+        if (name.length_bytes > 0 && byte_at(reader, 0) == '=' && byte_at(reader, 1) != '=') {
+            reader->key = name;
+            reader->key_line = line;
+            reader->key_depth = reader->depth;
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct reader new_reader(struct rp_view text)
+{
+    return (struct reader){.text = text, .line = 1};
+}
+
+/* The line of a key that the text has once; 0: never, or more than once. */
+static size_t find_only(struct rp_view text, struct rp_view key)
+{
+    struct reader reader = new_reader(text);
+    size_t line = 0, count = 0;
+    while (find_key(&reader)) {
+        if (rp_view_equal(reader.key, key)) {
+            line = reader.key_line;
+            count += 1;
+        }
+    }
+    return count == 1 ? line : 0;
+}
+
+static struct rp_view first_part(struct rp_view path)
+{
+    size_t length = 0;
+    while (length < path.length_bytes && path.bytes[length] != '.') {
+        length += 1;
+    }
+    return rp_view_make(path.bytes, length);
+}
+
+/* The key's parts, one inside the value of the other. A key may have dots itself. */
+static size_t find_nested(struct rp_view text, struct rp_view path)
+{
+    struct reader reader = new_reader(text);
+    size_t depth = 0;
+    while (find_key(&reader)) {
+        struct rp_view part = first_part(path);
+        if (reader.key_depth < depth) {
+            return 0; /* behind the value of the part before */
+        }
+        if (rp_view_equal(reader.key, path)) {
+            return reader.key_line;
+        }
+        if (rp_view_equal(reader.key, part)) {
+            path = rp_view_make(path.bytes + part.length_bytes + 1,
+                                path.length_bytes - part.length_bytes - 1);
+            depth = reader.key_depth;
+        }
+    }
+    return 0;
+}
+
+size_t script_key_line(struct rp_view text, struct rp_view path)
+{
+    struct rp_view last = path;
+    while (first_part(last).length_bytes < last.length_bytes) {
+        size_t length = first_part(last).length_bytes + 1;
+        last = rp_view_make(last.bytes + length, last.length_bytes - length);
+    }
+    size_t line = find_nested(text, path);
+    return line > 0 ? line : find_only(text, last);
+}

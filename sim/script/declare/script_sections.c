@@ -1,0 +1,213 @@
+/* Keys of the tables `cluster`, `network` and `storage` from the command line: "--set storage.write=300MiB/s". They stand above
+ * what the scenario says there, so the figures of a machine (`replisim calibrate`) go into any scenario as it is. */
+#include "sim/script/declare/script_declare.h"
+
+#include "protocol/base/quantity.h"
+#include "sim/script/values/script_fields.h"
+
+static const char *const sections[] = {"cluster", "network", "storage"};
+#define SECTION_COUNT (sizeof sections / sizeof sections[0])
+
+/* The key behind the name of its section; NULL: it is in none. */
+static const char *key_within(const char *key, const char *section)
+{
+    size_t length = strlen(section);
+    return strncmp(key, section, length) == 0 && key[length] == '.' && key[length + 1] != '\0'
+               ? key + length + 1
+               : NULL;
+}
+
+/* The table of all that were kept: whole names and their values. Makes no string, as it is also asked for after
+ * errors. */
+static bool push_kept(lua_State *lua)
+{
+    return lua_rawgetp(lua, LUA_REGISTRYINDEX, sections) == LUA_TTABLE;
+}
+
+static bool is_list_key(const char *key)
+{
+    return strcmp(key, "cluster.seeds") == 0 || strcmp(key, "cluster.bootstrap") == 0;
+}
+
+/* The value of such a key stays text even if it looks like a number or a boolean. */
+static bool is_text_key(const char *key)
+{
+    return strcmp(key, "cluster.name") == 0 || strcmp(key, "cluster.release") == 0 ||
+           key_within(key, "cluster.releases") != NULL ||
+           key_within(key, "cluster.zones") != NULL || is_list_key(key);
+}
+
+static bool is_flag_key(const char *key)
+{
+    return strcmp(key, "cluster.tls") == 0 || strcmp(key, "cluster.license.clustering") == 0;
+}
+
+static void push_value(lua_State *lua, const char *key, const char *value)
+{
+    bool is_true = false;
+    if (is_flag_key(key) && rp_quantity_flag(rp_view_text(value), &is_true) == 0) {
+        lua_pushboolean(lua, is_true);
+    } else if (is_text_key(key) || lua_stringtonumber(lua, value) == 0) {
+        lua_pushstring(lua, value);
+    }
+}
+
+bool script_keep_section_key(lua_State *lua, const char *key, const char *value)
+{
+    size_t section = 0;
+    while (section < SECTION_COUNT && key_within(key, sections[section]) == NULL) {
+        section += 1;
+    }
+    if (section == SECTION_COUNT) {
+        return false;
+    }
+    if (!push_kept(lua)) {
+        lua_newtable(lua);
+        lua_copy(lua, -1, -2);
+        lua_rawsetp(lua, LUA_REGISTRYINDEX, sections);
+    }
+    push_value(lua, key, value);
+    lua_setfield(lua, -2, key);
+    lua_pop(lua, 1);
+    return true;
+}
+
+bool script_is_section_key(lua_State *lua, struct rp_view key)
+{
+    int base = lua_gettop(lua);
+    bool is_kept = false;
+    if (push_kept(lua)) {
+        for (lua_pushnil(lua); !is_kept && lua_next(lua, base + 1) != 0;
+             lua_settop(lua, base + 2)) {
+            is_kept = rp_view_equal(key, rp_view_text(lua_tostring(lua, -2)));
+        }
+    }
+    lua_settop(lua, base);
+    return is_kept;
+}
+
+void script_add_section_keys(lua_State *lua, int target)
+{
+    int base = lua_gettop(lua);
+    if (push_kept(lua)) {
+        for (lua_pushnil(lua); lua_next(lua, base + 1) != 0;) {
+            lua_setfield(lua, target, lua_tostring(lua, -2));
+        }
+    }
+    lua_settop(lua, base);
+}
+
+/* Replaces the table or nil on top with a copy, since the scenario may use its table elsewhere. */
+static void copy_table(lua_State *lua)
+{
+    int given = lua_gettop(lua);
+    lua_newtable(lua);
+    for (lua_pushnil(lua); lua_istable(lua, given) && lua_next(lua, given) != 0;) {
+        lua_pushvalue(lua, -2);
+        lua_insert(lua, -2);
+        lua_rawset(lua, given + 1);
+    }
+    lua_settop(lua, given + 1);
+    lua_replace(lua, given);
+}
+
+/* Replaces the comma-separated text on top with a list. */
+static void split_list(lua_State *lua)
+{
+    const char *at = lua_tostring(lua, -1);
+    lua_newtable(lua);
+    for (lua_Integer count = 1; *(at += strspn(at, ", ")) != '\0'; count += 1) {
+        size_t length = strcspn(at, ", ");
+        lua_pushlstring(lua, at, length);
+        lua_rawseti(lua, -2, count);
+        at += length;
+    }
+    lua_replace(lua, -2);
+}
+
+/* Returns the length of the first part of `path` if that part names a table, else 0. A key of a
+ * configuration may contain dots itself. */
+static size_t table_length(const char *key, const char *path)
+{
+    static const struct {
+        const char *name;
+        size_t depth;
+    } tables[] = {
+        {"cluster.capacities", 1}, {"cluster.config", 1},   {"cluster.configs", 2},
+        {"cluster.consensus", 1},  {"cluster.env", 1},      {"cluster.files", 1},
+        {"cluster.license", 1},    {"cluster.releases", 1}, {"cluster.zones", 1},
+    };
+    size_t depth = 0, length = strcspn(path, ".");
+    for (const char *at = key; at < path; at += 1) {
+        depth += *at == '.';
+    }
+    for (size_t row = 0; row < sizeof tables / sizeof tables[0] && path[length] == '.'; row += 1) {
+        if (key_within(key, tables[row].name) != NULL && depth <= tables[row].depth) {
+            return length;
+        }
+    }
+    return 0;
+}
+
+/* Assigns the value on top to `path`, the end of `key`, in the table at `target`. Tables on the way
+ * are copied or created. */
+static void assign(lua_State *lua, int target, int params, const char *key, const char *path)
+{
+    int value = lua_gettop(lua);
+    for (size_t length; (length = table_length(key, path)) > 0; path += length + 1) {
+        const char *name = lua_pushlstring(lua, path, length);
+        if (script_get(lua, target, name) && lua_isfunction(lua, -1)) {
+            lua_pushvalue(lua, params);
+            lua_call(lua, 1, 1);
+        }
+        if (lua_type(lua, -1) == LUA_TSTRING && strcmp(name, "consensus") == 0) {
+            lua_newtable(lua); /* "ideal" is short for { kind = "ideal" } */
+            lua_insert(lua, -2);
+            lua_setfield(lua, -2, "kind");
+        } else if (!lua_isnil(lua, -1) && !lua_istable(lua, -1)) {
+            return; /* The error is raised where the table is read. */
+        }
+        copy_table(lua);
+        lua_pushvalue(lua, -1);
+        lua_setfield(lua, target, name);
+        target = lua_gettop(lua);
+    }
+    lua_pushvalue(lua, value);
+    if (is_list_key(key)) {
+        split_list(lua);
+    }
+    lua_setfield(lua, target, path);
+}
+
+/* Returns the kept key that follows `after` in the order of strcmp, or NULL, and pushes its value.
+ * That order puts a table before its keys. */
+static const char *push_next_kept(lua_State *lua, int kept, const char *after)
+{
+    const char *next = NULL;
+    for (lua_pushnil(lua); lua_next(lua, kept) != 0; lua_pop(lua, 1)) {
+        const char *key = lua_tostring(lua, -2); /* The table keeps it alive. */
+        if (strcmp(key, after) > 0 && (next == NULL || strcmp(key, next) < 0)) {
+            next = key;
+        }
+    }
+    (void)lua_getfield(lua, kept, next == NULL ? "" : next);
+    return next;
+}
+
+void script_join_section(lua_State *lua, const char *section, int params)
+{
+    int given = lua_gettop(lua), kept = given + 1;
+    /* A section that is not a table is an error, which is raised where it is read. */
+    bool has_keys = (lua_isnil(lua, given) || lua_istable(lua, given)) && push_kept(lua);
+    for (const char *key = ""; has_keys && (key = push_next_kept(lua, kept, key)) != NULL;
+         lua_settop(lua, kept)) {
+        const char *path = key_within(key, section);
+        if (path != NULL) {
+            lua_pushvalue(lua, given);
+            copy_table(lua);
+            lua_replace(lua, given);
+            assign(lua, given, params, key, path);
+        }
+    }
+    lua_settop(lua, given);
+}

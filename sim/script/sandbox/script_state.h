@@ -1,0 +1,124 @@
+/* What the files of the binding share: the sandboxed Lua state, its limits, and the running story.
+ * Private to script*.c and their tests. */
+#ifndef REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_STATE_H
+#define REPLISIM_SIM_SCRIPT_SANDBOX_SCRIPT_STATE_H
+
+#include <lauxlib.h>
+#include <lua.h>
+#include <lualib.h>
+
+#include "sim/cluster/world.h"
+#include "sim/engine/rng.h"
+#include "sim/script/script.h"
+#include "sim/base/text.h"
+
+struct script_attacker;
+struct script_record;
+struct script_story;
+
+struct script_memory {
+    uint64_t used_bytes;
+    uint64_t made_bytes; /* of all blocks since the script last slept */
+    bool is_refused;     /* the latest request: Lua collects all garbage, then asks again */
+    char place[128];     /* "name:line: " of the script while much memory is used; else "" */
+};
+
+/* One scenario's Lua. Found from any of its coroutines by script_of. */
+struct script {
+    lua_State *lua; /* owned */
+    struct script_memory memory;
+    uint64_t work;     /* instructions, and library work in their units, since the last sleep */
+    bool is_over;      /* a limit was hit: nothing runs any more */
+    bool is_condition; /* a condition is being evaluated: no sleep, no change */
+    char *path;        /* owned; as given */
+    const char *text;  /* borrowed; of the file, NULL: it is read */
+    struct sim_text loading; /* owned; of the file that Lua is reading: an error of Lua leaves it */
+    char *folder;            /* owned; of the path, "." when it names none */
+    char *root;              /* owned; the folder with links resolved */
+    char *
+        config_json; /* owned; what the scenario and --config set for all nodes; NULL: not read yet */
+    FILE *log;       /* borrowed; NULL: none */
+    uint64_t seed;
+    uint64_t file_count;   /* files asked of flushes so far */
+    rp_time_ns restart_ns; /* what a process takes to end, and its successor to start */
+    rp_time_ns redial_ns;  /* sim_net_set_redial */
+    struct sim_rng math_rng, story_rng, draw_rng; /* math.random, c.rng, ranges */
+    struct sim_world_spec spec;                   /* owned when has_spec */
+    bool has_spec;
+    struct rp_config scratch_config; /* owned when has_scratch: of the latest call that gave one */
+    bool has_scratch;
+    struct sim_world_spec further_spec; /* owned when has_further: of the latest c:cluster */
+    bool has_further;
+    struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
+    struct script_story *story; /* owned; NULL until the run */
+    struct script_attacker *attackers;  /* in Lua's memory; newest first */
+    struct script_record *record;       /* owned; NULL: the run is not recorded */
+    struct sim_warnings early_warnings; /* raised before the world exists */
+    char error[SCRIPT_TEXT_MAX];
+};
+
+/* ---- The sandbox (script_sandbox.c) ----------------------------------------------------------- */
+
+/* A state with the libraries that a scenario sees, and `seed` behind its math.random.
+ * Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int script_new(const char *path, uint64_t seed, FILE *log, struct script **script_out);
+void script_free(struct script *script); /* not its story, spec and world: script.c's */
+struct script *script_of(lua_State *lua);
+/* The cluster that the running call is about: that of its receiver (`c`, `c.net`, a node, an
+ * attacker), else the scenario's own. */
+struct sim_world *script_world(lua_State *lua);
+
+/* Counts work that the library does on the script's behalf; raises the limit's error. */
+void script_spend(lua_State *lua, uint64_t units);
+/* A wake-up: the limits count from here. */
+void script_rest(struct script *script);
+
+/* Calls the function below `argument_count` arguments. False: `script->error` is set, with the place.
+ * The results are left on the stack. */
+bool script_call(struct script *script, int argument_count, int result_count);
+/* Makes `script->error` of the error value on top of `thread`, whose stack still shows where. */
+void script_take_error(struct script *script, lua_State *thread);
+/* The limit of memory was hit in `thread`, whose stack shows where if it still can. */
+void script_out_of_memory(struct script *script, lua_State *thread);
+/* The nearest Lua line at or below the running or sleeping function, as "name:line: "; "" when there is
+ * none. Without Lua's memory, which may be what ran out. */
+void script_write_place(lua_State *lua, char *text_out, size_t text_bytes);
+/* Puts the scenario's folder in front of "name.lua:line: ...". */
+void script_place_error(struct script *script, const char *message);
+
+/* Loads a file of the scenario's folder, by name within it, as a function on the stack.
+ * False: an error text is on the stack instead. */
+bool script_load(lua_State *lua, struct script *script, const char *name);
+/* The same of a text at hand. */
+bool script_load_text(lua_State *lua, const char *name, struct rp_view text);
+/* The real path of `name` inside the scenario's own folder; NULL when there is none, or it lies
+ * outside (then errno is 0), links resolved. Owned by the caller (free). */
+char *script_resolve(const struct script *script, const char *name);
+
+/* Bounded or deterministic replacements, each into the open tables of the standard libraries. */
+void script_open_pairs(lua_State *lua);
+/* A line in the run's log, with the virtual time, as print makes it. */
+void script_say(struct script *script, const char *text); /* pairs, next, tostring, print */
+void script_open_strings(lua_State *lua);                 /* string.* */
+void script_open_table(lua_State *lua);                   /* table.* */
+void script_open_random(lua_State *lua);                  /* math.random, math.randomseed */
+
+/* Is the pattern found in the subject, as by string.find? Counted as work; raises its errors. */
+bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern);
+
+/* As luaL_tolstring, but without addresses: tables and functions are numbered by first use. */
+const char *script_tostring(lua_State *lua, int index, size_t *length_out);
+/* The text on top may hold zero bytes, which would end it elsewhere: each becomes C0 80, which is shown as \x00
+ * (sim/base/printable.h). Gives the text, which stays on top. */
+const char *script_keep_zeros(lua_State *lua);
+/* "reader-2" before "reader-10": the text before the last digits, then the number, then all. */
+int script_compare_ids(const char *left, const char *right);
+
+/* The objects' `__name`, by which a call knows its receiver. */
+#define SCRIPT_NODE_TYPE       "node"
+#define SCRIPT_CLUSTER_TYPE    "c"
+#define SCRIPT_NET_TYPE        "c.net"
+#define SCRIPT_CONTROLLER_TYPE "set"
+#define SCRIPT_MACHINE_TYPE    "m"
+
+#endif

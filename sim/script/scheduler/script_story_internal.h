@@ -1,0 +1,39 @@
+/* The story's state, shared by its coroutines (script_story.c) and its conditions (script_condition.c); nobody
+ * else looks into it. */
+#ifndef REPLISIM_SIM_SCRIPT_SCHEDULER_SCRIPT_STORY_INTERNAL_H
+#define REPLISIM_SIM_SCRIPT_SCHEDULER_SCRIPT_STORY_INTERNAL_H
+
+#include "sim/script/scheduler/script_story.h"
+
+struct script_story {
+    struct sim_story face;
+    struct script_task *tasks;   /* owned; all, free ones too */
+    struct script_task *idle;    /* borrowed; those that are free */
+    struct script_task *running; /* borrowed; NULL outside of resumes */
+    rp_time_ns turn_ns;          /* sleeps that began at this moment, so far */
+    uint64_t turn_count;
+    struct script_condition *first; /* owned; in order of birth */
+    struct script_condition **last;
+    size_t every_event_count; /* of ALWAYS conditions to be looked at after each event */
+    uint64_t task_number;
+    int run_reference, cluster_reference;
+    bool is_done, is_dropped; /* the story returned; the world let go of it */
+};
+
+/* ---- script_story.c ---- */
+
+/* Does a condition keep the story that must hold eventually? */
+bool script_story_has_eventually(const struct script_story *story);
+/* The world lets go of a story that returned and waits for nothing any more. */
+void script_story_end_if_complete(struct script *script);
+
+/* ---- script_condition.c ---- */
+
+void script_condition_end(struct script *script, struct script_condition *condition);
+void script_conditions_free(struct script_story *story);
+/* After all events of one time; after each event; when the story has returned. */
+void script_conditions_after_instant(void *script);
+void script_conditions_after_event(void *script);
+void script_conditions_at_return(struct script *script);
+
+#endif

@@ -1,0 +1,120 @@
+#include "sim/script/values/node_names.h"
+
+#include <stdlib.h>
+
+#include "sim/cluster/pod.h"
+
+#define RUN_COUNT_MAX 8
+
+static void add_text(struct script_node_names *names, const char *text, uint64_t node_count)
+{
+    size_t used = strlen(names->text);
+    if (names->run_count == RUN_COUNT_MAX || used + strlen(text) + 2 >= sizeof names->text) {
+        names->left_out_count += node_count;
+        return;
+    }
+    (void)snprintf(names->text + used, sizeof names->text - used, "%s%s", used == 0 ? "" : ", ",
+                   text);
+    names->run_count += 1;
+}
+
+void script_node_names_add_role(struct script_node_names *names, const char *role, uint64_t first,
+                                uint64_t last)
+{
+    char text[2 * SCRIPT_NAME_BYTES_MAX + 64];
+    if (first > last) {
+        return;
+    }
+    if (first == last) {
+        (void)snprintf(text, sizeof text, "%s-%llu", role, (unsigned long long)first);
+    } else {
+        (void)snprintf(text, sizeof text, "%s-%llu%s%s-%llu", role, (unsigned long long)first,
+                       last == first + 1 ? ", " : " to ", role, (unsigned long long)last);
+    }
+    add_text(names, text, last - first + 1);
+}
+
+static bool is_ordinal_0(const char *name)
+{
+    const char *dash = strrchr(name, '-');
+    return dash != NULL && strcmp(dash, "-0") == 0;
+}
+
+int script_refuse_node(lua_State *lua, const char *problem, const char *name,
+                       const struct script_node_names *names)
+{
+    const char *more = "";
+    if (names->left_out_count > 0) {
+        more = lua_pushfstring(lua, " and %I more", (LUAI_UACINT)names->left_out_count);
+    }
+    return luaL_error(
+        lua, "%s; there are %s%s%s", problem, names->text[0] == '\0' ? "none" : names->text, more,
+        is_ordinal_0(name) ? " (numbers begin with 1 here, the ordinals of a StatefulSet with 0)"
+                           : "");
+}
+
+/* ---- Of a running cluster -------------------------------------------------------------------- */
+
+/* "reader-12" is "reader" and 12; false: the name does not end with such a number. */
+static bool split_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1],
+                       uint64_t *number_out)
+{
+    const char *dash = strrchr(name, '-');
+    size_t digit_count = dash == NULL ? 0 : strspn(dash + 1, "0123456789");
+    if (digit_count == 0 || digit_count > 9 || dash[1] == '0' || dash[1 + digit_count] != '\0') {
+        return false;
+    }
+    (void)snprintf(role_out, SCRIPT_NAME_BYTES_MAX + 1, "%.*s", (int)(dash - name), name);
+    *number_out = strtoull(dash + 1, NULL, 10);
+    return true;
+}
+
+static int compare_names(const void *left, const void *right)
+{
+    return script_compare_ids(*(const char *const *)left, *(const char *const *)right);
+}
+
+/* Names with consecutive numbers are told by the first and the last. */
+static void add_sorted(struct script_node_names *names, const char *const *sorted, size_t count)
+{
+    char role[SCRIPT_NAME_BYTES_MAX + 1] = "", next_role[SCRIPT_NAME_BYTES_MAX + 1];
+    uint64_t first = 1, last = 0, number = 0;
+    for (size_t index = 0; index < count; index += 1) {
+        bool is_numbered = split_name(sorted[index], next_role, &number);
+        if (is_numbered && first <= last && number == last + 1 && strcmp(role, next_role) == 0) {
+            last = number;
+            continue;
+        }
+        script_node_names_add_role(names, role, first, last);
+        first = 1;
+        last = 0;
+        if (is_numbered) {
+            (void)snprintf(role, sizeof role, "%s", next_role);
+            first = last = number;
+        } else {
+            add_text(names, sorted[index], 1);
+        }
+    }
+    script_node_names_add_role(names, role, first, last);
+}
+
+int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
+                          struct sim_world *world)
+{
+    struct script_node_names names;
+    memset(&names, 0, sizeof names);
+    size_t pod_count = sim_world_pod_count(world), count = 0;
+    const char **sorted = lua_newuserdatauv(lua, (pod_count + 1) * sizeof *sorted, 0);
+    lua_createtable(lua, (int)pod_count, 0); /* keeps the texts */
+    for (size_t index = 0; index < pod_count; index += 1) {
+        const struct sim_pod *pod = sim_world_pod_at(world, index);
+        if (!sim_pod_is_gone(pod)) {
+            struct rp_view id = sim_pod_name(pod);
+            sorted[count++] = lua_pushlstring(lua, (const char *)id.bytes, id.length_bytes);
+            lua_rawseti(lua, -2, (lua_Integer)count);
+        }
+    }
+    qsort(sorted, count, sizeof *sorted, compare_names);
+    add_sorted(&names, sorted, count);
+    return script_refuse_node(lua, problem, name, &names);
+}

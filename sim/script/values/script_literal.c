@@ -1,0 +1,146 @@
+#include "sim/script/values/script_literal.h"
+
+#include "protocol/base/error.h"
+#include "protocol/base/quantity.h"
+
+int script_literal_duration(struct rp_view text, enum script_sign sign, int64_t *duration_ns_out)
+{
+    int64_t duration_ns = 0;
+    int error = rp_quantity_duration(text, RP_NS_PER_S, &duration_ns);
+    if (error != 0) {
+        return error;
+    }
+    if (duration_ns > SCRIPT_DURATION_MAX_NS || duration_ns < -SCRIPT_DURATION_MAX_NS ||
+        (duration_ns < 0 && sign == SCRIPT_UNSIGNED)) {
+        return RP_ERR_TYPE;
+    }
+    *duration_ns_out = duration_ns;
+    return 0;
+}
+
+int script_literal_seconds(double seconds, enum script_sign sign, int64_t *duration_ns_out)
+{
+    double magnitude = seconds < 0 ? -seconds : seconds;
+    /* Written so that NaN is refused too. */
+    if (!(magnitude <= (double)SCRIPT_DURATION_MAX_NS / 1e9)) {
+        return RP_ERR_TYPE;
+    }
+    if (seconds < 0 && sign == SCRIPT_UNSIGNED) {
+        return RP_ERR_TYPE;
+    }
+    /* Whole seconds apart, so that a late absolute time keeps its nanoseconds. */
+    int64_t whole_s = (int64_t)magnitude;
+    double fraction_ns = (magnitude - (double)whole_s) * 1e9;
+    int64_t value = whole_s * (int64_t)RP_NS_PER_S + (int64_t)(fraction_ns + 0.5);
+    *duration_ns_out = seconds < 0 ? -value : value;
+    return 0;
+}
+
+int script_literal_count(double number, uint64_t *count_out)
+{
+    /* 2^53: beyond it a Lua float no longer names one whole number. */
+    if (!(number >= 0 && number <= 9007199254740992.0)) {
+        return RP_ERR_TYPE;
+    }
+    uint64_t count = (uint64_t)number;
+    if ((double)count != number) {
+        return RP_ERR_TYPE;
+    }
+    *count_out = count;
+    return 0;
+}
+
+int script_literal_size(struct rp_view text, uint64_t *size_bytes_out)
+{
+    return rp_quantity_size(text, 1, size_bytes_out);
+}
+
+/* ---- Ranges ---------------------------------------------------------------------------------- */
+
+static int read_end(struct rp_view text, enum script_range_kind kind, uint64_t *value_out)
+{
+    int64_t duration_ns = 0;
+    int error = 0;
+    switch (kind) {
+    case SCRIPT_RANGE_DURATION:
+        error = script_literal_duration(text, SCRIPT_UNSIGNED, &duration_ns);
+        *value_out = (uint64_t)duration_ns;
+        break;
+    case SCRIPT_RANGE_SIZE: error = script_literal_size(text, value_out); break;
+    case SCRIPT_RANGE_COUNT: error = rp_quantity_count(text, value_out); break;
+    }
+    return error;
+}
+
+/* Where the two dots of a range are; the length when there are none. */
+static size_t find_dots(struct rp_view text)
+{
+    for (size_t index = 0; index + 1 < text.length_bytes; index += 1) {
+        if (text.bytes[index] == '.' && text.bytes[index + 1] == '.') {
+            return index;
+        }
+    }
+    return text.length_bytes;
+}
+
+/* Both ends, or the same text twice when it is no range. In "1..5ms" the first may be meant as
+ * milliseconds or as seconds: either both ends have a unit, or none. */
+static int split_range(struct rp_view text, struct rp_view *low_out, struct rp_view *high_out)
+{
+    size_t dots = find_dots(text);
+    *low_out = *high_out = text;
+    if (dots == text.length_bytes) {
+        return 0;
+    }
+    double number = 0;
+    *low_out = rp_view_make(text.bytes, dots);
+    *high_out = rp_view_make(text.bytes + dots + 2, text.length_bytes - dots - 2);
+    bool is_third_dot = high_out->length_bytes > 0 && high_out->bytes[0] == '.';
+    bool has_unit = rp_quantity_number(*low_out, &number) != 0;
+    return is_third_dot || has_unit != (rp_quantity_number(*high_out, &number) != 0) ? RP_ERR_SYNTAX
+                                                                                     : 0;
+}
+
+int script_literal_range(struct rp_view text, enum script_range_kind kind,
+                         struct sim_range *range_out)
+{
+    struct rp_view low, high;
+    struct sim_range range = {0, 0};
+    int error = split_range(text, &low, &high);
+    if (error == 0) {
+        error = read_end(low, kind, &range.low);
+    }
+    if (error == 0) {
+        error = read_end(high, kind, &range.high);
+    }
+    if (error == 0 && range.low > range.high) {
+        error = RP_ERR_TYPE;
+    }
+    if (error == 0) {
+        *range_out = range;
+    }
+    return error;
+}
+
+int script_literal_signed_range(struct rp_view text, int64_t *low_ns_out, int64_t *high_ns_out)
+{
+    struct rp_view low, high;
+    int error = split_range(text, &low, &high);
+    if (error == 0) {
+        error = script_literal_duration(low, SCRIPT_SIGNED, low_ns_out);
+    }
+    if (error == 0) {
+        error = script_literal_duration(high, SCRIPT_SIGNED, high_ns_out);
+    }
+    return error == 0 && *low_ns_out > *high_ns_out ? RP_ERR_TYPE : error;
+}
+
+int script_literal_chance(double probability, sim_chance *chance_out)
+{
+    if (!(probability >= 0 && probability <= 1)) {
+        return RP_ERR_TYPE;
+    }
+    /* Scaling by a power of two is exact; the half rounds what lies between two steps. */
+    *chance_out = (sim_chance)(probability * (double)SIM_CHANCE_ALWAYS + 0.5);
+    return 0;
+}

@@ -1,0 +1,94 @@
+/* What a misspelt word was probably meant to be. */
+#include "sim/script/values/kubernetes_hints.h"
+#include "sim/script/script_call_kinds.h"
+#include "sim/script/values/script_fields.h"
+
+const char *script_nearest_text(lua_State *lua, const struct rp_nearest *nearest)
+{
+    const char *hint = script_kubernetes_hint(nearest->word);
+    if (hint != NULL) {
+        return lua_pushfstring(lua, " (%s)", hint);
+    }
+    return nearest->best == NULL ? ""
+                                 : lua_pushfstring(lua, " (did you mean '%s'?)", nearest->best);
+}
+
+/* "a, b and c". */
+static const char *push_list(lua_State *lua, const char *const *words)
+{
+    luaL_Buffer list;
+    luaL_buffinit(lua, &list);
+    for (size_t row = 0; words[row] != NULL; row += 1) {
+        const char *separator = row == 0 ? "" : words[row + 1] == NULL ? " and " : ", ";
+        luaL_addstring(&list, separator);
+        luaL_addstring(&list, words[row]);
+    }
+    luaL_pushresult(&list);
+    return lua_tostring(lua, -1);
+}
+
+static const char *nearest_of(lua_State *lua, const char *word, const char *const *words)
+{
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, word);
+    for (size_t row = 0; words[row] != NULL; row += 1) {
+        rp_nearest_try(&nearest, words[row]);
+    }
+    return script_nearest_text(lua, &nearest);
+}
+
+const char *script_known_text(lua_State *lua, const char *word, const char *const *words)
+{
+    const char *meant = nearest_of(lua, word, words);
+    return meant[0] != '\0' || words[0] == NULL
+               ? meant
+               : lua_pushfstring(lua, "; there are %s", push_list(lua, words));
+}
+
+int script_refuse_word(lua_State *lua, const char *what, const char *word, const char *const *words)
+{
+    const char *meant = nearest_of(lua, word, words);
+    return luaL_error(lua, "%s '%s' is unknown%s; there are %s", what, word, meant,
+                      push_list(lua, words));
+}
+
+size_t script_take_word(lua_State *lua, int index, const char *what, const char *const *words)
+{
+    const char *word = script_take_text(lua, index, what);
+    for (size_t row = 0; words[row] != NULL; row += 1) {
+        if (strcmp(words[row], word) == 0) {
+            return row;
+        }
+    }
+    (void)script_refuse_word(lua, what, word, words);
+    return 0; /* not reached: the error was raised */
+}
+
+/* " (...)": what Kubernetes calls so, or the same call of another object; else the nearest word. */
+static const char *called_text(lua_State *lua, const struct rp_nearest *nearest)
+{
+    const char *hint = script_kubernetes_call_hint(nearest->word);
+    if (hint != NULL) {
+        return lua_pushfstring(lua, " (%s)", hint);
+    }
+    const char *object = script_call_object(nearest->word);
+    return object == NULL ? script_nearest_text(lua, nearest)
+                          : lua_pushfstring(lua, " (here it is %s:%s)", object, nearest->word);
+}
+
+int script_refuse_method(lua_State *lua, const char *object, int methods)
+{
+    struct rp_nearest nearest;
+    const char *name = script_tostring(lua, 2, NULL);
+    methods = lua_absindex(lua, methods);
+    rp_nearest_init(&nearest, name);
+    lua_pushnil(lua);
+    while (lua_next(lua, methods) != 0) { /* in any order: the nearest is one */
+        lua_pop(lua, 1);
+        if (lua_type(lua, -1) == LUA_TSTRING) {
+            rp_nearest_try(&nearest, lua_tostring(lua, -1));
+        }
+    }
+    return luaL_error(lua, "%s.%s: there is no such call or field%s", object, name,
+                      called_text(lua, &nearest));
+}
