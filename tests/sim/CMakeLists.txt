@@ -22,6 +22,7 @@ replisim_add_test(sim.large SOURCES cluster/test_large.c LINK replisim_script LA
 replisim_add_test(sim.literal SOURCES script/test_literal.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.hasher SOURCES store/test_hasher.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.lua_host SOURCES base/test_lua_host.c LINK replisim_lua LABELS unit)
+replisim_add_test(sim.arguments SOURCES base/test_arguments.c LINK replisim_base LABELS unit)
 replisim_add_test(sim.memory SOURCES base/test_memory.c LINK replisim_base LABELS unit)
 replisim_add_test(sim.machine SOURCES cluster/test_machine.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.matters SOURCES script/test_matters.c LINK replisim_script LABELS sim TIMEOUT 300)

@@ -8,6 +8,7 @@
 #include "protocol/base/panic.h"
 #include "sim/base/lua/modules_internal.h"
 #include "sim/base/memory.h"
+#include "sim/base/printable.h"
 
 struct host {
     size_t used_bytes, max_bytes;
@@ -31,8 +32,17 @@ static void *allocate(void *state, void *block, size_t old_bytes, size_t new_byt
     return sim_must(realloc(block, new_bytes));
 }
 
+static int one_line(lua_State *lua)
+{
+    char *line = sim_one_line_copy(luaL_checkstring(lua, 1));
+    lua_pushstring(lua, line); /* This raises an error only under a memory limit. */
+    free(line);
+    return 1;
+}
+
 static int load_module(lua_State *lua)
 {
+    static const luaL_Reg native[] = {{"one_line", one_line}, {NULL, NULL}};
     const char *name = lua_tostring(lua, 1);
     const struct sim_lua_module *module = sim_lua_modules;
     while (module->name != NULL && strcmp(module->name, name) != 0) {
@@ -45,7 +55,8 @@ static int load_module(lua_State *lua)
         LUA_OK) {
         return lua_error(lua);
     }
-    lua_call(lua, 0, 1);
+    luaL_newlib(lua, native);
+    lua_call(lua, 1, 1);
     return 1;
 }
 

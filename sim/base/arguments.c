@@ -1,0 +1,115 @@
+#include "sim/base/arguments.h"
+
+#include <stdlib.h>
+
+#include "protocol/base/panic.h"
+#include "sim/base/builder.h"
+
+#define PROGRAM "replisim "
+
+static const char *member(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    RP_ASSERT(text != NULL);
+    return text;
+}
+
+/* Appends `prefix` and the quoted word to the member `text`. */
+static void append_word(json_t *arguments, const char *prefix, const char *word)
+{
+    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+                                "_-+=./:,@%";
+    const char *quote = word[0] == '\0' || word[strspn(word, plain)] != '\0' ? "'" : "";
+    struct sim_builder text = {0};
+    sim_builder_format(&text, "%s%s%s", member(arguments, "text"), prefix, quote);
+    for (; *word != '\0'; word++) {
+        sim_builder_append(&text, *word == '\'' ? rp_view_text("'\\''") : rp_view_make(word, 1));
+    }
+    sim_builder_text(&text, quote);
+    json_object_set_new(arguments, "text", json_string_nocheck(text.bytes));
+    sim_builder_clear(&text);
+}
+
+json_t *sim_arguments_new(const char *command, const char *path)
+{
+    const char *here = path[0] == '-' ? "./" : ""; /* "-a.lua" would be an option. */
+    char *safe_path = sim_format("%s%s", here, path);
+    json_t *arguments = json_pack("{ss so s[] ss}", "command", command, "path",
+                                  json_string_nocheck(safe_path), "options", "text", "");
+    append_word(arguments, here, path);
+    free(safe_path);
+    return arguments;
+}
+
+void sim_arguments_add(json_t *arguments, const char *option, const char *value)
+{
+    json_array_append_new(json_object_get(arguments, "options"),
+                          json_pack("[so*]", option, json_string_nocheck(value)));
+    append_word(arguments, " ", option);
+    if (value != NULL) {
+        append_word(arguments, " ", value);
+    }
+}
+
+char *sim_arguments_line(const json_t *arguments)
+{
+    return sim_format(PROGRAM "%s %s", member(arguments, "command"), member(arguments, "text"));
+}
+
+/* Returns the next word without its quotes and advances `line`, or returns NULL if the word is not plain. */
+static json_t *parse_word(const char **line)
+{
+    struct sim_builder word = {0};
+    bool is_quoted = false, is_plain = **line != '\0';
+    for (; **line != '\0' && (is_quoted || **line != ' '); *line += 1) {
+        if (**line == '\'') {
+            is_quoted = !is_quoted;
+            continue;
+        }
+        if (!is_quoted && strncmp(*line, "\\'", 2) == 0) {
+            *line += 1;
+        }
+        is_plain =
+            is_plain && (is_quoted || strchr("\t\n\r;&|<>()$`\"*?[]{}~#!\\", **line) == NULL);
+        sim_builder_append(&word, rp_view_make(*line, 1));
+    }
+    *line += **line == ' ';
+    char *text = sim_builder_take(&word);
+    json_t *value = is_plain && !is_quoted ? json_string_nocheck(text) : NULL;
+    free(text);
+    return value;
+}
+
+json_t *sim_arguments_parse(const char *repeat)
+{
+    if (repeat == NULL || strncmp(repeat, PROGRAM, strlen(PROGRAM)) != 0) {
+        return NULL;
+    }
+    const char *line = repeat + strlen(PROGRAM);
+    json_t *command = parse_word(&line);
+    json_t *arguments = json_pack("{so so}", "command", command, "text", json_string_nocheck(line));
+    json_t *path = parse_word(&line), *options = json_array();
+    bool is_plain = path != NULL;
+    while (is_plain && *line != '\0') {
+        json_t *name = parse_word(&line), *option = json_pack("[o]", name);
+        is_plain = json_array_append_new(options, option) == 0;
+        if (is_plain && *line != '\0' && strcmp(json_string_value(name), "--no-loss") != 0) {
+            is_plain = json_array_append_new(option, parse_word(&line)) == 0;
+        }
+    }
+    if (is_plain) {
+        json_object_set(arguments, "path", path);
+        json_object_set(arguments, "options", options);
+    }
+    json_decref(path);
+    json_decref(options);
+    return arguments;
+}
+
+json_t *sim_arguments_of(const json_t *result)
+{
+    json_t *arguments = json_object_get(result, "arguments");
+    return json_is_object(arguments)
+               ? json_incref(arguments)
+               : sim_arguments_parse(json_string_value(json_object_get(result, "repeat")));
+}

@@ -1,0 +1,27 @@
+/* The arguments that reproduce a run: the member `arguments` of its result, from which `repeat` is printed.
+ *
+ *     {"command": "run", "path": "a b.lua", "options": [["--seed", "1"], ["--no-loss"]],
+ *      "text": "'a b.lua' --seed 1 --no-loss"}
+ *
+ * `text` is the path and the options, quoted for a POSIX shell. Strings may hold any bytes but zero. The caller owns
+ * whatever these functions return. */
+#ifndef REPLISIM_SIM_BASE_ARGUMENTS_H
+#define REPLISIM_SIM_BASE_ARGUMENTS_H
+
+#include <jansson.h>
+
+json_t *sim_arguments_new(const char *command, const char *path);
+/* Appends an option. `value` is NULL for an option that takes none. */
+void sim_arguments_add(json_t *arguments, const char *option, const char *value);
+/* Returns the whole command line, "replisim run ...". */
+char *sim_arguments_line(const json_t *arguments);
+
+/* Returns the arguments of a stored result, or NULL if it names no command. A result may come from anywhere, so any
+ * member may be absent or of another type. */
+json_t *sim_arguments_of(const json_t *result);
+/* Recovers the arguments from `repeat`, which is all that earlier releases stored. This is the only reader of that
+ * line. Returns NULL if it is not a replisim command, and omits `path` and `options` if a shell would do more with it
+ * than remove quotes. */
+json_t *sim_arguments_parse(const char *repeat);
+
+#endif

@@ -1,0 +1,82 @@
+-- Runs a view, and holds what all views need. A view is a function(out, document) that prints through `out`.
+local native = ...
+local terminal = {}
+
+local COLOURS = {
+  plain = "\27[0m", bold = "\27[1m", dim = "\27[2m",
+  red = "\27[31m", green = "\27[32m", yellow = "\27[33m",
+}
+
+--- Escapes text so that it stays on its line and acts neither on a terminal nor as a CI command (sim/base/printable.h).
+---@type fun(text: string): string
+terminal.escape = native.one_line
+
+---@class terminal.Output
+---@field line fun(template: string, ...) prints an escaped line; text from a scenario or a user needs this
+---@field raw fun(template: string, ...) prints a line as it is, such as one with colours
+---@field write fun(text: string) prints text as it is, without a line end
+---@field colour fun(name: string): string returns the code that starts a colour, or "" without colours
+---@field paint fun(name: string, text: string): string returns the text in a colour
+
+--- Returns what a view prints. cli_view calls this function.
+---@param request { view: string, has_colour: boolean, document: any }
+---@return string
+function terminal.render(request)
+  local parts, out = {}, {}
+  function out.write(text) parts[#parts + 1] = text end
+  function out.raw(template, ...) out.write(template:format(...) .. "\n") end
+  function out.line(template, ...) out.write(terminal.escape(template:format(...)) .. "\n") end
+  function out.colour(name) return request.has_colour and COLOURS[name] or "" end
+  function out.paint(name, text) return out.colour(name) .. text .. out.colour("plain") end
+  local module, name = request.view:match("(.*)%.(.*)")
+  require("sim.cli.views." .. module)[name](out, request.document)
+  return table.concat(parts)
+end
+
+--- Returns "1 file" or "2 files".
+---@param number integer
+---@param singular string
+---@param plural? string by default the singular and an s
+---@return string
+function terminal.count(number, singular, plural)
+  return number .. " " .. (number == 1 and singular or plural or singular .. "s")
+end
+
+--- Returns the results of `convert` that are not nil or false.
+---@param list any[]
+---@param convert fun(item: any, index: integer): any
+---@return any[]
+function terminal.map(list, convert)
+  local results = {}
+  for index, item in ipairs(list) do results[#results + 1] = convert(item, index) or nil end
+  return results
+end
+
+--- Returns at most `limit` leading items of a list, and the number of the remaining ones.
+---@generic T
+---@param list T[]
+---@param limit integer
+---@return T[], integer
+function terminal.head(list, limit)
+  return table.move(list, 1, math.min(#list, limit), 1, {}), math.max(#list - limit, 0)
+end
+
+--- Groups the items of a list by key, in order of first appearance. An item without a key is skipped.
+---@generic T
+---@param list T[]
+---@param key_of fun(item: T): any
+---@return T[][]
+function terminal.group(list, key_of)
+  local groups, by_key = {}, {}
+  for _, item in ipairs(list) do
+    local key = key_of(item)
+    if key and not by_key[key] then
+      by_key[key] = {}
+      groups[#groups + 1] = by_key[key]
+    end
+    if key then table.insert(by_key[key], item) end
+  end
+  return groups
+end
+
+return terminal
