@@ -188,3 +188,11 @@ void report_remarks_json(const struct report_remarks *remarks, json_t *object)
     (void)json_object_set_new(object, "releases", releases);
     (void)json_object_set_new(object, "warnings", warnings);
 }
+
+json_t *report_remarks_document(const struct report_remarks *remarks)
+{
+    json_t *document = json_pack("{sI sb}", "runs", (json_int_t)remarks->run_count,
+                                 "has_dropped_warnings", remarks->has_dropped_warnings);
+    report_remarks_json(remarks, document);
+    return document;
+}

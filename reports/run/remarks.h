@@ -48,5 +48,7 @@ void report_remarks_html(const struct report_remarks *remarks, bool is_first, FI
 void report_remarks_html_release(const struct report_remarks *remarks, FILE *page);
 /* Sets `releases` and `warnings` in an object of a JSON summary (docs/results.md). */
 void report_remarks_json(const struct report_remarks *remarks, json_t *object);
+/* Returns the argument for the functions of remarks.lua. The caller owns it. */
+json_t *report_remarks_document(const struct report_remarks *remarks);
 
 #endif

@@ -1,0 +1,95 @@
+-- Builds a page: one file without scripts that fetches nothing. Every string that goes into it is escaped.
+local markup = require "sim.base.lua.markup"
+
+local html = {}
+
+---@alias html.Cell string|markup.Raw
+
+---@class html.Column
+---@field [1] string the title
+---@field [2] "text"|"path"|"name"|"number" names and numbers never wrap; a path gets more room than text
+
+---@class html.Page
+---@field parts string[]
+local Page = {}
+Page.__index = Page
+
+---@return html.Page
+function html.page()
+  return setmetatable({ parts = {} }, Page)
+end
+
+--- Formats like markup.format, and marks the result so that it is not escaped again.
+---@param template string
+---@param ... html.Cell|number
+---@return markup.Raw
+function html.fragment(template, ...)
+  return markup.raw(markup.format(template, ...))
+end
+
+--- Returns a path that may wrap after each slash.
+---@param path string
+---@return markup.Raw
+function html.path(path)
+  local escaped = markup.escape(path)
+  return markup.raw(escaped:sub(1, -2):gsub("/", "/<wbr>") .. escaped:sub(-1))
+end
+
+---@param template string
+---@param ... html.Cell|number
+function Page:put(template, ...)
+  self.parts[#self.parts + 1] = markup.format(template, ...)
+end
+
+--- Adds a paragraph unless `text` is nil.
+---@param class? string
+---@param text? string
+function Page:paragraph(class, text)
+  if text and class then self:put('<p class="%s">%s</p>\n', class, text) end
+  if text and not class then self:put("<p>%s</p>\n", text) end
+end
+
+local CLASSES = {
+  text = markup.raw(""),
+  path = markup.raw(' class="path"'),
+  name = markup.raw(' class="name"'),
+  number = markup.raw(' class="number"'),
+}
+
+--- Adds a table that scrolls in a narrow window, by keyboard too. A first column of names heads the rows.
+---@param label string what a screen reader calls the table
+---@param columns html.Column[]
+---@param rows html.Cell[][]
+function Page:table(label, columns, rows)
+  self:put('<div class="scroll" role="region" tabindex="0" aria-label="%s"><table>\n', label)
+  self:put("<thead><tr>")
+  for _, column in ipairs(columns) do
+    self:put('<th scope="col"%s>%s</th>', CLASSES[column[2]], column[1])
+  end
+  self:put("</tr></thead>\n<tbody>\n")
+  for _, row in ipairs(rows) do
+    self:put("<tr>")
+    for index, column in ipairs(columns) do
+      local is_head = index == 1 and column[2] == "name"
+      self:put(is_head and '<th scope="row"%s>%s</th>' or "<td%s>%s</td>", CLASSES[column[2]],
+        row[index])
+    end
+    self:put("</tr>\n")
+  end
+  self:put("</tbody>\n</table></div>\n")
+end
+
+---@return string
+function Page:text()
+  return table.concat(self.parts)
+end
+
+--- Returns the whole document, with the page as its body.
+---@param template string the text of reports/page.html.in
+---@param title string
+---@return string
+function Page:document(template, title)
+  return (template:gsub("@(%u+)@", { TITLE = markup.escape(title), BODY = self:text() }))
+end
+
+return html
