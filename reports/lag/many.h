@@ -11,7 +11,7 @@
 #include <stdint.h>
 
 #include "reports/run/remarks.h"
-#include "sim/result/limit.h"
+#include "sim/base/limit.h"
 
 #define MANY_NOTE_BYTES 512
 

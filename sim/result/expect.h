@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_RESULT_EXPECT_H
 
 #include "protocol/release.h"
-#include "sim/result/limit.h"
+#include "sim/base/limit.h"
 #include "sim/result/property.h"
 
 struct sim_result;

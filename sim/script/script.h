@@ -16,7 +16,7 @@
 #define SCRIPT_TEXT_MAX 1024
 /* Begins a set that is a configuration key of all nodes: "--config key=value". */
 #define SCRIPT_SET_CONFIG "--config "
-/* Begins a set that is a limit (sim/result/limit.h): "--at-most stale.max=10s". */
+/* Begins a set that is a limit (sim/base/limit.h): "--at-most stale.max=10s". */
 #define SCRIPT_SET_LIMIT "--at-most "
 
 /* What the user asked for on the command line; all borrowed for the call. */

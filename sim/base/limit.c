@@ -1,4 +1,4 @@
-#include "sim/result/limit.h"
+#include "sim/base/limit.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The measures by which a run is judged, and upper limits on them: `--at-most`, `expect.at_most`, `report --gate`. */
-#ifndef REPLISIM_SIM_RESULT_LIMIT_H
-#define REPLISIM_SIM_RESULT_LIMIT_H
+#ifndef REPLISIM_SIM_BASE_LIMIT_H
+#define REPLISIM_SIM_BASE_LIMIT_H
 
 #include <stdbool.h>
 #include <stddef.h>
