@@ -2,6 +2,7 @@
 
 #include "protocol/base/digits.h"
 #include "protocol/wire/auth.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
 #define ADDRESSES_MAX 4096 /* of one attacker */
@@ -11,19 +12,13 @@
 struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *member)
 {
     struct sim_attacker *attacker = sim_world_hold(world, sizeof *attacker);
-    if (attacker == NULL) {
-        return NULL;
-    }
     char id[32];
     attacker->world = world;
     attacker->member = member;
     attacker->number = (uint32_t)sim_net_site_count(world->net);
     (void)snprintf(id, sizeof id, "attacker-%u", attacker->number);
     sim_rng_init(&attacker->rng, sim_world_seed(world), "attacker", rp_view_text(id), 0);
-    if (sim_net_site(world->net, rp_view_text(id), rp_view_text(""), &attacker->site) != 0) {
-        sim_world_let_go(world, attacker);
-        return NULL;
-    }
+    attacker->site = sim_net_site(world->net, rp_view_text(id), rp_view_text(""));
     return attacker;
 }
 
@@ -172,8 +167,8 @@ void sim_attacker_sign(struct sim_attacker *attacker, const struct sim_pod *targ
     struct rp_traits traits = *rp_release_traits(sim_pod_release(target));
     traits.mac_fields = RP_MAC_FIELDS_ANY;
     struct rp_auth *auth = NULL;
-    int error = rp_auth_new(&traits, rp_view_text(config->shared_secret), sim_libc_alloc(), &auth);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(
+        rp_auth_new(&traits, rp_view_text(config->shared_secret), sim_libc_alloc(), &auth));
 
     const struct request_kind *kind = kind_of(request->type);
     struct sim_proof_fields fields = sim_proof_fields_of(request);

@@ -21,11 +21,11 @@ struct sim_attacker {
     struct sim_flood *floods; /* those that go on, newest first; held by the world */
 };
 
-/* The world holds it. NULL: no memory. */
+/* The world holds it. */
 struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *member);
 
 /* A new endpoint at an address that nobody has at this moment: several floods and exchanges go on side
- * by side. The network's. Errors: RP_ERR_INVALID (all addresses are taken), RP_ERR_NOMEM. */
+ * by side. The network's. Errors: RP_ERR_INVALID (all addresses are taken). */
 RP_MUST_USE int sim_attacker_attach(struct sim_attacker *attacker,
                                     struct sim_endpoint **endpoint_out);
 

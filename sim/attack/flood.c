@@ -1,6 +1,7 @@
 #include "sim/attack/flood.h"
 
 #include "sim/attack/request.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
 #define GARBAGE_BYTES_MAX 1024
@@ -109,8 +110,7 @@ static void send_bytes(struct sim_flood *flood, rp_conn conn, struct rp_view byt
 {
     struct rp_block *block = NULL;
     uint8_t *copy = NULL;
-    int error = rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
     memcpy(copy, bytes.bytes, bytes.length_bytes);
     (void)flood->port->send(flood->port->state, conn, rp_chunk_of(block));
     rp_block_release(block);
@@ -243,9 +243,6 @@ int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
     struct sim_world *world = attacker->world;
     struct sim_flood *flood =
         sim_world_hold(world, sizeof *flood + spec->connection_max * sizeof flood->connections[0]);
-    if (flood == NULL) {
-        return RP_ERR_NOMEM;
-    }
     int error = sim_attacker_attach(attacker, &flood->endpoint);
     if (error != 0) {
         sim_world_let_go(world, flood);

@@ -24,7 +24,7 @@ struct sim_flood_spec {
     rp_time_ns duration_ns; /* 0: until it is stopped, or the story ends */
 };
 
-/* Dials for the first time at once. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (the attacker has no address left). */
+/* Dials for the first time at once. Errors: RP_ERR_INVALID (the attacker has no address left). */
 RP_MUST_USE int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
                                 const struct sim_flood_spec *spec);
 /* Ends all floods of the attacker. A connection that its node has to close is left to that node: if the attacker

@@ -1,4 +1,5 @@
 #include "sim/attack/request_internal.h"
+#include "sim/base/memory.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
 /* Further than any clock of a story is off, and than any network delays. */
@@ -49,9 +50,8 @@ static void make_bad_frame(struct sim_request *request)
                             (uint8_t)(length >> 8), (uint8_t)length,
                             frames[row].type == 0 ? any : frames[row].type};
     rp_buffer_reset(&request->frame);
-    bool is_made = rp_buffer_append(&request->frame, rp_view_make(head, sizeof head)) == 0 &&
-                   rp_buffer_append_text(&request->frame, frames[row].json) == 0;
-    RP_ASSERT(is_made);
+    sim_must_succeed(rp_buffer_append(&request->frame, rp_view_make(head, sizeof head)));
+    sim_must_succeed(rp_buffer_append_text(&request->frame, frames[row].json));
     request->is_closed_by_node = row + 1 < REQUEST_ROWS(frames);
 }
 
@@ -103,8 +103,8 @@ static void finish(struct sim_request *request, enum flaw flaw, struct rp_messag
     prove(request, flaw, message, &texts);
     rp_buffer_reset(&request->frame);
     /* Also for a target whose release does not know the type, or some keys. */
-    int error = rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(
+        rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame));
 }
 
 /* Half of a member's requests are in its own name. */

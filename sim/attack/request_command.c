@@ -3,6 +3,7 @@
 #include "protocol/manifest/command.h"
 #include "protocol/membership/alias.h"
 #include "sim/attack/request_internal.h"
+#include "sim/base/memory.h"
 
 #define ANY_SHA256 "5555555555555555555555555555555555555555555555555555555555555555"
 
@@ -133,16 +134,14 @@ static int encode_any(struct sim_request *request, struct rp_view sender)
 void request_draw_command(struct sim_request *request, struct rp_forward_apply *forward)
 {
     rp_buffer_reset(&request->text);
-    int error = encode_any(request, forward->node_id);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(encode_any(request, forward->node_id));
     forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
 }
 
 void request_idle_command(struct sim_request *request, struct rp_forward_apply *forward)
 {
     rp_buffer_reset(&request->text);
-    int error = rp_command_encode_delete(&request->text, rp_view_text(REQUEST_NO_FILE),
-                                         rp_view_text("retention"));
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_command_encode_delete(&request->text, rp_view_text(REQUEST_NO_FILE),
+                                              rp_view_text("retention")));
     forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
 }

@@ -1,14 +1,14 @@
 /* What a made-up fetch asks for: a registered file at the borders of its size, another spelling of its path, a file that
  * lies on the target's disk unregistered, or nothing that exists. */
 #include "sim/attack/request_internal.h"
+#include "sim/base/memory.h"
 
 #define LISTED_MAX 64
 #define LONG_BYTES 5000 /* behaviour.md 1.4 allows 4096 */
 
 static void append(struct sim_request *request, struct rp_view text)
 {
-    int error = rp_buffer_append(&request->text, text);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_buffer_append(&request->text, text));
 }
 
 /* NULL: none is registered. */

@@ -6,29 +6,13 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
-/* Lengthens the string and returns the new, uninitialized part. */
-static char *extend(struct sim_builder *builder, size_t more_bytes)
+void sim_builder_reserve(struct sim_builder *builder, size_t more_bytes)
 {
-    const size_t before_bytes = builder->length_bytes;
-    RP_ASSERT(more_bytes < SIZE_MAX / 2 - before_bytes);
-    builder->length_bytes += more_bytes;
-    if (builder->length_bytes >= builder->capacity_bytes) {
-        builder->capacity_bytes = builder->length_bytes + before_bytes + 64;
+    RP_ASSERT(more_bytes < SIZE_MAX / 4 - builder->length_bytes);
+    if (builder->length_bytes + more_bytes >= builder->capacity_bytes) {
+        builder->capacity_bytes = 2 * builder->length_bytes + more_bytes + 64;
         builder->bytes = sim_must(realloc(builder->bytes, builder->capacity_bytes));
     }
-    builder->bytes[builder->length_bytes] = '\0';
-    return builder->bytes + before_bytes;
-}
-
-void sim_builder_append(struct sim_builder *builder, struct rp_view view)
-{
-    uint8_t *end = (uint8_t *)extend(builder, view.length_bytes);
-    (void)rp_view_place(&end, view);
-}
-
-void sim_builder_text(struct sim_builder *builder, const char *text)
-{
-    sim_builder_append(builder, rp_view_text(text));
 }
 
 void sim_builder_vformat(struct sim_builder *builder, const char *format, va_list arguments)
@@ -38,7 +22,8 @@ void sim_builder_vformat(struct sim_builder *builder, const char *format, va_lis
     const int length = vsnprintf(NULL, 0, format, copy);
     va_end(copy);
     RP_ASSERT(length >= 0);
-    (void)vsnprintf(extend(builder, (size_t)length), (size_t)length + 1, format, arguments);
+    (void)vsnprintf(sim_builder_extend(builder, (size_t)length), (size_t)length + 1, format,
+                    arguments);
 }
 
 void sim_builder_format(struct sim_builder *builder, const char *format, ...)
@@ -53,12 +38,12 @@ void sim_builder_truncate(struct sim_builder *builder, size_t length_bytes)
 {
     RP_ASSERT(length_bytes <= builder->length_bytes);
     builder->length_bytes = length_bytes;
-    (void)extend(builder, 0);
+    (void)sim_builder_extend(builder, 0);
 }
 
 char *sim_builder_take(struct sim_builder *builder)
 {
-    (void)extend(builder, 0);
+    (void)sim_builder_extend(builder, 0);
     char *text = builder->bytes;
     *builder = (struct sim_builder){0};
     return text;

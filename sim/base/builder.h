@@ -12,8 +12,33 @@ struct sim_builder {
     size_t length_bytes, capacity_bytes;
 };
 
-void sim_builder_append(struct sim_builder *builder, struct rp_view view);
-void sim_builder_text(struct sim_builder *builder, const char *text);
+/* Makes room for this many more bytes, without changing the length. */
+void sim_builder_reserve(struct sim_builder *builder, size_t more_bytes);
+
+/* Lengthens the string and returns the new, uninitialized part. It is inline because traces append millions of
+ * short pieces. */
+static inline char *sim_builder_extend(struct sim_builder *builder, size_t more_bytes)
+{
+    if (more_bytes >= builder->capacity_bytes - builder->length_bytes) {
+        sim_builder_reserve(builder, more_bytes);
+    }
+    char *end = builder->bytes + builder->length_bytes;
+    end[more_bytes] = '\0';
+    builder->length_bytes += more_bytes;
+    return end;
+}
+
+static inline void sim_builder_append(struct sim_builder *builder, struct rp_view view)
+{
+    uint8_t *end = (uint8_t *)sim_builder_extend(builder, view.length_bytes);
+    (void)rp_view_place(&end, view);
+}
+
+static inline void sim_builder_text(struct sim_builder *builder, const char *text)
+{
+    sim_builder_append(builder, rp_view_text(text));
+}
+
 void sim_builder_format(struct sim_builder *builder, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 void sim_builder_vformat(struct sim_builder *builder, const char *format, va_list arguments)

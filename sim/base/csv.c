@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/printable.h"
 
 /* Apostrophes before a formula are guarded too, so that a reader can always remove exactly one. */
@@ -26,17 +25,12 @@ void sim_csv_text(const char *text, FILE *file)
     (void)fputs(quote, file);
 }
 
-int sim_csv_name(struct rp_view name, FILE *file)
+void sim_csv_name(struct rp_view name, FILE *file)
 {
-    char *text = malloc(name.length_bytes * SIM_PRINTABLE_GROWTH + 1);
-    if (text == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    text[sim_printable(name, text)] = '\0';
+    char *text = sim_printable_view(name);
     sim_csv_text(text, file);
     if (name.length_bytes == 0) {
         (void)fputs("\"\"", file);
     }
     free(text);
-    return 0;
 }

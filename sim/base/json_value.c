@@ -18,13 +18,13 @@ void sim_json_set_allocator(void)
 
 json_t *sim_json_text(const char *text)
 {
-    json_t *plain = text == NULL ? json_null() : json_string(text);
-    char *printable = plain == NULL ? sim_printable_copy(text) : NULL;
-    if (printable != NULL) {
-        plain = json_string(printable);
+    json_t *value = text == NULL ? json_null() : json_string(text);
+    if (value == NULL) { /* The text is not valid UTF-8. */
+        char *printable = sim_printable_copy(text);
+        value = json_string(printable);
         free(printable);
     }
-    return plain;
+    return sim_must(value);
 }
 
 json_t *sim_json_count(uint64_t count)

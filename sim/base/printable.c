@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
 #include "protocol/wire/json.h"
+#include "sim/base/memory.h"
 
 static bool is_hex(uint8_t byte)
 {
@@ -59,21 +59,22 @@ size_t sim_printable(struct rp_view text, char *printable_out)
     return (size_t)(to - printable_out);
 }
 
+char *sim_printable_view(struct rp_view text)
+{
+    char *copy = sim_must(malloc(text.length_bytes * SIM_PRINTABLE_GROWTH + 1));
+    copy[sim_printable(text, copy)] = '\0';
+    return copy;
+}
+
 char *sim_printable_copy(const char *text)
 {
-    size_t length = strlen(text);
-    char *copy = malloc(length * SIM_PRINTABLE_GROWTH + 1);
-    if (copy != NULL) {
-        copy[sim_printable(rp_view_make(text, length), copy)] = '\0';
-    }
-    return copy;
+    return sim_printable_view(rp_view_text(text));
 }
 
 void sim_make_printable(char **text)
 {
     if (*text != NULL) {
         char *printable = sim_printable_copy(*text);
-        RP_ASSERT(printable != NULL);
         free(*text);
         *text = printable;
     }
@@ -93,10 +94,7 @@ static size_t one_line_length(const char *text, const char *at, const char *end)
 char *sim_one_line_copy(const char *text)
 {
     const char *end = text + strlen(text);
-    char *copy = malloc((size_t)(end - text) * SIM_PRINTABLE_GROWTH + 1), *to = copy;
-    if (copy == NULL) {
-        return NULL;
-    }
+    char *copy = sim_must(malloc((size_t)(end - text) * SIM_PRINTABLE_GROWTH + 1)), *to = copy;
     for (const char *at = text; at != end;) {
         size_t length = one_line_length(text, at, end);
         memcpy(to, at, length);
@@ -110,7 +108,6 @@ char *sim_one_line_copy(const char *text)
 void sim_one_line_write(const char *text, FILE *file)
 {
     char *line = sim_one_line_copy(text);
-    RP_ASSERT(line != NULL);
     (void)fputs(line, file);
     free(line);
 }
@@ -119,8 +116,7 @@ void sim_lines_write(const char *before, const char *text, FILE *file)
 {
     for (bool has_more = true; has_more;) {
         size_t length = strcspn(text, "\n");
-        char *line = strndup(text, length);
-        RP_ASSERT(line != NULL);
+        char *line = sim_copy_view(rp_view_make(text, length));
         (void)fputs(before, file);
         sim_one_line_write(line, file);
         (void)fputc('\n', file);

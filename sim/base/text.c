@@ -7,6 +7,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/wire/json.h"
+#include "sim/base/memory.h"
 
 /* ---- Encodings ------------------------------------------------------------------------------- */
 
@@ -71,23 +72,19 @@ size_t sim_text_decode(struct sim_text_decoder *decoder, struct rp_view piece, c
     return (size_t)(to - decoded_out);
 }
 
-static int decode(struct sim_text *text)
+static void decode(struct sim_text *text)
 {
     struct rp_view whole = rp_view_make(text->bytes, text->length_bytes);
     struct sim_text_decoder decoder;
     sim_text_decoder_init(&decoder, whole);
     if (!decoder.is_utf16) {
-        return 0;
+        return;
     }
-    char *decoded = malloc(text->length_bytes * 2 + 1);
-    if (decoded == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    char *decoded = sim_must(malloc(text->length_bytes * 2 + 1));
     text->length_bytes = sim_text_decode(&decoder, whole, decoded);
     decoded[text->length_bytes] = '\0';
     free(text->bytes);
     text->bytes = decoded;
-    return 0;
 }
 
 /* Without a mark, and with any line end as "\n", which Lua makes of them too. In place. */
@@ -230,12 +227,9 @@ static int read_bytes(FILE *file, size_t bytes_max, struct sim_text *text)
 {
     size_t room = 1 << 14;
     for (;;) {
-        char *grown = realloc(text->bytes, room + 1);
-        if (grown == NULL) {
-            return RP_ERR_NOMEM;
-        }
-        text->bytes = grown;
-        text->length_bytes += fread(grown + text->length_bytes, 1, room - text->length_bytes, file);
+        text->bytes = sim_must(realloc(text->bytes, room + 1));
+        text->length_bytes +=
+            fread(text->bytes + text->length_bytes, 1, room - text->length_bytes, file);
         if (text->length_bytes < room) {
             return ferror(file) ? RP_ERR_IO : 0;
         }
@@ -256,14 +250,12 @@ int sim_text_read_any(const char *path, size_t bytes_max, struct sim_text *text_
     int error = read_bytes(file, bytes_max, text_out);
     int cause = errno;
     (void)fclose(file);
-    if (error == 0) {
-        error = decode(text_out);
-    }
     if (error != 0) {
         sim_text_clear(text_out);
         errno = cause;
         return error;
     }
+    decode(text_out);
     unify(text_out);
     return 0;
 }

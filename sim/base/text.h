@@ -15,7 +15,7 @@ struct sim_text {
     size_t length_bytes; /* a zero byte may stand in the text too */
 };
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE, RP_ERR_IO (errno tells). The text is empty then. */
+/* Errors: RP_ERR_TOO_LARGE, RP_ERR_IO (errno tells). The text is empty then. */
 RP_MUST_USE int sim_text_read(const char *path, struct sim_text *text_out);
 /* The same of another text, as JSON: as UTF-8 without a mark, with "\n" at the end of lines, else unchanged. */
 RP_MUST_USE int sim_text_read_any(const char *path, size_t bytes_max, struct sim_text *text_out);

@@ -4,6 +4,7 @@
  * stops resolving once the cluster has formed. Seeds and `cluster.advertise` use the names "ID.CLUSTER" of single pods. */
 #include <stdio.h>
 
+#include "sim/base/builder.h"
 #include "sim/cluster/world_internal.h"
 
 #define PORT ":9100"
@@ -23,9 +24,8 @@ static void set_record(struct sim_world *world, const char *key, const char *ser
         sim_dns_remove(world->dns, sim_world_true_now(world), rp_view_text(key));
         return;
     }
-    int error = sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service),
-                            rp_view_text(key), rp_view_text(host));
-    RP_ASSERT(error == 0);
+    sim_dns_set(world->dns, sim_world_true_now(world), rp_view_text(service), rp_view_text(key),
+                rp_view_text(host));
 }
 
 void sim_pod_publish(struct sim_pod *pod, const char *host)
@@ -69,13 +69,13 @@ void sim_pod_advertised(const struct sim_pod *pod, const char *port,
     }
 }
 
-static void add_seed(struct rp_buffer *seeds, const struct sim_pod *pod, struct rp_view id)
+static void add_seed(struct sim_builder *seeds, const struct sim_pod *pod, struct rp_view id)
 {
     char address[2 * SIM_ADDRESS_BYTES_MAX];
     (void)snprintf(address, sizeof address, POD_NAME PORT ",", id_length(id.length_bytes),
                    (const char *)id.bytes, pod->world->spec.cluster.name);
     if (!rp_view_equal(id, sim_pod_id(pod))) { /* as in Arc, a node is not its own seed */
-        RP_ASSERT(rp_buffer_append_text(seeds, address) == 0);
+        sim_builder_text(seeds, address);
     }
 }
 
@@ -85,8 +85,7 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod)
 {
     const struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
-    struct rp_buffer seeds;
-    rp_buffer_init(&seeds, &world->alloc, SIZE_MAX);
+    struct sim_builder seeds = {0};
     for (const char *id = cluster->seeds; id != NULL && *id != '\0'; id += strcspn(id, ",") + 1) {
         add_seed(&seeds, pod, rp_view_make(id, strcspn(id, ",")));
     }
@@ -96,15 +95,11 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod)
         }
     }
     if (!world->is_formed || cluster->seeds == NULL) {
-        RP_ASSERT(rp_buffer_append_text(&seeds, cluster->name) == 0);
-        RP_ASSERT(rp_buffer_append_text(&seeds, PORT ",") == 0);
+        sim_builder_format(&seeds, "%s" PORT ",", cluster->name);
     }
-    char *text = rp_allocate_zeroed(&world->alloc, seeds.length_bytes + 1);
-    RP_ASSERT(text != NULL);
-    if (seeds.length_bytes > 0) {
-        memcpy(text, seeds.bytes, seeds.length_bytes - 1); /* without the last comma */
-    }
-    rp_buffer_clear(&seeds);
+    const size_t comma_bytes = seeds.length_bytes > 0 ? 1 : 0;
+    char *text = sim_world_copy_text(world, seeds.bytes, seeds.length_bytes - comma_bytes);
+    sim_builder_clear(&seeds);
     return text;
 }
 

@@ -2,6 +2,7 @@
 
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/generation.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -76,9 +77,9 @@ static void follow_log(struct sim_pod *leader)
     struct sim_world *world = leader->world;
     struct rp_entry_pool *pool = NULL;
     struct rp_manifest *manifest = NULL;
-    RP_ASSERT(rp_entry_pool_new(&world->alloc, &pool) == 0);
-    RP_ASSERT(rp_manifest_new(rp_release_traits(leader->life_release), &world->alloc, pool,
-                              &UNHEARD, &manifest) == 0);
+    sim_must_succeed(rp_entry_pool_new(&world->alloc, &pool));
+    sim_must_succeed(rp_manifest_new(rp_release_traits(leader->life_release), &world->alloc, pool,
+                                     &UNHEARD, &manifest));
     RP_ASSERT(sim_raft_folder_replay(leader->folder, manifest) == 0);
     follow(leader, manifest, "history-restored");
     rp_manifest_free(manifest);

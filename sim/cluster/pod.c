@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/raft/bridge.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
@@ -151,19 +152,6 @@ void sim_pod_set_release(struct sim_pod *pod, enum rp_release release)
     sim_world_note_macs(pod->world, pod);
 }
 
-static int set_text(char **text, const struct rp_alloc *alloc, const char *value)
-{
-    size_t size = strlen(value) + 1;
-    char *copy = rp_allocate(alloc, size);
-    if (copy == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    memcpy(copy, value, size);
-    rp_release(alloc, *text);
-    *text = copy;
-    return 0;
-}
-
 /* A pod may be told a wrong cluster or role: what the scenario sets for `key`, or else `placed`. */
 static const char *told(const char *key, const char *set, const char *placed)
 {
@@ -180,7 +168,7 @@ const char *sim_pod_cluster_name(const struct sim_pod *pod)
 }
 
 /* What the pod's place in the cluster decides, whatever the scenario's configuration says. */
-int sim_pod_place_config(struct sim_pod *pod)
+void sim_pod_place_config(struct sim_pod *pod)
 {
     struct rp_config *config = &pod->config;
     char *seeds = sim_pod_seed_addresses(pod), address[SIM_ADDRESS_BYTES_MAX];
@@ -197,37 +185,31 @@ int sim_pod_place_config(struct sim_pod *pod)
         {&config->raft_advertise_addr, pod->raft_address},
         {&config->zone, pod->zone[0] == '\0' ? config->zone : pod->zone},
     };
-    int error = 0;
-    for (size_t row = 0; error == 0 && row < sizeof texts / sizeof texts[0]; row += 1) {
-        error = set_text(texts[row].text, config->alloc, texts[row].value);
+    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
+        const size_t size_bytes = strlen(texts[row].value) + 1;
+        char *copy = memcpy(sim_allocate(config->alloc, size_bytes), texts[row].value, size_bytes);
+        rp_release(config->alloc, *texts[row].text);
+        *texts[row].text = copy;
     }
     rp_release(&pod->world->alloc, seeds);
-    if (error != 0) {
-        return error;
-    }
     config->is_raft_bootstrap = sim_pod_bootstraps(pod);
     config->voter_max = pod->world->spec.cluster.voter_max;
     sim_world_note_macs(pod->world, pod);
-    return 0;
 }
 
-int sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config)
+void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config)
 {
     struct rp_config copy;
-    int error = rp_config_copy(config, &copy);
-    if (error != 0) {
-        return error;
-    }
+    sim_must_succeed(rp_config_copy(config, &copy));
     rp_config_clear(&pod->config);
     pod->config = copy;
     sim_world_note_macs(pod->world, pod);
-    return 0;
 }
 
 /* ---- The volume -------------------------------------------------------------------------------- */
 
 /* A raft id belongs to a raft folder (behaviour.md 15.1): drawn when the folder is made. */
-int sim_pod_new_folder(struct sim_pod *pod)
+void sim_pod_new_folder(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
     uint64_t raft_id = 0;
@@ -235,12 +217,11 @@ int sim_pod_new_folder(struct sim_pod *pod)
         raft_id = sim_rng_next(&world->identities);
     }
     sim_raft_folder_free(pod->folder);
-    pod->folder = NULL;
     pod->ideal_raft_id = raft_id;
-    return sim_raft_folder_new(&world->alloc, raft_id, &pod->folder);
+    pod->folder = sim_raft_folder_new(&world->alloc, raft_id);
 }
 
-int sim_pod_new_volume(struct sim_pod *pod)
+void sim_pod_new_volume(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
     const struct sim_storage_spec *storage = &world->spec.storage;
@@ -255,8 +236,8 @@ int sim_pod_new_volume(struct sim_pod *pod)
         .latency_ns = storage->latency_ns,
         .capacity_bytes = storage->capacity_bytes,
     };
-    int error = sim_store_new(world->disks, &spec, &pod->store);
-    return error != 0 ? error : sim_pod_new_folder(pod);
+    pod->store = sim_store_new(world->disks, &spec);
+    sim_pod_new_folder(pod);
 }
 
 bool sim_pod_has(struct sim_pod *pod, struct rp_view path)
@@ -328,8 +309,7 @@ size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size
     const struct rp_bridge *bridge = sim_consensus_raft_bridge(pod->raft);
     size_t member_count = rp_bridge_members(bridge, NULL, 0), count = 0;
     struct rp_member_view *members =
-        rp_allocate(sim_libc_alloc(), (member_count + 1) * sizeof *members);
-    RP_ASSERT(members != NULL);
+        sim_must(rp_allocate(sim_libc_alloc(), (member_count + 1) * sizeof *members));
     (void)rp_bridge_members(bridge, members, member_count);
     for (size_t row = 0; row < member_count; row += 1) {
         if (members[row].rank == RP_MEMBER_VOTER && count++ < max) {

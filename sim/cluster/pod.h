@@ -72,7 +72,7 @@ void sim_pod_kill(struct sim_pod *pod, bool is_host);
 void sim_pod_start(struct sim_pod *pod);
 bool sim_pod_is_kept(const struct sim_pod *pod); /* a kubelet decides when it starts */
 void sim_pod_set_release(struct sim_pod *pod, enum rp_release release); /* from the next life on */
-RP_MUST_USE int sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
+void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
 
 struct sim_replace_spec {
@@ -91,7 +91,7 @@ RP_MUST_USE int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_sp
                                 struct sim_pod **successor_out);
 
 /* A second pod with the id, role, zone, release and configuration of `pod`, which may be up or down. It has an
- * empty volume and a new address, and does not boot before sim_pod_start. Errors: RP_ERR_NOMEM, RP_ERR_FULL
+ * empty volume and a new address, and does not boot before sim_pod_start. Errors: RP_ERR_FULL
  * (SIM_NODE_COUNT_MAX), RP_ERR_INVALID (a name such as "reader-2#2" is another pod's id). */
 RP_MUST_USE int sim_pod_twin(struct sim_pod *pod, struct sim_pod **twin_out);
 /* The same with the release, configuration, zone and capacity of `changes`, where it has them. */
@@ -147,10 +147,9 @@ struct sim_endpoint;
 struct sim_raft_message;
 /* The message that a datagram carries, borrowed; NULL: it carries none. */
 const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk);
-/* Its bytes as they pass in that session, signed by its sender. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_pod_raft_bytes(const struct sim_pod *sender,
-                                   const struct sim_raft_message *message, uint64_t session,
-                                   struct rp_buffer *bytes_out);
+/* Its bytes as they pass in that session, signed by its sender. */
+void sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
+                        uint64_t session, struct rp_buffer *bytes_out);
 /* The checkers are told that somebody keeps them. */
 void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_message *message);
 /* A datagram of these bytes for that receiver; the reference is the caller's. Errors: RP_ERR_INVALID
@@ -160,11 +159,9 @@ RP_MUST_USE int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view byte
 /* Such a datagram goes from that endpoint to the pod's consensus address. Errors likewise. */
 RP_MUST_USE int sim_pod_send_raft(struct sim_pod *pod, struct sim_endpoint *from,
                                   struct rp_view bytes);
-/* A message that nobody made (enum rp_raft_kind), to the pod in the name of `source`. Errors:
- * RP_ERR_NOMEM. */
-RP_MUST_USE int sim_pod_forge_raft(struct sim_pod *pod, const struct sim_pod *source,
-                                   const struct rp_alloc *alloc, int kind,
-                                   struct sim_raft_message **message_out);
+/* A message that nobody made (enum rp_raft_kind), to the pod in the name of `source`. */
+struct sim_raft_message *sim_pod_forge_raft(struct sim_pod *pod, const struct sim_pod *source,
+                                            const struct rp_alloc *alloc, int kind);
 
 /* What lies on its disk of the replicated log. False: nothing (another kind of consensus). */
 struct sim_pod_log {

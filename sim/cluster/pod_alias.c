@@ -18,7 +18,6 @@ static struct rp_view text_of(const struct sim_alias *alias)
 void sim_pod_took_alias(struct sim_pod *pod, struct rp_view name)
 {
     struct sim_alias *alias = sim_world_hold(pod->world, sizeof *alias + name.length_bytes);
-    RP_ASSERT(alias != NULL);
     *alias = (struct sim_alias){pod->alias, pod->life, name.length_bytes};
     memcpy(alias->text, name.bytes, name.length_bytes);
     pod->alias = alias;

@@ -2,6 +2,7 @@
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/raft_wire.h"
@@ -32,14 +33,11 @@ static const struct message_block *holder_of(struct rp_chunk chunk)
                : NULL;
 }
 
-/* One reference, the caller's; NULL: no memory. */
+/* One reference, the caller's; */
 static struct rp_block *block_new(struct sim_world *world, struct sim_raft_message *message,
                                   bool is_authentic, uint64_t bytes_hash)
 {
-    struct message_block *holder = rp_allocate(&world->alloc, sizeof *holder);
-    if (holder == NULL) {
-        return NULL;
-    }
+    struct message_block *holder = sim_must(rp_allocate(&world->alloc, sizeof *holder));
     holder->block = (struct rp_block){&MESSAGE_BLOCK, 1, (const uint8_t *)"", 1};
     holder->alloc = &world->alloc;
     holder->message = sim_raft_message_retain(message);
@@ -69,11 +67,9 @@ void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view
         return;
     }
     struct rp_block *block = block_new(pod->world, message, true, 0);
-    if (block != NULL) {
-        address = sim_pod_connected_address(pod, message, address);
-        sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
-        rp_block_release(block);
-    }
+    address = sim_pod_connected_address(pod, message, address);
+    sim_net_datagram(pod->endpoint, address, rp_chunk_of(block), size_bytes);
+    rp_block_release(block);
 }
 
 /* A leader speaks first to a member that it admits, so it is enough to look at what foreign pods receive. */
@@ -155,15 +151,12 @@ void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_messag
     sender->world->check->consensus_recorded(sender->checked, identity);
 }
 
-int sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
-                       uint64_t session, struct rp_buffer *bytes_out)
+void sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
+                        uint64_t session, struct rp_buffer *bytes_out)
 {
-    int error = sim_raft_message_encode(message, session,
-                                        rp_view_text(sender->config.shared_secret), bytes_out);
-    if (error == 0) {
-        sender->world->check->consensus_shown(sender->checked, hash_of(rp_buffer_view(bytes_out)));
-    }
-    return error;
+    sim_raft_message_encode(message, session, rp_view_text(sender->config.shared_secret),
+                            bytes_out);
+    sender->world->check->consensus_shown(sender->checked, hash_of(rp_buffer_view(bytes_out)));
 }
 
 int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp_chunk *chunk_out)
@@ -181,21 +174,16 @@ int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp
     }
     struct rp_block *block = block_new(world, message, is_authentic, hash_of(bytes));
     sim_raft_message_release(message);
-    if (block == NULL) {
-        return RP_ERR_NOMEM;
-    }
     *chunk_out = rp_chunk_of(block);
     return 0;
 }
 
-int sim_pod_forge_raft(struct sim_pod *pod, const struct sim_pod *source,
-                       const struct rp_alloc *alloc, int kind,
-                       struct sim_raft_message **message_out)
+struct sim_raft_message *sim_pod_forge_raft(struct sim_pod *pod, const struct sim_pod *source,
+                                            const struct rp_alloc *alloc, int kind)
 {
-    return sim_raft_message_forge(alloc, (enum rp_raft_kind)kind,
-                                  sim_raft_folder_raft_id(source->folder),
-                                  sim_raft_folder_raft_id(pod->folder), source->raft_address,
-                                  pod->world->spec.cluster.name, message_out);
+    return sim_raft_message_forge(
+        alloc, (enum rp_raft_kind)kind, sim_raft_folder_raft_id(source->folder),
+        sim_raft_folder_raft_id(pod->folder), source->raft_address, pod->world->spec.cluster.name);
 }
 
 int sim_pod_send_raft(struct sim_pod *pod, struct sim_endpoint *from, struct rp_view bytes)

@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "protocol/raft/bridge.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
@@ -228,7 +229,7 @@ static int make_raft(struct sim_pod *pod)
     return error;
 }
 
-static int make_ideal(struct sim_pod *pod)
+static void make_ideal(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
     struct sim_consensus_ideal_params params = {
@@ -240,11 +241,8 @@ static int make_ideal(struct sim_pod *pod)
         .incarnation = pod->life,
         .delay_ns = world->spec.cluster.consensus_delay_ns,
     };
-    int error = sim_consensus_ideal_new(&params, &pod->ideal);
-    if (error == 0) {
-        pod->ports.consensus = sim_consensus_ideal_port(pod->ideal);
-    }
-    return error;
+    pod->ideal = sim_consensus_ideal_new(&params);
+    pod->ports.consensus = sim_consensus_ideal_port(pod->ideal);
 }
 
 static uint64_t next_hostile(void *state)
@@ -261,7 +259,7 @@ static void note_misdeed(void *context, enum fault_hostile_kind kind, struct rp_
 }
 
 /* Always in between, so that a node can turn hostile within a life. */
-static int make_hostile(struct sim_pod *pod)
+static void make_hostile(struct sim_pod *pod)
 {
     struct sim_world *world = pod->world;
     sim_rng_init(&pod->hostile_random, world->spec.seed, "hostile", sim_pod_label(pod), pod->life);
@@ -274,15 +272,11 @@ static int make_hostile(struct sim_pod *pod)
         .context = pod,
         .noted = note_misdeed,
     };
-    int error = fault_hostile_new(&params, &pod->hostile);
-    if (error != 0) {
-        return error;
-    }
+    sim_must_succeed(fault_hostile_new(&params, &pod->hostile));
     pod->ports.net = *fault_hostile_port(pod->hostile);
     if (pod->is_hostile) {
         fault_hostile_set(pod->hostile, &pod->hostile_spec);
     }
-    return 0;
 }
 
 static int make_ports(struct sim_pod *pod)
@@ -311,17 +305,18 @@ static int make_ports(struct sim_pod *pod)
         return error;
     }
     sim_pod_keep_leases(pod);
-    error = make_hostile(pod);
-    if (error != 0) {
-        return error;
-    }
+    make_hostile(pod);
     sim_endpoint_datagrams(pod->endpoint, pod, sim_pod_receive_message);
-    error = world->spec.cluster.consensus == SIM_CONSENSUS_RAFT ? make_raft(pod) : make_ideal(pod);
-    if (error != 0) {
-        return error;
+    if (world->spec.cluster.consensus == SIM_CONSENSUS_RAFT) {
+        error = make_raft(pod);
+    } else {
+        make_ideal(pod);
     }
-    return sim_port_watch_new(world->check, pod->checked, world->truth, &world->run->memory,
-                              &pod->ports, &pod->watch);
+    if (error == 0) {
+        pod->watch = sim_port_watch_new(world->check, pod->checked, world->truth,
+                                        &world->run->memory, &pod->ports);
+    }
+    return error;
 }
 
 /* ---- The end of a life ------------------------------------------------------------------------------ */
@@ -364,7 +359,6 @@ static void tell_wait(void *context, uint64_t argument)
 static void tell_soon(struct sim_world *world, const struct sim_wait *wait)
 {
     struct told_wait *told = sim_world_hold(world, sizeof *told);
-    RP_ASSERT(told != NULL);
     told->wait = *wait;
     told->world = world;
     (void)sim_event_queue_add(world->queue, 0, SIM_EVENT_POD, tell_wait, told, 0);
@@ -446,8 +440,7 @@ static void fail_boot(struct sim_pod *pod, const char *note)
 static struct rp_entry_pool *pool_of(struct sim_pod *pod)
 {
     if (pod->pool == NULL && pod->number < UNSHARED_POD_COUNT && sim_heap_is_sanitized()) {
-        int error = rp_entry_pool_new(&pod->world->alloc, &pod->pool);
-        RP_ASSERT(error == 0);
+        sim_must_succeed(rp_entry_pool_new(&pod->world->alloc, &pod->pool));
     }
     return pod->pool != NULL ? pod->pool : pod->world->pool;
 }
@@ -504,12 +497,10 @@ static void boot(void *context, uint64_t argument)
     pod->observer = (struct rp_observer){pod, observe};
     sim_pod_prepare_member(pod);
     char note[160] = "";
-    int error = sim_pod_place_config(pod);
+    sim_pod_place_config(pod);
     pod->judgement = rp_config_judge(&pod->config, rp_release_traits(pod->release),
                                      world->spec.cluster.has_clustering_license, note);
-    if (error == 0) {
-        error = make_ports(pod);
-    }
+    int error = make_ports(pod);
     if (error == 0) {
         error = make_node(pod, note);
     }
@@ -584,10 +575,8 @@ static void on_grace_over(void *context, uint64_t argument)
 
 static void add_wait(struct sim_pod *pod, const struct sim_wait *wait)
 {
-    struct sim_wait *waits =
-        rp_resize(&pod->world->alloc, pod->waits, (pod->wait_count + 1) * sizeof *waits);
-    RP_ASSERT(waits != NULL);
-    pod->waits = waits;
+    pod->waits =
+        sim_must(rp_resize(&pod->world->alloc, pod->waits, (pod->wait_count + 1) * sizeof *wait));
     pod->waits[pod->wait_count++] = *wait;
 }
 
@@ -748,7 +737,7 @@ static void lose_volume(struct sim_pod *pod, const struct fault_disk_spec *old_f
     }
     sim_truth_volume_lost(pod->world->truth, pod);
     pod->world->check->disk_moved(pod->checked, NULL);
-    RP_ASSERT(sim_pod_new_folder(pod) == 0);
+    sim_pod_new_folder(pod);
 }
 
 /* A successor that was told of faults before it had the volume has them on it. */
@@ -884,16 +873,13 @@ int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
 {
     struct sim_world *world = pod->world;
     struct succession *succession = sim_world_hold(world, sizeof *succession);
-    if (succession == NULL) {
-        return RP_ERR_NOMEM;
-    }
     int error = make_successor(pod, spec, &succession->successor);
-    if (error == 0 && spec->config != NULL) {
-        error = sim_pod_set_config(succession->successor, spec->config);
-    }
     if (error != 0) {
         sim_world_let_go(world, succession);
         return error;
+    }
+    if (spec->config != NULL) {
+        sim_pod_set_config(succession->successor, spec->config);
     }
     if (spec->has_release) {
         sim_pod_set_release(succession->successor, spec->release);

@@ -4,6 +4,7 @@
  * Not modelled: one volume that is attached to both. */
 #include <stdio.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
 
 static bool has_id(const struct sim_pod *pod, struct rp_view node_id)
@@ -16,8 +17,7 @@ static bool has_id(const struct sim_pod *pod, struct rp_view node_id)
 char *sim_world_rank_name(const struct sim_world *world, const char *id, uint32_t rank)
 {
     size_t size_bytes = strlen(id) + sizeof "#4294967295";
-    char *name = rp_allocate(&world->alloc, size_bytes);
-    RP_ASSERT(name != NULL);
+    char *name = sim_must(rp_allocate(&world->alloc, size_bytes));
     (void)snprintf(name, size_bytes, "%s#%u", id, (unsigned)rank);
     return name;
 }

@@ -1,9 +1,9 @@
 #include "sim/cluster/port_watch.h"
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/truth.h"
-#include "sim/base/alloc.h"
 
 struct sim_port_watch {
     struct sim_alloc_watch *memory;     /* borrowed */
@@ -279,14 +279,11 @@ static bool on_expects_member(void *context)
 
 /* ---- Birth and death ----------------------------------------------------------------------------- */
 
-int sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
-                       struct sim_truth *truth, struct sim_alloc_watch *memory,
-                       struct rp_ports *ports, struct sim_port_watch **watch_out)
+struct sim_port_watch *sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
+                                          struct sim_truth *truth, struct sim_alloc_watch *memory,
+                                          struct rp_ports *ports)
 {
-    struct sim_port_watch *watch = rp_allocate_zeroed(memory->below, sizeof *watch);
-    if (watch == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_port_watch *watch = sim_allocate(memory->below, sizeof *watch);
     watch->memory = memory;
     watch->check = check;
     watch->pod = pod;
@@ -301,8 +298,7 @@ int sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod
     ports->consensus = (struct rp_consensus_port){
         watch, start, status,   is_member, awaits_vote, propose, read_index,  admit,
         expel, route, departed, transfer,  leave,       stop,    peer_session};
-    *watch_out = watch;
-    return 0;
+    return watch;
 }
 
 const struct rp_net_events *sim_port_watch_events(struct sim_port_watch *watch,

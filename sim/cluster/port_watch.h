@@ -17,10 +17,10 @@ struct sim_truth;
 
 /* Puts itself between the node and `ports`: net and consensus become its own, and alloc that of
  * `memory`, which is listened to while bytes from outside are being taken in. Truth hears of each command before it is
- * applied. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
-                                   struct sim_truth *truth, struct sim_alloc_watch *memory,
-                                   struct rp_ports *ports, struct sim_port_watch **watch_out);
+ * applied. */
+struct sim_port_watch *sim_port_watch_new(const struct sim_check_port *check, struct check_pod *pod,
+                                          struct sim_truth *truth, struct sim_alloc_watch *memory,
+                                          struct rp_ports *ports);
 /* The node's own network events; what is returned is for whoever calls them. Once, before the first
  * call. Borrowed. */
 const struct rp_net_events *sim_port_watch_events(struct sim_port_watch *watch,

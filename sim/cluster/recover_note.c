@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
@@ -12,13 +13,6 @@
 
 /* Files told by name; more are counted. */
 #define FILES_TOLD 50
-
-static char *copy_text(const char *text)
-{
-    char *copy = strdup(text);
-    RP_ASSERT(copy != NULL);
-    return copy;
-}
 
 /* "": the scenario's own. */
 static const char *cluster_of(const struct sim_world *world)
@@ -32,9 +26,7 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
 {
     struct sim_result *result = &world->run->result;
     size_t count = result->unrecoverable_count;
-    char *name = malloc(path.length_bytes * SIM_PRINTABLE_GROWTH + 1);
-    RP_ASSERT(name != NULL);
-    name[sim_printable(path, name)] = '\0';
+    char *name = sim_printable_view(path);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_unrecoverable *noted = &result->unrecoverable[row];
         if (strcmp(noted->what, what) == 0 && strcmp(noted->cluster, cluster_of(world)) == 0 &&
@@ -43,15 +35,13 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
             return;
         }
     }
-    struct sim_unrecoverable *grown =
-        realloc(result->unrecoverable, (count + 1) * sizeof *result->unrecoverable);
-    RP_ASSERT(grown != NULL);
-    result->unrecoverable = grown;
-    grown[count] = (struct sim_unrecoverable){
+    result->unrecoverable =
+        sim_must(realloc(result->unrecoverable, (count + 1) * sizeof *result->unrecoverable));
+    result->unrecoverable[count] = (struct sim_unrecoverable){
         .what = what,
-        .cluster = copy_text(cluster_of(world)),
+        .cluster = sim_copy_text(cluster_of(world)),
         .path = name,
-        .reason = copy_text(reason),
+        .reason = sim_copy_text(reason),
     };
     result->unrecoverable_count = count + 1;
 }

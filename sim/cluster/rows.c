@@ -1,13 +1,13 @@
 #include "sim/cluster/rows.h"
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 /* Room for one more in an array that doubles. */
 static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
 {
     if ((count & (count - 1)) == 0) {
-        array = rp_resize(alloc, array, (count == 0 ? 1 : count * 2) * sizeof(void *));
-        RP_ASSERT(array != NULL);
+        array = sim_must(rp_resize(alloc, array, (count == 0 ? 1 : count * 2) * sizeof(void *)));
     }
     return array;
 }
@@ -29,8 +29,7 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
 {
     RP_ASSERT(version->part_count == 0);
     if (source_count == 0) {
-        struct sim_rows *rows = rp_allocate_zeroed(alloc, sizeof *rows);
-        RP_ASSERT(rows != NULL);
+        struct sim_rows *rows = sim_allocate(alloc, sizeof *rows);
         hold(alloc, version, rows);
         return;
     }

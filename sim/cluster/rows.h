@@ -57,7 +57,7 @@ bool sim_version_is_stale(const struct sim_version *version, const struct sim_ve
 /* Does another version hold any of its rows? */
 bool sim_rows_are_shared(const struct sim_version *version);
 
-/* Gives the version its rows: new ones, or with sources theirs. Once; out of memory is a panic. */
+/* Gives the version its rows: new ones, or with sources theirs. Call it once. */
 void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
                     const struct sim_version *const *sources, size_t source_count);
 

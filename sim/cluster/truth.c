@@ -4,6 +4,7 @@
 
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/base/dense.h"
 
@@ -48,19 +49,14 @@ struct sim_truth {
     size_t page_place, page_passed;
 };
 
-int sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc,
-                  struct sim_truth **truth_out)
+struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc)
 {
-    struct sim_truth *truth = rp_allocate_zeroed(alloc, sizeof *truth);
-    if (truth == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_truth *truth = sim_allocate(alloc, sizeof *truth);
     truth->world = world;
     truth->alloc = alloc;
     sim_alloc_scope_init(&truth->rows, alloc);
     truth->paths = sim_world_paths(world);
-    *truth_out = truth;
-    return 0;
+    return truth;
 }
 
 void sim_truth_free(struct sim_truth *truth)
@@ -130,8 +126,7 @@ static void give_rows(struct sim_truth *truth, struct version_record *record,
 {
     const struct rp_alloc *alloc = &truth->rows.alloc;
     const struct sim_version **sources =
-        rp_allocate(alloc, (flushed->source_count + 1) * sizeof sources[0]);
-    RP_ASSERT(sources != NULL);
+        sim_must(rp_allocate(alloc, (flushed->source_count + 1) * sizeof sources[0]));
     size_t count = 0;
     for (size_t row = 0; row < flushed->source_count; row += 1) {
         struct rp_view path = flushed->sources[row];
@@ -158,10 +153,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
         return 0;
     }
     struct version_record *record =
-        rp_allocate_zeroed(truth->alloc, sizeof *record + sha256.length_bytes);
-    if (record == NULL) {
-        return RP_ERR_NOMEM;
-    }
+        sim_allocate(truth->alloc, sizeof *record + sha256.length_bytes);
     if (sha256.length_bytes != 0) {
         memcpy(record->sha256, sha256.bytes, sha256.length_bytes);
     }
@@ -218,8 +210,8 @@ static void grow_bits(struct sim_truth *truth, struct file_record *record, uint6
     if (needed <= record->word_count) {
         return;
     }
-    record->holder_bits = rp_resize(truth->alloc, record->holder_bits, needed * sizeof(uint64_t));
-    RP_ASSERT(record->holder_bits != NULL);
+    record->holder_bits =
+        sim_must(rp_resize(truth->alloc, record->holder_bits, needed * sizeof(uint64_t)));
     memset(record->holder_bits + record->word_count, 0,
            (needed - record->word_count) * sizeof(uint64_t));
     record->word_count = needed;
@@ -344,8 +336,7 @@ static struct file_record *file_of(struct sim_truth *truth, struct rp_view text)
     if (record != NULL) {
         return record;
     }
-    record = rp_allocate_zeroed(truth->alloc, sizeof *record);
-    RP_ASSERT(record != NULL);
+    record = sim_allocate(truth->alloc, sizeof *record);
     record->file.path = path->text;
     record->origin_pod = UINT64_MAX;
     record->number = (uint32_t)truth->file_count++;
@@ -720,10 +711,10 @@ static void sort_files(struct sim_truth *truth)
     if (new_count == 0) {
         return;
     }
-    struct file_record **news = rp_allocate(truth->alloc, new_count * sizeof(struct file_record *));
-    struct file_record **sorted =
-        rp_resize(truth->alloc, truth->sorted, truth->file_count * sizeof(struct file_record *));
-    RP_ASSERT(news != NULL && sorted != NULL);
+    struct file_record **news =
+        sim_allocate(truth->alloc, new_count * sizeof(struct file_record *));
+    struct file_record **sorted = sim_must(
+        rp_resize(truth->alloc, truth->sorted, truth->file_count * sizeof(struct file_record *)));
     for (size_t row = 0; row < new_count; row += 1) {
         news[row] = sim_dense_get(&truth->files, old_count + row);
     }

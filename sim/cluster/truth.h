@@ -29,8 +29,7 @@ struct sim_truth_file {
     const struct sim_version *former;  /* that this one took the place of; NULL: none */
 };
 
-RP_MUST_USE int sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc,
-                              struct sim_truth **truth_out);
+struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc);
 void sim_truth_free(struct sim_truth *truth);
 
 /* A flush made this body; called before the node can show it. */

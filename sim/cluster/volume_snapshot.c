@@ -1,5 +1,6 @@
 #include "sim/cluster/volume_snapshot.h"
 
+#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
 
@@ -22,13 +23,6 @@ static struct sim_volume_snapshot *find(const struct sim_pod *pod, struct rp_vie
     return snapshot;
 }
 
-static void discard(struct sim_pod *pod, struct sim_volume_snapshot *snapshot)
-{
-    sim_store_image_free(snapshot->files);
-    sim_raft_folder_free(snapshot->folder);
-    rp_release(&pod->world->alloc, snapshot);
-}
-
 int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
 {
     RP_ASSERT(name.length_bytes > 0);
@@ -36,15 +30,9 @@ int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
         return RP_ERR_INVALID;
     }
     struct sim_volume_snapshot *snapshot =
-        rp_allocate_zeroed(&pod->world->alloc, sizeof *snapshot + name.length_bytes);
-    if (snapshot == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    if (sim_store_image_new(pod->store, &snapshot->files) != 0 ||
-        sim_raft_folder_copy(pod->folder, sim_pod_is_up(pod), &snapshot->folder) != 0) {
-        discard(pod, snapshot);
-        return RP_ERR_NOMEM;
-    }
+        sim_allocate(&pod->world->alloc, sizeof *snapshot + name.length_bytes);
+    snapshot->files = sim_store_image_new(pod->store);
+    snapshot->folder = sim_raft_folder_copy(pod->folder, sim_pod_is_up(pod));
     if (sim_raft_folder_cluster(snapshot->folder) == NULL) {
         sim_raft_folder_set_cluster(snapshot->folder, pod->world);
     }
@@ -105,7 +93,6 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
 {
     struct sim_world *world = pod->world;
     const struct sim_volume_snapshot *snapshot = find(source, name);
-    struct sim_raft_folder *folder = NULL;
     if (snapshot == NULL) {
         return RP_ERR_NOT_FOUND;
     }
@@ -116,9 +103,7 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
                           source->world->spec.cluster.consensus != SIM_CONSENSUS_RAFT)) {
         return RP_ERR_UNSUPPORTED;
     }
-    if (sim_raft_folder_copy(snapshot->folder, false, &folder) != 0) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_raft_folder *folder = sim_raft_folder_copy(snapshot->folder, false);
     sim_reach_fault(sim_world_reach(world), "restore_volume");
     sim_trace_note(world->trace, "volume-restored", pod->label, strlen(pod->label));
     sim_pod_mark(pod, "volume-restored", name);
@@ -138,6 +123,8 @@ void sim_pod_free_snapshots(struct sim_pod *pod)
     while (pod->snapshots != NULL) {
         struct sim_volume_snapshot *snapshot = pod->snapshots;
         pod->snapshots = snapshot->older;
-        discard(pod, snapshot);
+        sim_store_image_free(snapshot->files);
+        sim_raft_folder_free(snapshot->folder);
+        rp_release(&pod->world->alloc, snapshot);
     }
 }

@@ -10,12 +10,12 @@
 
 #include "sim/cluster/pod.h"
 
-/* Each pod has its own names. Errors: RP_ERR_INVALID (the name is taken), RP_ERR_NOMEM. */
+/* Each pod has its own names. Errors: RP_ERR_INVALID (the name is taken). */
 RP_MUST_USE int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name);
 size_t sim_pod_snapshot_count(const struct sim_pod *pod);
 /* Restores a snapshot that `source` took, which may be the pod itself. Faults and capacity of the disk stay as they are,
  * and the snapshot can be used again. Errors, after which nothing has changed: RP_ERR_NOT_FOUND, RP_ERR_BUSY (the pod is
- * not down), RP_ERR_UNSUPPORTED (another pod's, with ideal consensus), RP_ERR_NOMEM. */
+ * not down), RP_ERR_UNSUPPORTED (another pod's, with ideal consensus). */
 RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source,
                                        struct rp_view name);
 /* Returns true if the pod's volume comes from another cluster. */

@@ -3,26 +3,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/base/alloc.h"
 
 /* A world's birth and death, its pods, and what it says of itself. The run is in run_phases.c. */
 
 char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length)
 {
-    char *copy = rp_allocate(&world->alloc, length + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, text, length);
-    copy[length] = '\0';
-    return copy;
+    char *copy = sim_allocate(&world->alloc, length + 1);
+    return length == 0 ? copy : memcpy(copy, text, length);
 }
 
 void *sim_world_hold(struct sim_world *world, size_t size_bytes)
 {
-    return rp_allocate_zeroed(&world->held.alloc, size_bytes);
+    return sim_allocate(&world->held.alloc, size_bytes);
 }
 
 void sim_world_let_go(struct sim_world *world, void *block)
@@ -112,35 +109,20 @@ static void init_identities(struct sim_world *world)
     sim_rng_init(&world->identities, world->spec.seed, "raft-ids", key, 0);
 }
 
-/* The world is the run's from now on. */
-static void take_world(struct sim_run *run, struct sim_world *world)
+struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec)
 {
-    run->worlds = rp_resize(&run->alloc, (void *)run->worlds,
-                            (run->world_count + 1) * sizeof(struct sim_world *));
-    RP_ASSERT(run->worlds != NULL);
-    run->worlds[run->world_count++] = world;
-}
-
-int sim_world_make(struct sim_run *run, const struct sim_world_spec *spec,
-                   struct sim_world **world_out)
-{
-    struct sim_world *world = rp_allocate_zeroed(&run->alloc, sizeof *world);
-    if (world == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_world *world = sim_allocate(&run->alloc, sizeof *world);
     world->alloc = run->alloc;
     borrow_parts(world, run);
     sim_alloc_scope_init(&world->held, &run->alloc);
     rp_table_init(&world->cut_offs, &world->alloc);
     rp_table_init(&world->pods_by_id, &world->alloc);
-    take_world(run, world);
-    *world_out = world;
-    int error = sim_world_spec_copy(spec, &world->spec);
-    if (error == 0) {
-        init_identities(world);
-        error = sim_ideal_log_new(&world->alloc, 0, &world->ideal_log);
-    }
-    return error == 0 ? sim_truth_new(world, &world->alloc, &world->truth) : error;
+    *SIM_APPEND_IN(&run->alloc, run->worlds, run->world_count, run->world_max) = world;
+    sim_world_spec_copy(spec, &world->spec);
+    init_identities(world);
+    world->ideal_log = sim_ideal_log_new(&world->alloc, 0);
+    world->truth = sim_truth_new(world, &world->alloc);
+    return world;
 }
 
 static void drop_waits(struct sim_pod *pod)
@@ -259,20 +241,13 @@ static const struct sim_node_spec *exception_of(const struct sim_world *world, c
 
 static void list_pod(struct sim_world *world, struct sim_pod *pod)
 {
-    if (world->pod_count == world->pod_max) {
-        world->pod_max = world->pod_max == 0 ? 16 : world->pod_max * 2;
-        world->pods =
-            rp_resize(&world->alloc, world->pods, world->pod_max * sizeof(struct sim_pod *));
-        RP_ASSERT(world->pods != NULL);
-    }
-    world->pods[world->pod_count++] = pod;
+    *SIM_APPEND_IN(&world->alloc, world->pods, world->pod_count, world->pod_max) = pod;
     if (rp_table_get(&world->pods_by_id, sim_pod_id(pod)) == NULL) {
-        int error = rp_table_put(&world->pods_by_id, sim_pod_id(pod), pod, NULL);
-        RP_ASSERT(error == 0);
+        sim_table_put(&world->pods_by_id, sim_pod_id(pod), pod);
     }
 }
 
-static int fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
+static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
 {
     const struct sim_node_spec *exception = exception_of(world, pod->id);
     const struct rp_config *config = spec->config;
@@ -286,26 +261,19 @@ static int fill_pod(struct sim_world *world, struct sim_pod *pod, const struct s
     }
     pod->zone =
         sim_world_copy_text(world, zone == NULL ? "" : zone, zone == NULL ? 0 : strlen(zone));
-    int error = rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config);
-    if (error == 0) {
-        sim_world_note_macs(world, pod);
-        error = sim_net_site(world->net, sim_pod_label(pod), sim_pod_zone(pod), &pod->site);
-    }
-    if (error == 0) {
-        int64_t wall_base_ns =
-            SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)world->run->zero_ns;
-        error = sim_clock_new(&world->alloc, world->queue, wall_base_ns, &pod->clock);
-    }
-    if (error == 0) {
-        sim_pod_new_address(pod);
-        error = sim_pod_new_volume(pod);
-    }
-    if (error == 0 && spec->has_capacity) {
+    sim_must_succeed(
+        rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
+    sim_world_note_macs(world, pod);
+    pod->site = sim_net_site(world->net, sim_pod_label(pod), sim_pod_zone(pod));
+    int64_t wall_base_ns = SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)world->run->zero_ns;
+    pod->clock = sim_clock_new(&world->alloc, world->queue, wall_base_ns);
+    sim_pod_new_address(pod);
+    sim_pod_new_volume(pod);
+    if (spec->has_capacity) {
         sim_store_set_capacity(pod->store, spec->capacity_bytes);
-    } else if (error == 0 && exception != NULL && exception->has_capacity) {
+    } else if (exception != NULL && exception->has_capacity) {
         sim_store_set_capacity(pod->store, exception->capacity_bytes);
     }
-    return error;
 }
 
 static char *make_label(const struct sim_world *world, const char *id)
@@ -314,8 +282,7 @@ static char *make_label(const struct sim_world *world, const char *id)
         return sim_world_copy_text(world, id, strlen(id));
     }
     size_t name_bytes = strlen(world->spec.cluster.name), id_bytes = strlen(id);
-    char *label = rp_allocate(&world->alloc, name_bytes + id_bytes + 2);
-    RP_ASSERT(label != NULL);
+    char *label = sim_must(rp_allocate(&world->alloc, name_bytes + id_bytes + 2));
     memcpy(label, world->spec.cluster.name, name_bytes);
     label[name_bytes] = '/';
     memcpy(label + name_bytes + 1, id, id_bytes + 1);
@@ -359,14 +326,8 @@ static uint64_t next_of_role(struct sim_world *world, const char *role)
 
 static void number_pod(struct sim_run *run, struct sim_pod *pod)
 {
-    if (run->pod_count == run->pod_max) {
-        run->pod_max = run->pod_max == 0 ? 16 : run->pod_max * 2;
-        run->pods =
-            rp_resize(&run->alloc, (void *)run->pods, run->pod_max * sizeof(struct sim_pod *));
-        RP_ASSERT(run->pods != NULL);
-    }
     pod->number = run->pod_count;
-    run->pods[run->pod_count++] = pod;
+    *SIM_APPEND_IN(&run->alloc, run->pods, run->pod_count, run->pod_max) = pod;
 }
 
 /* NULL: it is taken. */
@@ -391,13 +352,11 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
     const char *name = spec->id != NULL ? spec->id : id;
     char *rank_name = sim_world_rank_name(world, name, rank);
     char *label = claim_label(world, rank == 1 ? name : rank_name);
-    struct sim_pod *pod = label == NULL ? NULL : rp_allocate_zeroed(&world->alloc, sizeof *pod);
-    if (pod == NULL) {
-        int refusal = label == NULL ? RP_ERR_INVALID : RP_ERR_NOMEM;
-        rp_release(&world->alloc, label);
+    if (label == NULL) {
         rp_release(&world->alloc, rank_name);
-        return refusal;
+        return RP_ERR_INVALID;
     }
+    struct sim_pod *pod = sim_allocate(&world->alloc, sizeof *pod);
     pod->world = world;
     pod->id_bytes = strlen(name);
     pod->id = sim_world_copy_text(world, name, pod->id_bytes);
@@ -409,10 +368,10 @@ int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spe
     pod->checked = world->check->pod_added(world->checks, pod);
     pod->role = sim_world_copy_text(world, spec->role, strlen(spec->role));
     list_pod(world, pod);
-    int error = fill_pod(world, pod, spec);
+    fill_pod(world, pod, spec);
     sim_truth_pod_added(world->truth, pod);
     *pod_out = pod;
-    return error; /* a pod that could not be filled stays down and is freed with the world */
+    return 0;
 }
 
 /* A pod on an empty volume that does not boot yet. */
@@ -541,16 +500,6 @@ size_t sim_world_manifest(struct sim_world *world, size_t from, struct sim_manif
 
 /* ---- Verdicts and samples ------------------------------------------------------------------------------ */
 
-/* The result's texts are libc's: they are handed out with it. */
-static char *copy_libc(const char *text, size_t length)
-{
-    char *copy = malloc(length + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, text, length);
-    copy[length] = '\0';
-    return copy;
-}
-
 /* What is violated, by whom; the texts are the caller's. */
 struct violation_words {
     const char *property, *place, *detail;
@@ -592,28 +541,23 @@ static void add_violation(struct sim_world *world, const struct violation_words 
             return;
         }
     }
-    struct sim_violation *grown =
-        realloc(result->violations, (result->violation_count + 1) * sizeof *result->violations);
-    RP_ASSERT(grown != NULL);
-    result->violations = grown;
-    result->violations[result->violation_count++] = (struct sim_violation){
-        .property = copy_libc(words->property, strlen(words->property)),
+    struct sim_violation *violation = sim_result_add_violation(result);
+    *violation = (struct sim_violation){
+        .property = sim_copy_text(words->property),
         .time_ns = sim_world_now(world),
-        .node = copy_libc((const char *)words->node_id.bytes, words->node_id.length_bytes),
-        .place = copy_libc(words->place, strlen(words->place)),
-        .detail = copy_libc(words->detail, strlen(words->detail)),
+        .node = sim_copy_view(words->node_id),
+        .place = sim_copy_text(words->place),
+        .detail = sim_copy_text(words->detail),
         .has_release = words->has_release,
         .release = words->release,
         .is_of_closing = words->is_of_closing,
     };
     if (words->unmet != NULL) {
-        memcpy(result->violations[result->violation_count - 1].unmet, words->unmet,
-               SIM_UNMET_COUNT * sizeof *words->unmet);
+        memcpy(violation->unmet, words->unmet, SIM_UNMET_COUNT * sizeof *words->unmet);
     }
     sim_trace_note(world->trace, "violation", words->property, strlen(words->property));
     if (world->run->watch.violated != NULL) {
-        world->run->watch.violated(world->run->watch.context, world,
-                                   &result->violations[result->violation_count - 1]);
+        world->run->watch.violated(world->run->watch.context, world, violation);
     }
 }
 
@@ -671,12 +615,10 @@ void sim_world_metric(struct sim_world *world, const char *name, double value)
         metric = strcmp(result->metrics[row].name, name) == 0 ? &result->metrics[row] : NULL;
     }
     if (metric == NULL) {
-        struct sim_metric_summary *grown =
-            realloc(result->metrics, (result->metric_count + 1) * sizeof *result->metrics);
-        RP_ASSERT(grown != NULL);
-        result->metrics = grown;
+        result->metrics = sim_must(
+            realloc(result->metrics, (result->metric_count + 1) * sizeof *result->metrics));
         metric = &result->metrics[result->metric_count++];
-        *metric = (struct sim_metric_summary){.name = copy_libc(name, strlen(name)), .max = value};
+        *metric = (struct sim_metric_summary){.name = sim_copy_text(name), .max = value};
     }
     metric->count += 1;
     metric->last = value;
@@ -702,10 +644,8 @@ static size_t find_name(char *const *names, size_t count, const char *name)
 static void add_name(char ***names, size_t *count, const char *name)
 {
     if (find_name(*names, *count, name) == *count) {
-        char **grown = realloc(*names, (*count + 1) * sizeof(char *));
-        RP_ASSERT(grown != NULL);
-        *names = grown;
-        grown[(*count)++] = copy_libc(name, strlen(name));
+        *names = sim_must(realloc(*names, (*count + 1) * sizeof(char *)));
+        (*names)[(*count)++] = sim_copy_text(name);
     }
 }
 

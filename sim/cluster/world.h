@@ -95,7 +95,7 @@ struct sim_world_spec {
 
 /* The defaults of scenario-api.md: 1 writer, 3 readers, raft, 5 voters, `current`, 200us..2ms,
  * 10 Gbit/s, no loss, 2 GiB/s and 1 GiB/s, 50us..200us, 1 TiB. Owns its strings. */
-RP_MUST_USE int sim_world_spec_init(struct sim_world_spec *spec);
+void sim_world_spec_init(struct sim_world_spec *spec);
 void sim_world_spec_clear(struct sim_world_spec *spec);
 
 /* ---- Life ------------------------------------------------------------------------------------ */
@@ -109,43 +109,20 @@ struct sim_story {
     void (*dropped)(void *context); /* the story ended or ran out of time: let go of everything */
 };
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_INVALID; `note_out` (160 bytes) then says what is wrong. */
-RP_MUST_USE int sim_world_new(const struct sim_world_spec *spec, struct sim_world **world_out,
-                              char note_out[160]);
-void sim_world_free(struct sim_world *world);
-
-/* Set-up, story, closing; then the result is complete (sim/result/result.h). Errors: RP_ERR_TIMEOUT when
- * the cluster did not become ready in set-up, RP_ERR_INVALID when it cannot begin with its files (`note_out`), else 0
- * whatever the verdict. */
-RP_MUST_USE int sim_world_run(struct sim_world *world, const struct sim_story *story,
-                              char note_out[160]);
-/* The story returned; closing begins after this event. */
-void sim_world_story_done(struct sim_world *world);
-/* The script stopped with an error (verdict `error`): the run ends at once. Text is copied. */
-void sim_world_story_error(struct sim_world *world, const char *text);
-/* Set from a signal handler or a --timeout watch: the loop ends at the next event. */
-void sim_world_interrupt(struct sim_world *world);
-/* Interrupts the run and cuts hashing short too, so that no later violation is recorded. */
-void sim_world_abandon(struct sim_world *world);
-/* Grows with each event of the run. May be read by a signal handler. */
-uint64_t sim_world_progress(const struct sim_world *world);
 struct sim_violation;
 struct sim_decision;
-/* Called with what becomes of the run, as it is added to the result, by any of its worlds; `lives` now and then. Before
- * the run; copied. Each may be NULL. */
+/* Called with what becomes of the run, as it is added to the result, by any of its worlds; `lives` now and then. Each
+ * may be NULL. */
 struct sim_run_watch {
     void *context;
     void (*violated)(void *context, struct sim_world *world, const struct sim_violation *violation);
     void (*decided)(void *context, struct sim_world *world, const struct sim_decision *decision);
     void (*lives)(void *context, const struct sim_world *world);
 };
-void sim_world_watch_run(struct sim_world *world, const struct sim_run_watch *watch);
 
 /* Property `liveness` or `scenario-check`; the run goes on. Text is copied. */
 void sim_world_fail(struct sim_world *world, const char *property, struct rp_view node_id,
                     const char *place, const char *detail);
-/* `liveness`, with the invariants of liveness behind the detail that do not hold at this moment. */
-void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail);
 
 /* A checker's verdict on a node (NULL: on the cluster). `place`: what kind of node, in what
  * state; nothing that a seed changes. Texts are copied; repeats of one (property, node, place) are counted
@@ -155,6 +132,11 @@ void sim_world_violate(struct sim_world *world, const char *property, struct sim
 /* The same of a former life of the pod, which ran as that release. */
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
                           enum rp_release release, const char *place, const char *detail);
+/* Returns the result of the run, borrowed from the world. */
+struct sim_result *sim_world_result(struct sim_world *world);
+/* Appends the nodes that are known so far to be cut off from this cluster. */
+struct sim_cut_off_list;
+void sim_world_list_cut_offs(struct sim_world *world, struct sim_cut_off_list *list);
 struct sim_truth *sim_world_truth(struct sim_world *world);
 struct sim_paths *sim_world_paths(struct sim_world *world); /* those of the run */
 /* How much memory all nodes of the run have asked for so far. */
@@ -190,11 +172,8 @@ struct sim_hash_check *sim_world_hash_check(struct sim_world *world);
 /* A sim_world is one cluster. Further ones live in the same run: one virtual time, network and
  * address space, one trace and result; all else is their own, and calls see their own only. Their
  * nodes' labels stand behind the cluster's name ("other/reader-1").
- *
- * The nodes boot from now on by the ordinary handshakes. The world belongs to the run. Errors:
- * RP_ERR_NOMEM, RP_ERR_INVALID (`note_out` says why: the name is taken). */
-RP_MUST_USE int sim_world_join(struct sim_world *world, const struct sim_cluster_spec *cluster,
-                               struct sim_world **joined_out, char note_out[160]);
+  */
+
 /* Every node is ready, or has been refused its start. False: `note_out` names one that is not. */
 bool sim_world_has_come_up(struct sim_world *world, char note_out[160]);
 /* Checks `cluster.leader` once the cluster has come up. Returns false, with the reason, if that node

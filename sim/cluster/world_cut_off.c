@@ -6,6 +6,7 @@
 #include "protocol/limits.h"
 #include "protocol/registration/forward_server.h"
 #include "protocol/release.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/result/cut_off.h"
@@ -105,12 +106,9 @@ static struct cut_off *find_cut_off(struct sim_world *world, const struct cut_of
     if (pair != NULL) {
         return pair;
     }
-    pair = rp_allocate_zeroed(&world->alloc, sizeof *pair);
-    RP_ASSERT(pair != NULL);
+    pair = sim_allocate(&world->alloc, sizeof *pair);
     pair->key = *key;
-    int error =
-        rp_table_put(&world->cut_offs, rp_view_make(&pair->key, sizeof pair->key), pair, NULL);
-    RP_ASSERT(error == 0);
+    sim_table_put(&world->cut_offs, rp_view_make(&pair->key, sizeof pair->key), pair);
     return pair;
 }
 
@@ -245,30 +243,16 @@ static int order_of_keys(const void *left_pointer, const void *right_pointer)
 static void set_side(struct sim_cut_off_side *side, const struct sim_pod *pod, uint64_t release,
                      int64_t off_ns)
 {
-    size_t size_bytes = strlen(pod->label) + 1;
-    side->node = malloc(size_bytes);
-    RP_ASSERT(side->node != NULL);
-    memcpy(side->node, pod->label, size_bytes);
+    side->node = sim_copy_text(pod->label);
     side->release = rp_release_name((enum rp_release)release);
     side->clock_off_s = (double)off_ns / 1e9;
-}
-
-static struct sim_cut_off *append(struct sim_cut_off_list *list)
-{
-    struct sim_cut_off *longer = realloc(list->rows, (list->count + 1) * sizeof *longer);
-    RP_ASSERT(longer != NULL);
-    memset(&longer[list->count], 0, sizeof *longer);
-    list->rows = longer;
-    list->count += 1;
-    return &longer[list->count - 1];
 }
 
 static void list_pairs(struct sim_world *world, struct sim_cut_off_list *list)
 {
     size_t count = rp_table_count(&world->cut_offs), cursor = 0, used = 0;
-    struct cut_off **pairs = calloc(count + 1, sizeof(struct cut_off *));
+    struct cut_off **pairs = sim_calloc(count + 1, sizeof(struct cut_off *));
     const struct sim_pod *core = count == 0 ? NULL : sim_recover_core(world);
-    RP_ASSERT(pairs != NULL);
     for (struct cut_off *pair; (pair = rp_table_next(&world->cut_offs, &cursor)) != NULL;) {
         pairs[used++] = pair;
     }
@@ -277,7 +261,8 @@ static void list_pairs(struct sim_world *world, struct sim_cut_off_list *list)
         const struct cut_off_key *key = &pairs[row]->key;
         const struct sim_pod *colon = world->run->pods[key->colon];
         const struct sim_pod *nul = world->run->pods[key->nul];
-        struct sim_cut_off *told = append(list);
+        struct sim_cut_off *told =
+            SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity);
         judge_odd(pairs[row], colon, nul, core);
         set_side(&told->colon, colon, key->colon_release, pairs[row]->colon_off_ns);
         set_side(&told->nul, nul, key->nul_release, pairs[row]->nul_off_ns);
@@ -297,7 +282,8 @@ static void list_alone(const struct sim_world *world, struct sim_cut_off_list *l
         if (pod->is_gone || pod->life == 0 || pod->judgement == RP_CONFIG_RUN) {
             continue;
         }
-        struct sim_cut_off *told = append(list);
+        struct sim_cut_off *told =
+            SIM_APPEND_IN(sim_libc_alloc(), list->rows, list->count, list->capacity);
         set_side(&told->colon, pod, (uint64_t)pod->life_release, 0);
         told->colon.is_odd = true;
         told->cause = pod->judgement == RP_CONFIG_STANDALONE ? SIM_CUT_OFF_STANDALONE
@@ -316,7 +302,7 @@ void sim_world_list_cut_offs(struct sim_world *world, struct sim_cut_off_list *l
 void sim_world_sum_up_cut_offs(struct sim_world *world)
 {
     struct sim_result *result = &world->run->result;
-    struct sim_cut_off_list list = {result->cut_offs, result->cut_off_count};
+    struct sim_cut_off_list list = {result->cut_offs, result->cut_off_count, result->cut_off_count};
     sim_world_list_cut_offs(world, &list);
     result->cut_offs = list.rows;
     result->cut_off_count = list.count;

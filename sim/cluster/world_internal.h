@@ -4,9 +4,8 @@
 
 #include "sim/cluster/world_state.h"
 
-/* world_spec.c: deep; cleared by sim_world_spec_clear, whatever is returned */
-RP_MUST_USE int sim_world_spec_copy(const struct sim_world_spec *source,
-                                    struct sim_world_spec *target);
+/* world_spec.c: deep; cleared by sim_world_spec_clear */
+void sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_spec *target);
 
 /* pod_datagram.c */
 struct sim_secrets sim_pod_secrets(const struct sim_pod *pod); /* of the next life */
@@ -74,12 +73,12 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          struct rp_view address);
 
 /* pod.c */
-RP_MUST_USE int sim_pod_place_config(struct sim_pod *pod);
+void sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */
 void sim_pod_new_address(struct sim_pod *pod);
 void sim_pod_vacate(struct sim_pod *pod); /* its host answers no more */
-RP_MUST_USE int sim_pod_new_folder(struct sim_pod *pod);
-RP_MUST_USE int sim_pod_new_volume(struct sim_pod *pod);
+void sim_pod_new_folder(struct sim_pod *pod);
+void sim_pod_new_volume(struct sim_pod *pod);
 void sim_pod_keep_counters(struct sim_pod *pod);
 void sim_pod_thaw(struct sim_pod *pod);
 void sim_pod_free(struct sim_pod *pod);

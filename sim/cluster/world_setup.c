@@ -78,7 +78,6 @@ void sim_world_found(struct sim_world *world)
 {
     const struct sim_pod *first = first_leader(world);
     world->founders = sim_world_hold(world, world->pod_count * sizeof *world->founders);
-    RP_ASSERT(world->founders != NULL);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (pod != first) {

@@ -1,8 +1,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
-#include "sim/base/alloc.h"
 
 /* The defaults of a world, and copies of what a scenario declared. */
 
@@ -10,16 +10,11 @@
 
 static char *copy_text(const char *text)
 {
-    if (text == NULL) {
-        return NULL;
-    }
-    size_t size = strlen(text) + 1;
-    char *copy = malloc(size);
-    return copy == NULL ? NULL : memcpy(copy, text, size);
+    return text == NULL ? NULL : sim_copy_text(text);
 }
 
 /* A simulated cluster replicates unless the scenario says otherwise. */
-static int init_config(struct rp_config *config)
+static void init_config(struct rp_config *config)
 {
     static const struct {
         const char *key;
@@ -29,16 +24,15 @@ static int init_config(struct rp_config *config)
         {"replication_enabled", "true"},
         {"shared_secret", "the secret of the simulated cluster"},
     };
-    int error = rp_config_init(config, sim_libc_alloc());
-    for (size_t row = 0; error == 0 && row < sizeof SETTINGS / sizeof SETTINGS[0]; row += 1) {
+    sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
+    for (size_t row = 0; row < sizeof SETTINGS / sizeof SETTINGS[0]; row += 1) {
         char note[160];
-        error = rp_config_set_text(config, rp_view_text(SETTINGS[row].key),
-                                   rp_view_text(SETTINGS[row].value), note);
+        sim_must_succeed(rp_config_set_text(config, rp_view_text(SETTINGS[row].key),
+                                            rp_view_text(SETTINGS[row].value), note));
     }
-    return error;
 }
 
-int sim_world_spec_init(struct sim_world_spec *spec)
+void sim_world_spec_init(struct sim_world_spec *spec)
 {
     memset(spec, 0, sizeof *spec);
     spec->seed = 1;
@@ -56,7 +50,7 @@ int sim_world_spec_init(struct sim_world_spec *spec)
     spec->storage.latency_ns = (struct sim_range){50 * RP_NS_PER_US, 200 * RP_NS_PER_US};
     spec->storage.capacity_bytes = 1024 * GIB;
     spec->limit_ns = 30 * 60 * RP_NS_PER_S;
-    return spec->cluster.name == NULL ? RP_ERR_NOMEM : init_config(&spec->cluster.config);
+    init_config(&spec->cluster.config);
 }
 
 static void clear_exception(struct sim_node_spec *exception)
@@ -83,37 +77,28 @@ void sim_world_spec_clear(struct sim_world_spec *spec)
     memset(spec, 0, sizeof *spec);
 }
 
-static int copy_exception(const struct sim_node_spec *source, struct sim_node_spec *target)
+static void copy_exception(const struct sim_node_spec *source, struct sim_node_spec *target)
 {
     *target = *source;
-    target->config = NULL;
     target->id = copy_text(source->id);
     target->zone = copy_text(source->zone);
-    if (source->config == NULL) {
-        return 0;
+    if (source->config != NULL) {
+        target->config = sim_calloc(1, sizeof *target->config);
+        sim_must_succeed(rp_config_copy(source->config, target->config));
     }
-    target->config = calloc(1, sizeof *target->config);
-    return target->config == NULL ? RP_ERR_NOMEM : rp_config_copy(source->config, target->config);
 }
 
-int sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_spec *target)
+void sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_spec *target)
 {
     *target = *source;
     target->cluster.name = copy_text(source->cluster.name);
     target->cluster.leader = copy_text(source->cluster.leader);
     target->cluster.seeds = copy_text(source->cluster.seeds);
     target->cluster.bootstrap = copy_text(source->cluster.bootstrap);
-    target->cluster.exceptions = NULL;
-    target->cluster.exception_count = 0;
-    int error = rp_config_copy(&source->cluster.config, &target->cluster.config);
-    if (source->cluster.exception_count != 0 && error == 0) {
-        target->cluster.exceptions =
-            calloc(source->cluster.exception_count, sizeof *target->cluster.exceptions);
-        error = target->cluster.exceptions == NULL ? RP_ERR_NOMEM : 0;
+    sim_must_succeed(rp_config_copy(&source->cluster.config, &target->cluster.config));
+    target->cluster.exceptions =
+        sim_calloc(source->cluster.exception_count, sizeof *target->cluster.exceptions);
+    for (size_t row = 0; row < source->cluster.exception_count; row += 1) {
+        copy_exception(&source->cluster.exceptions[row], &target->cluster.exceptions[row]);
     }
-    for (size_t row = 0; error == 0 && row < source->cluster.exception_count; row += 1) {
-        error = copy_exception(&source->cluster.exceptions[row], &target->cluster.exceptions[row]);
-        target->cluster.exception_count += 1;
-    }
-    return error;
 }

@@ -172,7 +172,7 @@ struct sim_run {
     struct sim_faults *faults;
 
     struct sim_world **worlds; /* owned; the first is the scenario's own cluster */
-    size_t world_count;
+    size_t world_max, world_count;
     struct sim_pod **pods; /* those of all worlds, by number; array owned */
     size_t pod_count, pod_max;
     uint64_t address_count;
@@ -241,13 +241,12 @@ struct sim_world {
     struct sim_kubernetes *kubernetes; /* owned; NULL: the story has no controllers */
 };
 
-/* Zeroed memory for what an event will end, which the world releases when it is freed before that event.
- * NULL: no memory. */
+/* Zeroed memory for what an event will end, which the world releases when it is freed before that event. */
 void *sim_world_hold(struct sim_world *world, size_t size_bytes);
 void sim_world_let_go(struct sim_world *world, void *block);
 
 /* world_setup.c. The nodes of the declaration, none booted yet; `note_out` says what is wrong. Errors:
- * RP_ERR_NOMEM, RP_ERR_INVALID (no nodes). */
+ * RP_ERR_INVALID (no nodes). */
 RP_MUST_USE int sim_world_make_nodes(struct sim_world *world, char note_out[160]);
 void sim_world_boot_all(struct sim_world *world);
 /* In its place: all are members of consensus from the log's first entry on, and join in quick succession. */
@@ -255,10 +254,8 @@ void sim_world_found(struct sim_world *world);
 /* From sim_world_found until the last node has booted. */
 rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster);
 
-/* A cluster that borrows all parts of the run, and is the run's. Its nodes are to be made. Errors:
- * RP_ERR_NOMEM. */
-RP_MUST_USE int sim_world_make(struct sim_run *run, const struct sim_world_spec *spec,
-                               struct sim_world **world_out);
+/* A cluster that borrows all parts of the run, and is the run's. Its nodes are to be made. */
+struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec);
 void sim_world_end_lives(struct sim_world *world); /* for run.c: first all lives, then the rest */
 void sim_world_clear(struct sim_world *world);     /* but for the struct itself */
 char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length);

@@ -5,6 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
+#include "sim/base/memory.h"
 
 /* A raft id that was admitted, alive or not. */
 struct membership {
@@ -54,18 +55,13 @@ struct sim_consensus_ideal {
 
 /* ---- The log --------------------------------------------------------------------------------- */
 
-int sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold,
-                      struct sim_ideal_log **log_out)
+struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold)
 {
-    struct sim_ideal_log *log = rp_allocate_zeroed(alloc, sizeof *log);
-    if (log == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_ideal_log *log = sim_allocate(alloc, sizeof *log);
     log->alloc = alloc;
     log->snapshot_threshold = snapshot_threshold;
     rp_table_init(&log->memberships, alloc);
-    *log_out = log;
-    return 0;
+    return log;
 }
 
 void sim_ideal_log_free(struct sim_ideal_log *log)
@@ -233,8 +229,7 @@ static void enqueue(struct sim_consensus_ideal *member, struct rp_consensus_requ
                     uint64_t wait_index, rp_time_ns deadline_ns, int error)
 {
     RP_ASSERT(request->port_handle == 0);
-    struct pending *pending = rp_allocate_zeroed(member->alloc, sizeof *pending);
-    RP_ASSERT(pending != NULL); /* the simulator itself cannot go on */
+    struct pending *pending = sim_allocate(member->alloc, sizeof *pending);
     request->port_handle = 1;
     request->index = wait_index;
     request->apply_error = 0;
@@ -636,16 +631,10 @@ void sim_ideal_log_elect(struct sim_ideal_log *log)
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
 
-int sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params,
-                            struct sim_consensus_ideal **member_out)
+struct sim_consensus_ideal *sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params)
 {
-    if (params->raft_id == 0) {
-        return RP_ERR_INVALID;
-    }
-    struct sim_consensus_ideal *member = rp_allocate_zeroed(params->alloc, sizeof *member);
-    if (member == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    RP_ASSERT(params->raft_id != 0);
+    struct sim_consensus_ideal *member = sim_allocate(params->alloc, sizeof *member);
     member->alloc = params->alloc;
     member->clock = params->clock;
     member->log = params->log;
@@ -657,8 +646,7 @@ int sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params,
     snprintf(key, sizeof key, "%llu", (unsigned long long)params->raft_id);
     sim_rng_init(&member->random, params->seed, "consensus-delay", rp_view_text(key),
                  params->incarnation);
-    *member_out = member;
-    return 0;
+    return member;
 }
 
 void sim_consensus_ideal_bind(struct sim_consensus_ideal *member,

@@ -14,9 +14,8 @@
 struct sim_ideal_log;
 
 /* `snapshot_threshold`: a member further behind when it starts gets the leader's snapshot first;
- * 0: always a full replay. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold,
-                                  struct sim_ideal_log **log_out);
+ * 0: always a full replay. */
+struct sim_ideal_log *sim_ideal_log_new(const struct rp_alloc *alloc, uint64_t snapshot_threshold);
 void sim_ideal_log_free(struct sim_ideal_log *log); /* after its members; NULL is fine */
 
 /* Was that raft id ever let in? Alive or not. */
@@ -47,9 +46,8 @@ struct sim_consensus_ideal_params {
     struct sim_range delay_ns;  /* from commit to apply on this member */
 };
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_INVALID. */
-RP_MUST_USE int sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params,
-                                        struct sim_consensus_ideal **member_out);
+struct sim_consensus_ideal *
+sim_consensus_ideal_new(const struct sim_consensus_ideal_params *params);
 void sim_consensus_ideal_bind(struct sim_consensus_ideal *member,
                               const struct rp_consensus_events *events);
 struct rp_consensus_port sim_consensus_ideal_port(struct sim_consensus_ideal *member);

@@ -40,13 +40,11 @@ struct sim_store;
 
 struct sim_raft_folder;
 
-/* An empty folder with the id drawn for it (not 0). Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id,
-                                    struct sim_raft_folder **folder_out);
+/* An empty folder with the id drawn for it (not 0). */
+struct sim_raft_folder *sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id);
 void sim_raft_folder_free(struct sim_raft_folder *folder); /* no member lives on it; NULL is fine */
-/* With the same raft id; bytes are shared. `is_in_use`: only what a loss of power would leave. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
-                                     struct sim_raft_folder **copy_out);
+/* With the same raft id; bytes are shared. `is_in_use`: only what a loss of power would leave. */
+struct sim_raft_folder *sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use);
 /* As rp_stored_log_replay, of what was written: damage is not seen. */
 RP_MUST_USE int sim_raft_folder_replay(const struct sim_raft_folder *folder,
                                        struct rp_manifest *manifest);

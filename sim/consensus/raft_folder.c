@@ -1,22 +1,18 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/raft/stored_log.h"
+#include "sim/base/memory.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
-int sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id,
-                        struct sim_raft_folder **folder_out)
+struct sim_raft_folder *sim_raft_folder_new(const struct rp_alloc *alloc, uint64_t raft_id)
 {
     RP_ASSERT(raft_id != 0);
-    struct sim_raft_folder *folder = rp_allocate_zeroed(alloc, sizeof *folder);
-    if (folder == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_raft_folder *folder = sim_allocate(alloc, sizeof *folder);
     folder->alloc = alloc;
     folder->raft_id = raft_id;
     folder->serial = raft_id;
     folder->first_index = 1;
-    *folder_out = folder;
-    return 0;
+    return folder;
 }
 
 void raft_stored_snapshot_clear(struct raft_stored_snapshot *snapshot)
@@ -324,31 +320,18 @@ static void add_shared(struct sim_raft_folder *copy, const struct raft_shared_en
     }
 }
 
-static int copy_snapshot(const struct raft_stored_snapshot *source,
-                         struct raft_stored_snapshot *target)
+struct sim_raft_folder *sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use)
 {
-    struct raft_stored_snapshot copy = *source;
-    if (source->block == NULL) {
-        return 0;
-    }
-    if (raft_configuration_copy(&source->configuration, &copy.configuration) != 0) {
-        return RP_ERR_NOMEM;
-    }
-    rp_block_retain(copy.block);
-    rp_block_retain(copy.damaged);
-    *target = copy;
-    return 0;
-}
-
-int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
-                         struct sim_raft_folder **copy_out)
-{
-    struct sim_raft_folder *copy = NULL;
-    if (sim_raft_folder_new(folder->alloc, folder->raft_id, &copy) != 0 ||
-        reserve(copy, folder->entry_count + folder->cut_count) != 0 ||
-        copy_snapshot(&folder->snapshot, &copy->snapshot) != 0) {
-        sim_raft_folder_free(copy);
-        return RP_ERR_NOMEM;
+    struct sim_raft_folder *copy = sim_raft_folder_new(folder->alloc, folder->raft_id);
+    sim_must_succeed(reserve(copy, folder->entry_count + folder->cut_count));
+    if (folder->snapshot.block != NULL) {
+        copy->snapshot = folder->snapshot;
+        if (raft_configuration_copy(&folder->snapshot.configuration,
+                                    &copy->snapshot.configuration) != 0) {
+            sim_out_of_memory();
+        }
+        rp_block_retain(copy->snapshot.block);
+        rp_block_retain(copy->snapshot.damaged);
     }
     copy->serial = folder->serial;
     copy->cluster = folder->cluster;
@@ -361,8 +344,7 @@ int sim_raft_folder_copy(const struct sim_raft_folder *folder, bool is_in_use,
         add_shared(copy, folder->cut, folder->cut_count);
     }
     copy->synced_index = sim_raft_folder_last_index(copy);
-    *copy_out = copy;
-    return 0;
+    return copy;
 }
 
 /* ---- Copies for the library ------------------------------------------------------------------ */

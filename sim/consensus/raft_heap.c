@@ -3,6 +3,7 @@
 #include <raft.h>
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/engine/heap.h"
 
 static void *allocate_zeroed(void *heap, size_t count, size_t size_bytes)
@@ -31,8 +32,7 @@ static void release(void *heap, void *block)
 void sim_raft_heap_install(void)
 {
     struct sim_heap *heap = sim_heap_new();
-    struct raft_heap *calls = heap == NULL ? NULL : allocate(heap, sizeof *calls);
-    RP_ASSERT(calls != NULL);
+    struct raft_heap *calls = sim_allocate(sim_heap_alloc(heap), sizeof *calls);
     *calls = *raft_heap_get(); /* aligned blocks stay libc's */
     calls->data = heap;
     calls->malloc = allocate;

@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
 #define COUNT_MAX UINT32_C(1000000)
@@ -72,38 +73,30 @@ struct sim_raft_entry_view sim_raft_entry_at(const struct sim_raft_message *mess
         entry->term, entry->type, rp_view_make(entry->block->bytes, entry->block->length_bytes)};
 }
 
-static int block_of(const struct rp_alloc *alloc, struct rp_view view, struct rp_block **block_out)
+static struct rp_block *block_of(const struct rp_alloc *alloc, struct rp_view view)
 {
-    uint8_t *target;
-    int error = rp_block_new(alloc, view.length_bytes, block_out, &target);
-    if (error == 0 && view.length_bytes > 0) {
-        memcpy(target, view.bytes, view.length_bytes);
-    }
-    return error;
+    struct rp_block *block = NULL;
+    uint8_t *target = NULL;
+    sim_must_succeed(rp_block_new(alloc, view.length_bytes, &block, &target));
+    (void)rp_view_place(&target, view);
+    return block;
 }
 
-int sim_raft_entries_set(struct sim_raft_message *message,
-                         const struct sim_raft_entry_view *entries, size_t count)
+void sim_raft_entries_set(struct sim_raft_message *message,
+                          const struct sim_raft_entry_view *entries, size_t count)
 {
     RP_ASSERT(message->wire.kind == RP_RAFT_APPEND && count <= COUNT_MAX);
     raft_message_drop_entries(message);
     if (count == 0) {
-        return 0;
+        return;
     }
-    message->entries = rp_allocate_zeroed(message->alloc, count * sizeof *message->entries);
-    if (message->entries == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    message->entries = sim_allocate(message->alloc, count * sizeof *message->entries);
     for (size_t at = 0; at < count; at += 1) {
         message->entries[at].term = entries[at].term;
         message->entries[at].type = (enum raft_entry_type)entries[at].type;
-        int error = block_of(message->alloc, entries[at].bytes, &message->entries[at].block);
-        if (error != 0) {
-            return error;
-        }
+        message->entries[at].block = block_of(message->alloc, entries[at].bytes);
         message->wire.body.append_entries.n_entries += 1;
     }
-    return 0;
 }
 
 static bool has_data(const struct sim_raft_message *message)
@@ -118,30 +111,25 @@ struct rp_view sim_raft_message_data(const struct sim_raft_message *message)
                : rp_view_make(NULL, 0);
 }
 
-int sim_raft_message_set_data(struct sim_raft_message *message, struct rp_view data)
+void sim_raft_message_set_data(struct sim_raft_message *message, struct rp_view data)
 {
-    struct rp_block *block = NULL;
     RP_ASSERT(has_data(message));
-    int error = block_of(message->alloc, data, &block);
-    if (error == 0) {
-        rp_block_release(message->block);
-        message->block = block;
-    }
-    return error;
+    struct rp_block *block = block_of(message->alloc, data);
+    rp_block_release(message->block);
+    message->block = block;
 }
 
 /* ---- Forged ------------------------------------------------------------------------------------ */
 
-int sim_raft_message_forge(const struct rp_alloc *alloc, enum rp_raft_kind kind, uint64_t source,
-                           uint64_t target, const char *source_address, const char *cluster_name,
-                           struct sim_raft_message **message_out)
+struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,
+                                                enum rp_raft_kind kind, uint64_t source,
+                                                uint64_t target, const char *source_address,
+                                                const char *cluster_name)
 {
-    struct sim_raft_message *message = raft_message_new(
-        alloc, kind, source, target, rp_view_text(source_address), rp_view_text(cluster_name));
-    if (message == NULL ||
-        (has_data(message) && sim_raft_message_set_data(message, rp_view_make(NULL, 0)) != 0)) {
-        sim_raft_message_release(message);
-        return RP_ERR_NOMEM;
+    struct sim_raft_message *message = sim_must(raft_message_new(
+        alloc, kind, source, target, rp_view_text(source_address), rp_view_text(cluster_name)));
+    if (has_data(message)) {
+        sim_raft_message_set_data(message, rp_view_make(NULL, 0));
     }
     for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
         if (strcmp(sim_raft_field_name(message, field), "term") == 0) {
@@ -153,18 +141,17 @@ int sim_raft_message_forge(const struct rp_alloc *alloc, enum rp_raft_kind kind,
     } else if (kind == RP_RAFT_VOTE_RESULT) {
         message->wire.body.request_vote_result.vote_granted = true;
     }
-    *message_out = message;
-    return 0;
+    return message;
 }
 
 /* ---- Bytes, both ways -------------------------------------------------------------------------- */
 
-/* The library's form of the entries, which borrows their bytes. NULL: no memory. */
+/* The library's form of the entries, which borrows their bytes. */
 static struct raft_entry *lend_entries(const struct sim_raft_message *message)
 {
     size_t count = sim_raft_entry_count(message);
-    struct raft_entry *entries = rp_allocate_zeroed(message->alloc, (count + 1) * sizeof *entries);
-    for (size_t at = 0; entries != NULL && at < count; at += 1) {
+    struct raft_entry *entries = sim_allocate(message->alloc, (count + 1) * sizeof *entries);
+    for (size_t at = 0; at < count; at += 1) {
         const struct raft_shared_entry *shared = &message->entries[at];
         entries[at].term = shared->term;
         entries[at].type = shared->type;
@@ -188,24 +175,19 @@ static int encode_with(const struct sim_raft_message *message, struct raft_entry
     return rp_raft_message_encode(&wire, bytes_out);
 }
 
-int sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
-                            struct rp_view secret, struct rp_buffer *bytes_out)
+void sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
+                             struct rp_view secret, struct rp_buffer *bytes_out)
 {
     const uint64_t meant_session = message->wire.session != 0 ? message->wire.session : session;
     struct rp_raft_signer *signer = NULL;
     struct raft_entry *entries = lend_entries(message);
-    int error = RP_ERR_NOMEM;
-    if (entries != NULL && rp_raft_signer_new(message->alloc, secret, &signer) == 0) {
-        error = encode_with(message, entries, bytes_out);
-    }
-    if (error == 0) {
-        const size_t head_bytes = bytes_out->length_bytes - RP_SHA256_HEX;
-        rp_raft_message_seal(bytes_out->bytes, head_bytes, rp_view_text(""), meant_session, signer,
-                             (char *)bytes_out->bytes + head_bytes);
-    }
+    sim_must_succeed(rp_raft_signer_new(message->alloc, secret, &signer));
+    sim_must_succeed(encode_with(message, entries, bytes_out));
+    const size_t head_bytes = bytes_out->length_bytes - RP_SHA256_HEX;
+    rp_raft_message_seal(bytes_out->bytes, head_bytes, rp_view_text(""), meant_session, signer,
+                         (char *)bytes_out->bytes + head_bytes);
     rp_raft_signer_free(signer);
     rp_release(message->alloc, entries);
-    return error;
 }
 
 static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message *wire,

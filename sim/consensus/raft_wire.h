@@ -9,15 +9,15 @@
 #include "sim/consensus/consensus_raft.h"
 
 /* A well-formed message that no member made: zeroes, but for the term 1 and, of a vote, the candidate
- * or the grant. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_raft_message_forge(const struct rp_alloc *alloc, enum rp_raft_kind kind,
-                                       uint64_t source, uint64_t target, const char *source_address,
-                                       const char *cluster_name,
-                                       struct sim_raft_message **message_out);
+ * or the grant. */
+struct sim_raft_message *sim_raft_message_forge(const struct rp_alloc *alloc,
+                                                enum rp_raft_kind kind, uint64_t source,
+                                                uint64_t target, const char *source_address,
+                                                const char *cluster_name);
 
-/* As it passes in this session, signed with the sender's secret. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
-                                        struct rp_view secret, struct rp_buffer *bytes_out);
+/* As it passes in this session, signed with the sender's secret. */
+void sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
+                             struct rp_view secret, struct rp_buffer *bytes_out);
 struct sim_raft_receiver {
     struct rp_view secret, second_secret; /* the second may be empty */
     struct sim_secrets secrets;
@@ -52,11 +52,11 @@ struct sim_raft_entry_view {
 };
 size_t sim_raft_entry_count(const struct sim_raft_message *message);
 struct sim_raft_entry_view sim_raft_entry_at(const struct sim_raft_message *message, size_t at);
-/* All others are gone then. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_raft_entries_set(struct sim_raft_message *message,
-                                     const struct sim_raft_entry_view *entries, size_t count);
+/* All others are gone then. */
+void sim_raft_entries_set(struct sim_raft_message *message,
+                          const struct sim_raft_entry_view *entries, size_t count);
 /* InstallSnapshot and ReadIndex: the payload; empty for others. */
 struct rp_view sim_raft_message_data(const struct sim_raft_message *message);
-RP_MUST_USE int sim_raft_message_set_data(struct sim_raft_message *message, struct rp_view data);
+void sim_raft_message_set_data(struct sim_raft_message *message, struct rp_view data);
 
 #endif

@@ -3,6 +3,7 @@
 #include "fault/clock.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 /* One armed timer. The slot is the world's, so the node's memory is touched only to fire or on a
  * call of the node. */
@@ -109,8 +110,8 @@ static struct armed *slot_take(struct sim_clock *clock)
 {
     if (clock->armed_count == clock->slot_max) {
         uint32_t slot_max = clock->slot_max == 0 ? 32 : clock->slot_max * 2;
-        struct armed *slots = rp_resize(clock->alloc, clock->slots, slot_max * sizeof *slots);
-        RP_ASSERT(slots != NULL);
+        struct armed *slots =
+            sim_must(rp_resize(clock->alloc, clock->slots, slot_max * sizeof *slots));
         memset(slots + clock->slot_max, 0, (slot_max - clock->slot_max) * sizeof *slots);
         clock->slots = slots;
         clock->slot_max = slot_max;
@@ -160,13 +161,10 @@ static int64_t port_wall(void *state)
     return sim_clock_wall(state);
 }
 
-int sim_clock_new(const struct rp_alloc *alloc, struct sim_event_queue *queue,
-                  int64_t wall_base_unix_ns, struct sim_clock **clock_out)
+struct sim_clock *sim_clock_new(const struct rp_alloc *alloc, struct sim_event_queue *queue,
+                                int64_t wall_base_unix_ns)
 {
-    struct sim_clock *clock = rp_allocate_zeroed(alloc, sizeof *clock);
-    if (clock == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_clock *clock = sim_allocate(alloc, sizeof *clock);
     clock->alloc = alloc;
     clock->queue = queue;
     clock->wall_base_unix_ns = wall_base_unix_ns;
@@ -176,8 +174,7 @@ int sim_clock_new(const struct rp_alloc *alloc, struct sim_event_queue *queue,
     clock->port.wall_unix_ns = port_wall;
     clock->port.arm = port_arm;
     clock->port.disarm = port_disarm;
-    *clock_out = clock;
-    return 0;
+    return clock;
 }
 
 void sim_clock_free(struct sim_clock *clock)

@@ -14,10 +14,9 @@
 
 struct sim_clock;
 
-/* `wall_base_unix_ns`: the true wall clock when the queue's time is 0. `queue` is borrowed.
- * Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_clock_new(const struct rp_alloc *alloc, struct sim_event_queue *queue,
-                              int64_t wall_base_unix_ns, struct sim_clock **clock_out);
+/* `wall_base_unix_ns`: the true wall clock when the queue's time is 0. `queue` is borrowed. */
+struct sim_clock *sim_clock_new(const struct rp_alloc *alloc, struct sim_event_queue *queue,
+                                int64_t wall_base_unix_ns);
 void sim_clock_free(struct sim_clock *clock);
 
 /* Begins a life; the port is borrowed until sim_clock_detach. `event_argument` goes into the

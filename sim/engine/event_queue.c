@@ -17,6 +17,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 #define DIGIT_BITS  6
 #define SLOT_COUNT  64
@@ -78,16 +79,12 @@ static uint64_t mix(uint64_t value)
     return value ^ (value >> 31);
 }
 
-int sim_event_queue_new(const struct rp_alloc *alloc, struct sim_event_queue **queue_out)
+struct sim_event_queue *sim_event_queue_new(const struct rp_alloc *alloc)
 {
-    struct sim_event_queue *queue = rp_allocate_zeroed(alloc, sizeof *queue);
-    if (queue == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_event_queue *queue = sim_allocate(alloc, sizeof *queue);
     queue->alloc = alloc;
     queue->permuted_ns = RP_TIME_NEVER;
-    *queue_out = queue;
-    return 0;
+    return queue;
 }
 
 void sim_event_queue_free(struct sim_event_queue *queue)
@@ -154,9 +151,8 @@ static void entries_grow(struct sim_event_queue *queue, struct entries *entries)
 {
     uint32_t max = entries->max == 0 ? 8 : entries->max * 2;
     RP_ASSERT(max > entries->max);
-    struct entry *items = rp_resize(queue->alloc, entries->items, (size_t)max * sizeof *items);
-    RP_ASSERT(items != NULL);
-    entries->items = items;
+    entries->items =
+        sim_must(rp_resize(queue->alloc, entries->items, (size_t)max * sizeof *entries->items));
     entries->max = max;
 }
 
@@ -385,21 +381,16 @@ static void run_insert(struct sim_event_queue *queue, struct entry entry, bool i
 
 /* ---- The pool ---------------------------------------------------------------------------------- */
 
-static void *pool_resize(struct sim_event_queue *queue, void *items, size_t size_bytes)
-{
-    void *resized = rp_resize(queue->alloc, items, size_bytes);
-    RP_ASSERT(resized != NULL);
-    return resized;
-}
-
 static void pool_grow(struct sim_event_queue *queue)
 {
     uint32_t old = queue->event_max;
     uint32_t max = old == 0 ? POOL_FIRST : old * 2;
     RP_ASSERT(max > old);
-    queue->events = pool_resize(queue, queue->events, max * sizeof *queue->events);
-    queue->generations = pool_resize(queue, queue->generations, max * sizeof *queue->generations);
-    queue->free_stack = pool_resize(queue, queue->free_stack, max * sizeof *queue->free_stack);
+    queue->events = sim_must(rp_resize(queue->alloc, queue->events, max * sizeof *queue->events));
+    queue->generations =
+        sim_must(rp_resize(queue->alloc, queue->generations, max * sizeof *queue->generations));
+    queue->free_stack =
+        sim_must(rp_resize(queue->alloc, queue->free_stack, max * sizeof *queue->free_stack));
     memset(&queue->generations[old], 0, (max - old) * sizeof *queue->generations);
     for (uint32_t index = max; index > old; index -= 1) {
         queue->free_stack[queue->free_count] = index - 1;
@@ -527,8 +518,7 @@ static void permute_instant(struct sim_event_queue *queue, rp_time_ns at_ns)
     if (count < 2) {
         return;
     }
-    struct drawn *drawn = rp_allocate(queue->alloc, count * sizeof *drawn);
-    RP_ASSERT(drawn != NULL);
+    struct drawn *drawn = sim_must(rp_allocate(queue->alloc, count * sizeof *drawn));
     for (uint32_t index = 0; index < count; index += 1) {
         const struct event *event = is_live(queue, items[index].event)
                                         ? &queue->events[(uint32_t)items[index].event - 1u]

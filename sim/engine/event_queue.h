@@ -42,9 +42,7 @@ struct sim_event_watch {
     void (*event)(void *context, rp_time_ns now_ns, enum sim_event_kind kind, uint64_t argument);
 };
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_event_queue_new(const struct rp_alloc *alloc,
-                                    struct sim_event_queue **queue_out);
+struct sim_event_queue *sim_event_queue_new(const struct rp_alloc *alloc);
 void sim_event_queue_free(struct sim_event_queue *queue);
 void sim_event_queue_watch(struct sim_event_queue *queue, const struct sim_event_watch *watch);
 /* 0: first in, first out (the default). */

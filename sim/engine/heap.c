@@ -8,7 +8,7 @@
 #include <sys/mman.h>
 
 #include "protocol/base/panic.h"
-#include "sim/base/alloc.h"
+#include "sim/base/memory.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #define IS_SANITIZED 1
@@ -73,10 +73,8 @@ static void *large_resize(uint8_t *block, size_t size_bytes)
     if (size_bytes > SIZE_MAX - STEP_BYTES) {
         return NULL;
     }
-    uint8_t *memory = realloc(block == NULL ? NULL : block - STEP_BYTES, STEP_BYTES + size_bytes);
-    if (memory == NULL) {
-        return NULL;
-    }
+    uint8_t *memory =
+        sim_must(realloc(block == NULL ? NULL : block - STEP_BYTES, STEP_BYTES + size_bytes));
     ask_for_huge_pages(memory, size_bytes);
     *class_of(memory + STEP_BYTES) = CLASS_LARGE;
     return memory + STEP_BYTES;
@@ -84,28 +82,24 @@ static void *large_resize(uint8_t *block, size_t size_bytes)
 
 /* ---- Small blocks ------------------------------------------------------------------------------ */
 
-static bool add_region(struct sim_heap *heap)
+static void add_region(struct sim_heap *heap)
 {
     size_t size_bytes = heap->region_bytes;
-    struct link *region =
-        aligned_alloc(size_bytes < HUGE_PAGE_BYTES ? STEP_BYTES : HUGE_PAGE_BYTES, size_bytes);
-    if (region == NULL) {
-        return false;
-    }
+    struct link *region = sim_must(
+        aligned_alloc(size_bytes < HUGE_PAGE_BYTES ? STEP_BYTES : HUGE_PAGE_BYTES, size_bytes));
     ask_for_huge_pages((uint8_t *)region, size_bytes);
     region->next = heap->regions;
     heap->regions = region;
     heap->rest = (uint8_t *)region + STEP_BYTES;
     heap->rest_bytes = size_bytes - STEP_BYTES;
     heap->region_bytes = size_bytes < REGION_BYTES_MAX ? 2 * size_bytes : size_bytes;
-    return true;
 }
 
 static void *small_cut(struct sim_heap *heap, size_t size_class)
 {
     size_t size_bytes = size_class * STEP_BYTES;
-    if (heap->rest_bytes < size_bytes && !add_region(heap)) {
-        return NULL;
+    if (heap->rest_bytes < size_bytes) {
+        add_region(heap);
     }
     void *block = heap->rest;
     heap->rest += size_bytes;
@@ -176,12 +170,10 @@ bool sim_heap_is_sanitized(void)
 
 struct sim_heap *sim_heap_new(void)
 {
-    struct sim_heap *heap = calloc(1, sizeof *heap);
-    if (heap != NULL) {
-        heap->alloc =
-            IS_SANITIZED ? *sim_libc_alloc() : (struct rp_alloc){heap, allocate, resize, release};
-        heap->region_bytes = REGION_FIRST_BYTES;
-    }
+    struct sim_heap *heap = sim_calloc(1, sizeof *heap);
+    heap->alloc =
+        IS_SANITIZED ? *sim_libc_alloc() : (struct rp_alloc){heap, allocate, resize, release};
+    heap->region_bytes = REGION_FIRST_BYTES;
     return heap;
 }
 

@@ -2,6 +2,9 @@
  * allocator takes a fifth of its time for that. Here a small block is the first of a list of its size.
  * Memory of small blocks goes back to the system only with the whole heap.
  *
+ * When the system has no more memory, the process ends (sim/base/memory.h). A node that saw that failure would make
+ * the run depend on the host.
+ *
  * Under AddressSanitizer every block is one of libc, so that overruns, uses after release and leaks
  * are found. */
 #ifndef REPLISIM_SIM_ENGINE_HEAP_H
@@ -13,7 +16,6 @@ struct sim_heap;
 
 /* Is a use of a block after its release found? */
 bool sim_heap_is_sanitized(void);
-/* NULL: no memory. */
 struct sim_heap *sim_heap_new(void);
 /* All blocks have been released. NULL is fine. */
 void sim_heap_free(struct sim_heap *heap);

@@ -1,6 +1,7 @@
 #include "sim/engine/paths.h"
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc)
 {
@@ -17,14 +18,12 @@ void sim_paths_clear(struct sim_paths *paths)
 
 static const struct sim_path *add(struct sim_paths *paths, struct rp_view text)
 {
-    struct sim_path *path = rp_allocate(paths->table.alloc, sizeof *path + text.length_bytes);
-    RP_ASSERT(path != NULL);
-    if (text.length_bytes != 0) {
-        memcpy(path + 1, text.bytes, text.length_bytes);
-    }
-    path->text = rp_view_make(path + 1, text.length_bytes);
+    struct sim_path *path =
+        sim_must(rp_allocate(paths->table.alloc, sizeof *path + text.length_bytes));
+    uint8_t *place = (uint8_t *)(path + 1);
+    path->text = rp_view_place(&place, text);
     path->number = (uint32_t)rp_table_count(&paths->table);
-    RP_ASSERT(rp_table_put(&paths->table, path->text, path, NULL) == 0);
+    sim_table_put(&paths->table, path->text, path);
     sim_dense_put(paths->table.alloc, &paths->by_number, path->number, path);
     return path;
 }

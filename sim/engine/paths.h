@@ -2,7 +2,7 @@
  * arrays by that number (dense.h), so that its text is hashed once for all of them.
  *
  * Many ask for the same path in a row. Whoever asks first passes the record's own text on: that is recognised without a
- * look at its bytes. Out of memory is a panic. */
+ * look at its bytes. */
 #ifndef REPLISIM_SIM_ENGINE_PATHS_H
 #define REPLISIM_SIM_ENGINE_PATHS_H
 

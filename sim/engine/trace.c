@@ -12,6 +12,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/engine/trace_internal.h"
 
 #define GATHER_BYTES  8192u
@@ -35,21 +36,13 @@ struct sim_trace {
     struct trace_sink *sink; /* owned */
 };
 
-int sim_trace_new(const struct rp_alloc *alloc, struct sim_trace **trace_out)
+struct sim_trace *sim_trace_new(const struct rp_alloc *alloc)
 {
-    struct sim_trace *trace = rp_allocate_zeroed(alloc, sizeof *trace);
-    if (trace == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_trace *trace = sim_allocate(alloc, sizeof *trace);
     trace->alloc = alloc;
-    trace->hash = XXH3_createState();
-    if (trace->hash == NULL) {
-        sim_trace_free(trace);
-        return RP_ERR_NOMEM;
-    }
+    trace->hash = sim_must(XXH3_createState());
     XXH3_128bits_reset(trace->hash);
-    *trace_out = trace;
-    return 0;
+    return trace;
 }
 
 void sim_trace_free(struct sim_trace *trace)

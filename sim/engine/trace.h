@@ -40,7 +40,7 @@ struct sim_trace_record {
     bool is_words;       /* of a note: numbers of 8 bytes, little-endian */
 };
 
-RP_MUST_USE int sim_trace_new(const struct rp_alloc *alloc, struct sim_trace **trace_out);
+struct sim_trace *sim_trace_new(const struct rp_alloc *alloc);
 void sim_trace_free(struct sim_trace *trace);
 /* Sets when the story begins. Summaries count time from there, and so does `time_s` in the text of a trace. */
 void sim_trace_set_zero(struct sim_trace *trace, rp_time_ns zero_ns);
@@ -76,14 +76,9 @@ void sim_trace_listen_marks(struct sim_trace *trace, const struct sim_trace_list
 void sim_trace_mark(struct sim_trace *trace, rp_time_ns now_ns, const char *name,
                     struct rp_view node_id, struct rp_view text);
 
-/* A record as one JSON object (docs/results.md, Traces), without a line end. */
-struct sim_trace_line {
-    char *text; /* owned; NUL-terminated */
-    size_t length_bytes, size_bytes;
-};
-/* Takes the place of what it held. Out of memory is a panic. */
-void sim_trace_line_set(struct sim_trace_line *line, const struct sim_trace_record *record);
-void sim_trace_line_clear(struct sim_trace_line *line);
+/* Replaces the contents of `line` with the record as one JSON object (docs/results.md, Traces), without a newline. */
+struct sim_builder;
+void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record *record);
 
 /* Writes every record from now on, as text: Chrome trace JSON that Perfetto opens (trace_chrome.c
  * tells what is in it), or one JSON object a line. The file is the caller's; sim_trace_sink_end completes

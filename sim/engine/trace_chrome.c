@@ -13,6 +13,8 @@
 #include "protocol/base/panic.h"
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/engine/trace_internal.h"
 
 #define LANE_MAX   4096u
@@ -50,18 +52,18 @@ struct lane {
     bool is_open[TRACK_COUNT]; /* tracks that hold one slice at a time */
     bool is_stopping;
     struct worker *workers; /* owned */
-    size_t worker_count;
+    size_t worker_capacity, worker_count;
     uint64_t queued_count, running_count;
 };
 
 struct trace_chrome {
     FILE *file;         /* borrowed */
     struct lane *lanes; /* owned; the first is the world's */
-    size_t lane_count;
+    size_t lane_capacity, lane_count;
     rp_time_ns now_ns, zero_ns;
     rp_time_ns next_second_ns; /* when the open slice of the track "story time" ends */
     bool is_first;
-    struct sim_trace_line line;
+    struct sim_builder line;
     size_t arguments_at; /* in the line */
 };
 
@@ -69,15 +71,15 @@ struct trace_chrome {
 
 static void put_stamp(struct trace_chrome *chrome, size_t lane, unsigned track)
 {
-    struct sim_trace_line *line = &chrome->line;
+    struct sim_builder *line = &chrome->line;
     char fraction[8];
     (void)snprintf(fraction, sizeof fraction, ".%03u", (unsigned)(chrome->now_ns % RP_NS_PER_US));
-    trace_put(line, ",\"ts\":");
+    sim_builder_text(line, ",\"ts\":");
     trace_put_number(line, chrome->now_ns / RP_NS_PER_US);
-    trace_put(line, fraction);
-    trace_put(line, ",\"pid\":");
+    sim_builder_text(line, fraction);
+    sim_builder_text(line, ",\"pid\":");
     trace_put_number(line, lane + 1);
-    trace_put(line, ",\"tid\":");
+    sim_builder_text(line, ",\"tid\":");
     trace_put_number(line, track);
 }
 
@@ -85,19 +87,19 @@ static void put_stamp(struct trace_chrome *chrome, size_t lane, unsigned track)
 static void write_begin(struct trace_chrome *chrome, const char *phase, struct rp_view name,
                         size_t lane, unsigned track)
 {
-    struct sim_trace_line *line = &chrome->line;
+    struct sim_builder *line = &chrome->line;
     line->length_bytes = 0;
-    trace_put(line, chrome->is_first ? "\n" : ",\n");
+    sim_builder_text(line, chrome->is_first ? "\n" : ",\n");
     chrome->is_first = false;
-    trace_put(line, "{\"ph\":\"");
-    trace_put(line, phase);
-    trace_put(line, "\"");
+    sim_builder_text(line, "{\"ph\":\"");
+    sim_builder_text(line, phase);
+    sim_builder_text(line, "\"");
     trace_put_member(line, "name", name);
     put_stamp(chrome, lane, track);
     if (phase[0] == 'i') {
-        trace_put(line, lane == 0 ? ",\"s\":\"g\"" : ",\"s\":\"t\"");
+        sim_builder_text(line, lane == 0 ? ",\"s\":\"g\"" : ",\"s\":\"t\"");
     }
-    trace_put(line, ",\"args\":{");
+    sim_builder_text(line, ",\"args\":{");
     chrome->arguments_at = line->length_bytes;
     if (phase[0] == 'B' || phase[0] == 'i') {
         trace_put_story_time(line, chrome->now_ns, chrome->zero_ns);
@@ -106,19 +108,19 @@ static void write_begin(struct trace_chrome *chrome, const char *phase, struct r
 
 static void write_end(struct trace_chrome *chrome)
 {
-    struct sim_trace_line *line = &chrome->line;
-    trace_put(line, "}}");
-    if (line->text[chrome->arguments_at] == ',') { /* each argument brought its comma */
-        line->text[chrome->arguments_at] = ' ';
+    struct sim_builder *line = &chrome->line;
+    sim_builder_text(line, "}}");
+    if (line->bytes[chrome->arguments_at] == ',') { /* each argument brought its comma */
+        line->bytes[chrome->arguments_at] = ' ';
     }
-    (void)fwrite(line->text, 1, line->length_bytes, chrome->file);
+    (void)fwrite(line->bytes, 1, line->length_bytes, chrome->file);
 }
 
 static void put_value(struct trace_chrome *chrome, const char *name, uint64_t value)
 {
-    trace_put(&chrome->line, ",\"");
-    trace_put(&chrome->line, name);
-    trace_put(&chrome->line, "\":");
+    sim_builder_text(&chrome->line, ",\"");
+    sim_builder_text(&chrome->line, name);
+    sim_builder_text(&chrome->line, "\":");
     trace_put_number(&chrome->line, value);
 }
 
@@ -142,14 +144,9 @@ static void name_tracks(struct trace_chrome *chrome, size_t lane)
 
 static size_t add_lane(struct trace_chrome *chrome, struct rp_view name)
 {
-    struct lane *lanes = realloc(chrome->lanes, (chrome->lane_count + 1) * sizeof *lanes);
-    RP_ASSERT(lanes != NULL);
-    chrome->lanes = lanes;
-    struct lane *lane = &lanes[chrome->lane_count];
-    *lane = (struct lane){.name = malloc(name.length_bytes + 1), .name_bytes = name.length_bytes};
-    RP_ASSERT(lane->name != NULL);
-    memcpy(lane->name, name.bytes, name.length_bytes);
-    size_t index = chrome->lane_count++;
+    const size_t index = chrome->lane_count;
+    *SIM_APPEND_IN(sim_libc_alloc(), chrome->lanes, chrome->lane_count, chrome->lane_capacity) =
+        (struct lane){.name = sim_copy_view(name), .name_bytes = name.length_bytes};
     write_name(chrome, "process_name", name, index, 0);
     write_begin(chrome, "M", rp_view_text("process_sort_index"), index, 0);
     put_value(chrome, "sort_index", index);
@@ -232,13 +229,9 @@ static struct worker *worker_at(struct trace_chrome *chrome, size_t lane_index, 
     if (number >= WORKER_MAX) {
         return NULL;
     }
-    if (number >= lane->worker_count) {
-        struct worker *workers = realloc(lane->workers, (number + 1) * sizeof *workers);
-        RP_ASSERT(workers != NULL);
-        memset(workers + lane->worker_count, 0,
-               (number + 1 - lane->worker_count) * sizeof *workers);
-        lane->workers = workers;
-        lane->worker_count = number + 1;
+    while (number >= lane->worker_count) {
+        (void)SIM_APPEND_IN(sim_libc_alloc(), lane->workers, lane->worker_count,
+                            lane->worker_capacity);
     }
     return &lane->workers[number];
 }
@@ -301,9 +294,7 @@ static void pull_begins(struct trace_chrome *chrome, size_t lane, const struct r
     chrome->lanes[lane].running_count += worker->depth == DEPTH_IDLE;
     worker_push(chrome, lane, worker, DEPTH_PULL, "pull", seen);
     free(worker->path);
-    worker->path = malloc(seen->path.length_bytes + 1);
-    RP_ASSERT(worker->path != NULL);
-    memcpy(worker->path, seen->path.bytes, seen->path.length_bytes);
+    worker->path = sim_copy_view(seen->path);
     worker->path_bytes = seen->path.length_bytes;
     chrome->lanes[lane].queued_count -= chrome->lanes[lane].queued_count > 0;
     count_pulls(chrome, lane);
@@ -527,8 +518,7 @@ void trace_chrome_record(struct trace_chrome *chrome, const struct sim_trace_rec
 
 struct trace_chrome *trace_chrome_new(FILE *file)
 {
-    struct trace_chrome *chrome = calloc(1, sizeof *chrome);
-    RP_ASSERT(chrome != NULL);
+    struct trace_chrome *chrome = sim_calloc(1, sizeof *chrome);
     chrome->file = file;
     chrome->is_first = true;
     (void)fputs("{\"displayTimeUnit\":\"ms\",\"traceEvents\":[", file);
@@ -560,6 +550,6 @@ void trace_chrome_free(struct trace_chrome *chrome)
         free(chrome->lanes[lane].name);
     }
     free(chrome->lanes);
-    sim_trace_line_clear(&chrome->line);
+    sim_builder_clear(&chrome->line);
     free(chrome);
 }

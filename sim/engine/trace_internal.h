@@ -2,9 +2,10 @@
 #ifndef REPLISIM_SIM_ENGINE_TRACE_INTERNAL_H
 #define REPLISIM_SIM_ENGINE_TRACE_INTERNAL_H
 
+#include "sim/base/builder.h"
 #include "sim/engine/trace.h"
 
-/* trace_line.c: what is written of a run, and to where. Out of memory is a panic. */
+/* trace_line.c: what is written of a run, and to where. */
 struct trace_sink;
 struct trace_sink *trace_sink_new(FILE *file /* borrowed */, enum sim_trace_format format);
 void trace_sink_free(struct trace_sink *sink); /* NULL is fine */
@@ -12,17 +13,16 @@ void trace_sink_record(void *sink, const struct sim_trace_record *record);
 RP_MUST_USE int trace_sink_end(struct trace_sink *sink);
 
 /* Appends to a line. */
-void trace_put(struct sim_trace_line *line, const char *text);
-void trace_put_number(struct sim_trace_line *line, uint64_t number);
+void trace_put_number(struct sim_builder *line, uint64_t number);
 /* Appends `time_s`: seconds since `zero_ns`, negative before it. Appends nothing if `zero_ns` is 0. */
-void trace_put_story_time(struct sim_trace_line *line, rp_time_ns time_ns, rp_time_ns zero_ns);
+void trace_put_story_time(struct sim_builder *line, rp_time_ns time_ns, rp_time_ns zero_ns);
 /* A JSON string. Bytes beyond ASCII are written as the code points of the same number: the text stays
  * valid JSON whatever a path holds. */
-void trace_put_text(struct sim_trace_line *line, struct rp_view text);
+void trace_put_text(struct sim_builder *line, struct rp_view text);
 /* ,"name":"text"; nothing of an empty text. */
-void trace_put_member(struct sim_trace_line *line, const char *name, struct rp_view text);
+void trace_put_member(struct sim_builder *line, const char *name, struct rp_view text);
 /* The members of an observation behind its name: path, peer, ... value2, each after a comma. */
-void trace_put_observation(struct sim_trace_line *line, const struct rp_observation *observation);
+void trace_put_observation(struct sim_builder *line, const struct rp_observation *observation);
 
 /* trace_chrome.c */
 struct trace_chrome;

@@ -8,6 +8,8 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/engine/trace_internal.h"
 
@@ -15,30 +17,7 @@
 
 /* ---- Appending --------------------------------------------------------------------------------- */
 
-static char *room_for(struct sim_trace_line *line, size_t more_bytes)
-{
-    if (line->length_bytes + more_bytes + 1 > line->size_bytes) {
-        line->size_bytes = (line->length_bytes + more_bytes + 1) * 2;
-        line->text = realloc(line->text, line->size_bytes);
-        RP_ASSERT(line->text != NULL);
-    }
-    return line->text + line->length_bytes;
-}
-
-static void put_bytes(struct sim_trace_line *line, const char *bytes, size_t length_bytes)
-{
-    char *at = room_for(line, length_bytes);
-    memcpy(at, bytes, length_bytes);
-    at[length_bytes] = '\0';
-    line->length_bytes += length_bytes;
-}
-
-void trace_put(struct sim_trace_line *line, const char *text)
-{
-    put_bytes(line, text, strlen(text));
-}
-
-void trace_put_number(struct sim_trace_line *line, uint64_t number)
+void trace_put_number(struct sim_builder *line, uint64_t number)
 {
     char digits[20];
     size_t at = sizeof digits;
@@ -46,29 +25,29 @@ void trace_put_number(struct sim_trace_line *line, uint64_t number)
         digits[--at] = (char)('0' + number % 10);
         number /= 10;
     } while (number > 0);
-    put_bytes(line, digits + at, sizeof digits - at);
+    sim_builder_append(line, rp_view_make(digits + at, sizeof digits - at));
 }
 
-static void put_signed(struct sim_trace_line *line, int64_t number)
+static void put_signed(struct sim_builder *line, int64_t number)
 {
     if (number < 0) {
-        put_bytes(line, "-", 1);
+        sim_builder_text(line, "-");
     }
     trace_put_number(line, number < 0 ? 0 - (uint64_t)number : (uint64_t)number);
 }
 
-void trace_put_story_time(struct sim_trace_line *line, rp_time_ns time_ns, rp_time_ns zero_ns)
+void trace_put_story_time(struct sim_builder *line, rp_time_ns time_ns, rp_time_ns zero_ns)
 {
     if (zero_ns == 0) {
         return;
     }
     rp_time_ns distance_ns = time_ns < zero_ns ? zero_ns - time_ns : time_ns - zero_ns;
-    trace_put(line, time_ns < zero_ns ? ",\"time_s\":-" : ",\"time_s\":");
+    sim_builder_text(line, time_ns < zero_ns ? ",\"time_s\":-" : ",\"time_s\":");
     trace_put_number(line, distance_ns / RP_NS_PER_S);
     /* The fraction is written behind a 1, which keeps its leading zeros and then becomes the point. */
     size_t point = line->length_bytes;
     trace_put_number(line, RP_NS_PER_S + distance_ns % RP_NS_PER_S);
-    line->text[point] = '.';
+    line->bytes[point] = '.';
 }
 
 /* Is it in a JSON string what it is outside? Most texts are paths and hashes. */
@@ -82,17 +61,17 @@ static bool is_plain(struct rp_view text)
     return is_plain;
 }
 
-void trace_put_text(struct sim_trace_line *line, struct rp_view text)
+void trace_put_text(struct sim_builder *line, struct rp_view text)
 {
     if (is_plain(text)) {
-        put_bytes(line, "\"", 1);
-        put_bytes(line, (const char *)text.bytes, text.length_bytes);
-        put_bytes(line, "\"", 1);
+        sim_builder_text(line, "\"");
+        sim_builder_append(line, text);
+        sim_builder_text(line, "\"");
         return;
     }
     /* Printed to the end of the room, then quoted from its beginning: a sign takes two bytes at most. */
     size_t printable_bytes = SIM_PRINTABLE_GROWTH * text.length_bytes;
-    char *at = room_for(line, 3 * printable_bytes + 2);
+    char *at = sim_builder_extend(line, 3 * printable_bytes + 2);
     const char *from = at + 2 * printable_bytes + 2;
     const char *end = from + sim_printable(text, at + 2 * printable_bytes + 2);
     *at++ = '"';
@@ -104,29 +83,28 @@ void trace_put_text(struct sim_trace_line *line, struct rp_view text)
         *at++ = (char)(is_line_end ? 'n' : is_tab ? 't' : *from);
     }
     *at++ = '"';
-    *at = '\0';
-    line->length_bytes = (size_t)(at - line->text);
+    sim_builder_truncate(line, (size_t)(at - line->bytes));
 }
 
-void trace_put_member(struct sim_trace_line *line, const char *name, struct rp_view text)
+void trace_put_member(struct sim_builder *line, const char *name, struct rp_view text)
 {
     if (text.length_bytes > 0) {
-        trace_put(line, ",\"");
-        trace_put(line, name);
-        trace_put(line, "\":");
+        sim_builder_text(line, ",\"");
+        sim_builder_text(line, name);
+        sim_builder_text(line, "\":");
         trace_put_text(line, text);
     }
 }
 
-static void put_count(struct sim_trace_line *line, const char *name, uint64_t number)
+static void put_count(struct sim_builder *line, const char *name, uint64_t number)
 {
-    trace_put(line, ",\"");
-    trace_put(line, name);
-    trace_put(line, "\":");
+    sim_builder_text(line, ",\"");
+    sim_builder_text(line, name);
+    sim_builder_text(line, "\":");
     trace_put_number(line, number);
 }
 
-void trace_put_observation(struct sim_trace_line *line, const struct rp_observation *observation)
+void trace_put_observation(struct sim_builder *line, const struct rp_observation *observation)
 {
     trace_put_member(line, "path", observation->path);
     trace_put_member(line, "sha256", observation->sha256);
@@ -134,16 +112,16 @@ void trace_put_observation(struct sim_trace_line *line, const struct rp_observat
     trace_put_member(line, "address", observation->peer_address);
     trace_put_member(line, "code", observation->code);
     if (observation->error != 0) {
-        trace_put(line, ",\"error\":");
+        sim_builder_text(line, ",\"error\":");
         put_signed(line, observation->error);
     }
-    trace_put(line, ",\"size_bytes\":");
+    sim_builder_text(line, ",\"size_bytes\":");
     put_signed(line, observation->size_bytes);
     put_count(line, "lsn", observation->lsn);
     put_count(line, "value", observation->value);
     put_count(line, "value2", observation->value2);
     if (observation->stamp_unix_ns != 0) {
-        trace_put(line, ",\"stamp_unix_ns\":");
+        sim_builder_text(line, ",\"stamp_unix_ns\":");
         put_signed(line, observation->stamp_unix_ns);
     }
 }
@@ -159,18 +137,18 @@ static uint64_t word_at(const uint8_t *bytes)
     return word;
 }
 
-static void put_note(struct sim_trace_line *line, const struct sim_trace_record *record)
+static void put_note(struct sim_builder *line, const struct sim_trace_record *record)
 {
     struct rp_view data = record->data;
     if (record->is_words) {
-        trace_put(line, ",\"words\":[");
+        sim_builder_text(line, ",\"words\":[");
         for (size_t at = 0; at < data.length_bytes; at += 8) {
             if (at > 0) {
-                trace_put(line, ",");
+                sim_builder_text(line, ",");
             }
             trace_put_number(line, word_at(data.bytes + at));
         }
-        trace_put(line, "]");
+        sim_builder_text(line, "]");
         return;
     }
     size_t shown_bytes = data.length_bytes < NOTE_BYTES_MAX ? data.length_bytes : NOTE_BYTES_MAX;
@@ -181,23 +159,23 @@ static void put_note(struct sim_trace_line *line, const struct sim_trace_record 
     }
 }
 
-void sim_trace_line_set(struct sim_trace_line *line, const struct sim_trace_record *record)
+void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record *record)
 {
     static const char *const NAMES[] = {",\"name\":\"", ",\"name\":\"", ",\"note\":\"",
                                         ",\"mark\":\""};
     line->length_bytes = 0;
-    trace_put(line, "{\"time_ns\":");
+    sim_builder_text(line, "{\"time_ns\":");
     trace_put_number(line, record->time_ns);
-    trace_put(line, NAMES[record->sort]);
+    sim_builder_text(line, NAMES[record->sort]);
     switch (record->sort) {
-    case SIM_TRACE_EVENT: trace_put(line, sim_event_kind_name(record->event_kind)); break;
+    case SIM_TRACE_EVENT: sim_builder_text(line, sim_event_kind_name(record->event_kind)); break;
     case SIM_TRACE_OBSERVATION:
-        trace_put(line, rp_observation_name(record->observation.kind));
+        sim_builder_text(line, rp_observation_name(record->observation.kind));
         break;
     case SIM_TRACE_NOTE:
-    case SIM_TRACE_MARK: trace_put(line, record->name); break;
+    case SIM_TRACE_MARK: sim_builder_text(line, record->name); break;
     }
-    trace_put(line, "\",\"number\":");
+    sim_builder_text(line, "\",\"number\":");
     trace_put_number(line, record->number);
     trace_put_member(line, "node", record->node_id);
     switch (record->sort) {
@@ -207,13 +185,7 @@ void sim_trace_line_set(struct sim_trace_line *line, const struct sim_trace_reco
     case SIM_TRACE_MARK: trace_put_member(line, "text", record->data); break;
     }
     trace_put_story_time(line, record->time_ns, record->zero_ns);
-    trace_put(line, "}");
-}
-
-void sim_trace_line_clear(struct sim_trace_line *line)
-{
-    free(line->text);
-    memset(line, 0, sizeof *line);
+    sim_builder_text(line, "}");
 }
 
 /* ---- Sinks ------------------------------------------------------------------------------------- */
@@ -221,13 +193,12 @@ void sim_trace_line_clear(struct sim_trace_line *line)
 struct trace_sink {
     FILE *file;                  /* borrowed */
     struct trace_chrome *chrome; /* owned; NULL: lines */
-    struct sim_trace_line line;
+    struct sim_builder line;
 };
 
 struct trace_sink *trace_sink_new(FILE *file, enum sim_trace_format format)
 {
-    struct trace_sink *sink = calloc(1, sizeof *sink);
-    RP_ASSERT(sink != NULL);
+    struct trace_sink *sink = sim_calloc(1, sizeof *sink);
     sink->file = file;
     sink->chrome = format == SIM_TRACE_CHROME ? trace_chrome_new(file) : NULL;
     return sink;
@@ -237,7 +208,7 @@ void trace_sink_free(struct trace_sink *sink)
 {
     if (sink != NULL) {
         trace_chrome_free(sink->chrome);
-        sim_trace_line_clear(&sink->line);
+        sim_builder_clear(&sink->line);
         free(sink);
     }
 }
@@ -250,8 +221,8 @@ void trace_sink_record(void *context, const struct sim_trace_record *record)
         return;
     }
     sim_trace_line_set(&sink->line, record);
-    trace_put(&sink->line, "\n");
-    (void)fwrite(sink->line.text, 1, sink->line.length_bytes, sink->file);
+    sim_builder_text(&sink->line, "\n");
+    (void)fwrite(sink->line.bytes, 1, sink->line.length_bytes, sink->file);
 }
 
 int trace_sink_end(struct trace_sink *sink)

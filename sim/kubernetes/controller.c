@@ -1,6 +1,7 @@
 /* What StatefulSets and Deployments have in common: revisions, and the making and deleting of pods. */
 #include <stdio.h>
 
+#include "sim/base/memory.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 struct sim_controller_spec sim_controller_defaults(enum sim_controller_kind kind)
@@ -41,8 +42,7 @@ static struct kube_member *add_member(struct sim_controller *controller, const c
     member->ordinal = controller->member_count;
     member->role = role;
     member->release = release;
-    int error = rp_config_copy(config, &member->config);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_config_copy(config, &member->config));
     controller->members =
         kube_resize(controller->kube, (void *)controller->members,
                     (controller->member_count + 1) * sizeof(struct kube_member *));
@@ -141,9 +141,7 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
         return NULL;
     }
     sim_pod_set_release(node, template->has_release ? template->release : member->release);
-    int error =
-        sim_pod_set_config(node, template->config != NULL ? template->config : &member->config);
-    RP_ASSERT(error == 0);
+    sim_pod_set_config(node, template->config != NULL ? template->config : &member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
     kube_tell(pod, "Created", "");
     return pod;
@@ -192,8 +190,7 @@ static struct kube_revision *add_revision(struct sim_controller *controller,
     struct kube_revision **link = &controller->revisions;
     revision->template = *template;
     if (template->config != NULL) {
-        int error = rp_config_copy(template->config, &revision->config);
-        RP_ASSERT(error == 0);
+        sim_must_succeed(rp_config_copy(template->config, &revision->config));
         revision->template.config = &revision->config;
     }
     while (*link != NULL) {

@@ -1,6 +1,7 @@
 /* The control loop, and what all its parts use. */
 #include <stdio.h>
 
+#include "sim/base/memory.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 rp_time_ns kube_now(const struct sim_kubernetes *kube)
@@ -10,16 +11,12 @@ rp_time_ns kube_now(const struct sim_kubernetes *kube)
 
 void *kube_allocate(struct sim_kubernetes *kube, size_t size_bytes)
 {
-    void *block = sim_world_hold(kube->world, size_bytes);
-    RP_ASSERT(block != NULL);
-    return block;
+    return sim_world_hold(kube->world, size_bytes);
 }
 
 void *kube_resize(struct sim_kubernetes *kube, void *block, size_t size_bytes)
 {
-    void *resized = rp_resize(&kube->world->alloc, block, size_bytes);
-    RP_ASSERT(resized != NULL);
-    return resized;
+    return sim_must(rp_resize(&kube->world->alloc, block, size_bytes));
 }
 
 void kube_tell(struct kube_pod *pod, const char *reason, const char *message)
@@ -144,7 +141,6 @@ struct sim_kubernetes *sim_kubernetes_of(struct sim_world *world)
 {
     if (world->kubernetes == NULL) {
         struct sim_kubernetes *kube = sim_world_hold(world, sizeof *kube);
-        RP_ASSERT(kube != NULL);
         kube->world = world;
         kube->keeper = (struct sim_pod_keeper){kube, on_node_changed};
         sim_rng_init(&kube->rng, world->spec.seed, "kubernetes",

@@ -98,9 +98,10 @@ static void write_stages(const struct sim_lag_copy *copy, FILE *file)
 
 static int write_copy(struct sim_lag_copy copy, FILE *file)
 {
-    int error = sim_csv_name(copy.node, file);
+    int error = 0;
+    sim_csv_name(copy.node, file);
     fputc(',', file);
-    error = error == 0 ? sim_csv_name(copy.path, file) : error;
+    sim_csv_name(copy.path, file);
     fprintf(file, ",%.9f,", copy.committed_s);
     if (isfinite(copy.lag_s)) {
         fprintf(file, "%.9f", copy.lag_s);

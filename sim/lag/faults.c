@@ -152,12 +152,9 @@ int sim_faults_write(const struct sim_faults *faults, FILE *file)
     for (const struct fault *fault = faults->first; fault != NULL && error == 0;
          fault = fault->next) {
         (void)fprintf(file, "%s,", fault->kind->begin);
-        error = sim_csv_name(node_of(fault), file);
+        sim_csv_name(node_of(fault), file);
         (void)fputc(',', file);
-        if (error == 0) {
-            error = sim_csv_name(rp_view_make(fault->words + fault->node_bytes, fault->text_bytes),
-                                 file);
-        }
+        sim_csv_name(rp_view_make(fault->words + fault->node_bytes, fault->text_bytes), file);
         (void)fprintf(file, ",%.9f,%.9f\n", (double)fault->from_ns / 1e9,
                       (double)fault->to_ns / 1e9);
     }

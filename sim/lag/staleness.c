@@ -288,9 +288,9 @@ void sim_staleness_report(const struct sim_staleness *stale, const struct rp_vie
 
 static int draw_corner(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name, FILE *file)
 {
-    int error = sim_csv_name(name, file);
+    sim_csv_name(name, file);
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
-    return error;
+    return 0;
 }
 
 /* Both ends of each straight line; where one ends as high as the next one begins, that corner once. */
@@ -341,7 +341,7 @@ static int end_lane(struct lane *lane, struct rp_view name, FILE *file)
 {
     int error = 0;
     if (lane->state != NULL && lane->from_ns < lane->to_ns) {
-        error = sim_csv_name(name, file);
+        sim_csv_name(name, file);
         (void)fprintf(file, ",%.9f,%.9f,%s\n", (double)lane->from_ns / 1e9,
                       (double)lane->to_ns / 1e9, lane->state);
     }

@@ -1,3 +1,4 @@
+#include "sim/base/memory.h"
 #include "sim/nemesis/nemesis_internal.h"
 
 #include <stdlib.h>
@@ -62,11 +63,9 @@ static void heal(void *context, uint64_t argument)
 static void last(struct sim_nemesis *nemesis, const struct sim_decision *decision)
 {
     struct sim_world *world = nemesis->world;
-    struct nemesis_trouble *trouble = rp_allocate_zeroed(&world->alloc, sizeof *trouble);
-    RP_ASSERT(trouble != NULL);
+    struct nemesis_trouble *trouble = sim_allocate(&world->alloc, sizeof *trouble);
     trouble->nemesis = nemesis;
-    int error = sim_decision_copy(decision, &trouble->decision);
-    RP_ASSERT(error == 0);
+    sim_decision_copy(decision, &trouble->decision);
     const struct sim_pod *pod = decision->node_count > 0
                                     ? sim_world_once_named(world, rp_view_text(decision->nodes[0]))
                                     : NULL;
@@ -104,12 +103,6 @@ static void record(struct sim_world *world, struct sim_decision *decision)
 {
     struct sim_run *run = world->run;
     struct sim_result *result = &run->result;
-    if (result->decision_count == run->decision_max) {
-        run->decision_max = run->decision_max == 0 ? 32 : run->decision_max * 2;
-        result->decisions =
-            realloc(result->decisions, run->decision_max * sizeof *result->decisions);
-        RP_ASSERT(result->decisions != NULL);
-    }
     const uint64_t words[8] = {decision->index,
                                decision->kind,
                                decision->variant,
@@ -120,7 +113,8 @@ static void record(struct sim_world *world, struct sim_decision *decision)
                                (uint64_t)decision->values[1]};
     sim_trace_note_words(world->trace, "decision", words, 8);
     mark_decision(world, decision);
-    result->decisions[result->decision_count++] = *decision;
+    *SIM_APPEND_IN(sim_libc_alloc(), result->decisions, result->decision_count, run->decision_max) =
+        *decision;
     memset(decision, 0, sizeof *decision);
     if (run->watch.decided != NULL) {
         run->watch.decided(run->watch.context, world,
@@ -259,30 +253,20 @@ static void replay_tick(void *context, uint64_t argument)
     struct sim_decision decision;
     (void)argument;
     nemesis->tick_event = 0;
-    int error = sim_decision_copy(&world->run->replayed[nemesis->replayed_next], &decision);
-    RP_ASSERT(error == 0);
+    sim_decision_copy(&world->run->replayed[nemesis->replayed_next], &decision);
     carry_out(nemesis, &decision);
     nemesis->replayed_next += 1;
     wait_for_given(nemesis);
 }
 
-int sim_nemesis_replay(struct sim_world *world, const struct sim_decision *decisions, size_t count)
+void sim_nemesis_replay(struct sim_world *world, const struct sim_decision *decisions, size_t count)
 {
-    struct sim_decision *copies = calloc(count + 1, sizeof *copies);
-    int error = copies == NULL ? RP_ERR_NOMEM : 0;
-    for (size_t row = 0; row < count && error == 0; row += 1) {
-        error = sim_decision_copy(&decisions[row], &copies[row]);
-    }
-    for (size_t row = 0; copies != NULL && error != 0 && row < count; row += 1) {
-        sim_decision_clear(&copies[row]);
-    }
-    if (error != 0) {
-        free(copies);
-        return error;
+    struct sim_decision *copies = sim_calloc(count, sizeof *copies);
+    for (size_t row = 0; row < count; row += 1) {
+        sim_decision_copy(&decisions[row], &copies[row]);
     }
     world->run->replayed = copies;
     world->run->replayed_count = count;
-    return 0;
 }
 
 /* ---- Birth and end ---------------------------------------------------------------------------- */
@@ -315,10 +299,7 @@ int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec
     if (!is_usable(spec)) {
         return RP_ERR_INVALID;
     }
-    struct sim_nemesis *nemesis = rp_allocate_zeroed(&world->alloc, sizeof *nemesis);
-    if (nemesis == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_nemesis *nemesis = sim_allocate(&world->alloc, sizeof *nemesis);
     struct sim_nemesis **link = &world->nemeses;
     while (*link != NULL) {
         link = &(*link)->next;

@@ -27,15 +27,15 @@ struct sim_nemesis_spec {
 /* All kinds, a swarm, 5s..30s, 5s..20s, until the story returns, one node down. */
 void sim_nemesis_spec_init(struct sim_nemesis_spec *spec);
 
-/* Begins now, in an event of the story. The world owns it. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (no
+/* Begins now, in an event of the story. The world owns it. Errors: RP_ERR_INVALID (no
  * kind, an empty interval). */
 RP_MUST_USE int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec);
 
 /* From now on each nemesis of this run does those of these decisions that are its own (by `source`),
  * instead of drawing: those that were applied, at their times, each as far as the world then admits
- * it. The list is copied. Before the run. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_nemesis_replay(struct sim_world *world, const struct sim_decision *decisions,
-                                   size_t count);
+ * it. The list is copied. Before the run. */
+void sim_nemesis_replay(struct sim_world *world, const struct sim_decision *decisions,
+                        size_t count);
 
 /* Undoes what lasts of all of them and draws no more: the story ended. */
 void sim_nemesis_end_all(struct sim_world *world);

@@ -1,6 +1,7 @@
 /* Carrying decisions out, and undoing them: each as the call of the scenario API does that
  * sim_decision_lua writes for it. */
 #include "sim/attack/flood.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/pod_snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/consensus_control.h"
@@ -57,9 +58,8 @@ static struct ends take_ends(struct sim_world *world, const struct sim_decision 
     size_t max = world->pod_count + decision->node_count + 1;
     uint32_t left = sim_decision_left(decision);
     struct ends ends;
-    ends.left = rp_allocate(&world->alloc, max * sizeof *ends.left);
-    ends.right = rp_allocate(&world->alloc, max * sizeof *ends.right);
-    RP_ASSERT(ends.left != NULL && ends.right != NULL);
+    ends.left = sim_allocate(&world->alloc, max * sizeof *ends.left);
+    ends.right = sim_allocate(&world->alloc, max * sizeof *ends.right);
     ends.left_count = sites_of(world, decision, 0, left, ends.left);
     ends.right_count = sites_of(world, decision, left, decision->node_count, ends.right);
     return ends;
@@ -387,8 +387,7 @@ static bool begin_flood(const struct change *change, struct sim_pod *member, str
         spec.rate_per_s > SIM_FLOOD_RATE_MAX) {
         return false;
     }
-    struct sim_attacker *attacker = sim_attacker_new(change->world, member);
-    return attacker != NULL && sim_flood_begin(attacker, target, &spec) == 0;
+    return sim_flood_begin(sim_attacker_new(change->world, member), target, &spec) == 0;
 }
 
 static bool set_flood(const struct change *change)

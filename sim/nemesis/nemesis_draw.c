@@ -1,5 +1,6 @@
 /* Drawing one decision: the variant, whom it is done to, and its numbers. All that a decision needs
  * is written into it; what is possible is asked of the world as it is now. */
+#include "sim/base/memory.h"
 #include "sim/nemesis/nemesis_internal.h"
 
 #include <stdlib.h>
@@ -33,8 +34,7 @@ static bool takes_down(const struct sim_decision *decision)
 
 static void name(struct sim_decision *decision, const struct sim_pod *pod)
 {
-    int error = sim_decision_add_node(decision, sim_pod_name(pod));
-    RP_ASSERT(error == 0);
+    sim_decision_add_node(decision, sim_pod_name(pod));
 }
 
 /* ---- Whom ------------------------------------------------------------------------------------- */
@@ -179,8 +179,8 @@ static bool name_halves(struct sim_nemesis *nemesis, struct sim_decision *decisi
         return false;
     }
     size_t count = 0;
-    struct sim_pod **pods = rp_allocate(&world->alloc, (world->pod_count + 1) * sizeof *pods);
-    RP_ASSERT(pods != NULL);
+    struct sim_pod **pods =
+        sim_must(rp_allocate(&world->alloc, (world->pod_count + 1) * sizeof *pods));
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (is_running(world->pods[index])) {
             pods[count++] = world->pods[index];
@@ -285,10 +285,7 @@ static bool draw_file(struct sim_nemesis *nemesis, struct sim_decision *decision
     if (chosen == NULL) {
         return false;
     }
-    decision->path = malloc(chosen->path.length_bytes + 1);
-    RP_ASSERT(decision->path != NULL);
-    memcpy(decision->path, chosen->path.bytes, chosen->path.length_bytes);
-    decision->path[chosen->path.length_bytes] = '\0';
+    decision->path = sim_copy_view(chosen->path);
     return true;
 }
 

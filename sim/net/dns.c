@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/engine/rng.h"
 
 struct entry {
@@ -20,16 +21,12 @@ struct sim_dns {
     uint64_t stale_count;
 };
 
-int sim_dns_new(const struct rp_alloc *alloc, uint64_t seed, struct sim_dns **dns_out)
+struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed)
 {
-    struct sim_dns *dns = rp_allocate_zeroed(alloc, sizeof *dns);
-    if (dns == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_dns *dns = sim_allocate(alloc, sizeof *dns);
     dns->alloc = alloc;
     sim_rng_init(&dns->rng, seed, "dns", rp_view_text(NULL), 0);
-    *dns_out = dns;
-    return 0;
+    return dns;
 }
 
 void sim_dns_free(struct sim_dns *dns)
@@ -83,14 +80,11 @@ static char *copy(char *at, struct rp_view text)
     return at + text.length_bytes;
 }
 
-static int entry_set(struct sim_dns *dns, struct entry *entry, struct rp_view name,
-                     struct rp_view service, struct rp_view host, struct rp_view former)
+static void entry_set(struct sim_dns *dns, struct entry *entry, struct rp_view name,
+                      struct rp_view service, struct rp_view host, struct rp_view former)
 {
-    char *text = rp_allocate(dns->alloc, name.length_bytes + service.length_bytes +
-                                             host.length_bytes + former.length_bytes + 1);
-    if (text == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    char *text = sim_must(rp_allocate(dns->alloc, name.length_bytes + service.length_bytes +
+                                                      host.length_bytes + former.length_bytes + 1));
     copy(copy(copy(copy(text, name), service), host), former);
     rp_release(dns->alloc, entry->text);
     entry->text = text;
@@ -98,47 +92,21 @@ static int entry_set(struct sim_dns *dns, struct entry *entry, struct rp_view na
     entry->service_bytes = service.length_bytes;
     entry->host_bytes = host.length_bytes;
     entry->former_bytes = former.length_bytes;
-    return 0;
 }
 
-static struct entry *entry_new(struct sim_dns *dns)
-{
-    if (dns->entry_count == dns->entry_max) {
-        size_t entry_max = dns->entry_max == 0 ? 16 : dns->entry_max * 2;
-        struct entry *entries = rp_resize(dns->alloc, dns->entries, entry_max * sizeof *entries);
-        if (entries == NULL) {
-            return NULL;
-        }
-        dns->entries = entries;
-        dns->entry_max = entry_max;
-    }
-    struct entry *entry = &dns->entries[dns->entry_count];
-    memset(entry, 0, sizeof *entry);
-    return entry;
-}
-
-int sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
-                struct rp_view pod_name, struct rp_view host)
+void sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
+                 struct rp_view pod_name, struct rp_view host)
 {
     struct entry *entry = find(dns, pod_name);
-    bool is_new = entry == NULL;
-    if (is_new) {
-        entry = entry_new(dns);
-        if (entry == NULL) {
-            return RP_ERR_NOMEM;
-        }
-    }
     struct rp_view former = rp_view_text(NULL);
-    if (!is_new) {
+    if (entry == NULL) {
+        entry = SIM_APPEND_IN(dns->alloc, dns->entries, dns->entry_count, dns->entry_max);
+    } else {
         former = rp_view_equal(host_of(entry), host) ? former_of(entry) : host_of(entry);
     }
-    int error = entry_set(dns, entry, pod_name, service, host, former);
-    if (error == 0) {
-        dns->entry_count += is_new;
-        entry->has_host = true;
-        entry->changed_ns = now_ns;
-    }
-    return error;
+    entry_set(dns, entry, pod_name, service, host, former);
+    entry->has_host = true;
+    entry->changed_ns = now_ns;
 }
 
 void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_name)

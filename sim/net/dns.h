@@ -12,14 +12,13 @@
 
 struct sim_dns;
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_dns_new(const struct rp_alloc *alloc, uint64_t seed, struct sim_dns **dns_out);
+struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed);
 void sim_dns_free(struct sim_dns *dns);
 
 /* The pod's name now leads to `host` (no port); it is a member of `service` while it has a host.
- * Texts are copied. A former host stays known for the stale time. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
-                            struct rp_view pod_name, struct rp_view host);
+ * Texts are copied. A former host stays known for the stale time. */
+void sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
+                 struct rp_view pod_name, struct rp_view host);
 /* The pod is gone, or down for good: no member any more. */
 void sim_dns_remove(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view pod_name);
 /* How long the old address of a replaced pod is still given out; 0 (the default): not at all. */

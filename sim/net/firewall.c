@@ -2,6 +2,7 @@
  * connection is judged when something is sent on it. */
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
 enum { SIDE_LEFT = 1, SIDE_RIGHT = 2 };
@@ -171,7 +172,8 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
                       const struct sim_firewall_spec *spec)
 {
     RP_ASSERT(spec->idle_ns > 0);
-    struct net_firewall *firewall = net_allocate(net, sizeof *firewall + net->site_count);
+    struct net_firewall *firewall =
+        sim_allocate(net->spec.alloc, sizeof *firewall + net->site_count);
     firewall->next = net->firewalls;
     firewall->net = net;
     firewall->spec = *spec;

@@ -5,30 +5,20 @@
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
-
-void *net_allocate(const struct sim_net *net, size_t size_bytes)
-{
-    void *pointer = rp_allocate_zeroed(net->spec.alloc, size_bytes);
-    RP_ASSERT(pointer != NULL);
-    return pointer;
-}
 
 rp_time_ns net_now(const struct sim_net *net)
 {
     return sim_event_queue_now(net->spec.queue);
 }
 
-int sim_net_new(const struct sim_net_spec *spec, struct sim_net **net_out)
+struct sim_net *sim_net_new(const struct sim_net_spec *spec)
 {
-    struct sim_net *net = rp_allocate_zeroed(spec->alloc, sizeof *net);
-    if (net == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_net *net = sim_allocate(spec->alloc, sizeof *net);
     net->spec = *spec;
     net->segment_place = sim_reach_fault_place("segment");
-    *net_out = net;
-    return 0;
+    return net;
 }
 
 static void datagram_free(struct net_datagram *datagram)
@@ -87,43 +77,23 @@ void sim_net_free(struct sim_net *net)
 
 /* ---- Sites and hosts --------------------------------------------------------------------------- */
 
-int sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone, sim_site *site_out)
+sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone)
 {
     for (size_t site = 0; site < net->site_count; site += 1) {
         if (rp_view_equal(sim_net_site_id(net, (sim_site)site), id)) {
-            *site_out = (sim_site)site;
-            return 0;
+            return (sim_site)site;
         }
     }
-    if (net->site_count == net->site_max) {
-        size_t site_max = net->site_max == 0 ? 16 : net->site_max * 2;
-        struct net_site *sites = rp_resize(net->spec.alloc, net->sites, site_max * sizeof *sites);
-        if (sites == NULL) {
-            return RP_ERR_NOMEM;
-        }
-        net->sites = sites;
-        net->site_max = site_max;
-    }
-    char *text = rp_allocate(net->spec.alloc, id.length_bytes + zone.length_bytes + 1);
-    if (text == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    struct net_site *site = &net->sites[net->site_count];
-    memset(site, 0, sizeof *site);
-    site->id = text;
-    site->zone = text + id.length_bytes;
-    site->id_bytes = id.length_bytes;
-    site->zone_bytes = zone.length_bytes;
-    if (id.length_bytes > 0) {
-        memcpy(site->id, id.bytes, id.length_bytes);
-    }
-    if (zone.length_bytes > 0) {
-        memcpy(site->zone, zone.bytes, zone.length_bytes);
-    }
-    net_site_make_lines(net, site, net->site_count);
-    *site_out = (sim_site)net->site_count;
-    net->site_count += 1;
-    return 0;
+    const sim_site number = (sim_site)net->site_count;
+    struct net_site *site =
+        SIM_APPEND_IN(net->spec.alloc, net->sites, net->site_count, net->site_max);
+    uint8_t *text = sim_allocate(net->spec.alloc, id.length_bytes + zone.length_bytes + 1);
+    site->id = (char *)text;
+    site->id_bytes = rp_view_place(&text, id).length_bytes;
+    site->zone = (char *)text;
+    site->zone_bytes = rp_view_place(&text, zone).length_bytes;
+    net_site_make_lines(net, site, number);
+    return number;
 }
 
 struct rp_view sim_net_site_id(const struct sim_net *net, sim_site site)
@@ -184,7 +154,7 @@ static struct net_host *host_make(struct sim_net *net, struct rp_view address)
 {
     struct net_host *host = host_lookup(net, address);
     if (host == NULL) {
-        host = net_allocate(net, sizeof *host + address.length_bytes + 8);
+        host = sim_allocate(net->spec.alloc, sizeof *host + address.length_bytes + 8);
         struct rp_view name = host_part(address);
         host->host_bytes = name.length_bytes;
         host->address_bytes = address.length_bytes;
@@ -203,10 +173,7 @@ int sim_net_attach(struct sim_net *net, sim_site site, struct rp_view address,
     if (host == NULL || host->endpoint != NULL || host->address_bytes != address.length_bytes) {
         return RP_ERR_INVALID;
     }
-    struct sim_endpoint *endpoint = rp_allocate_zeroed(net->spec.alloc, sizeof *endpoint);
-    if (endpoint == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_endpoint *endpoint = sim_allocate(net->spec.alloc, sizeof *endpoint);
     memcpy(host->address, address.bytes, address.length_bytes); /* the port may be another */
     endpoint->net = net;
     endpoint->host = host;
@@ -440,7 +407,7 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
 {
     struct sim_net *net = from->net;
     size_t address_bytes = from->host->address_bytes;
-    struct net_datagram *datagram = net_allocate(net, sizeof *datagram + address_bytes);
+    struct net_datagram *datagram = sim_allocate(net->spec.alloc, sizeof *datagram + address_bytes);
     datagram->net = net;
     datagram->host = host;
     datagram->chunk = chunk;

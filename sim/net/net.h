@@ -58,13 +58,11 @@ struct sim_net_spec {
     sim_chance loss;
 };
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_net_new(const struct sim_net_spec *spec, struct sim_net **net_out);
+struct sim_net *sim_net_new(const struct sim_net_spec *spec);
 void sim_net_free(struct sim_net *net); /* endpoints still attached are freed too */
 
-/* The site of that id, made when it is new. Texts are copied. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone,
-                             sim_site *site_out);
+/* The site of that id, made when it is new. Texts are copied. */
+sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone);
 struct rp_view sim_net_site_id(const struct sim_net *net, sim_site site);
 size_t sim_net_site_count(const struct sim_net *net);
 
@@ -85,7 +83,7 @@ typedef void (*sim_datagram_fn)(void *context, const struct sim_net_arrival *arr
 
 /* A life begins at `address` ("10.0.0.3:9100", copied). Whatever was at that address before is over.
  * `events` may be given later, before the first call of the port. The gate is copied (NULL: always
- * open). Errors: RP_ERR_NOMEM, RP_ERR_INVALID (a live endpoint has the address). */
+ * open). Errors: RP_ERR_INVALID (a live endpoint has the address). */
 RP_MUST_USE int sim_net_attach(struct sim_net *net, sim_site site, struct rp_view address,
                                const struct sim_gate *gate, struct sim_endpoint **endpoint_out);
 const struct rp_net_port *sim_endpoint_port(struct sim_endpoint *endpoint);

@@ -1,6 +1,7 @@
 /* The birth of connections: the SYN, its answer or its silence, and the kick that sends it again. */
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
 static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
@@ -109,7 +110,7 @@ int net_dial(void *state, struct rp_view address, rp_conn *conn_out)
         address.length_bytes > SIM_ADDRESS_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    struct net_conn *conn = net_allocate(net, sizeof *conn + address.length_bytes);
+    struct net_conn *conn = sim_allocate(net->spec.alloc, sizeof *conn + address.length_bytes);
     net->serial_next += 1;
     conn->net = net;
     conn->serial = net->serial_next;

@@ -231,7 +231,6 @@ void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passa
                   struct rp_chunk *chunk);
 
 /* net.c */
-void *net_allocate(const struct sim_net *net, size_t size_bytes); /* zeroed; panics when out */
 rp_time_ns net_now(const struct sim_net *net);
 /* Who answers at the address that was dialed; NULL: nobody ever did. */
 struct net_host *net_dialed_host(struct net_conn *conn);

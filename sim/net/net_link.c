@@ -1,19 +1,20 @@
 /* Links between sites: their latencies, their faults, and what cuts them. */
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
 static void page_make(const struct sim_net *net, struct net_site *site, size_t page)
 {
     if (page >= site->page_count) {
         size_t count = net->site_max / NET_PAGE_LINKS + 1;
-        site->pages = rp_resize(net->spec.alloc, site->pages, count * sizeof(struct net_link *));
-        RP_ASSERT(site->pages != NULL);
+        site->pages =
+            sim_must(rp_resize(net->spec.alloc, site->pages, count * sizeof(struct net_link *)));
         while (site->page_count < count) {
             site->pages[site->page_count++] = NULL;
         }
     }
-    site->pages[page] = net_allocate(net, NET_PAGE_LINKS * sizeof(struct net_link));
+    site->pages[page] = sim_allocate(net->spec.alloc, NET_PAGE_LINKS * sizeof(struct net_link));
 }
 
 static void link_init(struct sim_net *net, struct net_link *link, sim_site from, sim_site to)
@@ -41,7 +42,7 @@ struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to)
 struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link)
 {
     if (link->channel == NULL) {
-        link->channel = net_allocate(net, sizeof *link->channel);
+        link->channel = sim_allocate(net->spec.alloc, sizeof *link->channel);
         link->channel->link = link;
         link->channel->next = net->channels;
         net->channels = link->channel;
@@ -60,7 +61,7 @@ static struct net_link *troubled_link(struct sim_net *net, sim_site from, sim_si
 {
     struct net_link *link = net_link(net, from, to);
     if (!is_troubled(net, link)) {
-        link->trouble = net_allocate(net, sizeof *link->trouble);
+        link->trouble = sim_allocate(net->spec.alloc, sizeof *link->trouble);
         link->trouble->link = link;
         link->trouble->next = net->troubles;
         net->troubles = link->trouble;
@@ -324,7 +325,7 @@ static void partition_over(void *context, uint64_t argument)
 
 static struct net_partition *partition_new(struct sim_net *net, rp_time_ns duration_ns)
 {
-    struct net_partition *partition = net_allocate(net, sizeof *partition);
+    struct net_partition *partition = sim_allocate(net->spec.alloc, sizeof *partition);
     partition->net = net;
     partition->isolated = SIM_SITE_NONE;
     partition->next = net->partitions;
@@ -367,8 +368,8 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
 {
     struct net_partition *partition = partition_new(net, duration_ns);
     mark_partition(net, sources, source_count, targets, target_count, is_oneway);
-    partition->links =
-        net_allocate(net, (source_count * target_count * 2 + 1) * sizeof(struct net_link *));
+    partition->links = sim_allocate(net->spec.alloc, (source_count * target_count * 2 + 1) *
+                                                         sizeof(struct net_link *));
     for (size_t source = 0; source < source_count; source += 1) {
         for (size_t target = 0; target < target_count; target += 1) {
             if (sources[source] == targets[target]) {

@@ -3,6 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 #include "sim/store/body.h"
 #include "sim/store/joined.h"
@@ -31,7 +32,7 @@ static void ring_free(const struct sim_net *net, void *ring, uint32_t place_coun
 static void pieces_grow(struct sim_net *net, struct net_stream *stream)
 {
     uint32_t piece_max = stream->piece_max * 2;
-    struct net_piece *pieces = net_allocate(net, piece_max * sizeof *pieces);
+    struct net_piece *pieces = sim_allocate(net->spec.alloc, piece_max * sizeof *pieces);
     for (uint32_t index = 0; index < stream->piece_count; index += 1) {
         pieces[index] = *net_piece_at(stream, index);
     }
@@ -66,7 +67,7 @@ static void piece_pop(struct net_stream *stream)
 static void acks_grow(struct sim_net *net, struct net_stream *stream)
 {
     uint32_t ack_max = stream->ack_max * 2;
-    struct net_ack *acks = net_allocate(net, ack_max * sizeof *acks);
+    struct net_ack *acks = sim_allocate(net->spec.alloc, ack_max * sizeof *acks);
     for (uint32_t index = 0; index < stream->ack_count; index += 1) {
         acks[index] = *ack_at(stream, index);
     }
@@ -138,9 +139,8 @@ void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigne
     }
     if (place == endpoint->handle_max) {
         uint32_t handle_max = endpoint->handle_max == 0 ? 16 : endpoint->handle_max * 2;
-        struct net_handle *handles =
-            rp_resize(endpoint->net->spec.alloc, endpoint->handles, handle_max * sizeof *handles);
-        RP_ASSERT(handles != NULL);
+        struct net_handle *handles = sim_must(
+            rp_resize(endpoint->net->spec.alloc, endpoint->handles, handle_max * sizeof *handles));
         memset(handles + place, 0, (handle_max - place) * sizeof *handles);
         endpoint->handles = handles;
         endpoint->handle_max = handle_max;

@@ -1,5 +1,6 @@
 /* The way of pieces and datagrams over lines that are shared. */
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
 /* A site whose lines are faster sends a whole window within a millisecond. They are taken in the order of
@@ -12,7 +13,7 @@
 
 static struct sim_line *line_new(const struct sim_net *net, uint64_t bytes_per_s, uint64_t number)
 {
-    struct sim_line *line = net_allocate(net, sizeof *line);
+    struct sim_line *line = sim_allocate(net->spec.alloc, sizeof *line);
     line->queue = net->spec.queue;
     line->number = number;
     line->bytes_per_s = bytes_per_s;
@@ -93,9 +94,9 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
         return NULL;
     }
     if (*flows == NULL) {
-        *flows = net_allocate(net, NET_LINE_COUNT * sizeof **flows);
+        *flows = sim_allocate(net->spec.alloc, NET_LINE_COUNT * sizeof **flows);
     }
-    struct net_transit *transit = net_allocate(net, sizeof *transit);
+    struct net_transit *transit = sim_allocate(net->spec.alloc, sizeof *transit);
     transit->net = net;
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] == NULL) {

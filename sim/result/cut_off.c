@@ -18,7 +18,7 @@ void sim_cut_off_list_clear(struct sim_cut_off_list *list)
         free(list->rows[row].nul.node);
     }
     free(list->rows);
-    *list = (struct sim_cut_off_list){NULL, 0};
+    *list = (struct sim_cut_off_list){0};
 }
 
 /* ---- Text ------------------------------------------------------------------------------------ */

@@ -9,11 +9,9 @@
 
 struct sim_cut_off_list {
     struct sim_cut_off *rows; /* owned, with the names in them */
-    size_t count;
+    size_t count, capacity;
 };
 
-/* Appends what is known by now of one cluster. */
-void sim_world_list_cut_offs(struct sim_world *world, struct sim_cut_off_list *list);
 void sim_cut_off_list_clear(struct sim_cut_off_list *list);
 
 /* Rows of one node and cause are one sentence. Writes the next one at or after row `*cursor` and moves

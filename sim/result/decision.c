@@ -7,6 +7,7 @@
 #include "fault/hostile.h"
 #include "fault/snapshot.h"
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 
 /* ---- Variants ----------------------------------------------------------------------------------- */
 
@@ -251,49 +252,22 @@ uint32_t sim_decision_left(const struct sim_decision *decision)
 
 /* ---- Records ---------------------------------------------------------------------------------- */
 
-static char *copy_text(const void *bytes, size_t length_bytes)
+void sim_decision_add_node(struct sim_decision *decision, struct rp_view node_id)
 {
-    char *copy = malloc(length_bytes + 1);
-    if (copy != NULL) {
-        memcpy(copy, bytes, length_bytes);
-        copy[length_bytes] = '\0';
-    }
-    return copy;
+    decision->nodes =
+        sim_must(realloc(decision->nodes, (decision->node_count + 1) * sizeof(char *)));
+    decision->nodes[decision->node_count++] = sim_copy_view(node_id);
 }
 
-int sim_decision_add_node(struct sim_decision *decision, struct rp_view node_id)
-{
-    char **grown = realloc(decision->nodes, (decision->node_count + 1) * sizeof *grown);
-    if (grown == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    decision->nodes = grown;
-    grown[decision->node_count] = copy_text(node_id.bytes, node_id.length_bytes);
-    if (grown[decision->node_count] == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    decision->node_count += 1;
-    return 0;
-}
-
-int sim_decision_copy(const struct sim_decision *source, struct sim_decision *target)
+void sim_decision_copy(const struct sim_decision *source, struct sim_decision *target)
 {
     *target = *source;
     target->nodes = NULL;
     target->node_count = 0;
-    target->path = NULL;
-    int error = 0;
-    for (uint32_t row = 0; row < source->node_count && error == 0; row += 1) {
-        error = sim_decision_add_node(target, rp_view_text(source->nodes[row]));
+    target->path = source->path == NULL ? NULL : sim_copy_text(source->path);
+    for (uint32_t row = 0; row < source->node_count; row += 1) {
+        sim_decision_add_node(target, rp_view_text(source->nodes[row]));
     }
-    if (error == 0 && source->path != NULL) {
-        target->path = copy_text(source->path, strlen(source->path));
-        error = target->path == NULL ? RP_ERR_NOMEM : 0;
-    }
-    if (error != 0) {
-        sim_decision_clear(target);
-    }
-    return error;
 }
 
 void sim_decision_clear(struct sim_decision *decision)

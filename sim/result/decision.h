@@ -160,11 +160,10 @@ struct sim_decision {
     char *path; /* of corrupt and remove; may hold any byte but NUL */
 };
 
-/* Errors: RP_ERR_NOMEM; then the target is empty. */
-RP_MUST_USE int sim_decision_copy(const struct sim_decision *source, struct sim_decision *target);
+void sim_decision_copy(const struct sim_decision *source, struct sim_decision *target);
 void sim_decision_clear(struct sim_decision *decision);
-/* Adds a copy of the id. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_decision_add_node(struct sim_decision *decision, struct rp_view node_id);
+/* Adds a copy of the id. */
+void sim_decision_add_node(struct sim_decision *decision, struct rp_view node_id);
 
 /* The nodes before it are the left end of what is done between nodes, the others the right one. */
 uint32_t sim_decision_left(const struct sim_decision *decision);

@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "protocol/base/error.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/result/result.h"
 
 static bool has_limit(const struct sim_expect *expect)
@@ -82,44 +83,17 @@ static bool is_tolerated(const struct sim_expect *expect, const struct sim_viola
     return is_exception(expect, release, property);
 }
 
-static char *copy_text(const char *text)
-{
-    size_t length_bytes = strlen(text) + 1;
-    char *copy = malloc(length_bytes);
-    if (copy != NULL) {
-        memcpy(copy, text, length_bytes);
-    }
-    return copy;
-}
-
 /* Something that the scenario expects is not so. */
-static int add_judgement(struct sim_result *result, const char *place, const char *node,
-                         double time_s, const char *detail)
+static void add_judgement(struct sim_result *result, const char *place, const char *node,
+                          double time_s, const char *detail)
 {
-    size_t size_bytes = (result->violation_count + 1) * sizeof *result->violations;
-    struct sim_violation *violations = realloc(result->violations, size_bytes);
-    if (violations == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    result->violations = violations;
-    struct sim_violation *added = &violations[result->violation_count];
-    *added = (struct sim_violation){
-        .property = copy_text("scenario-check"),
-        .node = copy_text(node),
-        .place = copy_text(place),
-        .detail = copy_text(detail),
+    *sim_result_add_violation(result) = (struct sim_violation){
+        .property = sim_copy_text("scenario-check"),
+        .node = sim_copy_text(node),
+        .place = sim_copy_text(place),
+        .detail = sim_copy_text(detail),
         .time_ns = time_s > 0 ? (uint64_t)(time_s * 1e9 + 0.5) : 0,
     };
-    if (added->property == NULL || added->node == NULL || added->place == NULL ||
-        added->detail == NULL) {
-        free(added->property);
-        free(added->node);
-        free(added->place);
-        free(added->detail);
-        return RP_ERR_NOMEM;
-    }
-    result->violation_count += 1;
-    return 0;
 }
 
 #define UNSEEN_PLACE "expect/not-seen"
@@ -129,12 +103,12 @@ bool sim_is_unseen(const char *place)
     return strcmp(place, UNSEEN_PLACE) == 0;
 }
 
-static int add_unseen(struct sim_result *result, enum sim_property property)
+static void add_unseen(struct sim_result *result, enum sim_property property)
 {
     char detail[160];
     (void)snprintf(detail, sizeof detail, "expected a violation of %s, and none was seen",
                    sim_property_name(property));
-    return add_judgement(result, UNSEEN_PLACE, "", result->virtual_seconds, detail);
+    add_judgement(result, UNSEEN_PLACE, "", result->virtual_seconds, detail);
 }
 
 #define LOSS_PLACE "expect/lost-"
@@ -145,25 +119,19 @@ bool sim_is_loss(const char *place)
 }
 
 /* Each way to lose a file is a cause of its own: the first loss stands for all. */
-static int add_loss(struct sim_result *result, uint64_t lost_max)
+static void add_loss(struct sim_result *result, uint64_t lost_max)
 {
     const struct sim_lost *first = &result->lost[0];
     char place[64], allowed[48] = "none";
-    size_t size_bytes = strlen(first->path) + strlen(first->reason) + 200;
-    char *detail = malloc(size_bytes);
-    if (detail == NULL) {
-        return RP_ERR_NOMEM;
-    }
     if (lost_max > 0) {
         (void)snprintf(allowed, sizeof allowed, "at most %" PRIu64, lost_max);
     }
     (void)snprintf(place, sizeof place, LOSS_PLACE "%s", first->cause);
-    (void)snprintf(detail, size_bytes, "%s is lost: %s (%" PRIu64 " file%s lost, %s allowed)",
-                   first->path, first->reason, result->lost_count,
-                   result->lost_count == 1 ? "" : "s", allowed);
-    int error = add_judgement(result, place, first->node, first->time_s, detail);
+    char *detail =
+        sim_format("%s is lost: %s (%" PRIu64 " file%s lost, %s allowed)", first->path,
+                   first->reason, result->lost_count, result->lost_count == 1 ? "" : "s", allowed);
+    add_judgement(result, place, first->node, first->time_s, detail);
     free(detail);
-    return error;
 }
 
 #define LIMIT_PLACE "expect/at-most-"
@@ -215,8 +183,8 @@ static struct reading read_measure(const struct sim_result *result, enum sim_mea
     return measure == SIM_MEASURE_STALE_MAX ? stalest : reading;
 }
 
-static int add_excess(struct sim_result *result, const struct sim_limit *limit,
-                      const struct reading *reading)
+static void add_excess(struct sim_result *result, const struct sim_limit *limit,
+                       const struct reading *reading)
 {
     const char *name = sim_measure_name(limit->measure);
     enum sim_unit unit = sim_measure_unit(limit->measure);
@@ -231,26 +199,25 @@ static int add_excess(struct sim_result *result, const struct sim_limit *limit,
     (void)snprintf(place, sizeof place, LIMIT_PLACE "%s", name);
     (void)snprintf(detail, sizeof detail, "%s is %s%s%.200s (at most %s allowed)", name, value,
                    reading->node[0] == '\0' ? "" : " on ", reading->node, limit->text);
-    return add_judgement(result, place, reading->node, reading->time_s, detail);
+    add_judgement(result, place, reading->node, reading->time_s, detail);
 }
 
-static int apply_limit(struct sim_result *result, const struct sim_limit *limit)
+static void apply_limit(struct sim_result *result, const struct sim_limit *limit)
 {
     struct reading reading = read_measure(result, limit->measure);
-    if (reading.value > limit->amount) {
-        return limit->measure == SIM_MEASURE_LOST ? add_loss(result, (uint64_t)limit->amount)
-                                                  : add_excess(result, limit, &reading);
-    }
-    if (limit->measure != SIM_MEASURE_LOST && sim_lag_count(&result->lag.all) == 0) {
+    if (reading.value > limit->amount && limit->measure == SIM_MEASURE_LOST) {
+        add_loss(result, (uint64_t)limit->amount);
+    } else if (reading.value > limit->amount) {
+        add_excess(result, limit, &reading);
+    } else if (limit->measure != SIM_MEASURE_LOST && sim_lag_count(&result->lag.all) == 0) {
         sim_warnings_add(
             &result->warnings,
             "The limits on replication were not tested: no copy of a file was measured.", false);
     }
-    return 0;
 }
 
-int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
-                     enum rp_release (*release_of)(void *context, const char *node))
+void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
+                      enum rp_release (*release_of)(void *context, const char *node))
 {
     bool is_seen = false, is_failed = false;
     for (size_t index = 0; index < result->violation_count; index += 1) {
@@ -265,21 +232,19 @@ int sim_expect_apply(const struct sim_expect *expect, struct sim_result *result,
         violation->is_tolerated = is_tolerated(expect, violation, context, release_of);
         is_failed = is_failed || !violation->is_tolerated;
     }
-    int error = 0;
     if (expect->has_violates && !is_seen && result->verdict != SIM_VERDICT_ERROR) {
-        error = add_unseen(result, expect->violates);
+        add_unseen(result, expect->violates);
         is_failed = true;
     }
     size_t count_before = result->violation_count;
-    for (size_t measure = 0; measure < SIM_MEASURE_COUNT && error == 0; measure += 1) {
+    for (size_t measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
         const struct sim_limit *limit = &expect->at_most[measure];
         if (limit->text[0] != '\0' && result->verdict != SIM_VERDICT_ERROR) {
-            error = apply_limit(result, limit);
+            apply_limit(result, limit);
         }
     }
     is_failed = is_failed || result->violation_count > count_before;
     if (result->verdict != SIM_VERDICT_ERROR) {
         result->verdict = is_failed ? SIM_VERDICT_FAIL : SIM_VERDICT_PASS;
     }
-    return error;
 }

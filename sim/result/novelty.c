@@ -7,6 +7,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/replication/puller.h"
+#include "sim/base/memory.h"
 #include "sim/result/decision.h"
 
 #define SLOT_COUNT    16384u /* a power of two, above twice SIM_NOVELTY_STATE_MAX */
@@ -318,13 +319,10 @@ static struct node *node_of(struct sim_novelty *novelty, struct rp_view name)
     if (node != NULL || name.length_bytes == 0 || name.length_bytes >= NODE_NAME_MAX) {
         return node;
     }
-    node = rp_allocate_zeroed(novelty->alloc, sizeof *node);
-    RP_ASSERT(node != NULL);
+    node = sim_allocate(novelty->alloc, sizeof *node);
     memcpy(node->name, name.bytes, name.length_bytes);
     node->class_hash = class_of(name);
-    int error =
-        rp_table_put(&novelty->nodes, rp_view_make(node->name, name.length_bytes), node, NULL);
-    RP_ASSERT(error == 0);
+    sim_table_put(&novelty->nodes, rp_view_make(node->name, name.length_bytes), node);
     return node;
 }
 
@@ -525,17 +523,13 @@ static void on_record(void *context, const struct sim_trace_record *record)
     }
 }
 
-int sim_novelty_new(const struct rp_alloc *alloc, struct sim_novelty **novelty_out)
+struct sim_novelty *sim_novelty_new(const struct rp_alloc *alloc)
 {
-    struct sim_novelty *novelty = rp_allocate_zeroed(alloc, sizeof *novelty);
-    if (novelty == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_novelty *novelty = sim_allocate(alloc, sizeof *novelty);
     novelty->alloc = alloc;
     novelty->next_end_ns = RP_TIME_NEVER;
     rp_table_init(&novelty->nodes, alloc);
-    *novelty_out = novelty;
-    return 0;
+    return novelty;
 }
 
 void sim_novelty_free(struct sim_novelty *novelty)

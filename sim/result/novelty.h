@@ -48,8 +48,7 @@ bool sim_novelty_fault_parse(struct rp_view name, enum sim_novelty_fault *fault_
 #define SIM_NOVELTY_STATE_MAX 4096
 
 struct sim_novelty;
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_novelty_new(const struct rp_alloc *alloc, struct sim_novelty **novelty_out);
+struct sim_novelty *sim_novelty_new(const struct rp_alloc *alloc);
 void sim_novelty_free(struct sim_novelty *novelty); /* NULL is fine */
 /* From now on; before the run's first event, and until the novelty is freed or the trace is gone. */
 void sim_novelty_listen(struct sim_novelty *novelty, struct sim_trace *trace);

@@ -9,8 +9,16 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "sim/base/json_value.h"
+#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/result/reason.h"
+
+struct sim_violation *sim_result_add_violation(struct sim_result *result)
+{
+    result->violations = sim_must(
+        realloc(result->violations, (result->violation_count + 1) * sizeof *result->violations));
+    return &result->violations[result->violation_count++];
+}
 
 /* ---- Texts ----------------------------------------------------------------------------------- */
 
@@ -64,10 +72,7 @@ static json_t *make_violations(const struct sim_result *result)
             sim_json_real((double)violation->time_ns / 1e9), "node", sim_json_text(violation->node),
             "place", sim_json_text(violation->place), "detail", sim_json_text(violation->detail),
             "tolerated", (int)violation->is_tolerated);
-        if (json_array_append_new(list, row) != 0) {
-            json_decref(list);
-            return NULL;
-        }
+        json_array_append_new(list, row);
     }
     return list;
 }
@@ -76,10 +81,7 @@ static json_t *make_names(char *const *names, size_t count)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < count; i++) {
-        if (json_array_append_new(list, sim_json_text(names[i])) != 0) {
-            json_decref(list);
-            return NULL;
-        }
+        json_array_append_new(list, sim_json_text(names[i]));
     }
     return list;
 }
@@ -91,16 +93,13 @@ static json_t *make_reach(const struct sim_reach *reach)
     for (int index = 0; index < SIM_REACH_GROUP_COUNT; index++) {
         enum sim_reach_group group = (enum sim_reach_group)index;
         json_t *rows = json_object();
-        bool is_made = true;
-        for (size_t row = 0; row < sim_reach_row_count(group) && is_made; row++) {
+        for (size_t row = 0; row < sim_reach_row_count(group); row++) {
             uint64_t count = sim_reach_row_count_of(reach, group, row);
-            is_made = count == 0 || json_object_set_new(rows, sim_reach_row_name(group, row),
-                                                        sim_json_count(count)) == 0;
+            if (count != 0) {
+                json_object_set_new(rows, sim_reach_row_name(group, row), sim_json_count(count));
+            }
         }
-        if (json_object_set_new(groups, sim_reach_group_name(group), rows) != 0 || !is_made) {
-            json_decref(groups);
-            return NULL;
-        }
+        json_object_set_new(groups, sim_reach_group_name(group), rows);
     }
     return groups;
 }
@@ -109,11 +108,8 @@ static json_t *make_without(const struct sim_result *result)
 {
     json_t *list = json_array();
     for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        if (result->is_without[i] &&
-            json_array_append_new(list, sim_json_text(sim_property_name((enum sim_property)i))) !=
-                0) {
-            json_decref(list);
-            return NULL;
+        if (result->is_without[i]) {
+            json_array_append_new(list, sim_json_text(sim_property_name((enum sim_property)i)));
         }
     }
     return list;
@@ -126,17 +122,10 @@ static json_t *make_counters(const struct sim_result *result)
         const struct sim_node_counters *node = &result->counters[i];
         json_t *counters = json_object();
         for (size_t k = 0; k < node->counter_count; k++) {
-            if (json_object_set_new(counters, node->counters[k].name,
-                                    sim_json_count(node->counters[k].value)) != 0) {
-                json_decref(counters);
-                json_decref(nodes);
-                return NULL;
-            }
+            json_object_set_new(counters, node->counters[k].name,
+                                sim_json_count(node->counters[k].value));
         }
-        if (json_object_set_new(nodes, node->node, counters) != 0) {
-            json_decref(nodes);
-            return NULL;
-        }
+        json_object_set_new(nodes, node->node, counters);
     }
     return nodes;
 }
@@ -153,38 +142,27 @@ static const char *cause_name(enum sim_cut_off_cause cause)
 }
 
 /* Adds what `cut_off` says of one of the nodes. */
-static int add_cut_off_side(json_t *row, const struct sim_cut_off_side *side, bool is_of_clocks)
+static void add_cut_off_side(json_t *row, const struct sim_cut_off_side *side)
 {
-    int status = json_array_append_new(json_object_get(row, "nodes"), sim_json_text(side->node));
-    status |= json_array_append_new(json_object_get(row, "releases"), sim_json_text(side->release));
+    json_array_append_new(json_object_get(row, "nodes"), sim_json_text(side->node));
+    json_array_append_new(json_object_get(row, "releases"), sim_json_text(side->release));
     if (side->is_odd) {
-        status |= json_array_append_new(json_object_get(row, "odd"), sim_json_text(side->node));
+        json_array_append_new(json_object_get(row, "odd"), sim_json_text(side->node));
     }
-    if (is_of_clocks) {
-        status |= json_array_append_new(json_object_get(row, "clock_off_s"),
-                                        sim_json_real(side->clock_off_s));
-    }
-    return status;
 }
 
 static json_t *make_cut_off(const struct sim_cut_off *pair)
 {
-    bool is_of_clocks = pair->cause == SIM_CUT_OFF_CLOCK;
     json_t *row =
         json_pack("{s[] s[] so ss s[]}", "nodes", "releases", "refused",
                   sim_json_count(pair->refused_count), "cause", cause_name(pair->cause), "odd");
-    int status = row == NULL ? -1 : 0;
-    if (status == 0 && is_of_clocks) {
-        status |= json_object_set_new(row, "clock_off_s", json_array());
-        status |= json_object_set_new(row, "tolerance_s", json_integer(RP_MAC_TOLERANCE_S));
-    }
-    if (status == 0) {
-        status |= add_cut_off_side(row, &pair->colon, is_of_clocks);
-        status |= add_cut_off_side(row, &pair->nul, is_of_clocks);
-    }
-    if (status != 0) {
-        json_decref(row);
-        return NULL;
+    add_cut_off_side(row, &pair->colon);
+    add_cut_off_side(row, &pair->nul);
+    if (pair->cause == SIM_CUT_OFF_CLOCK) {
+        json_object_set_new(row, "clock_off_s",
+                            json_pack("[oo]", sim_json_real(pair->colon.clock_off_s),
+                                      sim_json_real(pair->nul.clock_off_s)));
+        json_object_set_new(row, "tolerance_s", json_integer(RP_MAC_TOLERANCE_S));
     }
     return row;
 }
@@ -202,10 +180,8 @@ static json_t *make_cut_offs(const struct sim_result *result, bool is_of_pairs)
     json_t *list = json_array();
     for (size_t i = 0; i < result->cut_off_count; i++) {
         const struct sim_cut_off *row = &result->cut_offs[i];
-        if ((row->nul.node != NULL) == is_of_pairs &&
-            json_array_append_new(list, is_of_pairs ? make_cut_off(row) : make_alone(row)) != 0) {
-            json_decref(list);
-            return NULL;
+        if ((row->nul.node != NULL) == is_of_pairs) {
+            json_array_append_new(list, is_of_pairs ? make_cut_off(row) : make_alone(row));
         }
     }
     return list;
@@ -218,16 +194,13 @@ static json_t *make_unrecoverable(const struct sim_result *result)
         const struct sim_unrecoverable *lost = &result->unrecoverable[i];
         json_t *row =
             json_pack("{ss so}", "what", lost->what, "reason", sim_json_text(lost->reason));
-        if (row != NULL && lost->path[0] != '\0') {
-            (void)json_object_set_new(row, "path", sim_json_text(lost->path));
+        if (lost->path[0] != '\0') {
+            json_object_set_new(row, "path", sim_json_text(lost->path));
         }
-        if (row != NULL && lost->cluster[0] != '\0') {
-            (void)json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
+        if (lost->cluster[0] != '\0') {
+            json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
         }
-        if (json_array_append_new(list, row) != 0) {
-            json_decref(list);
-            return NULL;
-        }
+        json_array_append_new(list, row);
     }
     return list;
 }
@@ -239,8 +212,8 @@ static json_t *make_lost_file(const struct sim_lost *lost)
                   sim_json_count(lost->size_bytes), "committed_s", sim_json_real(lost->committed_s),
                   "time_s", sim_json_real(lost->time_s), "node", sim_json_text(lost->node), "cause",
                   lost->cause, "reason", sim_json_text(lost->reason));
-    if (row != NULL && lost->cluster[0] != '\0') {
-        (void)json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
+    if (lost->cluster[0] != '\0') {
+        json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
     }
     return row;
 }
@@ -249,10 +222,7 @@ static json_t *make_lost(const struct sim_result *result)
 {
     json_t *files = json_array();
     for (size_t i = 0; i < result->lost_listed_count; i++) {
-        if (json_array_append_new(files, make_lost_file(&result->lost[i])) != 0) {
-            json_decref(files);
-            return NULL;
-        }
+        json_array_append_new(files, make_lost_file(&result->lost[i]));
     }
     return json_pack("{so so so}", "count", sim_json_count(result->lost_count), "bytes",
                      sim_json_count(result->lost_bytes), "files", files);
@@ -264,38 +234,22 @@ static json_t *make_values(const struct sim_decision *decision)
     const struct sim_variant *variant = sim_variant_at(decision->kind, decision->variant);
     json_t *values = json_object();
     for (size_t i = 0; i < SIM_DECISION_VALUE_MAX && variant->values[i] != NULL; i++) {
-        if (json_object_set_new(values, variant->values[i], json_integer(decision->values[i])) !=
-            0) {
-            json_decref(values);
-            return NULL;
-        }
+        json_object_set_new(values, variant->values[i], json_integer(decision->values[i]));
     }
     return values;
-}
-
-static json_t *make_node_list(const struct sim_decision *decision)
-{
-    json_t *list = json_array();
-    for (uint32_t i = 0; i < decision->node_count; i++) {
-        if (json_array_append_new(list, sim_json_text(decision->nodes[i])) != 0) {
-            json_decref(list);
-            return NULL;
-        }
-    }
-    return list;
 }
 
 static json_t *make_decision(const struct sim_decision *decision)
 {
     char *lua = decision->is_applied ? sim_decision_lua(decision) : NULL;
-    json_t *row =
-        json_pack("{si si ss ss so sI sI so so so sb so}", "index", (int)decision->index, "nemesis",
-                  (int)decision->source, "kind", sim_trouble_name(decision->kind), "variant",
-                  sim_variant_at(decision->kind, decision->variant)->name, "nodes",
-                  make_node_list(decision), "at_ns", (json_int_t)decision->at_ns, "for_ns",
-                  (json_int_t)decision->duration_ns, "values", make_values(decision), "path",
-                  sim_json_text(decision->path), "left", sim_json_count(decision->left_count),
-                  "applied", (int)decision->is_applied, "lua", sim_json_text(lua));
+    json_t *row = json_pack(
+        "{si si ss ss so sI sI so so so sb so}", "index", (int)decision->index, "nemesis",
+        (int)decision->source, "kind", sim_trouble_name(decision->kind), "variant",
+        sim_variant_at(decision->kind, decision->variant)->name, "nodes",
+        make_names(decision->nodes, decision->node_count), "at_ns", (json_int_t)decision->at_ns,
+        "for_ns", (json_int_t)decision->duration_ns, "values", make_values(decision), "path",
+        sim_json_text(decision->path), "left", sim_json_count(decision->left_count), "applied",
+        (int)decision->is_applied, "lua", sim_json_text(lua));
     free(lua);
     return row;
 }
@@ -304,10 +258,7 @@ static json_t *make_decisions(const struct sim_result *result)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < result->decision_count; i++) {
-        if (json_array_append_new(list, make_decision(&result->decisions[i])) != 0) {
-            json_decref(list);
-            return NULL;
-        }
+        json_array_append_new(list, make_decision(&result->decisions[i]));
     }
     return list;
 }
@@ -319,10 +270,7 @@ static json_t *make_metrics(const struct sim_result *result)
         const struct sim_metric_summary *metric = &result->metrics[i];
         json_t *row = json_pack("{so so so}", "count", sim_json_count(metric->count), "last",
                                 sim_json_real(metric->last), "max", sim_json_real(metric->max));
-        if (json_object_set_new(metrics, metric->name, row) != 0) {
-            json_decref(metrics);
-            return NULL;
-        }
+        json_object_set_new(metrics, metric->name, row);
     }
     return metrics;
 }
@@ -334,32 +282,27 @@ static json_t *make_object(const char *json)
     return object != NULL ? object : json_object();
 }
 
-/* Writes `"key":value` and takes the value; a NULL value is a failure to make it. */
-static int write_member(FILE *file, char before, const char *key, json_t *value)
+/* Writes `"key":value` and releases the value. The caller checks the stream for errors. */
+static void write_member(FILE *file, char before, const char *key, json_t *value)
 {
-    if (value == NULL) {
-        return RP_ERR_NOMEM;
-    }
     fprintf(file, "%c\"%s\":", before, key);
-    int status = json_dumpf(
-        value, file, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15));
+    (void)json_dumpf(sim_must(value), file,
+                     JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15));
     json_decref(value);
-    return status == 0 && !ferror(file) ? 0 : RP_ERR_IO;
 }
 
 /* Jansson's integers are signed; a seed is any unsigned 64-bit number, so it is written here. */
-static int write_head(const struct sim_result *result, FILE *file)
+static void write_head(const struct sim_result *result, FILE *file)
 {
     char fingerprint[33];
     sim_fingerprint_text(result->fingerprint, fingerprint);
-    int status = write_member(file, '{', "scenario", sim_json_text(result->scenario));
+    write_member(file, '{', "scenario", sim_json_text(result->scenario));
     fprintf(file, ",\"seed\":%" PRIu64, result->seed);
     fprintf(file, ",\"verdict\":\"%s\"", sim_verdict_name(result->verdict));
-    if (status == 0 && result->error != NULL) {
-        status = write_member(file, ',', "error", sim_json_text(result->error));
+    if (result->error != NULL) {
+        write_member(file, ',', "error", sim_json_text(result->error));
     }
     fprintf(file, ",\"fingerprint\":\"%s\"", fingerprint);
-    return status;
 }
 
 json_t *sim_result_remarks(const struct sim_result *result)
@@ -367,10 +310,8 @@ json_t *sim_result_remarks(const struct sim_result *result)
     json_t *releases = json_array();
     for (int release = 0; release < RP_RELEASE_COUNT; release++) {
         const char *name = rp_release_name((enum rp_release)release);
-        if ((result->releases & 1U << release) != 0 &&
-            json_array_append_new(releases, json_string(name)) != 0) {
-            json_decref(releases);
-            return NULL;
+        if ((result->releases & 1U << release) != 0) {
+            json_array_append_new(releases, json_string(name));
         }
     }
     return json_pack("{so so so}", "releases", releases, "warnings",
@@ -378,32 +319,25 @@ json_t *sim_result_remarks(const struct sim_result *result)
                      sim_json_count(result->warnings.first_count));
 }
 
-/* Takes the object; NULL is a failure to make it. */
-static int write_members(FILE *file, json_t *members)
+/* Writes all members of the object and releases it. */
+static void write_members(FILE *file, json_t *members)
 {
-    int status = members == NULL ? RP_ERR_NOMEM : 0;
     const char *key;
     json_t *value;
     json_object_foreach(members, key, value)
     {
-        if (status == 0) {
-            status = write_member(file, ',', key, json_incref(value));
-        }
+        write_member(file, ',', key, json_incref(value));
     }
     json_decref(members);
-    return status;
 }
 
 int sim_result_write_json(const struct sim_result *result, FILE *file)
 {
     char reason[SIM_REASON_BYTES];
     sim_result_reason(result, reason);
-    int status = write_head(result, file);
-    status = status == 0 ? write_members(file, sim_lag_report_json(&result->lag)) : status;
-    status = status == 0 ? write_members(file, sim_result_remarks(result)) : status;
-    if (status != 0) {
-        return status;
-    }
+    write_head(result, file);
+    write_members(file, sim_lag_report_json(&result->lag));
+    write_members(file, sim_result_remarks(result));
     struct {
         const char *key;
         json_t *value;
@@ -438,15 +372,8 @@ int sim_result_write_json(const struct sim_result *result, FILE *file)
         {"version", json_integer(SIM_RESULT_VERSION)},
     };
     for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
-        if (status == 0) {
-            status = write_member(file, ',', members[i].key, members[i].value);
-        } else {
-            json_decref(members[i].value);
-        }
+        write_member(file, ',', members[i].key, members[i].value);
     }
-    if (status == 0) {
-        fputs("}\n", file);
-        status = fflush(file) == 0 && !ferror(file) ? 0 : RP_ERR_IO;
-    }
-    return status;
+    fputs("}\n", file);
+    return fflush(file) == 0 && !ferror(file) ? 0 : RP_ERR_IO;
 }

@@ -142,31 +142,21 @@ struct sim_result {
     bool is_vacuous; /* random trouble was asked for, and did nothing, or no pull ended in it */
 };
 
-/* Borrowed from the world. */
-struct sim_result *sim_world_result(struct sim_world *world);
-/* Applies `expect`: what is tolerated, and whether the awaited violation was seen (cli). */
+/* Appends a violation, which the caller fills with allocated strings. */
+struct sim_violation *sim_result_add_violation(struct sim_result *result);
 
 /* Version of the object below, its key `version`: docs/results.md. */
 #define SIM_RESULT_VERSION 1
 /* "pass", "fail", "error". */
 const char *sim_verdict_name(enum sim_verdict verdict);
 /* Escapes what the texts of an ended run took from its scenario and paths (sim/base/printable.h); once, before
- * anybody shows them. Decisions keep their paths, by which they are repeated. Out of memory is a panic. */
+ * anybody shows them. Decisions keep their paths, by which they are repeated. */
 void sim_result_make_printable(struct sim_result *result);
 /* Returns an object with the keys `releases`, `warnings` and `warnings_first` of result.json, which the caller
- * releases; NULL: no memory. */
+ * releases; */
 struct json_t *sim_result_remarks(const struct sim_result *result);
 /* One JSON object on one line, ended by a newline; keys as docs/results.md lists them.
- * Errors: RP_ERR_NOMEM, RP_ERR_IO. */
+ * Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_result_write_json(const struct sim_result *result, FILE *file);
-/* All copies of files in the run (sim/lag/copies.h), borrowed from the world. */
-struct sim_lag_copies;
-const struct sim_lag_copies *sim_world_copies(const struct sim_world *world);
-/* lag.csv of all copies (docs/results.md). Errors: RP_ERR_IO, RP_ERR_NOMEM. */
-RP_MUST_USE int sim_world_write_lag_csv(struct sim_world *world, FILE *file);
-/* staleness.csv, lanes.csv and faults.csv of all nodes (docs/results.md). Errors likewise. */
-RP_MUST_USE int sim_world_write_staleness_csv(struct sim_world *world, FILE *file);
-RP_MUST_USE int sim_world_write_lanes_csv(struct sim_world *world, FILE *file);
-RP_MUST_USE int sim_world_write_faults_csv(struct sim_world *world, FILE *file);
 
 #endif

@@ -23,9 +23,7 @@ static char *make_line(const char *text)
     for (char *at = strpbrk(line, "\t\n"); at != NULL; at = strpbrk(at, "\t\n")) {
         *at = ' ';
     }
-    char *printable = sim_printable_copy(line);
-    RP_ASSERT(printable != NULL);
-    return printable;
+    return sim_printable_copy(line);
 }
 
 static size_t find_text(const struct sim_warnings *warnings, const char *text)

@@ -17,8 +17,7 @@ struct sim_warnings {
 };
 
 /* Adds a copy of the text, cut at SIM_WARNING_BYTES_MAX, unless the list has it already. In a full list a warning
- * with `is_first` displaces the last one, and one further entry says that warnings were dropped.
- * Out of memory is a panic. */
+ * with `is_first` displaces the last one, and one further entry says that warnings were dropped. */
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first);
 void sim_warnings_clear(struct sim_warnings *warnings);
 

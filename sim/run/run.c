@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/check/check.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
-#include "sim/base/alloc.h"
 #include "sim/engine/heap.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
@@ -136,15 +136,10 @@ static void end_world(struct sim_world *world)
 /* With all its worlds. */
 static void run_free(struct sim_run *run)
 {
-    if (run == NULL) {
-        return;
-    }
     for (size_t row = 0; row < run->world_count; row += 1) {
         end_world(run->worlds[row]);
     }
-    if (run->net != NULL) {
-        sim_net_free(run->net);
-    }
+    sim_net_free(run->net);
     for (size_t row = 0; row < run->world_count; row += 1) {
         sim_world_clear(run->worlds[row]);
     }
@@ -154,9 +149,7 @@ static void run_free(struct sim_run *run)
     rp_release(&run->alloc, (void *)run->worlds);
     rp_release(&run->alloc, (void *)run->pods);
     rp_entry_pool_free(run->pool);
-    if (run->disks != NULL) {
-        sim_disks_free(run->disks);
-    }
+    sim_disks_free(run->disks);
     sim_dns_free(run->dns);
     sim_lag_copies_free(run->copies);
     sim_staleness_free(run->staleness);
@@ -178,43 +171,25 @@ static void run_free(struct sim_run *run)
 
 /* ---- Birth ---------------------------------------------------------------------------------------- */
 
-static int make_parts(struct sim_run *run, uint64_t permutation_key)
+static void make_parts(struct sim_run *run, uint64_t permutation_key)
 {
     const struct rp_alloc *alloc = &run->alloc;
-    struct sim_event_watch watch = {run, on_event};
-    int error = sim_event_queue_new(alloc, &run->queue);
-    if (error == 0) {
-        sim_event_queue_watch(run->queue, &watch);
-        sim_event_queue_permute(run->queue, permutation_key);
-        error = sim_trace_new(alloc, &run->trace);
-    }
-    if (error == 0) {
-        error = sim_bodies_new(alloc, &run->bodies);
-    }
-    if (error == 0) {
-        error = sim_dns_new(alloc, run->seed, &run->dns);
-    }
+    run->queue = sim_event_queue_new(alloc);
+    sim_event_queue_watch(run->queue, &(struct sim_event_watch){run, on_event});
+    sim_event_queue_permute(run->queue, permutation_key);
+    run->trace = sim_trace_new(alloc);
+    run->bodies = sim_bodies_new(alloc);
+    run->dns = sim_dns_new(alloc, run->seed);
     sim_paths_init(&run->paths, alloc);
-    if (error == 0) {
-        error = sim_lag_copies_new(alloc, &run->paths, &run->copies);
-    }
-    if (error == 0) {
-        error = sim_staleness_new(alloc, &run->staleness);
-    }
-    if (error == 0) {
-        error = sim_transfers_new(alloc, &run->paths, &run->transfers);
-    }
-    if (error == 0) {
-        error = sim_faults_new(alloc, &run->faults);
-    }
-    if (error == 0) {
-        const struct sim_trace_listener listener = {run, on_mark};
-        sim_trace_listen_marks(run->trace, &listener);
-    }
-    return error == 0 ? rp_entry_pool_new(alloc, &run->pool) : error;
+    sim_must_succeed(sim_lag_copies_new(alloc, &run->paths, &run->copies));
+    sim_must_succeed(sim_staleness_new(alloc, &run->staleness));
+    sim_must_succeed(sim_transfers_new(alloc, &run->paths, &run->transfers));
+    sim_must_succeed(sim_faults_new(alloc, &run->faults));
+    sim_trace_listen_marks(run->trace, &(struct sim_trace_listener){run, on_mark});
+    sim_must_succeed(rp_entry_pool_new(alloc, &run->pool));
 }
 
-static int make_net_and_disks(struct sim_run *run, const struct sim_network_spec *network)
+static void make_net_and_disks(struct sim_run *run, const struct sim_network_spec *network)
 {
     struct sim_net_spec net = {
         .alloc = &run->alloc,
@@ -236,8 +211,8 @@ static int make_net_and_disks(struct sim_run *run, const struct sim_network_spec
         .seed = run->seed,
         .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged},
     };
-    int error = sim_net_new(&net, &run->net);
-    return error != 0 ? error : sim_disks_new(&disks, &run->disks);
+    run->net = sim_net_new(&net);
+    run->disks = sim_disks_new(&disks);
 }
 
 /* The whole second that the true wall clock shows at time 0 is the same in every run, so set-up has
@@ -249,15 +224,10 @@ static rp_time_ns setup_length(const struct sim_cluster_spec *cluster)
     return (10 + nodes * per_node_ms / 1000) * RP_NS_PER_S;
 }
 
-static int run_new(const struct sim_world_spec *spec, struct sim_run **run_out)
+static struct sim_run *run_new(const struct sim_world_spec *spec)
 {
     struct sim_heap *heap = sim_heap_new();
-    struct sim_run *run =
-        heap == NULL ? NULL : rp_allocate_zeroed(sim_heap_alloc(heap), sizeof *run);
-    if (run == NULL) {
-        sim_heap_free(heap);
-        return RP_ERR_NOMEM;
-    }
+    struct sim_run *run = sim_allocate(sim_heap_alloc(heap), sizeof *run);
     run->heap = heap;
     run->alloc = *sim_heap_alloc(heap);
     sim_alloc_watch_init(&run->memory, &run->alloc);
@@ -269,51 +239,29 @@ static int run_new(const struct sim_world_spec *spec, struct sim_run **run_out)
     run->result.seed = spec->seed;
     memcpy(run->result.is_without, spec->is_without, sizeof spec->is_without);
     run->result.is_closing_short = spec->closing == SIM_CLOSING_SHORT;
-    int error = make_parts(run, spec->shared_permutation_key);
-    if (error == 0) {
-        error = make_net_and_disks(run, &spec->network);
-    }
-    if (error != 0) {
-        run_free(run);
-        return error;
-    }
-    *run_out = run;
-    return 0;
+    make_parts(run, spec->shared_permutation_key);
+    make_net_and_disks(run, &spec->network);
+    return run;
 }
 
 /* ---- Clusters ------------------------------------------------------------------------------------- */
 
 /* A cluster with its checkers. */
-static int add_world(struct sim_run *run, const struct sim_world_spec *spec,
-                     struct sim_world **world_out)
+static struct sim_world *add_world(struct sim_run *run, const struct sim_world_spec *spec)
 {
-    int error = sim_world_make(run, spec, world_out);
-    if (error == 0) {
-        error = sim_checks_new(*world_out, &run->alloc, &(*world_out)->checks);
-    }
-    for (int row = 0; row < SIM_PROPERTY_COUNT && error == 0; row += 1) {
+    struct sim_world *world = sim_world_make(run, spec);
+    sim_must_succeed(sim_checks_new(world, &run->alloc, &world->checks));
+    for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
         if (run->result.is_without[row]) {
-            sim_checks_disable((*world_out)->checks, (enum sim_property)row);
+            sim_checks_disable(world->checks, (enum sim_property)row);
         }
     }
-    return error;
+    return world;
 }
 
-int sim_world_new(const struct sim_world_spec *spec, struct sim_world **world_out,
-                  char note_out[160])
+struct sim_world *sim_world_new(const struct sim_world_spec *spec)
 {
-    struct sim_run *run = NULL;
-    note_out[0] = '\0';
-    int error = run_new(spec, &run);
-    if (error == 0) {
-        error = add_world(run, spec, world_out);
-    }
-    if (error != 0) {
-        (void)snprintf(note_out, 160, "%s", rp_strerror(error));
-        run_free(run);
-        *world_out = NULL;
-    }
-    return error;
+    return add_world(run_new(spec), spec);
 }
 
 void sim_world_free(struct sim_world *world)
@@ -353,10 +301,8 @@ int sim_world_join(struct sim_world *world, const struct sim_cluster_spec *clust
                        cluster->name);
         return RP_ERR_INVALID;
     }
-    int error = add_world(run, &spec, joined_out);
-    if (error == 0) {
-        error = sim_world_make_nodes(*joined_out, note_out);
-    }
+    *joined_out = add_world(run, &spec);
+    int error = sim_world_make_nodes(*joined_out, note_out);
     if (error == 0) {
         sim_world_boot_all(*joined_out);
     }

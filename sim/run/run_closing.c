@@ -1,5 +1,6 @@
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/check/check.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
@@ -304,8 +305,7 @@ static void restart_group(struct sim_world *world, const struct group *group)
 static void restart_rolling(struct sim_world *world)
 {
     struct group group = {.max = up_count(world) / 10 > 1 ? up_count(world) / 10 : 1};
-    group.pods = calloc(group.max, sizeof(struct sim_pod *));
-    RP_ASSERT(group.pods != NULL);
+    group.pods = sim_calloc(group.max, sizeof(struct sim_pod *));
     size_t pod_count = world->pod_count;
     for (size_t index = 0; index < pod_count && !world->run->is_interrupted;) {
         form_group(world, &group, pod_count, &index);

@@ -3,6 +3,7 @@
 #define REPLISIM_SIM_RUN_RUN_INTERNAL_H
 
 #include "sim/cluster/world_state.h"
+#include "sim/run/run.h"
 
 /* A cluster of more nodes is large: it has a shorter way through set-up and the final stop. */
 #define SIM_SMALL_NODE_COUNT_MAX 32u

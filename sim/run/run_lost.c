@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/run/run_internal.h"
 
@@ -52,12 +53,7 @@ static bool has_sources(const struct sim_world *world, const struct sim_version 
 
 static void add_loss(struct losses *losses, const struct lost_file *lost)
 {
-    if (losses->count == losses->max) {
-        losses->max = losses->max == 0 ? 64 : losses->max * 2;
-        losses->list = realloc(losses->list, losses->max * sizeof *losses->list);
-        RP_ASSERT(losses->list != NULL);
-    }
-    losses->list[losses->count++] = *lost;
+    *SIM_APPEND_IN(sim_libc_alloc(), losses->list, losses->count, losses->max) = *lost;
 }
 
 static void judge_file(struct losses *losses, struct sim_world *world,
@@ -164,18 +160,6 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
 }
 
-/* No committed path with a body has a zero byte. */
-static char *copy_text(struct rp_view text)
-{
-    char *copy = malloc(text.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    if (text.length_bytes != 0) {
-        memcpy(copy, text.bytes, text.length_bytes);
-    }
-    copy[text.length_bytes] = '\0';
-    return copy;
-}
-
 static struct sim_lost tell(const struct sim_run *run, const struct lost_file *lost)
 {
     char reason[SIM_LOSS_TEXT_BYTES];
@@ -193,14 +177,14 @@ static struct sim_lost tell(const struct sim_run *run, const struct lost_file *l
         sim_loss_say_unregistered(copies, reason);
     }
     return (struct sim_lost){
-        .path = copy_text(lost->path),
-        .cluster = copy_text(rp_view_text(is_first ? "" : lost->world->spec.cluster.name)),
+        .path = sim_copy_view(lost->path),
+        .cluster = sim_copy_view(rp_view_text(is_first ? "" : lost->world->spec.cluster.name)),
         .size_bytes = lost->size_bytes,
         .committed_s = is_committed ? sim_world_seconds(lost->world, commit_ns) : NAN,
         .time_s = sim_world_seconds(lost->world, copies->lost_ns),
-        .node = copy_text(copies->pod == NULL ? rp_view_text("") : sim_pod_label(copies->pod)),
+        .node = sim_copy_view(copies->pod == NULL ? rp_view_text("") : sim_pod_label(copies->pod)),
         .cause = sim_loss_cause_name(is_committed ? copies->cause : SIM_LOSS_UNREGISTERED),
-        .reason = copy_text(rp_view_text(reason)),
+        .reason = sim_copy_view(rp_view_text(reason)),
     };
 }
 
@@ -216,8 +200,7 @@ void sim_run_note_lost(struct sim_run *run)
     }
     qsort(losses.list, losses.count, sizeof *losses.list, compare_losses);
     size_t listed = losses.count < SIM_LOST_LISTED_MAX ? losses.count : SIM_LOST_LISTED_MAX;
-    result->lost = calloc(listed, sizeof *result->lost);
-    RP_ASSERT(result->lost != NULL);
+    result->lost = sim_calloc(listed, sizeof *result->lost);
     for (size_t row = 0; row < losses.count; row += 1) {
         result->lost_bytes += losses.list[row].size_bytes;
         if (row < listed) {

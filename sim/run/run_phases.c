@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/converge.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/run/run_internal.h"
@@ -126,14 +127,10 @@ static bool is_begun_with_files(const struct sim_world *world)
 /* Lets the cluster of `run` come up in a run of its own. */
 static int rehearse(struct sim_run *run, struct setup *took_out, char note_out[160])
 {
-    struct sim_world *world = NULL;
+    struct sim_world *world = sim_world_new(&run->worlds[0]->spec);
     struct sim_fill *fill = NULL;
-    int error = sim_world_new(&run->worlds[0]->spec, &world, note_out);
-    if (error != 0) {
-        return error;
-    }
     world->run->zero_ns = SETUP_MAX_NS;
-    error = sim_world_make_nodes(world, note_out);
+    int error = sim_world_make_nodes(world, note_out);
     if (error == 0) {
         sim_world_boot_all(world);
         error = RP_ERR_TIMEOUT;
@@ -235,10 +232,7 @@ void sim_world_story_error(struct sim_world *world, const char *text)
 {
     struct sim_result *result = &world->run->result;
     if (result->error == NULL) {
-        size_t size = strlen(text) + 1;
-        result->error = malloc(size);
-        RP_ASSERT(result->error != NULL);
-        memcpy(result->error, text, size);
+        result->error = sim_copy_text(text);
     }
     result->verdict = SIM_VERDICT_ERROR;
     world->run->is_story_done = true;

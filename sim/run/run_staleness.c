@@ -1,5 +1,6 @@
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
 
 /* What sim/lag keeps by numbers of nodes gets their names here. */
@@ -19,8 +20,7 @@ void sim_run_end_staleness(struct sim_run *run)
 /* Owned by the caller. */
 static struct rp_view *names_of(const struct sim_run *run)
 {
-    struct rp_view *names = calloc(run->pod_count + 1, sizeof *names);
-    RP_ASSERT(names != NULL);
+    struct rp_view *names = sim_calloc(run->pod_count + 1, sizeof *names);
     for (size_t number = 0; number < run->pod_count; number += 1) {
         names[number] = sim_pod_label(run->pods[number]);
     }

@@ -1,28 +1,19 @@
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
 #include "sim/nemesis/nemesis.h"
 
 /* The numbers of a run: lag, counters, sizes. */
 
-static char *copy_id(struct rp_view text)
-{
-    char *copy = malloc(text.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, text.bytes, text.length_bytes);
-    copy[text.length_bytes] = '\0';
-    return copy;
-}
-
 static void fill_counters(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
-    result->counters = calloc(run->pod_count + 1, sizeof *result->counters);
-    RP_ASSERT(result->counters != NULL);
+    result->counters = sim_calloc(run->pod_count + 1, sizeof *result->counters);
     for (size_t index = 0; index < run->pod_count; index += 1) {
         struct sim_counter counters[32];
         struct sim_node_counters *node = &result->counters[result->counters_count++];
-        node->node = copy_id(sim_pod_label(run->pods[index]));
+        node->node = sim_copy_view(sim_pod_label(run->pods[index]));
         node->counter_count = sim_pod_counters(run->pods[index], counters, 32);
         for (size_t row = 0; row < node->counter_count; row += 1) {
             node->counters[row].name = counters[row].name;

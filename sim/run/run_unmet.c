@@ -78,7 +78,7 @@ static void name_unmet(const struct sim_unmet unmet[SIM_UNMET_COUNT], char *text
 
 static void append_cut_offs(struct sim_run *run, char *text, size_t text_bytes)
 {
-    struct sim_cut_off_list list = {NULL, 0};
+    struct sim_cut_off_list list = {0};
     char sentence[SIM_CUT_OFF_TEXT_MAX];
     size_t cursor = 0;
     for (size_t row = 0; row < run->world_count; row += 1) {

@@ -6,6 +6,7 @@
 #include "protocol/base/error.h"
 #include "sim/base/printable.h"
 #include "sim/net/net.h"
+#include "sim/run/run.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_story.h"
@@ -129,10 +130,7 @@ static int declare(struct script *script, const struct script_options *options,
 {
     struct script_declaration declaration;
     memset(&declaration, 0, sizeof declaration);
-    int error = sim_world_spec_init(&script->spec);
-    if (error != 0) {
-        return error;
-    }
+    sim_world_spec_init(&script->spec);
     script->has_spec = true;
     script->spec.seed = options->seed;
     script->spec.shared_permutation_key = options->permutation_key;
@@ -178,7 +176,7 @@ static int judge(struct script_outcome *outcome)
     if (result->scenario == NULL || result->params_json == NULL || result->repeat == NULL) {
         return RP_ERR_NOMEM;
     }
-    int error = sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
+    sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     switch (result->verdict) {
     case SIM_VERDICT_PASS: outcome->end = SCRIPT_END_PASS; break;
     case SIM_VERDICT_FAIL: outcome->end = SCRIPT_END_FAIL; break;
@@ -187,22 +185,14 @@ static int judge(struct script_outcome *outcome)
         break;
     }
     sim_result_make_printable(result);
-    return error;
+    return 0;
 }
 
 static int run_world(struct script *script, const struct script_options *options,
                      struct script_outcome *outcome)
 {
     char note[160] = "";
-    int error = sim_world_new(&script->spec, &outcome->world, note);
-    if (error == RP_ERR_INVALID) {
-        script_place_error(script, note);
-        fail_outcome(outcome, SCRIPT_END_ERROR, script->error);
-        return 0;
-    }
-    if (error != 0) {
-        return error;
-    }
+    outcome->world = sim_world_new(&script->spec);
     script->world = outcome->world;
     for (size_t index = 0; index < script->early_warnings.count; index += 1) {
         sim_world_warn(script->world, script->early_warnings.texts[index]);
@@ -212,7 +202,7 @@ static int run_world(struct script *script, const struct script_options *options
     if (options->world_begins != NULL) {
         options->world_begins(options->watch_context, outcome->world);
     }
-    error = sim_world_run(outcome->world, script_story_face(script), note);
+    int error = sim_world_run(outcome->world, script_story_face(script), note);
     if (options->world_ends != NULL) {
         options->world_ends(options->watch_context, outcome->world);
     }

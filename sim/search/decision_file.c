@@ -166,9 +166,7 @@ static bool take_nodes(struct reading *reading, const json_t *object)
         if (name == NULL || name[0] == '\0' || strlen(name) > NODE_TEXT_MAX) {
             return refuse(reading, "nodes", "number %zu is no name of a node", row);
         }
-        if (sim_decision_add_node(decision, rp_view_text(name)) != 0) {
-            return refuse(reading, "nodes", "out of memory");
-        }
+        sim_decision_add_node(decision, rp_view_text(name));
     }
     return take_left(reading, object);
 }

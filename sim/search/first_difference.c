@@ -4,15 +4,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
 #include "sim/cli/common/cli.h"
-#include "sim/cluster/world.h"
 #include "sim/engine/trace.h"
+#include "sim/run/run.h"
 
 #define CONTEXT_LINES 5
 
 struct cli_parting {
     FILE *file; /* owned: the first side */
-    struct sim_trace_line line;
+    struct sim_builder line;
     struct sim_world *world; /* borrowed: of the run that is heard */
     bool is_events_only;
     char *first; /* owned: the line read last; NULL: none any more */
@@ -54,7 +55,7 @@ void cli_parting_free(struct cli_parting *parting)
         return;
     }
     fclose(parting->file);
-    sim_trace_line_clear(&parting->line);
+    sim_builder_clear(&parting->line);
     for (size_t k = 0; k < CONTEXT_LINES; k++) {
         free(parting->context[k]);
     }
@@ -75,7 +76,7 @@ static void record_line(void *context, const struct sim_trace_record *record)
 {
     struct cli_parting *parting = context;
     sim_trace_line_set(&parting->line, record);
-    fwrite(parting->line.text, 1, parting->line.length_bytes, parting->file);
+    fwrite(parting->line.bytes, 1, parting->line.length_bytes, parting->file);
     fputc('\n', parting->file);
 }
 
@@ -188,8 +189,8 @@ static void compare_record(void *context, const struct sim_trace_record *record)
         return;
     }
     sim_trace_line_set(&parting->line, record);
-    if (is_compared(parting->line.text, parting->is_events_only)) {
-        compare(parting, parting->line.text);
+    if (is_compared(parting->line.bytes, parting->is_events_only)) {
+        compare(parting, parting->line.bytes);
     }
     if (parting->is_found) {
         sim_world_interrupt(parting->world);

@@ -7,6 +7,7 @@
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/wire/hasher.h"
+#include "sim/base/memory.h"
 #include "sim/store/lazy.h"
 
 #define KEY_LITERAL   (UINT64_C(1) << 63)
@@ -232,21 +233,14 @@ bool sim_body_same_place(sim_body_key key, uint64_t left_bytes, uint64_t right_b
 
 /* ---- Life -------------------------------------------------------------------------------------- */
 
-int sim_bodies_new(const struct rp_alloc *alloc, struct sim_bodies **bodies_out)
+struct sim_bodies *sim_bodies_new(const struct rp_alloc *alloc)
 {
-    struct sim_bodies *bodies = rp_allocate_zeroed(alloc, sizeof *bodies);
-    if (bodies == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_bodies *bodies = sim_allocate(alloc, sizeof *bodies);
     bodies->alloc = alloc;
     rp_table_init(&bodies->digests, alloc);
-    if (rp_hasher_new(alloc, &bodies->hasher) != 0 ||
-        sim_bodies_open_hash(bodies, &bodies->hash) != 0) {
-        sim_bodies_free(bodies);
-        return RP_ERR_NOMEM;
-    }
-    *bodies_out = bodies;
-    return 0;
+    sim_must_succeed(rp_hasher_new(alloc, &bodies->hasher));
+    sim_must_succeed(sim_bodies_open_hash(bodies, &bodies->hash));
+    return bodies;
 }
 
 void sim_bodies_free(struct sim_bodies *bodies)
@@ -270,22 +264,10 @@ void sim_bodies_free(struct sim_bodies *bodies)
     rp_release(bodies->alloc, bodies);
 }
 
-int sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes, sim_body_key *key_out)
+sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes)
 {
-    if (bodies->literal_count == bodies->literal_max) {
-        size_t literal_max = bodies->literal_max == 0 ? 16 : bodies->literal_max * 2;
-        struct literal **literals =
-            rp_resize(bodies->alloc, bodies->literals, literal_max * sizeof(struct literal *));
-        if (literals == NULL) {
-            return RP_ERR_NOMEM;
-        }
-        bodies->literals = literals;
-        bodies->literal_max = literal_max;
-    }
-    struct literal *literal = rp_allocate(bodies->alloc, sizeof *literal + bytes.length_bytes);
-    if (literal == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct literal *literal =
+        sim_must(rp_allocate(bodies->alloc, sizeof *literal + bytes.length_bytes));
     literal->block.kind = &SIM_LITERAL_BLOCK;
     literal->block.reference_count = 1;
     literal->block.bytes = literal->bytes;
@@ -295,10 +277,9 @@ int sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes, sim_body
     if (bytes.length_bytes > 0) {
         memcpy(literal->bytes, bytes.bytes, bytes.length_bytes);
     }
-    bodies->literals[bodies->literal_count] = literal;
-    bodies->literal_count += 1;
-    *key_out = literal->key;
-    return 0;
+    *SIM_APPEND_IN(bodies->alloc, bodies->literals, bodies->literal_count, bodies->literal_max) =
+        literal;
+    return literal->key;
 }
 
 void sim_bodies_abandon(struct sim_bodies *bodies)

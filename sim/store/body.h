@@ -16,16 +16,14 @@ typedef uint64_t sim_body_key;
 
 struct sim_bodies; /* of a run: the registered literals and the digests computed so far */
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_bodies_new(const struct rp_alloc *alloc, struct sim_bodies **bodies_out);
+struct sim_bodies *sim_bodies_new(const struct rp_alloc *alloc);
 /* Every chunk given out must have been released. */
 void sim_bodies_free(struct sim_bodies *bodies);
 
 /* The key of a generated body named by (seed, name, number); `is_sparse` as above. */
 sim_body_key sim_body_key_make(uint64_t seed, struct rp_view name, uint64_t number, bool is_sparse);
-/* Registers a copy of `bytes` as a body of that length. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes,
-                                   sim_body_key *key_out);
+/* Registers a copy of `bytes` as a body of that length. */
+sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes);
 
 /* Writes length_bytes of the body from `offset_bytes` on. Bytes beyond a literal's end are 0. */
 void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,

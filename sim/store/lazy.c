@@ -9,6 +9,7 @@
 #endif
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 static void make_range(struct sim_lazy *lazy, size_t from, size_t until)
 {
@@ -23,8 +24,7 @@ const uint8_t *sim_lazy_make(void *block, size_t offset_bytes, size_t length_byt
     size_t until = offset_bytes + length_bytes;
     RP_ASSERT(until <= lazy->block.length_bytes);
     if (lazy->room == NULL) {
-        lazy->room = rp_allocate(lazy->alloc, lazy->block.length_bytes);
-        RP_ASSERT(lazy->room != NULL);
+        lazy->room = sim_must(rp_allocate(lazy->alloc, lazy->block.length_bytes));
         ASAN_POISON_MEMORY_REGION(lazy->room, lazy->block.length_bytes);
         lazy->made_from = offset_bytes;
         lazy->made_until = offset_bytes;
@@ -75,8 +75,7 @@ uint64_t sim_chunk_xxh3(struct rp_chunk chunk)
     if (lazy == NULL) {
         return XXH3_64bits(rp_chunk_view(chunk).bytes, chunk.length_bytes);
     }
-    uint8_t *bytes = rp_allocate(lazy->alloc, chunk.length_bytes);
-    RP_ASSERT(bytes != NULL);
+    uint8_t *bytes = sim_must(rp_allocate(lazy->alloc, chunk.length_bytes));
     sim_chunk_copy(chunk, bytes);
     uint64_t hash = XXH3_64bits(bytes, chunk.length_bytes);
     rp_release(lazy->alloc, bytes);

@@ -16,7 +16,7 @@ struct sim_lazy {
     size_t made_from, made_until; /* the part of the room that holds bytes */
 };
 
-/* A reader has no way to fail, so lack of memory is a panic, as it is in the checkers. */
+/* A reader has no way to fail, so lack of memory ends the process. */
 const uint8_t *sim_lazy_make(void *block, size_t offset_bytes, size_t length_bytes);
 /* Releases the room and the block's own memory. */
 void sim_lazy_free(struct sim_lazy *lazy);

@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
 const struct rp_alloc *store_alloc(const struct sim_store *store)
@@ -14,16 +15,12 @@ rp_time_ns store_now(const struct sim_store *store)
     return sim_event_queue_now(store->disks->spec.queue);
 }
 
-int sim_disks_new(const struct sim_disks_spec *spec, struct sim_disks **disks_out)
+struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec)
 {
-    struct sim_disks *disks = rp_allocate(spec->alloc, sizeof *disks);
-    if (disks == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_disks *disks = sim_must(rp_allocate(spec->alloc, sizeof *disks));
     disks->spec = *spec;
     store_index_init(&disks->index, spec->alloc);
-    *disks_out = disks;
-    return 0;
+    return disks;
 }
 
 void sim_disks_free(struct sim_disks *disks)
@@ -34,13 +31,9 @@ void sim_disks_free(struct sim_disks *disks)
     }
 }
 
-int sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec,
-                  struct sim_store **store_out)
+struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec)
 {
-    struct sim_store *store = rp_allocate_zeroed(disks->spec.alloc, sizeof *store);
-    if (store == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_store *store = sim_allocate(disks->spec.alloc, sizeof *store);
     store->disks = disks;
     store->spec = *spec;
     store->spec.name = rp_view_text(NULL);
@@ -48,13 +41,8 @@ int sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec,
     sim_rng_init(&store->rng, disks->spec.seed, "disk", spec->name, 0);
     sim_rng_init(&store->fault_rng, disks->spec.seed, "disk-fault", spec->name, 0);
     store_port_init(store);
-    int error = store_fault_init(store);
-    if (error != 0) {
-        rp_release(disks->spec.alloc, store);
-        return error;
-    }
-    *store_out = store;
-    return 0;
+    store_fault_init(store);
+    return store;
 }
 
 void store_stage_free(struct sim_store *store, struct store_stage *stage)

@@ -81,10 +81,9 @@ struct sim_store_spec {
     uint64_t capacity_bytes;
 };
 
-RP_MUST_USE int sim_disks_new(const struct sim_disks_spec *spec, struct sim_disks **disks_out);
+struct sim_disks *sim_disks_new(const struct sim_disks_spec *spec);
 void sim_disks_free(struct sim_disks *disks); /* after its stores */
-RP_MUST_USE int sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec,
-                              struct sim_store **store_out);
+struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_spec *spec);
 void sim_store_free(struct sim_store *store); /* detaches */
 void *sim_store_owner(const struct sim_store *store);
 void sim_store_set_owner(struct sim_store *store, void *owner); /* the volume moves to another */
@@ -124,9 +123,8 @@ void sim_store_wipe(struct sim_store *store);
 
 struct sim_store_image;
 
-/* The final objects as they are now; of an attached store those that are durable. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_store_image_new(const struct sim_store *store,
-                                    struct sim_store_image **image_out);
+/* The final objects as they are now; of an attached store those that are durable. */
+struct sim_store_image *sim_store_image_new(const struct sim_store *store);
 void sim_store_image_free(struct sim_store_image *image); /* before its disks; NULL is fine */
 /* The store has exactly those objects, durable, and no staged ones. The watcher hears of each. Detached only; out of
  * memory is a panic. */

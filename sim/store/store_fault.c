@@ -1,5 +1,6 @@
 /* The faults of calls stand between the node and the port: a decorator that lives as long as the
  * volume, on true time, with a stream of its own. */
+#include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
 #define TIMER_ARGUMENT UINT64_C(0xff) /* no kind of operation */
@@ -50,7 +51,7 @@ static void note_acted(void *context, const char *name)
     sim_reach_fault(store->disks->spec.reach, name);
 }
 
-int store_fault_init(struct sim_store *store)
+void store_fault_init(struct sim_store *store)
 {
     struct fault_disk_params params = {
         .alloc = store_alloc(store),
@@ -60,7 +61,7 @@ int store_fault_init(struct sim_store *store)
         .context = store,
         .acted = note_acted,
     };
-    return fault_disk_new(&params, &store->fault);
+    sim_must_succeed(fault_disk_new(&params, &store->fault));
 }
 
 int sim_store_wait_turn(struct sim_store *store, void (*come)(void *context), void *context)

@@ -1,42 +1,26 @@
 /* Snapshots of a volume: its final objects at one moment. Bytes are shared, not copied. */
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
 struct sim_store_image {
     struct store_table table;
 };
 
-static int keep(struct sim_store_image *image, const struct sim_store *store,
-                struct store_record *record)
+struct sim_store_image *sim_store_image_new(const struct sim_store *store)
 {
-    const struct store_object *object = store_table_get(&store->table, record);
-    if (store->is_attached && store_now(store) < object->durable_ns) {
-        return 0;
-    }
-    struct store_object *copy = store_object_copy(store_alloc(store), object);
-    return copy == NULL ? RP_ERR_NOMEM : store_table_put(&image->table, record, copy);
-}
-
-int sim_store_image_new(const struct sim_store *store, struct sim_store_image **image_out)
-{
-    struct sim_store_image *image = rp_allocate_zeroed(store_alloc(store), sizeof *image);
-    if (image == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_store_image *image = sim_allocate(store_alloc(store), sizeof *image);
     image->table.index = store->table.index;
-    int error = 0;
     size_t place = 0;
-    struct store_record *record;
-    while (error == 0 && (record = store_table_next(&store->table, &place)) != NULL) {
-        error = keep(image, store, record);
+    for (struct store_record *record; (record = store_table_next(&store->table, &place)) != NULL;) {
+        const struct store_object *object = store_table_get(&store->table, record);
+        if (!store->is_attached || store_now(store) >= object->durable_ns) {
+            struct store_object *copy = sim_must(store_object_copy(store_alloc(store), object));
+            sim_must_succeed(store_table_put(&image->table, record, copy));
+        }
     }
-    if (error != 0) {
-        sim_store_image_free(image);
-        return error;
-    }
-    *image_out = image;
-    return 0;
+    return image;
 }
 
 void sim_store_image_free(struct sim_store_image *image)
@@ -60,8 +44,7 @@ static void hide_newer(struct sim_store *store, const struct sim_store_image *im
 
 static void put_back(struct sim_store *store, struct rp_view name, const struct store_object *kept)
 {
-    struct store_object *object = store_object_copy(store_alloc(store), kept);
-    RP_ASSERT(object != NULL);
+    struct store_object *object = sim_must(store_object_copy(store_alloc(store), kept));
     store_use(store, object->content.length_bytes);
     store->plain_count += object->is_plain;
     int error = store_show(store, name, rp_view_text(NULL), object, false);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
 #define ROOM_FIRST 64U
@@ -125,8 +126,7 @@ void store_index_sort(struct store_index *index)
     if (new_count == 0) {
         return;
     }
-    struct store_record **news = rp_allocate(index->alloc, new_count * size_bytes);
-    RP_ASSERT(news != NULL);
+    struct store_record **news = sim_must(rp_allocate(index->alloc, new_count * size_bytes));
     memcpy((void *)news, (void *)(index->order + index->ordered_count), new_count * size_bytes);
     qsort((void *)news, new_count, size_bytes, compare);
     for (size_t end = index->ordered_count; new_count > 0; new_count -= 1) {

@@ -127,7 +127,7 @@ void store_index_init(struct store_index *index, const struct rp_alloc *alloc);
 void store_index_clear(struct store_index *index); /* after its tables */
 /* The record of that name, which is not empty; made if there is none. NULL: no memory. */
 struct store_record *store_index_add(struct store_index *index, struct rp_view name);
-/* Brings all of `order` into bytewise order, until a name is added. Out of memory is a panic. */
+/* Brings all of `order` into bytewise order, until a name is added. */
 void store_index_sort(struct store_index *index);
 /* These sort too. The place in `order` of the first name from `name` on, and of the first after it. */
 size_t store_index_from(struct store_index *index, struct rp_view name);
@@ -199,8 +199,8 @@ RP_MUST_USE int store_file_rename(struct sim_store *store, struct store_op *op);
 /* The object has got or lost bytes. */
 void store_file_grown(struct sim_store *store, struct store_object *object, size_t bytes);
 
-/* store_fault.c. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int store_fault_init(struct sim_store *store);
+/* store_fault.c. */
+void store_fault_init(struct sim_store *store);
 
 /* store_port.c */
 int64_t store_stamp(const struct sim_store *store);

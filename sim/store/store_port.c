@@ -3,6 +3,7 @@
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
 static void op_due(void *context, uint64_t argument);
@@ -104,9 +105,8 @@ static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
                                struct rp_store_request *request, struct rp_view path,
                                struct rp_view second)
 {
-    struct store_op *op =
-        rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + second.length_bytes);
-    RP_ASSERT(op != NULL);
+    struct store_op *op = sim_must(
+        rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + second.length_bytes));
     memset(op, 0, sizeof *op);
     op->store = store;
     op->kind = kind;
@@ -453,8 +453,8 @@ static struct rp_store_list_item *list_page(struct sim_store *store, const struc
                        ? store_index_from(store->table.index, prefix)
                        : store_index_after(store->table.index, cursor);
     size_t room = store->table.count < op->item_max ? store->table.count : op->item_max;
-    struct rp_store_list_item *items = rp_allocate(store_alloc(store), (room + 1) * sizeof *items);
-    RP_ASSERT(items != NULL);
+    struct rp_store_list_item *items =
+        sim_must(rp_allocate(store_alloc(store), (room + 1) * sizeof *items));
     request->items = items;
     request->item_count = 0;
     const struct store_record *record = next_under(store, prefix, &place);
@@ -571,8 +571,7 @@ static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
     }
     struct rp_block *copy = NULL;
     uint8_t *bytes = NULL;
-    int error = rp_block_new(store->disks->spec.alloc, chunk.length_bytes, &copy, &bytes);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_block_new(store->disks->spec.alloc, chunk.length_bytes, &copy, &bytes));
     memcpy(bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
     return rp_chunk_of(copy);
 }

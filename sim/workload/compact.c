@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/list.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
@@ -41,13 +42,8 @@ struct input_list {
 
 static void add_input(struct input_list *list, const struct rp_file_entry *entry)
 {
-    if (list->count == list->max) {
-        list->max = list->max == 0 ? 256 : list->max * 2;
-        list->entries = rp_resize(&list->world->alloc, (void *)list->entries,
-                                  list->max * sizeof list->entries[0]);
-        RP_ASSERT(list->entries != NULL);
-    }
-    list->entries[list->count++] = rp_file_entry_retain(entry);
+    *SIM_APPEND_IN(&list->world->alloc, list->entries, list->count, list->max) =
+        rp_file_entry_retain(entry);
 }
 
 static void clear_inputs(struct input_list *list)
@@ -64,7 +60,7 @@ static void list_taken(const struct sim_world *world, struct rp_table *taken)
     struct sim_compaction *compaction = world->compactions;
     for (; compaction != NULL; compaction = compaction->next) {
         for (size_t row = 0; row < compaction->input_count; row += 1) {
-            RP_ASSERT(rp_table_put(taken, compaction->sources[row], compaction, NULL) == 0);
+            sim_table_put(taken, compaction->sources[row], compaction);
         }
     }
 }
@@ -142,9 +138,8 @@ static int choose_inputs(struct sim_compaction *compaction, size_t wanted)
     size_t first = choose_measurement(&list, wanted);
     bool is_found = first < list.count;
     if (is_found) {
-        compaction->inputs = rp_allocate(alloc, wanted * sizeof compaction->inputs[0]);
-        compaction->sources = rp_allocate(alloc, wanted * sizeof compaction->sources[0]);
-        RP_ASSERT(compaction->inputs != NULL && compaction->sources != NULL);
+        compaction->inputs = sim_allocate(alloc, wanted * sizeof compaction->inputs[0]);
+        compaction->sources = sim_allocate(alloc, wanted * sizeof compaction->sources[0]);
         for (size_t row = 0; row < wanted; row += 1) {
             compaction->inputs[row] = rp_file_entry_retain(list.entries[first + row]);
             compaction->sources[row] = compaction->inputs[row]->path;
@@ -440,8 +435,7 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
         (void)snprintf(note_out, 160, "no compactor and no writer is up");
         return RP_ERR_STOPPED;
     }
-    struct sim_compaction *compaction = rp_allocate_zeroed(&world->alloc, sizeof *compaction);
-    RP_ASSERT(compaction != NULL);
+    struct sim_compaction *compaction = sim_allocate(&world->alloc, sizeof *compaction);
     compaction->world = world;
     compaction->pod = pod;
     compaction->life = pod->life;

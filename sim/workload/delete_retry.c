@@ -54,23 +54,19 @@ static void wait_on(struct deletion *deletion)
                               SIM_EVENT_WORKLOAD, propose_again, deletion, 0);
 }
 
-int sim_retention_insist(struct sim_world *world, struct rp_view path)
+void sim_retention_insist(struct sim_world *world, struct rp_view path)
 {
     const struct sim_truth_file *file = sim_truth_file(world->truth, path);
     if (file == NULL || !file->is_registered) {
-        return 0;
+        return;
     }
     struct deletion *deletion = sim_world_hold(world, sizeof *deletion + path.length_bytes);
-    if (deletion == NULL) {
-        return RP_ERR_NOMEM;
-    }
     deletion->world = world;
     deletion->lsn = file->lsn;
     deletion->path_bytes = path.length_bytes;
     memcpy(deletion->path, path.bytes, path.length_bytes);
     world->deletion_count += 1;
     wait_on(deletion);
-    return 0;
 }
 
 bool sim_retention_is_done(const struct sim_world *world)

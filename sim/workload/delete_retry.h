@@ -5,8 +5,8 @@
 
 #include "sim/cluster/world.h"
 
-/* Nothing when the file is not registered. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_retention_insist(struct sim_world *world, struct rp_view path);
+/* Nothing when the file is not registered. */
+void sim_retention_insist(struct sim_world *world, struct rp_view path);
 bool sim_retention_is_done(const struct sim_world *world);
 
 #endif

@@ -7,6 +7,7 @@
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
 #include "protocol/wire/auth.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
@@ -54,7 +55,6 @@ static void make_bodies(struct sim_fill *fill)
     uint64_t body_max = HASHED_BYTES_MAX / (size_bytes.low == 0 ? 1 : size_bytes.low) + 2;
     body_max = body_max < fill->file_count ? body_max : fill->file_count;
     fill->bodies = sim_world_hold(world, body_max * sizeof fill->bodies[0]);
-    RP_ASSERT(fill->bodies != NULL);
     sim_rng_init(&rng, world->spec.seed, "workload", sim_pod_label(fill->origin), number);
     while (fill->body_count < fill->file_count &&
            (fill->body_count < 2 || hashed_bytes < HASHED_BYTES_MAX)) {
@@ -112,7 +112,7 @@ static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t ro
                                         .length_bytes = body->size_bytes,
                                         .pod = fill->origin};
     const struct rp_file_entry *entry = NULL;
-    RP_ASSERT(rp_file_entry_new(&fill->world->alloc, &record, 0, &entry) == 0);
+    sim_must_succeed(rp_file_entry_new(&fill->world->alloc, &record, 0, &entry));
     RP_ASSERT(sim_truth_flushed(fill->world->truth, &flushed) == 0);
     return entry;
 }
@@ -148,7 +148,7 @@ static int put_files(struct sim_fill *fill, char note_out[160])
             (void)snprintf(note_out, 160, "cluster.files: %s",
                            error == RP_ERR_NO_SPACE ? "the disks are too small for them"
                                                     : rp_strerror(error));
-            return error == RP_ERR_NOMEM ? error : RP_ERR_INVALID;
+            return RP_ERR_INVALID;
         }
     }
     return 0;

@@ -13,8 +13,7 @@ struct sim_fill;
 
 /* How long it may take where answers are quick. */
 rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster);
-/* All nodes are ready. The fill is the world's. Errors: RP_ERR_INVALID (no room, or no writer; `note_out` tells),
- * RP_ERR_NOMEM. */
+/* All nodes are ready. The fill is the world's. Errors: RP_ERR_INVALID (no room, or no writer; `note_out` tells). */
 RP_MUST_USE int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out,
                                char note_out[160]);
 /* Has every node all of it, and nothing left to do? */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/result/reach.h"
 
 struct slot {
@@ -40,16 +41,11 @@ static void take_pods(struct sim_rotation *rotation, const struct sim_rotation_s
     }
 }
 
-int sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *spec,
-                     struct sim_rng *rng, struct sim_rotation **rotation_out)
+struct sim_rotation *sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *spec,
+                                      struct sim_rng *rng)
 {
-    if (spec->unavailable_max == 0) {
-        return RP_ERR_INVALID;
-    }
-    struct sim_rotation *rotation = calloc(1, sizeof *rotation);
-    if (rotation == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    RP_ASSERT(spec->unavailable_max > 0);
+    struct sim_rotation *rotation = sim_calloc(1, sizeof *rotation);
     sim_reach_fault(sim_world_reach(world), "rotate");
     /* More slots than pods are never used. */
     rotation->slot_count = spec->unavailable_max;
@@ -62,21 +58,15 @@ int sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *sp
     rotation->each = spec->each;
     rotation->start_delay_ns = spec->start_delay_ns;
     rotation->ready_timeout_ns = spec->ready_timeout_ns;
-    rotation->pods = calloc(spec->pod_count + 1, sizeof *rotation->pods);
-    rotation->slots = calloc((size_t)rotation->slot_count + 1, sizeof *rotation->slots);
-    int error = rotation->pods == NULL || rotation->slots == NULL ? RP_ERR_NOMEM : 0;
-    if (error == 0 && spec->each.config != NULL) {
-        error = rp_config_copy(spec->each.config, &rotation->config);
-        rotation->has_config = error == 0;
+    rotation->pods = sim_calloc(spec->pod_count, sizeof *rotation->pods);
+    rotation->slots = sim_calloc(rotation->slot_count, sizeof *rotation->slots);
+    if (spec->each.config != NULL) {
+        sim_must_succeed(rp_config_copy(spec->each.config, &rotation->config));
+        rotation->has_config = true;
         rotation->each.config = &rotation->config;
     }
-    if (error != 0) {
-        sim_rotation_free(rotation);
-        return error;
-    }
     take_pods(rotation, spec);
-    *rotation_out = rotation;
-    return 0;
+    return rotation;
 }
 
 void sim_rotation_free(struct sim_rotation *rotation)

@@ -20,9 +20,9 @@ struct sim_rotation_spec {
 
 struct sim_rotation;
 
-/* Copies the spec, also its configuration. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (no unavailable_max). */
-RP_MUST_USE int sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *spec,
-                                 struct sim_rng *rng, struct sim_rotation **rotation_out);
+/* Copies the spec, also its configuration. `unavailable_max` is at least 1. */
+struct sim_rotation *sim_rotation_new(struct sim_world *world, const struct sim_rotation_spec *spec,
+                                      struct sim_rng *rng);
 void sim_rotation_free(struct sim_rotation *rotation);
 
 enum sim_rotation_state {

@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/delete_retry.h"
@@ -127,13 +128,11 @@ static void judge_damage(struct sim_world *world)
 struct sim_settling *sim_settling_new(struct sim_world *world)
 {
     struct sim_settling *settling =
-        rp_allocate_zeroed(&world->alloc, sizeof *settling + world->pod_count * sizeof(bool));
-    if (settling != NULL) {
-        settling->world = world;
-        settling->version_count = sim_truth_version_count(world->truth);
-        settling->pod_count = world->pod_count;
-        judge_damage(world);
-    }
+        sim_allocate(&world->alloc, sizeof *settling + world->pod_count * sizeof(bool));
+    settling->world = world;
+    settling->version_count = sim_truth_version_count(world->truth);
+    settling->pod_count = world->pod_count;
+    judge_damage(world);
     return settling;
 }
 

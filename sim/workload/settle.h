@@ -10,7 +10,6 @@
 
 struct sim_settling;
 
-/* NULL: no memory. */
 struct sim_settling *sim_settling_new(struct sim_world *world);
 void sim_settling_free(struct sim_settling *settling); /* NULL is fine */
 /* To be asked after each instant. */

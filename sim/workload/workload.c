@@ -7,6 +7,7 @@
 #include "protocol/base/list.h"
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
 /* One sim_flush a call of `flush`: it makes the bodies one after another, hands each to the node's
@@ -105,14 +106,9 @@ static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct r
 
 static void keep_path(struct sim_flush *flush)
 {
-    if (flush->stored_count == flush->stored_max) {
-        flush->stored_max = flush->stored_max == 0 ? 16 : flush->stored_max * 2;
-        flush->stored = rp_resize(&flush->world->alloc, flush->stored,
-                                  flush->stored_max * sizeof *flush->stored);
-        RP_ASSERT(flush->stored != NULL);
-    }
     char *copy = sim_world_copy_text(flush->world, flush->path, flush->path_bytes);
-    flush->stored[flush->stored_count++] = rp_view_make(copy, flush->path_bytes);
+    *SIM_APPEND_IN(&flush->world->alloc, flush->stored, flush->stored_count, flush->stored_max) =
+        rp_view_make(copy, flush->path_bytes);
 }
 
 static void resume(void *context, uint64_t argument)
@@ -330,8 +326,7 @@ static int read_file(struct sim_flush *flush, const char *name, uint64_t row, ch
     (void)fclose(file);
     if (error == 0) {
         flush->literal_sizes[row] = bytes.length_bytes;
-        error = sim_bodies_literal(flush->world->bodies, rp_buffer_view(&bytes),
-                                   &flush->literal_keys[row]);
+        flush->literal_keys[row] = sim_bodies_literal(flush->world->bodies, rp_buffer_view(&bytes));
     } else {
         (void)snprintf(note_out, 160, "%.120s: %s", name, rp_strerror(error));
     }
@@ -344,11 +339,9 @@ static int read_files(struct sim_flush *flush, const struct sim_flush_spec *spec
 {
     const struct rp_alloc *alloc = &flush->world->alloc;
     flush->file_count = spec->from_count;
-    flush->literal_keys = rp_allocate_zeroed(alloc, (spec->from_count + 1) * sizeof(sim_body_key));
-    flush->literal_sizes = rp_allocate_zeroed(alloc, (spec->from_count + 1) * sizeof(uint64_t));
-    flush->literal_names = rp_allocate_zeroed(alloc, (spec->from_count + 1) * sizeof(char *));
-    RP_ASSERT(flush->literal_keys != NULL && flush->literal_sizes != NULL &&
-              flush->literal_names != NULL);
+    flush->literal_keys = sim_allocate(alloc, (spec->from_count + 1) * sizeof(sim_body_key));
+    flush->literal_sizes = sim_allocate(alloc, (spec->from_count + 1) * sizeof(uint64_t));
+    flush->literal_names = sim_allocate(alloc, (spec->from_count + 1) * sizeof(char *));
     for (size_t row = 0; row < spec->from_count; row += 1) {
         flush->literal_names[row] =
             sim_world_copy_text(flush->world, spec->from_names[row], strlen(spec->from_names[row]));
@@ -372,8 +365,7 @@ static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_s
                                    const struct sim_flush_wait *wait)
 {
     struct sim_world *world = pod->world;
-    struct sim_flush *flush = rp_allocate_zeroed(&world->alloc, sizeof *flush);
-    RP_ASSERT(flush != NULL);
+    struct sim_flush *flush = sim_allocate(&world->alloc, sizeof *flush);
     flush->pod = pod;
     flush->world = world;
     flush->wait = *wait;
@@ -506,7 +498,6 @@ static struct sim_deletion *deletion_new(struct sim_world *world,
                                          const struct sim_propose_wait *wait)
 {
     struct sim_deletion *deletion = sim_world_hold(world, sizeof *deletion);
-    RP_ASSERT(deletion != NULL);
     deletion->world = world;
     deletion->wait = *wait;
     deletion->proposal.done = on_proposed;
@@ -600,7 +591,6 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_r
 {
     struct sim_world *world = pod->world;
     struct sim_reconciliation *reconciliation = sim_world_hold(world, sizeof *reconciliation);
-    RP_ASSERT(reconciliation != NULL);
     reconciliation->world = world;
     reconciliation->wait = *wait;
     reconciliation->request.done = on_reconciled;

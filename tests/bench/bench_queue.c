@@ -85,7 +85,7 @@ static double run_wheel(struct phold *phold, uint64_t object_count)
 {
     struct test_alloc test;
     test_alloc_init(&test);
-    RP_ASSERT(sim_event_queue_new(&test.alloc, &phold->wheel) == 0);
+    phold->wheel = sim_event_queue_new(&test.alloc);
     for (uint64_t object = 0; object < object_count; object += 1) {
         sim_event_queue_add(phold->wheel, draw_delay(phold), SIM_EVENT_TEST, wheel_message, phold,
                             object);

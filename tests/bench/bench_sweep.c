@@ -99,7 +99,7 @@ struct times {
 static void listen(void *context, struct sim_world *world)
 {
     struct sim_novelty **novelty = context;
-    RP_ASSERT(sim_novelty_new(sim_libc_alloc(), novelty) == 0);
+    *novelty = sim_novelty_new(sim_libc_alloc());
     sim_novelty_listen(*novelty, sim_world_trace(world));
 }
 

@@ -2,9 +2,9 @@
  * frozen and rescheduled, links lose, cut and change what passes, disks lose files, while files are
  * flushed and deleted. Afterwards all is healed; every property of the simulator must have held. */
 #include "sim/cluster/pod.h"
-#include "sim/cluster/world.h"
 #include "sim/net/net.h"
 #include "sim/result/result.h"
+#include "sim/run/run.h"
 #include "sim/workload/workload.h"
 #include "tests/fuzz/input.h"
 
@@ -44,8 +44,7 @@ static struct sim_pod *take_pod(struct story *story)
 static sim_site site_of(struct story *story, struct sim_pod *pod)
 {
     sim_site site = SIM_SITE_NONE;
-    RP_ASSERT(
-        sim_net_site(sim_world_net(story->world), sim_pod_id(pod), sim_pod_zone(pod), &site) == 0);
+    site = sim_net_site(sim_world_net(story->world), sim_pod_id(pod), sim_pod_zone(pod));
     return site;
 }
 
@@ -292,14 +291,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct sim_world_spec spec;
     struct story story = {.input = &input};
     char note[160];
-    RP_ASSERT(sim_world_spec_init(&spec) == 0);
+    sim_world_spec_init(&spec);
     spec.seed = 1 + fuzz_byte(&input);
     spec.cluster.reader_count = 2;
     uint8_t settings = fuzz_byte(&input);
     spec.cluster.consensus =
         (settings & SETTING_RAFT) != 0 ? SIM_CONSENSUS_RAFT : SIM_CONSENSUS_IDEAL;
     spec.closing = (settings & SETTING_SHORT_CLOSING) != 0 ? SIM_CLOSING_SHORT : SIM_CLOSING_FULL;
-    RP_ASSERT(sim_world_new(&spec, &story.world, note) == 0);
+    story.world = sim_world_new(&spec);
     struct sim_story face = {.context = &story, .begin = begin};
     RP_ASSERT(sim_world_run(story.world, &face, note) == 0);
     check_result(sim_world_result(story.world));

@@ -226,18 +226,17 @@ static void end(struct node_worker *worker)
 static void make_world(struct pull_bench *bench)
 {
     const struct rp_alloc *alloc = &bench->memory.alloc;
-    ck_assert_int_eq(sim_event_queue_new(alloc, &bench->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, &bench->bodies), 0);
-    ck_assert_int_eq(
-        sim_clock_new(alloc, bench->queue, INT64_C(1775923200000000000), &bench->clock), 0);
+    bench->queue = sim_event_queue_new(alloc);
+    bench->bodies = sim_bodies_new(alloc);
+    bench->clock = sim_clock_new(alloc, bench->queue, INT64_C(1775923200000000000));
     bench->ports.clock = *sim_clock_attach(bench->clock, NULL, 0);
     struct sim_disks_spec disks = {
         .alloc = alloc, .queue = bench->queue, .bodies = bench->bodies, .seed = 1};
-    ck_assert_int_eq(sim_disks_new(&disks, &bench->disks), 0);
+    bench->disks = sim_disks_new(&disks);
     struct sim_store_spec spec = {.name = rp_view_text("disk"),
                                   .latency_ns = {50000, 200000},
                                   .capacity_bytes = UINT64_C(1) << 40};
-    ck_assert_int_eq(sim_store_new(bench->disks, &spec, &bench->store), 0);
+    bench->store = sim_store_new(bench->disks, &spec);
     bench->ports.store = *sim_store_attach(bench->store, NULL, &bench->ports.clock);
 }
 
@@ -248,9 +247,8 @@ static void make_bodies(struct pull_bench *bench)
         for (size_t at = 0; at < sizeof bytes; at += 1) {
             bytes[at] = (uint8_t)((at * 31 + add) % 251);
         }
-        ck_assert_int_eq(sim_bodies_literal(bench->bodies, rp_view_make(bytes, sizeof bytes),
-                                            add == 7 ? &bench->right_key : &bench->wrong_key),
-                         0);
+        *(add == 7 ? &bench->right_key : &bench->wrong_key) =
+            sim_bodies_literal(bench->bodies, rp_view_make(bytes, sizeof bytes));
     }
 }
 

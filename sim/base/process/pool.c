@@ -17,6 +17,8 @@
 #endif
 
 #include "protocol/base/error.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 
 /* What a read takes at once; the pipe of the kernel holds as much. */
 #define READ_BYTES 65536
@@ -26,8 +28,7 @@ struct worker {
     void *job;
     int result, noise; /* pipes; -1: at their end */
     double began_s;
-    char *output; /* owned; kept for the next worker of the place */
-    size_t output_bytes, output_capacity;
+    struct sim_builder output; /* Its memory is reused by the next worker in this slot. */
     char noise_text[2 * PROCESS_NOISE_BYTES + 1];
     size_t noise_bytes;
     bool is_killed, is_overflowed;
@@ -41,22 +42,14 @@ struct process_pool {
     char scratch[READ_BYTES];
 };
 
-int process_pool_new(const struct process_pool_spec *spec, struct process_pool **pool_out)
+struct process_pool *process_pool_new(const struct process_pool_spec *spec)
 {
-    struct process_pool *pool = calloc(1, sizeof *pool);
-    *pool_out = pool;
-    if (pool == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    RP_ASSERT(spec->jobs >= 1 && spec->jobs <= PROCESS_JOBS_MAX);
+    struct process_pool *pool = sim_calloc(1, sizeof *pool);
     pool->spec = *spec;
-    pool->files = calloc((size_t)spec->jobs * 2, sizeof *pool->files);
-    pool->workers = calloc(spec->jobs, sizeof *pool->workers);
-    if (pool->files == NULL || pool->workers == NULL) {
-        process_pool_free(pool);
-        *pool_out = NULL;
-        return RP_ERR_NOMEM;
-    }
-    return 0;
+    pool->files = sim_calloc((size_t)spec->jobs * 2, sizeof *pool->files);
+    pool->workers = sim_calloc(spec->jobs, sizeof *pool->workers);
+    return pool;
 }
 
 static void close_file(int *file)
@@ -103,12 +96,12 @@ void process_pool_free(struct process_pool *pool)
     if (pool == NULL) {
         return;
     }
-    for (uint32_t i = 0; i < pool->spec.jobs && pool->workers != NULL; i++) {
+    for (uint32_t i = 0; i < pool->spec.jobs; i++) {
         struct worker *worker = &pool->workers[i];
         if (worker->child != 0) {
             end_now(worker);
         }
-        free(worker->output);
+        sim_builder_clear(&worker->output);
     }
     free(pool->workers);
     free(pool->files);
@@ -237,7 +230,8 @@ int process_pool_start(struct process_pool *pool, void *job, char note_out[PROCE
     worker->result = files[0];
     worker->noise = files[2];
     worker->began_s = pool->spec.now();
-    worker->output_bytes = worker->noise_bytes = 0;
+    sim_builder_truncate(&worker->output, 0);
+    worker->noise_bytes = 0;
     worker->is_killed = worker->is_overflowed = false;
     pool->running += 1;
     return 0;
@@ -255,22 +249,11 @@ static void stop(struct worker *worker, bool *why)
 
 static void keep_output(struct worker *worker, const char *bytes, size_t count)
 {
-    if (worker->output_bytes + count > PROCESS_OUTPUT_BYTES) {
+    if (worker->output.length_bytes + count > PROCESS_OUTPUT_BYTES) {
         stop(worker, &worker->is_overflowed);
-        return;
+    } else {
+        sim_builder_append(&worker->output, rp_view_make(bytes, count));
     }
-    if (worker->output_bytes + count + 1 > worker->output_capacity) {
-        size_t capacity = (worker->output_bytes + count) * 2 + 1;
-        char *grown = realloc(worker->output, capacity);
-        if (grown == NULL) {
-            stop(worker, &worker->is_overflowed);
-            return;
-        }
-        worker->output = grown;
-        worker->output_capacity = capacity;
-    }
-    memcpy(worker->output + worker->output_bytes, bytes, count);
-    worker->output_bytes += count;
 }
 
 /* The last bytes only: twice as many are held, so that they are moved seldom. */
@@ -307,8 +290,8 @@ static bool end_worker(struct process_pool *pool, struct worker *worker)
     int status = reap(worker);
     struct process_ended ended = {
         .job = worker->job,
-        .output = worker->output == NULL ? "" : worker->output,
-        .output_bytes = worker->output_bytes,
+        .output = worker->output.bytes,
+        .output_bytes = worker->output.length_bytes,
         .is_signalled = WIFSIGNALED(status),
         .signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0,
         .code = WIFEXITED(status) ? WEXITSTATUS(status) : 0,
@@ -322,9 +305,6 @@ static bool end_worker(struct process_pool *pool, struct worker *worker)
         worker->noise_bytes > PROCESS_NOISE_BYTES ? worker->noise_bytes - PROCESS_NOISE_BYTES : 0;
     worker->noise_text[worker->noise_bytes] = '\0';
     ended.noise = worker->noise_text + skipped;
-    if (worker->output != NULL) {
-        worker->output[worker->output_bytes] = '\0';
-    }
     worker->child = 0;
     pool->running -= 1;
     return pool->spec.ended(pool->spec.context, &ended);

@@ -46,15 +46,13 @@ struct process_pool_spec {
     void *context;
 };
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int process_pool_new(const struct process_pool_spec *spec,
-                                 struct process_pool **pool_out);
+struct process_pool *process_pool_new(const struct process_pool_spec *spec);
 /* Kills whoever is left. NULL is fine. */
 void process_pool_free(struct process_pool *pool);
 
 uint32_t process_pool_running(const struct process_pool *pool);
 bool process_pool_has_room(const struct process_pool *pool);
-/* Errors: RP_ERR_NOMEM, RP_ERR_IO (no process or no pipe to be had; the note tells). */
+/* Errors: RP_ERR_IO (no process or no pipe to be had; the note tells). */
 RP_MUST_USE int process_pool_start(struct process_pool *pool, void *job,
                                    char note_out[PROCESS_NOTE_BYTES]);
 /* Waits for at most `timeout_s` until something happened, reads what came, and calls `ended` for each

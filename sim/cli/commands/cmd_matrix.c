@@ -267,10 +267,10 @@ static bool run_rows(struct matrix *matrix)
         .ended = end_row,
         .context = matrix,
     };
-    struct process_pool *pool = NULL;
-    char note[PROCESS_NOTE_BYTES] = "out of memory";
+    struct process_pool *pool = process_pool_new(&spec);
+    char note[PROCESS_NOTE_BYTES];
     size_t started = 0;
-    int status = process_pool_new(&spec, &pool);
+    int status = 0;
     while (status == 0 && (started < matrix->row_count || process_pool_running(pool) > 0)) {
         if (started < matrix->row_count && process_pool_has_room(pool)) {
             status = process_pool_start(pool, &matrix->rows[started], note);

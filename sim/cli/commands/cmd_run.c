@@ -7,9 +7,9 @@
 
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
+#include "sim/run/run.h"
 #include "sim/search/decision_file.h"
 #include "sim/search/first_difference.h"
-#include "sim/cluster/world.h"
 #include "sim/engine/trace.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
@@ -105,7 +105,6 @@ struct run {
     struct script_outcome outcome;
     FILE *sink;                        /* borrowed; NULL: no trace */
     const struct run_options *options; /* borrowed */
-    int replay_status;
     enum sim_trace_format sink_format;
     bool is_sink_failed, is_record_failed;
     bool is_repeated;              /* a second run was the same */
@@ -241,7 +240,7 @@ static void world_begins(void *context, struct sim_world *world)
     }
     if (run->options->decisions_path != NULL) {
         const struct cli_decisions *decisions = &run->options->decisions;
-        run->replay_status = sim_nemesis_replay(world, decisions->rows, decisions->count);
+        sim_nemesis_replay(world, decisions->rows, decisions->count);
     }
     if (run->recording != NULL) {
         cli_parting_record(run->recording, world);
@@ -295,7 +294,6 @@ static bool run_once(const struct run_options *options, struct run *run, FILE *l
     double began_s = cli_watch_now();
     cli_watch_script(options->path);
     int status = script_run_file(&script, &run->outcome);
-    status = status == 0 ? run->replay_status : status;
     run->wall_s = cli_watch_now() - began_s;
     cli_watch_world(NULL);
     cli_run_progress_hide(&run->progress);

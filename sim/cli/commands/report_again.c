@@ -136,16 +136,13 @@ static bool ended(void *context, const struct process_ended *how)
 static bool run_jobs(struct job *jobs, size_t count)
 {
     long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    struct process_pool *pool = NULL;
     const struct process_pool_spec spec = {.jobs = processors < 1    ? 1
                                                    : processors > 64 ? 64
                                                                      : (uint32_t)processors,
                                            .now = cli_watch_now,
                                            .work = work,
                                            .ended = ended};
-    if (process_pool_new(&spec, &pool) != 0) {
-        return false;
-    }
+    struct process_pool *pool = process_pool_new(&spec);
     for (size_t i = 0; i < count; i++) {
         char note[PROCESS_NOTE_BYTES];
         while (!process_pool_has_room(pool)) {

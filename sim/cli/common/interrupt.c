@@ -1,13 +1,12 @@
 /* The one changing global of the program: a signal handler can reach nothing else. */
 #include "sim/cli/common/cli.h"
+#include "sim/run/run.h"
 
 #include <signal.h>
 #include <string.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
-
-#include "sim/cluster/world.h"
 
 /* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "sim/cli/common/cli.h"
-#include "sim/cluster/world.h"
+#include "sim/run/run.h"
 
 #define FIRST_S 2.0
 #define EVERY_S 0.2

@@ -11,6 +11,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/base/panic.h"
+#include "sim/base/builder.h"
 #include "sim/cli/common/cli.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/trace.h"
@@ -26,7 +27,7 @@ struct node_trace {
     struct rp_ports ports; /* borrowed: those of the process */
     int file;
     uint64_t number;
-    struct sim_trace_line line; /* scratch */
+    struct sim_builder line; /* scratch */
     struct rp_buffer waiting;
     uint64_t lost_count; /* lines since there was no more room */
     bool is_failing;     /* the last write failed, and the log knows */
@@ -104,9 +105,9 @@ static bool put(struct node_trace *trace, struct sim_trace_record *record)
     record->number = trace->number;
     record->node_id = rp_view_text(trace->node_id);
     sim_trace_line_set(&trace->line, record);
-    trace->line.text[trace->line.length_bytes] = '\n'; /* in place of its end */
+    trace->line.bytes[trace->line.length_bytes] = '\n'; /* in place of its end */
     if (rp_buffer_append(&trace->waiting,
-                         rp_view_make(trace->line.text, trace->line.length_bytes + 1)) != 0) {
+                         rp_view_make(trace->line.bytes, trace->line.length_bytes + 1)) != 0) {
         return false;
     }
     trace->number += 1;
@@ -230,7 +231,7 @@ void node_trace_close(struct node_trace *trace)
     }
     write_waiting(trace);
     (void)close(trace->file);
-    sim_trace_line_clear(&trace->line);
+    sim_builder_clear(&trace->line);
     rp_buffer_clear(&trace->waiting);
     free(trace->node_id);
     free(trace->role);

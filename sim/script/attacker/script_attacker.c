@@ -554,9 +554,6 @@ void script_push_attacker(lua_State *lua, int options)
         script_get(lua, options, "member") ? script_take_node(lua, -1, "c:attacker: member") : NULL;
     take_path(lua, options, &fresh);
     fresh.self = sim_attacker_new(script_world(lua), member);
-    if (fresh.self == NULL) {
-        luaL_error(lua, "out of memory");
-    }
     struct script_attacker *attacker = script_push_object_sized(
         lua, SCRIPT_ATTACKER_TYPE, script_attacker_methods, sizeof *attacker);
     *attacker = fresh;

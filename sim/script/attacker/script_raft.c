@@ -96,9 +96,7 @@ void script_push_raft_bytes(lua_State *lua, const struct sim_raft_message *messa
                             struct rp_view secret)
 {
     struct rp_buffer *bytes = script_push_buffer(lua, SIZE_MAX / 2);
-    if (sim_raft_message_encode(message, 0, secret, bytes) != 0) {
-        luaL_error(lua, "out of memory");
-    }
+    sim_raft_message_encode(message, 0, secret, bytes);
     script_finish_buffer(lua, bytes);
 }
 
@@ -198,9 +196,7 @@ static void set_entries(lua_State *lua, struct sim_raft_message *message, const 
         lua_rawgeti(lua, list, (lua_Integer)at + 1);
         take_entry(lua, what, &entries[at]);
     }
-    if (sim_raft_entries_set(message, entries, count) != 0) {
-        luaL_error(lua, "out of memory");
-    }
+    sim_raft_entries_set(message, entries, count);
 }
 
 /* Refuses keys that are neither fields nor among `others`. */
@@ -247,9 +243,8 @@ void script_set_raft_fields(lua_State *lua, struct sim_raft_message *message, in
         set_entries(lua, message, what);
     }
     lua_settop(lua, top);
-    if (has_data(message) && script_get(lua, table, "data") &&
-        sim_raft_message_set_data(message, take_bytes(lua, what, "data")) != 0) {
-        luaL_error(lua, "out of memory");
+    if (has_data(message) && script_get(lua, table, "data")) {
+        sim_raft_message_set_data(message, take_bytes(lua, what, "data"));
     }
     lua_settop(lua, top);
 }

@@ -225,10 +225,8 @@ static void check_changes(lua_State *lua, uint16_t type, int fields)
         script_push_frame(lua, (uint8_t)type, fields, what);
     } else {
         struct sim_raft_message **slot = script_push_raft_slot(lua);
-        if (sim_raft_message_forge(sim_libc_alloc(), (enum rp_raft_kind)(type - SCRIPT_RAFT_TYPE),
-                                   1, 1, "", "", slot) != 0) {
-            luaL_error(lua, "out of memory");
-        }
+        *slot = sim_raft_message_forge(sim_libc_alloc(),
+                                       (enum rp_raft_kind)(type - SCRIPT_RAFT_TYPE), 1, 1, "", "");
         script_set_raft_fields(lua, *slot, fields, what, NULL);
     }
     lua_pop(lua, 1);

@@ -25,10 +25,7 @@ static void push_bytes(lua_State *lua, const struct script_passing *passing)
 {
     const struct passing_datagram *datagram = datagram_of(passing);
     struct rp_buffer *bytes = script_push_buffer(lua, SIZE_MAX / 2);
-    if (sim_pod_raft_bytes(datagram->sender, datagram->message, passing->passage->session, bytes) !=
-        0) {
-        luaL_error(lua, "out of memory");
-    }
+    sim_pod_raft_bytes(datagram->sender, datagram->message, passing->passage->session, bytes);
     script_finish_buffer(lua, bytes);
 }
 
@@ -171,10 +168,7 @@ int script_send_raft(lua_State *lua, struct script_attacker *attacker, struct si
         source = script_take_node(lua, -1, "a:send: as");
     }
     struct sim_raft_message **slot = script_push_raft_slot(lua);
-    if (sim_pod_forge_raft(pod, source == NULL ? pod : source, sim_libc_alloc(), (int)kind, slot) !=
-        0) {
-        return luaL_error(lua, "out of memory");
-    }
+    *slot = sim_pod_forge_raft(pod, source == NULL ? pod : source, sim_libc_alloc(), (int)kind);
     script_set_raft_fields(lua, *slot, 3, "a:send", others);
     script_push_raft_bytes(lua, *slot, rp_view_text(""));
     return send_top(lua, attacker, pod, "a:send");

@@ -415,10 +415,7 @@ static int call_rotate(lua_State *lua)
         return luaL_error(lua, "c:rotate: more than %d nodes with those of new identities",
                           (int)SCRIPT_NODE_COUNT_MAX);
     }
-    struct sim_rotation *rotation = NULL;
-    if (sim_rotation_new(script_world(lua), &spec, &script->draw_rng, &rotation) != 0) {
-        return luaL_error(lua, "c:rotate: out of memory");
-    }
+    struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
     struct script_condition *condition =
         script_condition_add(lua, SCRIPT_CONDITION_WAIT, "rotate", RP_TIME_NEVER);
     condition->task = task;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/run/run.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/scheduler/script_story.h"
 
@@ -67,9 +68,7 @@ static struct sim_cluster_spec *fresh_spec(lua_State *lua)
         sim_world_spec_clear(&script->further_spec);
     }
     script->has_further = true;
-    if (sim_world_spec_init(&script->further_spec) != 0) {
-        luaL_error(lua, "out of memory");
-    }
+    sim_world_spec_init(&script->further_spec);
     return &script->further_spec.cluster;
 }
 

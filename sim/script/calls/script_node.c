@@ -176,8 +176,8 @@ static void set_next_life(lua_State *lua, int options, struct sim_pod *pod, cons
     }
     lua_pop(lua, 1);
     const struct rp_config *config = script_take_scratch_config(lua, options, call);
-    if (config != NULL && sim_pod_set_config(pod, config) != 0) {
-        luaL_error(lua, "%s: config is not accepted", call);
+    if (config != NULL) {
+        sim_pod_set_config(pod, config);
     }
 }
 

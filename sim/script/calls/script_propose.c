@@ -79,9 +79,7 @@ static int return_deleted(lua_State *lua, int status, lua_KContext context)
     const char *path = lua_tolstring(lua, 2, &length_bytes);
     (void)status;
     (void)context;
-    if (sim_retention_insist(script_world(lua), rp_view_make(path, length_bytes)) != 0) {
-        return luaL_error(lua, "out of memory");
-    }
+    sim_retention_insist(script_world(lua), rp_view_make(path, length_bytes));
     return 1;
 }
 

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/run/run.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/record/script_record_text.h"
 #include "sim/script/scheduler/script_story.h"

@@ -1,6 +1,7 @@
 /* What a story waits for, and what must hold always or in time: looked at after each instant, or each event. */
 #include <stdlib.h>
 
+#include "sim/run/run.h"
 #include "sim/script/scheduler/script_story_internal.h"
 #include "sim/workload/settle.h"
 
@@ -320,10 +321,6 @@ static int call_settle(lua_State *lua)
     struct script_condition *condition =
         script_condition_add(lua, SCRIPT_CONDITION_WAIT, "settle timed out", timeout_ns);
     struct sim_settling *settling = sim_settling_new(script_world(lua));
-    if (settling == NULL) {
-        condition->is_over = true;
-        return luaL_error(lua, "out of memory");
-    }
     condition->task = task;
     condition->holds = is_settled;
     condition->context = settling;

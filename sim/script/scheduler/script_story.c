@@ -1,5 +1,6 @@
 /* Coroutines of the story. Each resume is an event of the world's queue, so it is in the fingerprint;
  * between two waits of a coroutine the virtual clock stands still. */
+#include "sim/run/run.h"
 #include "sim/script/scheduler/script_story_internal.h"
 #include "sim/workload/workload.h"
 

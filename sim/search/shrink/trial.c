@@ -6,10 +6,10 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "sim/cluster/world.h"
 #include "sim/engine/trace.h"
 #include "sim/base/process/pool.h"
 #include "sim/result/failure_message.h"
+#include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/search/shrink/picture.h"
 #include "sim/search/shrink/witness.h"
@@ -367,8 +367,7 @@ static struct process_pool *new_pool(struct runs *runs, unsigned jobs,
         .ended = ended,
         .context = runs,
     };
-    struct process_pool *pool = NULL;
-    return process_pool_new(&spec, &pool) == 0 ? pool : NULL;
+    return process_pool_new(&spec);
 }
 
 static bool is_interrupted(const struct shrink_trials *trials)

@@ -1,8 +1,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/cluster/world.h"
 #include "sim/result/expect.h"
+#include "sim/run/run.h"
 #include "sim/search/shrink/matters.h"
 #include "sim/search/shrink/text.h"
 #include "sim/search/shrink/witness_internal.h"

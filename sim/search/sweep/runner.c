@@ -295,10 +295,7 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
     drive.is_task_taken = calloc(spec->jobs, sizeof *drive.is_task_taken);
     drive.extras = calloc(spec->jobs, sizeof *drive.extras);
     drive.seen = sweep_seen_new();
-    drive.status = drive.tasks == NULL || drive.is_task_taken == NULL || drive.extras == NULL ||
-                           drive.seen == NULL || process_pool_new(&pool, &drive.pool) != 0
-                       ? SWEEP_ERR_NOMEM
-                       : SWEEP_OK;
+    drive.pool = process_pool_new(&pool);
     if (drive.status == SWEEP_OK && spec->explore != NULL && spec->is_resumed) {
         drive.status = remember_all(&drive);
     }

@@ -47,12 +47,10 @@ static void world_begins(void *context, struct sim_world *world)
     struct hooks *hooks = context;
     const struct sweep_task *task = hooks->task;
     if (task->is_replayed) {
-        hooks->status = sim_nemesis_replay(world, task->decisions, task->decision_count);
+        sim_nemesis_replay(world, task->decisions, task->decision_count);
     }
-    if (!task->is_reduced && hooks->status == 0) {
-        hooks->status = sim_novelty_new(sim_libc_alloc(), &hooks->novelty);
-    }
-    if (hooks->novelty != NULL) {
+    if (!task->is_reduced) {
+        hooks->novelty = sim_novelty_new(sim_libc_alloc());
         sim_novelty_listen(hooks->novelty, sim_world_trace(world));
     }
     hooks->clockwork->watch(world);

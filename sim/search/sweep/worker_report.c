@@ -8,6 +8,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/lag/copies.h"
+#include "sim/run/run.h"
 
 /* ---- Lag by node, as in sweeps of before ------------------------------------------------------ */
 

@@ -84,14 +84,14 @@ static inline void store_world_make(struct store_world *world, bool is_real,
         store_world_open(world);
         return;
     }
-    ck_assert_int_eq(sim_event_queue_new(sim_libc_alloc(), &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(sim_libc_alloc(), &world->bodies), 0);
+    world->queue = sim_event_queue_new(sim_libc_alloc());
+    world->bodies = sim_bodies_new(sim_libc_alloc());
     struct sim_disks_spec disks = {
         .alloc = sim_libc_alloc(), .queue = world->queue, .bodies = world->bodies, .seed = 3};
-    ck_assert_int_eq(sim_disks_new(&disks, &world->disks), 0);
+    world->disks = sim_disks_new(&disks);
     struct sim_store_spec spec = {
         .name = rp_view_text("disk"), .latency_ns = {50000, 200000}, .capacity_bytes = 1 << 30};
-    ck_assert_int_eq(sim_store_new(world->disks, &spec, &world->sim), 0);
+    world->sim = sim_store_new(world->disks, &spec);
     sim_store_set_names(world->sim, traits);
     world->port = *sim_store_attach(world->sim, NULL, NULL);
 }

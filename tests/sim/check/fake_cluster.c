@@ -510,7 +510,7 @@ static void pod_make(struct sim_world *world, int number)
                                   .number = pod->number,
                                   .owner = pod,
                                   .capacity_bytes = UINT64_C(1) << 40};
-    ck_assert_int_eq(sim_store_new(world->disks, &spec, &pod->store), 0);
+    pod->store = sim_store_new(world->disks, &spec);
     pod->checked = SIM_CHECK_PORT.pod_added(world->checks, pod);
     fake_life_begins(world, number);
 }
@@ -524,8 +524,8 @@ struct sim_world *fake_cluster_new(void)
     world->truth.world = world;
     const struct rp_alloc *alloc = &world->memory.alloc;
     sim_alloc_scope_init(&world->truth.rows, alloc);
-    ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
+    world->queue = sim_event_queue_new(alloc);
+    world->bodies = sim_bodies_new(alloc);
     struct sim_disks_spec disks = {.alloc = alloc,
                                    .queue = world->queue,
                                    .bodies = world->bodies,
@@ -534,7 +534,7 @@ struct sim_world *fake_cluster_new(void)
                                              .visible = on_visible,
                                              .vanished = on_vanished,
                                              .damaged = on_damaged}};
-    ck_assert_int_eq(sim_disks_new(&disks, &world->disks), 0);
+    world->disks = sim_disks_new(&disks);
     ck_assert_int_eq(rp_entry_pool_new(alloc, &world->pool), 0);
     sim_paths_init(&world->paths, alloc);
     ck_assert_int_eq(sim_checks_new(world, alloc, &world->checks), 0);

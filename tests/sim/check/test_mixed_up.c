@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "sim/cluster/world_state.h"
+#include "sim/run/run.h"
 #include "tests/lib/test.h"
 
 #define STALE_NS (60 * RP_NS_PER_S)
@@ -65,10 +66,10 @@ TEST(message_accepted_in_another_cluster_violates_mac_binds_all, .end = 2)
     struct sim_story face = {.context = &story, .begin = begin};
     struct sim_world_spec spec;
     char note[160];
-    ck_assert_int_eq(sim_world_spec_init(&spec), 0);
+    sim_world_spec_init(&spec);
     spec.cluster.reader_count = 2;
     spec.closing = SIM_CLOSING_SHORT;
-    ck_assert_int_eq(sim_world_new(&spec, &story.first, note), 0);
+    story.first = sim_world_new(&spec);
     ck_assert_int_eq(sim_world_run(story.first, &face, note), 0);
     const struct sim_result *result = sim_world_result(story.first);
     if (story.is_mixed_up) {

@@ -24,7 +24,7 @@ TEST(port_keeps_its_contract_and_tells_each_byte)
     uint8_t bytes[200] = "any";
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
     test_alloc_init(&memory);
-    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    bodies = sim_bodies_new(&memory.alloc);
     struct sim_hasher hasher = {bodies, &hashed_bytes, count};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
     check_starts_anew(&port);

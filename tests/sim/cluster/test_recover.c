@@ -168,7 +168,7 @@ TEST(bound_is_the_sum_of_its_terms)
 {
     struct sim_world_spec spec;
     struct sim_converge converge;
-    ck_assert_int_eq(sim_world_spec_init(&spec), 0);
+    sim_world_spec_init(&spec);
     sim_converge_begin(&converge, &spec);
     sim_converge_finish(&converge, 5, 0, 0);
     ck_assert_uint_eq(converge.total_ns, 796500 * RP_NS_PER_MS);

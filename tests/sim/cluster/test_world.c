@@ -8,6 +8,7 @@
 #include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "sim/cluster/pod.h"
+#include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/store/store.h"
 #include "sim/workload/workload.h"
@@ -378,8 +379,8 @@ TEST(frozen_process_stops_after_it_thaws)
     struct sim_world_spec spec;
     char note[160];
     struct frozen_story story = {NULL, NULL, false, false, false, 0};
-    ck_assert_int_eq(sim_world_spec_init(&spec), 0);
-    ck_assert_int_eq(sim_world_new(&spec, &story.world, note), 0);
+    sim_world_spec_init(&spec);
+    story.world = sim_world_new(&spec);
     struct sim_story face = {.context = &story, .begin = begin_frozen};
     ck_assert_int_eq(sim_world_run(story.world, &face, note), 0);
     ck_assert(story.was_ready_when_asked);

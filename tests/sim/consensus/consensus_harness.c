@@ -202,7 +202,7 @@ static void on_event(void *context, rp_time_ns now_ns, enum sim_event_kind kind,
 static void draw_folder(struct node *node)
 {
     uint64_t raft_id = sim_rng_next(&node->cluster->id_random) | 1;
-    ck_assert_int_eq(sim_raft_folder_new(&node->cluster->test.alloc, raft_id, &node->folder), 0);
+    node->folder = sim_raft_folder_new(&node->cluster->test.alloc, raft_id);
 }
 
 struct node *cluster_add(struct cluster *cluster, const char *role)
@@ -215,12 +215,10 @@ struct node *cluster_add(struct cluster *cluster, const char *role)
     snprintf(node->id, sizeof node->id, "node-%u", node->number);
     snprintf(node->role, sizeof node->role, "%s", role);
     cluster->node_count += 1;
-    ck_assert_int_eq(sim_clock_new(&cluster->test.alloc, cluster->queue,
-                                   INT64_C(1700000000000000000), &node->clock),
-                     0);
+    node->clock = sim_clock_new(&cluster->test.alloc, cluster->queue, INT64_C(1700000000000000000));
     draw_folder(node);
     struct sim_store_spec volume = {.name = rp_view_text(node->id), .capacity_bytes = 1 << 30};
-    ck_assert_int_eq(sim_store_new(cluster->disks, &volume, &node->volume), 0);
+    node->volume = sim_store_new(cluster->disks, &volume);
     return node;
 }
 
@@ -399,13 +397,13 @@ void cluster_open(struct cluster *cluster, uint64_t seed, uint32_t voter_max)
     cluster->seed = seed;
     cluster->latency_ns = (struct sim_range){200 * RP_NS_PER_US, 2 * RP_NS_PER_MS};
     fill_config(&cluster->config, voter_max);
-    ck_assert_int_eq(sim_event_queue_new(&cluster->test.alloc, &cluster->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(&cluster->test.alloc, &cluster->bodies), 0);
+    cluster->queue = sim_event_queue_new(&cluster->test.alloc);
+    cluster->bodies = sim_bodies_new(&cluster->test.alloc);
     struct sim_disks_spec disks = {.alloc = &cluster->test.alloc,
                                    .queue = cluster->queue,
                                    .bodies = cluster->bodies,
                                    .seed = seed};
-    ck_assert_int_eq(sim_disks_new(&disks, &cluster->disks), 0);
+    cluster->disks = sim_disks_new(&disks);
     struct sim_event_watch watch = {cluster, on_event};
     sim_event_queue_watch(cluster->queue, &watch);
     sim_rng_init(&cluster->latency_random, seed, "latency", rp_view_text(""), 0);

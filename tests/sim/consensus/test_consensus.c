@@ -453,7 +453,7 @@ TEST(power_loss_brings_replaced_entries_back, .end = 2)
     struct cluster cluster;
     struct sim_raft_folder *folder;
     cluster_open(&cluster, 1, 1);
-    ck_assert_int_eq(sim_raft_folder_new(&cluster.test.alloc, 7, &folder), 0);
+    folder = sim_raft_folder_new(&cluster.test.alloc, 7);
     struct raft_shared_entry first[4], second[2], third[2];
     for (unsigned row = 0; row < 4; row += 1) {
         first[row] = entry_of(&cluster, 1);
@@ -522,7 +522,7 @@ TEST(folder_knows_its_latest_change)
     struct sim_rng rng;
     cluster_open(&cluster, 1, 1);
     sim_rng_init(&rng, 1, "folder", rp_view_text(""), 0);
-    ck_assert_int_eq(sim_raft_folder_new(&cluster.test.alloc, 7, &folder), 0);
+    folder = sim_raft_folder_new(&cluster.test.alloc, 7);
     for (uint64_t term = 1; term <= 1000; term += 1) {
         const struct raft_shared_entry entry =
             sim_rng_below(&rng, 4) == 0 ? change_of(&cluster, term) : entry_of(&cluster, term);
@@ -537,7 +537,7 @@ TEST(folder_knows_its_latest_change)
         default: break;
         }
         expect_voter_of_latest_change(folder);
-        ck_assert_int_eq(sim_raft_folder_copy(folder, true, &copy), 0);
+        copy = sim_raft_folder_copy(folder, true);
         expect_voter_of_latest_change(copy);
         sim_raft_folder_free(copy);
     }

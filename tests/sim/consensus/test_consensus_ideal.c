@@ -79,7 +79,7 @@ static void begin(struct fixture *fixture, unsigned number, uint64_t incarnation
         .incarnation = incarnation,
         .delay_ns = {RP_NS_PER_MS, 5 * RP_NS_PER_MS},
     };
-    ck_assert_int_eq(sim_consensus_ideal_new(&params, &machine->member), 0);
+    machine->member = sim_consensus_ideal_new(&params);
     struct rp_consensus_events events = {.context = machine,
                                          .apply = on_apply,
                                          .restore = on_restore,
@@ -135,12 +135,11 @@ static void open_fixture(struct fixture *fixture, uint64_t snapshot_threshold)
 {
     memset(fixture, 0, sizeof *fixture);
     test_alloc_init(&fixture->test);
-    ck_assert_int_eq(sim_event_queue_new(&fixture->test.alloc, &fixture->queue), 0);
-    ck_assert_int_eq(sim_ideal_log_new(&fixture->test.alloc, snapshot_threshold, &fixture->log), 0);
+    fixture->queue = sim_event_queue_new(&fixture->test.alloc);
+    fixture->log = sim_ideal_log_new(&fixture->test.alloc, snapshot_threshold);
     for (unsigned i = 0; i < MEMBER_COUNT; i++) {
         struct machine *machine = &fixture->machines[i];
-        ck_assert_int_eq(sim_clock_new(&fixture->test.alloc, fixture->queue, 0, &machine->clock),
-                         0);
+        machine->clock = sim_clock_new(&fixture->test.alloc, fixture->queue, 0);
     }
     begin(fixture, 0, 1);
 }

@@ -335,10 +335,9 @@ static void tell_later_term(struct cluster *cluster, const struct node *node,
 {
     struct sim_raft_message *message;
     const struct sim_raft_arrival arrival = {.is_authentic = true, .session = node->life};
-    ck_assert_int_eq(sim_raft_message_forge(&cluster->test.alloc, kind, 4711,
-                                            sim_raft_folder_raft_id(node->folder), "10.0.77.1:9200",
-                                            "test", &message),
-                     0);
+    message =
+        sim_raft_message_forge(&cluster->test.alloc, kind, 4711,
+                               sim_raft_folder_raft_id(node->folder), "10.0.77.1:9200", "test");
     for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
         const char *name = sim_raft_field_name(message, field);
         if (strcmp(name, "term") == 0 || strcmp(name, "disrupt_leader") == 0) {

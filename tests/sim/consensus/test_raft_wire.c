@@ -26,20 +26,18 @@ static struct sim_raft_message *sample(enum rp_raft_kind kind)
 {
     static const struct sim_raft_entry_view entries[] = {{7, 1, {(const uint8_t *)"one", 3}},
                                                          {8, 2, {(const uint8_t *)"", 0}}};
-    struct sim_raft_message *message = NULL;
-    ck_assert_int_eq(sim_raft_message_forge(&memory.alloc, kind, UINT64_MAX, 2, "10.0.0.1:9200",
-                                            "prod", &message),
-                     0);
+    struct sim_raft_message *message =
+        sim_raft_message_forge(&memory.alloc, kind, UINT64_MAX, 2, "10.0.0.1:9200", "prod");
     for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
         bool is_flag = sim_raft_field_is_flag(message, field);
         sim_raft_field_set(message, field, is_flag ? 1 : 100 + field);
     }
     if (kind == RP_RAFT_APPEND) {
-        ck_assert_int_eq(sim_raft_entries_set(message, entries, 2), 0);
+        sim_raft_entries_set(message, entries, 2);
     } else if (kind == RP_RAFT_SNAPSHOT) {
         ck_assert_int_eq(
             raft_configuration_add(&message->snapshot_configuration, 5, "here", RAFT_VOTER), 0);
-        ck_assert_int_eq(sim_raft_message_set_data(message, rp_view_text("state")), 0);
+        sim_raft_message_set_data(message, rp_view_text("state"));
     }
     return message;
 }
@@ -47,7 +45,7 @@ static struct sim_raft_message *sample(enum rp_raft_kind kind)
 static void encode(const struct sim_raft_message *message, struct rp_buffer *bytes)
 {
     rp_buffer_init(bytes, &memory.alloc, 1 << 20);
-    ck_assert_int_eq(sim_raft_message_encode(message, 3, SECRET, bytes), 0);
+    sim_raft_message_encode(message, 3, SECRET, bytes);
 }
 
 static int decode(struct rp_view bytes, struct rp_view secret, struct sim_raft_message **message,

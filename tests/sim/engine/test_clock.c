@@ -35,8 +35,8 @@ static void world_make(struct world *world)
     memset(world, 0, sizeof *world);
     test_alloc_init(&world->test);
     struct sim_gate gate = {.context = world, .enter = enter};
-    ck_assert_int_eq(sim_event_queue_new(&world->test.alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_clock_new(&world->test.alloc, world->queue, 1000, &world->clock), 0);
+    world->queue = sim_event_queue_new(&world->test.alloc);
+    world->clock = sim_clock_new(&world->test.alloc, world->queue, 1000);
     world->port = sim_clock_attach(world->clock, &gate, 1);
 }
 

@@ -77,7 +77,7 @@ TEST(random_operations_agree_with_the_naive_model, .end = 3)
     struct model *model = calloc(1, sizeof *model);
     struct sim_rng rng;
     sim_rng_init(&rng, (uint64_t)_i, "test", rp_view_text(NULL), 0);
-    ck_assert_int_eq(sim_event_queue_new(&test.alloc, &model->queue), 0);
+    model->queue = sim_event_queue_new(&test.alloc);
     for (int operation = 0; operation < 100000; operation += 1) {
         uint64_t choice = sim_rng_below(&rng, 8);
         if (choice < 5 && model->live_count < LIVE_BOUNDS[_i]) {
@@ -107,8 +107,7 @@ static void run_instant(uint64_t key, uint64_t order[16])
 {
     struct test_alloc test;
     test_alloc_init(&test);
-    struct sim_event_queue *queue;
-    ck_assert_int_eq(sim_event_queue_new(&test.alloc, &queue), 0);
+    struct sim_event_queue *queue = sim_event_queue_new(&test.alloc);
     sim_event_queue_permute(queue, key);
     uint64_t *at = order;
     for (uint64_t number = 0; number < 16; number += 1) {
@@ -134,7 +133,7 @@ TEST(nearer_events_after_a_look_ahead_stay_in_order)
     struct sim_event_queue *queue;
     uint64_t next = 0;
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_event_queue_new(&test.alloc, &queue), 0);
+    queue = sim_event_queue_new(&test.alloc);
     sim_event_queue_add(queue, 3600 * RP_NS_PER_S, SIM_EVENT_TEST, count_up, &next, 200000);
     ck_assert_uint_eq(sim_event_queue_next_time(queue), 3600 * RP_NS_PER_S);
     for (uint64_t number = 200000; number > 0; number -= 1) {
@@ -159,7 +158,7 @@ TEST(memory_is_bounded_by_what_is_pending)
     struct test_alloc test;
     struct sim_event_queue *queue;
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_event_queue_new(&test.alloc, &queue), 0);
+    queue = sim_event_queue_new(&test.alloc);
     (void)sim_event_queue_add(queue, 60 * RP_NS_PER_S, SIM_EVENT_TEST, tick_again, queue, 0);
     ck_assert_uint_eq(sim_event_queue_next_time(queue), 60 * RP_NS_PER_S);
     tick_again(queue, 0);

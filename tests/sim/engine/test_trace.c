@@ -50,7 +50,7 @@ TEST(listener_hears_records_in_order)
     struct sim_trace *trace;
     struct seen seen = {0};
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
+    trace = sim_trace_new(&test.alloc);
     sim_trace_listen(trace, &(struct sim_trace_listener){&seen, on_record});
     write_records(trace, 1000);
     ck_assert_uint_eq(seen.count, 1000);
@@ -65,7 +65,7 @@ static struct sim_fingerprint fingerprint_of(uint64_t count, const char *note)
     struct test_alloc test;
     struct sim_trace *trace;
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
+    trace = sim_trace_new(&test.alloc);
     write_records(trace, count);
     sim_trace_note(trace, "note", note, strlen(note));
     struct sim_fingerprint fingerprint = sim_trace_fingerprint(trace);
@@ -110,7 +110,7 @@ TEST(lines_are_valid_json)
     FILE *file = tmpfile();
     char text[4000];
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
+    trace = sim_trace_new(&test.alloc);
     sim_trace_sink(trace, file, SIM_TRACE_LINES);
     write_records(trace, 10);
     memset(text, '\x80', sizeof text);
@@ -155,7 +155,7 @@ TEST(listening_leaves_no_mark_in_the_fingerprint)
     struct sim_trace *trace;
     unsigned heard[2] = {0, 0};
     test_alloc_init(&test);
-    ck_assert_int_eq(sim_trace_new(&test.alloc, &trace), 0);
+    trace = sim_trace_new(&test.alloc);
     const struct sim_trace_listener first = {&heard[0], count_record};
     const struct sim_trace_listener second = {&heard[1], count_record};
     sim_trace_listen(trace, &first);

@@ -1,7 +1,7 @@
 #include <jansson.h>
 
-#include "sim/cluster/world.h"
 #include "sim/engine/trace.h"
+#include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
@@ -125,7 +125,7 @@ static void bench_begin(struct bench *bench)
     memset(bench, 0, sizeof *bench);
     test_alloc_init(&bench->alloc);
     bench->file = tmpfile();
-    ck_assert_int_eq(sim_trace_new(&bench->alloc.alloc, &bench->trace), 0);
+    bench->trace = sim_trace_new(&bench->alloc.alloc);
     sim_trace_sink(bench->trace, bench->file, SIM_TRACE_CHROME);
 }
 

@@ -9,6 +9,7 @@
 #include "fault/snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/net/net_internal.h"
+#include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
@@ -45,7 +46,7 @@ static void world_begins(void *context, struct sim_world *world)
     struct watch *watch = context;
     watch->world = world;
     if (watch->is_replay) {
-        ck_assert_int_eq(sim_nemesis_replay(world, watch->decisions, watch->decision_count), 0);
+        sim_nemesis_replay(world, watch->decisions, watch->decision_count);
     }
     for (size_t row = 0; row < watch->sample_count; row += 1) {
         (void)sim_world_at(world, watch->sample_s[row] * RP_NS_PER_S, on_sample, watch, row);
@@ -141,14 +142,13 @@ TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
     size_t with[SIM_TROUBLE_COUNT] = {0};
     struct sim_world_spec spec;
     struct sim_nemesis_spec trouble;
-    char note[160];
-    ck_assert_int_eq(sim_world_spec_init(&spec), 0);
+    sim_world_spec_init(&spec);
     sim_nemesis_spec_init(&trouble);
     trouble.kinds[SIM_TROUBLE_LATE] = false;
     for (spec.seed = 1; spec.seed <= 64; spec.seed += 1) {
         struct sim_world *world = NULL;
         size_t count = 0;
-        ck_assert_int_eq(sim_world_new(&spec, &world, note), 0);
+        world = sim_world_new(&spec);
         ck_assert_int_eq(sim_nemesis_new(world, &trouble), 0);
         for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
             with[kind] += world->nemeses->kinds[kind];
@@ -168,15 +168,13 @@ TEST(swarm_of_few_kinds_is_not_empty)
 {
     struct sim_world_spec spec;
     struct sim_nemesis_spec trouble;
-    char note[160];
     size_t kills = 0, pauses = 0;
-    ck_assert_int_eq(sim_world_spec_init(&spec), 0);
+    sim_world_spec_init(&spec);
     sim_nemesis_spec_init(&trouble);
     memset(trouble.kinds, 0, sizeof trouble.kinds);
     trouble.kinds[SIM_TROUBLE_KILL] = trouble.kinds[SIM_TROUBLE_PAUSE] = true;
     for (spec.seed = 1; spec.seed <= 40; spec.seed += 1) {
-        struct sim_world *world = NULL;
-        ck_assert_int_eq(sim_world_new(&spec, &world, note), 0);
+        struct sim_world *world = sim_world_new(&spec);
         ck_assert_int_eq(sim_nemesis_new(world, &trouble), 0);
         bool is_kill = world->nemeses->kinds[SIM_TROUBLE_KILL];
         bool is_pause = world->nemeses->kinds[SIM_TROUBLE_PAUSE];
@@ -374,7 +372,7 @@ static const struct sim_decision *sample_decision(struct sim_decision *decision,
         [SIM_TARGET_ALL] = 0,
     };
     for (int node = 0; node < counts[row->targets]; node += 1) {
-        ck_assert_int_eq(sim_decision_add_node(decision, rp_view_text(nodes[node])), 0);
+        sim_decision_add_node(decision, rp_view_text(nodes[node]));
     }
     decision->left_count = row->targets == SIM_TARGET_SIDES ? 2 : 0;
     decision->values[0] = kind == SIM_TROUBLE_CLOCK ? -7003 : 77;
@@ -483,7 +481,7 @@ TEST(lua_quotes_whatever_a_name_holds)
     struct sim_decision decision = {.kind = SIM_TROUBLE_REMOVE,
                                     .at_ns = 12 * RP_NS_PER_S + 34 * RP_NS_PER_MS};
     decision.path = strdup("a/\"\\\n\xff.parquet");
-    ck_assert_int_eq(sim_decision_add_node(&decision, rp_view_text("reader-2")), 0);
+    sim_decision_add_node(&decision, rp_view_text("reader-2"));
     char *line = sim_decision_lua(&decision);
     ck_assert_str_eq(line, "c:at(12.034, function() local n = c:node(\"reader-2\") n:remove("
                            "\"a/\\034\\092\\010\\255.parquet\") c:sleep(\"0s\") n:scrub() end)");

@@ -118,18 +118,16 @@ static void world_make_slow(struct world *world, uint64_t bandwidth_bytes_per_s)
     memset(world, 0, sizeof *world);
     test_alloc_init(&world->test);
     const struct rp_alloc *alloc = &world->test.alloc;
-    ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
+    world->queue = sim_event_queue_new(alloc);
+    world->bodies = sim_bodies_new(alloc);
     struct sim_net_spec spec = {.alloc = alloc,
                                 .queue = world->queue,
                                 .seed = 1,
                                 .latency_ns = {RP_NS_PER_MS, RP_NS_PER_MS},
                                 .bandwidth_bytes_per_s = bandwidth_bytes_per_s};
-    ck_assert_int_eq(sim_net_new(&spec, &world->net), 0);
-    ck_assert_int_eq(
-        sim_net_site(world->net, rp_view_text("left"), rp_view_text("a"), &world->left_site), 0);
-    ck_assert_int_eq(
-        sim_net_site(world->net, rp_view_text("right"), rp_view_text("a"), &world->right_site), 0);
+    world->net = sim_net_new(&spec);
+    world->left_site = sim_net_site(world->net, rp_view_text("left"), rp_view_text("a"));
+    world->right_site = sim_net_site(world->net, rp_view_text("right"), rp_view_text("a"));
     peer_attach(world, &world->left, world->left_site, "10.0.0.1:9100");
     peer_attach(world, &world->right, world->right_site, "10.0.0.2:9100");
 }
@@ -301,8 +299,7 @@ TEST(loss_on_one_link_delays_no_other)
     struct peer other;
     sim_site other_site;
     world_make(&world);
-    ck_assert_int_eq(sim_net_site(world.net, rp_view_text("other"), rp_view_text("a"), &other_site),
-                     0);
+    other_site = sim_net_site(world.net, rp_view_text("other"), rp_view_text("a"));
     peer_attach(&world, &other, other_site, "10.0.0.3:9100");
     world.right.port->listen(world.right.port->state);
     ck_assert_int_eq(
@@ -846,7 +843,7 @@ TEST(each_pair_of_sites_has_its_own_link)
     for (sim_site site = 0; site + 1 < SITE_COUNT;) {
         char id[16];
         (void)snprintf(id, sizeof id, "site-%u", (unsigned)site);
-        ck_assert_int_eq(sim_net_site(world.net, rp_view_text(id), rp_view_text(""), &site), 0);
+        site = sim_net_site(world.net, rp_view_text(id), rp_view_text(""));
         for (sim_site from = 0; from < site; from += 1) {
             const struct sim_link_faults faults = {.late_ns = from * SITE_COUNT + site};
             sim_net_set_link(world.net, from, site, &faults);
@@ -892,7 +889,7 @@ static void shared_make(struct shared *shared)
 {
     memset(shared, 0, sizeof *shared);
     test_alloc_init(&shared->test);
-    ck_assert_int_eq(sim_event_queue_new(&shared->test.alloc, &shared->queue), 0);
+    shared->queue = sim_event_queue_new(&shared->test.alloc);
     shared->line.queue = shared->queue;
     shared->line.bytes_per_s = RP_NS_PER_S;
 }

@@ -94,7 +94,7 @@ TEST(verdict_follows_the_expectation, .end = ROWS(rows))
     if (row->property != NULL) {
         add_violation(&result, row->property, row->node);
     }
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_msg(result.verdict == row->verdict, "%s: verdict %d", row->name, result.verdict);
     ck_assert_msg(row->property == NULL || result.violations[0].is_tolerated == row->is_tolerated,
                   "%s: tolerated %d", row->name, result.violations[0].is_tolerated);
@@ -146,7 +146,7 @@ TEST(wait_is_judged_by_what_it_names, .end = ROWS(wait_rows))
     expect.is_accepting = expect.accepts[RP_RELEASE_ARC] = row->accepts_arc;
     add_wait(&result, row->first, row->second, row->release);
     add_violation(&result, "liveness", ""); /* names nothing */
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_msg(result.violations[0].is_tolerated == row->is_tolerated, "%s", row->name);
     ck_assert_msg(!result.violations[1].is_tolerated, "%s: without a name", row->name);
     free_violations(&result);
@@ -167,7 +167,7 @@ TEST(crash_is_excused_in_the_closing_alone)
         result.violations[row].release = row < 2 ? RP_RELEASE_PHASE3 : RP_RELEASE_CURRENT;
         result.violations[row].is_of_closing = row % 2 == 0;
     }
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     for (int row = 0; row < 4; row += 1) {
         ck_assert_int_eq(result.violations[row].is_tolerated, row == 0);
     }
@@ -183,7 +183,7 @@ TEST(unseen_violation_is_listed)
     memset(&result, 0, sizeof result);
     expect.has_violates = true;
     expect.violates = SIM_PROP_QUERY_COMPLETE;
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_uint_eq(result.violation_count, 1);
     ck_assert_str_eq(result.violations[0].property, "scenario-check");
     ck_assert_str_eq(result.violations[0].place, "expect/not-seen");
@@ -201,7 +201,7 @@ TEST(error_stays_an_error)
     result.verdict = SIM_VERDICT_ERROR;
     expect.has_violates = true;
     expect.violates = SIM_PROP_CONVERGES;
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_int_eq(result.verdict, SIM_VERDICT_ERROR);
     ck_assert_uint_eq(result.violation_count, 0);
 }
@@ -238,7 +238,7 @@ TEST(lost_files_fail_as_expected, .end = ROWS(loss_rows))
         const struct sim_limit limit = {SIM_MEASURE_LOST, (double)loss_rows[_i].max, "n"};
         sim_expect_limit(&expect, &limit);
     }
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_int_eq(result.verdict, loss_rows[_i].verdict);
     ck_assert_uint_eq(result.violation_count, loss_rows[_i].said != NULL);
     if (loss_rows[_i].said != NULL) {
@@ -263,7 +263,7 @@ TEST(limit_tolerates_a_majority_lost_by_arc, .end = 2)
     ck_assert(sim_limit_parse("lost=0", &limit, note));
     sim_expect_limit(&expect, &limit);
     add_violation(&result, "keeps-majority", _i == 0 ? "old" : "new");
-    ck_assert_int_eq(sim_expect_apply(&expect, &result, NULL, release_of), 0);
+    sim_expect_apply(&expect, &result, NULL, release_of);
     ck_assert_int_eq(result.verdict, _i == 0 ? SIM_VERDICT_PASS : SIM_VERDICT_FAIL);
     free_violations(&result);
 }

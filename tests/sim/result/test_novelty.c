@@ -13,8 +13,8 @@ static void bench_begin(struct bench *bench)
 {
     memset(bench, 0, sizeof *bench);
     test_alloc_init(&bench->alloc);
-    ck_assert_int_eq(sim_trace_new(&bench->alloc.alloc, &bench->trace), 0);
-    ck_assert_int_eq(sim_novelty_new(&bench->alloc.alloc, &bench->novelty), 0);
+    bench->trace = sim_trace_new(&bench->alloc.alloc);
+    bench->novelty = sim_novelty_new(&bench->alloc.alloc);
     sim_novelty_listen(bench->novelty, bench->trace);
 }
 

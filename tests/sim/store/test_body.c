@@ -17,7 +17,7 @@ struct world {
 static void world_make(struct world *world)
 {
     test_alloc_init(&world->test);
-    ck_assert_int_eq(sim_bodies_new(&world->test.alloc, &world->bodies), 0);
+    world->bodies = sim_bodies_new(&world->test.alloc);
 }
 
 static void world_clear(struct world *world)
@@ -32,8 +32,7 @@ static sim_body_key key_of(struct world *world, int sort)
     if (sort == 2) {
         uint8_t bytes[1000];
         sim_body_fill(world->bodies, key, 0, bytes, sizeof bytes);
-        ck_assert_int_eq(sim_bodies_literal(world->bodies, rp_view_make(bytes, sizeof bytes), &key),
-                         0);
+        key = sim_bodies_literal(world->bodies, rp_view_make(bytes, sizeof bytes));
     }
     return key;
 }
@@ -153,9 +152,7 @@ TEST(damage_agrees_with_damaged_bytes)
     ck_assert_int_eq(memcmp(expected, found, sizeof found), 0);
     ck_assert(!sim_content_is(&content, 5, sizeof expected));
     char of_bytes[64], of_content[64], of_body[64];
-    sim_body_key key = 0;
-    ck_assert_int_eq(
-        sim_bodies_literal(world.bodies, rp_view_make(expected, sizeof expected), &key), 0);
+    sim_body_key key = sim_bodies_literal(world.bodies, rp_view_make(expected, sizeof expected));
     sim_body_sha256(world.bodies, key, sizeof expected, of_bytes);
     ck_assert_int_eq(sim_content_sha256(&content, of_content), 0);
     ck_assert_int_eq(memcmp(of_bytes, of_content, sizeof of_bytes), 0);
@@ -174,7 +171,7 @@ TEST(hash_is_of_the_bytes)
     char hex[65] = {0};
     sim_body_key key;
     world_make(&world);
-    ck_assert_int_eq(sim_bodies_literal(world.bodies, rp_view_text("abc"), &key), 0);
+    key = sim_bodies_literal(world.bodies, rp_view_text("abc"));
     for (int round = 0; round < 2; round += 1) {
         sim_body_sha256(world.bodies, key, 3, hex);
         ck_assert_str_eq(hex, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");

@@ -31,7 +31,7 @@ static void set_up(void)
 {
     static uint8_t literal[LITERAL_BYTES];
     test_alloc_init(&memory);
-    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    bodies = sim_bodies_new(&memory.alloc);
     hasher = (struct sim_hasher){.bodies = bodies};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
     hash = contract_open(&port);
@@ -40,8 +40,7 @@ static void set_up(void)
     }
     sim_rng_init(&rng, 1, "test", rp_view_text("literal"), 0);
     sim_rng_fill(&rng, literal, sizeof literal);
-    ck_assert_int_eq(
-        sim_bodies_literal(bodies, rp_view_make(literal, sizeof literal), &keys[LITERAL]), 0);
+    keys[LITERAL] = sim_bodies_literal(bodies, rp_view_make(literal, sizeof literal));
     rp_buffer_init(&fed, &memory.alloc, SIZE_MAX / 2);
 }
 

@@ -51,22 +51,22 @@ static void world_make_synced(struct world *world, uint64_t capacity_bytes, rp_t
     memset(world, 0, sizeof *world);
     test_alloc_init(&world->test);
     const struct rp_alloc *alloc = &world->test.alloc;
-    ck_assert_int_eq(sim_event_queue_new(alloc, &world->queue), 0);
-    ck_assert_int_eq(sim_bodies_new(alloc, &world->bodies), 0);
+    world->queue = sim_event_queue_new(alloc);
+    world->bodies = sim_bodies_new(alloc);
     struct sim_disks_spec disks = {
         .alloc = alloc,
         .queue = world->queue,
         .bodies = world->bodies,
         .seed = 3,
         .watch = {.context = world, .visible = on_visible, .vanished = on_vanished}};
-    ck_assert_int_eq(sim_disks_new(&disks, &world->disks), 0);
+    world->disks = sim_disks_new(&disks);
     struct sim_store_spec spec = {.name = rp_view_text("disk"),
                                   .read_bytes_per_s = 1u << 30,
                                   .write_bytes_per_s = 1u << 30,
                                   .latency_ns = {50000, 200000},
                                   .sync_ns = {sync_ns, sync_ns},
                                   .capacity_bytes = capacity_bytes};
-    ck_assert_int_eq(sim_store_new(world->disks, &spec, &world->store), 0);
+    world->store = sim_store_new(world->disks, &spec);
     world->port = sim_store_attach(world->store, NULL, NULL);
 }
 

@@ -24,13 +24,13 @@ static char names[NAME_COUNT][8]; /* in bytewise order: "0/00" to "3/99" */
 static void set_up(void)
 {
     test_alloc_init(&memory);
-    ck_assert_int_eq(sim_event_queue_new(&memory.alloc, &queue), 0);
-    ck_assert_int_eq(sim_bodies_new(&memory.alloc, &bodies), 0);
+    queue = sim_event_queue_new(&memory.alloc);
+    bodies = sim_bodies_new(&memory.alloc);
     const struct sim_disks_spec spec = {.alloc = &memory.alloc, .queue = queue, .bodies = bodies};
-    ck_assert_int_eq(sim_disks_new(&spec, &disks), 0);
+    disks = sim_disks_new(&spec);
     for (int disk = 0; disk < DISK_COUNT; disk += 1) {
         const struct sim_store_spec store = {.capacity_bytes = UINT64_MAX};
-        ck_assert_int_eq(sim_store_new(disks, &store, &stores[disk]), 0);
+        stores[disk] = sim_store_new(disks, &store);
         ports[disk] = sim_store_attach(stores[disk], NULL, NULL);
     }
     for (unsigned row = 0; row < NAME_COUNT; row += 1) {
@@ -135,8 +135,7 @@ static void expect_all(int disk)
 /* The disk gets the files of another, by an image; or none. */
 static void replace(int disk, int source)
 {
-    struct sim_store_image *image;
-    ck_assert_int_eq(sim_store_image_new(stores[source], &image), 0);
+    struct sim_store_image *image = sim_store_image_new(stores[source]);
     sim_store_detach(stores[disk]);
     if (source == disk) {
         sim_store_wipe(stores[disk]);

@@ -1,0 +1,47 @@
+/* Creates a simulation, runs it and writes its tables. sim/cluster/world.h describes the phases of a run. */
+#ifndef REPLISIM_SIM_RUN_RUN_H
+#define REPLISIM_SIM_RUN_RUN_H
+
+#include <stdio.h>
+
+#include "sim/cluster/world.h"
+
+/* Creates a run and returns its first cluster. The spec is copied. */
+struct sim_world *sim_world_new(const struct sim_world_spec *spec);
+/* Frees the run with all its clusters. NULL is allowed. */
+void sim_world_free(struct sim_world *world);
+/* Adds a cluster to the run, which owns it. Its nodes boot now. Returns RP_ERR_INVALID, with the reason in
+ * `note_out`, if the name is taken. */
+RP_MUST_USE int sim_world_join(struct sim_world *world, const struct sim_cluster_spec *cluster,
+                               struct sim_world **joined_out, char note_out[160]);
+/* Registers callbacks before the run starts. The struct is copied. */
+void sim_world_watch_run(struct sim_world *world, const struct sim_run_watch *watch);
+
+/* Runs set-up, the scenario and the final checks, and completes the result. Returns 0 whatever the verdict.
+ * Errors, explained in `note_out`: RP_ERR_TIMEOUT (the cluster did not become ready), RP_ERR_INVALID (it cannot start
+ * with its initial files). */
+RP_MUST_USE int sim_world_run(struct sim_world *world, const struct sim_story *story,
+                              char note_out[160]);
+/* Reports that the scenario has returned. The final checks begin after this event. */
+void sim_world_story_done(struct sim_world *world);
+/* Ends the run at once with the verdict `error`. The text is copied. */
+void sim_world_story_error(struct sim_world *world, const char *text);
+/* Records a violation of `liveness`, and appends to the detail the liveness invariants that do not hold now. */
+void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail);
+
+/* Ends the run at its next event. A signal handler may call this function and the next two. */
+void sim_world_interrupt(struct sim_world *world);
+/* Interrupts the run and cuts hashing short too, so that no later violation is recorded. */
+void sim_world_abandon(struct sim_world *world);
+/* Returns a number that grows with each event. */
+uint64_t sim_world_progress(const struct sim_world *world);
+
+/* Returns all copies of files in the run (sim/lag/copies.h), borrowed from the world. */
+const struct sim_lag_copies *sim_world_copies(const struct sim_world *world);
+/* These functions write the CSV files of docs/results.md. Errors: RP_ERR_IO. */
+RP_MUST_USE int sim_world_write_lag_csv(struct sim_world *world, FILE *file);
+RP_MUST_USE int sim_world_write_staleness_csv(struct sim_world *world, FILE *file);
+RP_MUST_USE int sim_world_write_lanes_csv(struct sim_world *world, FILE *file);
+RP_MUST_USE int sim_world_write_faults_csv(struct sim_world *world, FILE *file);
+
+#endif
