@@ -1,5 +1,6 @@
 #include "sim/base/json_value.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -30,6 +31,11 @@ json_t *sim_json_text(const char *text)
 json_t *sim_json_count(uint64_t count)
 {
     return json_integer(count > INT64_MAX ? INT64_MAX : (json_int_t)count);
+}
+
+json_t *sim_json_seed(uint64_t seed)
+{
+    return seed > INT64_MAX ? json_sprintf("%" PRIu64, seed) : json_integer((json_int_t)seed);
 }
 
 json_t *sim_json_real(double value)

@@ -13,6 +13,8 @@ void sim_json_set_allocator(void);
 json_t *sim_json_text(const char *text);
 /* Clamps the count to INT64_MAX, because Jansson's integers are signed. */
 json_t *sim_json_count(uint64_t count);
+/* Returns an integer, or a string of digits above INT64_MAX. */
+json_t *sim_json_seed(uint64_t seed);
 /* Infinity and NaN become null. */
 json_t *sim_json_real(double value);
 

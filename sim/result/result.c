@@ -331,13 +331,12 @@ static void write_members(FILE *file, json_t *members)
     json_decref(members);
 }
 
-int sim_result_write_json(const struct sim_result *result, FILE *file)
+json_t *sim_result_members(const struct sim_result *result)
 {
     char reason[SIM_REASON_BYTES];
     sim_result_reason(result, reason);
-    write_head(result, file);
-    write_members(file, sim_lag_report_json(&result->lag));
-    write_members(file, sim_result_remarks(result));
+    json_t *object = sim_lag_report_json(&result->lag);
+    json_object_update_new(object, sim_result_remarks(result));
     struct {
         const char *key;
         json_t *value;
@@ -372,8 +371,15 @@ int sim_result_write_json(const struct sim_result *result, FILE *file)
         {"version", json_integer(SIM_RESULT_VERSION)},
     };
     for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
-        write_member(file, ',', members[i].key, members[i].value);
+        json_object_set_new(object, members[i].key, members[i].value);
     }
+    return object;
+}
+
+int sim_result_write_json(const struct sim_result *result, FILE *file)
+{
+    write_head(result, file);
+    write_members(file, sim_result_members(result));
     fputs("}\n", file);
     return fflush(file) == 0 && !ferror(file) ? 0 : RP_ERR_IO;
 }

@@ -155,6 +155,8 @@ void sim_result_make_printable(struct sim_result *result);
 /* Returns an object with the keys `releases`, `warnings` and `warnings_first` of result.json, which the caller
  * releases; */
 struct json_t *sim_result_remarks(const struct sim_result *result);
+/* Returns the members of result.json that follow `fingerprint`. The caller releases the object. */
+struct json_t *sim_result_members(const struct sim_result *result);
 /* One JSON object on one line, ended by a newline; keys as docs/results.md lists them.
  * Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_result_write_json(const struct sim_result *result, FILE *file);

@@ -2,6 +2,8 @@
  * them; or every scenario as one release. A row is a run in a process of its own, so that a crash is that
  * row's result alone. */
 #include "sim/cli/commands/matrix.h"
+#include "sim/base/arguments.h"
+#include "sim/cli/views/view.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -321,7 +323,8 @@ void matrix_print_repeat(const struct matrix *matrix, const struct matrix_row *r
         .path = row->path, .seed = matrix->seed, .sets = sets, .set_count = 1});
     printf("repeat: %s\n", repeat == NULL ? "" : repeat);
     if (repeat != NULL && row->report.end == SCRIPT_END_FAIL) {
-        cli_next_print(repeat, NULL, "  ", stdout);
+        cli_view(stdout, "verdict.next_commands",
+                 json_pack("{so}", "arguments", sim_arguments_parse(repeat)));
     }
     free(repeat);
 }

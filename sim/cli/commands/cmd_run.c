@@ -7,6 +7,7 @@
 
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
+#include "sim/cli/views/summary.h"
 #include "sim/run/run.h"
 #include "sim/search/decision_file.h"
 #include "sim/search/first_difference.h"
@@ -426,31 +427,6 @@ static int print_json(const struct run_options *options, const struct script_out
     return sim_result_write_json(&result, stdout);
 }
 
-static void print_quiet(const struct sim_result *result)
-{
-    bool is_loss_told = false;
-    if (result->warnings.count > 0) {
-        cli_result_remarks_print(result, "", stdout);
-    }
-    for (size_t i = 0; i < result->violation_count; i++) {
-        const struct sim_violation *violation = &result->violations[i];
-        if (!violation->is_tolerated) {
-            cli_line(stdout, "%s at %.3f s: %s%s%s: %s", violation->property,
-                     (double)violation->time_ns / 1e9, violation->node,
-                     violation->node[0] == '\0' ? "" : " ", violation->place, violation->detail);
-            is_loss_told = is_loss_told || sim_is_loss(violation->place);
-        }
-    }
-    if (!is_loss_told && result->lost_count > 0) {
-        cli_line(stdout, "lost %" PRIu64 " file%s: %s: %s", result->lost_count,
-                 result->lost_count == 1 ? "" : "s, the first", result->lost[0].path,
-                 result->lost[0].reason);
-    }
-    if (result->verdict == SIM_VERDICT_FAIL || result->lost_count > 0) {
-        cli_line(stdout, "repeat: %s", result->repeat);
-    }
-}
-
 /* `out`: where the report lies; NULL: there is none. */
 static void print_outcome(const struct run_options *options, const struct run *run, const char *out)
 {
@@ -465,11 +441,10 @@ static void print_outcome(const struct run_options *options, const struct run *r
         }
     } else if (is_wrong) {
         return; /* nothing was judged, so there is nothing to sum up */
-    } else if (outcome->result != NULL && options->is_quiet) {
-        print_quiet(outcome->result);
     } else if (outcome->result != NULL) {
-        const struct cli_summary summary = {options->path, out, run->is_repeated, &run->hashes};
-        cli_summary_print(outcome->result, &summary, stdout);
+        const struct cli_summary summary = {options->path, out, options->is_quiet, run->is_repeated,
+                                            &run->hashes};
+        cli_summary_print(outcome->result, &summary);
     }
 }
 

@@ -13,6 +13,7 @@
 #include "protocol/base/quantity.h"
 #include "sim/search/decision_file.h"
 #include "sim/cli/views/sweep_view.h"
+#include "sim/cli/views/view.h"
 #include "sim/cli/common/version.h"
 #include "sim/cluster/world.h"
 #include "sim/base/csv.h"
@@ -678,22 +679,29 @@ static void tell(const struct sweep *sweep, const struct sweep_summary *summary,
         .explore = sweep->explore,
         .verdict = verdict,
     };
-    if (!sweep->is_json) {
-        cli_sweep_print(summary, driven, &words, stdout);
-    } else if (!cli_sweep_print_json(summary, driven, sweep->jobs, code)) {
+    json_t *document = cli_sweep_document(summary, driven, &words);
+    json_t *line = sweep->is_json ? cli_sweep_json(summary, driven, sweep->jobs, code) : NULL;
+    if (line == NULL) {
+        cli_view(stdout, "sweep.summary", json_incref(document));
+    } else if (json_dumpf(line, stdout,
+                          JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) != 0 ||
+               putchar('\n') == EOF) {
         cli_error("replisim sweep: the summary could not be printed");
     }
     if (!sweep->is_unjudged) {
-        cli_sweep_tell_github(summary, driven, &words);
+        cli_sweep_print_github(document);
     }
+    json_decref(line);
+    json_decref(document);
 }
 
-static bool write_junit(struct sweep *sweep, struct sweep_junit *junit)
+static bool write_junit(struct sweep *sweep, const struct sweep_junit *junit)
 {
     if (junit == NULL) {
         return true;
     }
-    if (sweep_junit_write(junit, sweep->junit_file.file) != SWEEP_OK) {
+    cli_view(sweep->junit_file.file, "junit.sweep", sweep_junit_json(junit));
+    if (ferror(sweep->junit_file.file)) {
         cli_error("%s: cannot be written", sweep->junit_path);
         return false;
     }
@@ -707,8 +715,7 @@ static int sum_up(struct sweep *sweep, struct sweep_db *db, const struct sweep_d
     const struct sweep_state *state = &driven->state;
     struct sweep_junit *junit = sweep->junit_path == NULL ? NULL : sweep_junit_new("replisim");
     int code = CLI_EXIT_BROKEN;
-    if (sweep_summary_build(&sweep->plan, sweep->sources, db, junit, &summary, note) != SWEEP_OK ||
-        (sweep->junit_path != NULL && junit == NULL)) {
+    if (sweep_summary_build(&sweep->plan, sweep->sources, db, junit, &summary, note) != SWEEP_OK) {
         cli_error("replisim sweep: %s", note);
     } else {
         int verdict = judge(sweep, &summary, driven);

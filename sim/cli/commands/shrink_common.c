@@ -6,6 +6,7 @@
 
 #include "sim/result/property.h"
 #include "sim/script/script.h"
+#include "sim/cli/views/view.h"
 #include "sim/search/shrink/text.h"
 
 #define TRIES_DEFAULT 3000
@@ -242,7 +243,8 @@ void cli_small_remarks_print(const struct shrink_small *found, FILE *file)
 {
     struct report_remarks remarks;
     cli_small_remarks(&found->first, &remarks);
-    cli_remarks_print(&remarks, "", file);
+    cli_view(file, "verdict.remarks",
+             json_pack("{so}", "remarks", report_remarks_document(&remarks)));
     report_remarks_clear(&remarks);
 }
 

@@ -218,33 +218,10 @@ bool cli_watch_is_interrupted(void);
 
 /* ---- What people read ------------------------------------------------------------------------ */
 
-struct sim_result;
-
-struct cli_summary {
-    const char *path;                    /* of the scenario */
-    const char *report;                  /* folder of the report; NULL: none was written */
-    bool is_repeated;                    /* a second run was the same */
-    const struct sim_hash_check *hashes; /* NULL: not asked for */
-};
-struct sim_lag_report;
-/* Its lines about replication lag. */
-void cli_lag_print(const struct sim_lag_report *lag, bool has_lost_files, FILE *file);
 /* Prints one line, with its line end. Use it for any text of a scenario or the command line, which thus stays on that
  * line (sim_one_line_write). Colours are escaped too, so they must be printed separately. */
 void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf, 2, 3)));
-struct report_remarks;
-/* These print the lines below a verdict: first warnings, `reason` unless it is "", other warnings, and the release. */
-void cli_remarks_print(const struct report_remarks *remarks, const char *reason, FILE *file);
-void cli_result_remarks_print(const struct sim_result *result, const char *reason, FILE *file);
-void cli_summary_print(const struct sim_result *result, const struct cli_summary *summary,
-                       FILE *file);
-/* Below the line that repeats a failed run: the commands that explain the first violation of `property` (NULL:
- * of any) and make it smaller. None for a run with --decisions or --without, which these commands do not take. */
-void cli_next_print(const char *repeat, const char *property, const char *indent, FILE *file);
-/* Likewise of a run that lost files, and did not fail by that: the command that tells why. */
-void cli_loss_next_print(const char *repeat, const char *indent, FILE *file);
-/* "1.5 MiB", "12 ms": three digits at most. */
-void cli_format_bytes(uint64_t bytes, char text_out[32]);
+/* Writes "12 ms" or "5 min 02 s". */
 void cli_format_seconds(double seconds, char text_out[32]);
 
 /* ---- Progress on standard error: on a terminal only, since in a pipe or a log it would stand for ever ---- */

@@ -27,16 +27,13 @@ struct cli_sweep_words {
     const struct sweep_explore *explore; /* borrowed; NULL: the plan in its order */
     int verdict;                         /* an exit code */
 };
-void cli_sweep_print(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                     const struct cli_sweep_words *words, FILE *file);
-/* The line `lag` of the summary, and a row for each of the latest scenarios. */
-void cli_sweep_print_lags(const struct sweep_lags *lags, FILE *file);
-/* The last line of --json; `code` is the exit code. False: no memory, or it could not be written. */
-bool cli_sweep_print_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
-                          uint32_t jobs, int code);
-/* Under GitHub's actions (GITHUB_ACTIONS): annotations, as many as GitHub shows, and the summary with all causes for
- * the page of the job (GITHUB_STEP_SUMMARY). Elsewhere nothing. */
-void cli_sweep_tell_github(const struct sweep_summary *summary, const struct sweep_driven *driven,
+/* Returns the last line of --json; `code` is the exit code. The caller releases it. */
+json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
+                       uint32_t jobs, int code);
+/* Returns the document for the views of sweep.lua and github.lua. The caller releases it. */
+json_t *cli_sweep_document(const struct sweep_summary *summary, const struct sweep_driven *driven,
                            const struct cli_sweep_words *words);
+/* Under GitHub Actions, prints annotations and appends the summary to the page of the job. */
+void cli_sweep_print_github(json_t *document);
 
 #endif

@@ -3,8 +3,6 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_COVERAGE_H
 #define REPLISIM_SIM_SEARCH_SWEEP_COVERAGE_H
 
-#include <stdio.h>
-
 #include "sim/result/novelty.h"
 #include "sim/search/sweep/run.h"
 
@@ -29,10 +27,6 @@ uint64_t sweep_seen_cells(const struct sweep_seen *seen); /* that are not empty 
 uint64_t sweep_seen_cell(const struct sweep_seen *seen, enum sim_novelty_fault fault,
                          enum sim_reach_state state);
 
-/* "kill 61, stop 40, ... of 103 protocol states", without an end of the line. */
-void sweep_seen_print_counts(const struct sweep_seen *seen, FILE *file);
-/* In full: a line a fault kind: how many states met it, and which never did. */
-void sweep_seen_print(const struct sweep_seen *seen, FILE *file);
 /* {"states": 1234, "cells": {"kill": {"pull.begun": 3, ...}, ...}}, empty cells with 0. NULL: no memory. */
 json_t *sweep_seen_json(const struct sweep_seen *seen);
 

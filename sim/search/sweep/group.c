@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/arguments.h"
 #include "sim/result/failure_message.h"
 
 /* ---- Errors without their numbers -------------------------------------------------------------- */
@@ -153,6 +154,7 @@ void sweep_groups_free(struct sweep_groups *groups)
             free(row->scenarios[k]);
         }
         free(row->scenarios);
+        json_decref(row->group.arguments);
     }
     free(groups->rows);
     free(groups->order);
@@ -313,6 +315,8 @@ static int take_example(struct row *row, const struct sweep_run *run, const stru
     struct sweep_group *group = &row->group;
     row->rank = *rank;
     group->seed = run->seed;
+    json_decref(group->arguments);
+    group->arguments = sim_arguments_of(run->result);
     group->time_s = seen->what.time_s;
     if (set_text(row, PATH, &group->path, run->path) != SWEEP_OK ||
         set_text(row, SCENARIO, &group->scenario, run->scenario) != SWEEP_OK ||

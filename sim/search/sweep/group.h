@@ -26,6 +26,7 @@ struct sweep_group {
     const char *path, *scenario;
     uint64_t seed;
     const char *repeat; /* the command that shows it */
+    json_t *arguments;  /* of that command (sim/base/arguments.h), or NULL */
     const char *node;   /* "" where there is none */
     const char *detail; /* of the violation, or the error as it was */
     double time_s;      /* virtual */

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
+
 static const char *const quantile_keys[2] = {"p50", "p99"};
 
 /* ---- One run ----------------------------------------------------------------------------------- */
@@ -134,21 +136,17 @@ void sweep_lags_clear(struct sweep_lags *lags)
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-static json_t *make_seconds(double seconds)
-{
-    return isfinite(seconds) ? json_real(seconds) : json_null();
-}
-
 json_t *sweep_lags_json(const struct sweep_lags *lags)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < lags->count; i++) {
         const struct sweep_lag *lag = &lags->list[i];
         json_t *row =
-            json_pack("{ss ss sI so so so sI ss}", "scenario", lag->scenario, "path", lag->path,
-                      "runs", (json_int_t)lag->run_count, "p50", make_seconds(lag->p50_s), "p99",
-                      make_seconds(lag->p99_s), "max", make_seconds(lag->max_s), "missing",
-                      (json_int_t)lag->missing_count, "worst", lag->repeat);
+            json_pack("{so so sI so so so sI ss}", "scenario", sim_json_text(lag->scenario), "path",
+                      sim_json_text(lag->path), "runs", (json_int_t)lag->run_count, "p50",
+                      sim_json_real(lag->p50_s), "p99", sim_json_real(lag->p99_s), "max",
+                      sim_json_real(lag->max_s), "missing", (json_int_t)lag->missing_count, "worst",
+                      lag->repeat);
         if (json_array_append_new(list, row) != 0) {
             json_decref(list);
             return NULL;

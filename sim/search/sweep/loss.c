@@ -1,9 +1,11 @@
 #include "sim/search/sweep/loss.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
 
 /* ---- One run ----------------------------------------------------------------------------------- */
 
@@ -41,6 +43,7 @@ static void clear_loss(struct sweep_loss *loss)
     free(loss->path);
     free(loss->example);
     free(loss->repeat);
+    json_decref(loss->arguments);
 }
 
 /* With the run as its example. False: no memory. */
@@ -59,6 +62,7 @@ static bool begin_loss(struct sweep_losses *losses, const struct sweep_run *run,
         .path = strdup(run->path),
         .example = malloc(size_bytes),
         .repeat = strdup(text_of(run->result, "repeat")),
+        .arguments = sim_arguments_of(run->result),
     };
     if (loss->scenario == NULL || loss->path == NULL || loss->example == NULL ||
         loss->repeat == NULL) {
@@ -104,20 +108,11 @@ void sweep_losses_clear(struct sweep_losses *losses)
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-static json_t *make_count(uint64_t count)
-{
-    return json_integer(count > INT64_MAX ? INT64_MAX : (json_int_t)count);
-}
-
-/* Jansson's integers are signed; seeds beyond them are texts. */
 static json_t *make_seeds(const struct sweep_loss *loss)
 {
     json_t *seeds = json_array();
     for (size_t i = 0; i < loss->run_count && i < SWEEP_LOSS_SEEDS_MAX; i++) {
-        char text[24];
-        (void)snprintf(text, sizeof text, "%" PRIu64, loss->seeds[i]);
-        json_array_append_new(seeds, loss->seeds[i] <= INT64_MAX ? make_count(loss->seeds[i])
-                                                                 : json_string(text));
+        json_array_append_new(seeds, sim_json_seed(loss->seeds[i]));
     }
     return seeds;
 }
@@ -128,15 +123,16 @@ json_t *sweep_losses_json(const struct sweep_losses *losses)
     for (size_t i = 0; i < losses->count; i++) {
         const struct sweep_loss *loss = &losses->list[i];
         json_t *row =
-            json_pack("{ss ss so so so ss ss}", "scenario", loss->scenario, "path", loss->path,
-                      "runs", make_count(loss->run_count), "files", make_count(loss->file_count),
-                      "seeds", make_seeds(loss), "example", loss->example, "repeat", loss->repeat);
+            json_pack("{so so so so so ss ss}", "scenario", sim_json_text(loss->scenario), "path",
+                      sim_json_text(loss->path), "runs", sim_json_count(loss->run_count), "files",
+                      sim_json_count(loss->file_count), "seeds", make_seeds(loss), "example",
+                      loss->example, "repeat", loss->repeat);
         if (json_array_append_new(list, row) != 0) {
             json_decref(list);
             return NULL;
         }
     }
-    return json_pack("{so so so so}", "runs", make_count(losses->run_count), "files",
-                     make_count(losses->file_count), "bytes", make_count(losses->byte_count),
-                     "scenarios", list);
+    return json_pack("{so so so so}", "runs", sim_json_count(losses->run_count), "files",
+                     sim_json_count(losses->file_count), "bytes",
+                     sim_json_count(losses->byte_count), "scenarios", list);
 }

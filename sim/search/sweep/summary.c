@@ -114,7 +114,7 @@ static bool add_run(void *context, const struct sweep_run *run)
         build->status = sweep_seen_add(summary->seen, run, NULL);
     }
     if (build->status == SWEEP_OK && build->junit != NULL) {
-        build->status = sweep_junit_add(build->junit, run);
+        sweep_junit_add(build->junit, run);
     }
     return build->status == SWEEP_OK && !summary->is_out_of_memory;
 }
@@ -154,21 +154,6 @@ static void note_written_names(struct sweep_summary *summary, const struct sweep
     }
 }
 
-static int tell_missing(const struct sweep_summary *summary, struct sweep_junit *junit)
-{
-    int status = SWEEP_OK;
-    for (size_t i = 0; i < summary->missing.count && status == SWEEP_OK;) {
-        size_t scenario = summary->missing.ranges[i].scenario;
-        uint64_t count = 0;
-        for (; i < summary->missing.count && summary->missing.ranges[i].scenario == scenario; i++) {
-            count += summary->missing.ranges[i].count;
-        }
-        status = sweep_junit_unreached(junit, summary->plan->scenarios[scenario].path,
-                                       summary->plan->scenarios[scenario].name, count);
-    }
-    return status;
-}
-
 int sweep_summary_build(const struct sweep_plan *plan, const struct sweep_source *sources,
                         struct sweep_db *db, struct sweep_junit *junit,
                         struct sweep_summary *summary, char note_out[SWEEP_NOTE_BYTES])
@@ -184,8 +169,10 @@ int sweep_summary_build(const struct sweep_plan *plan, const struct sweep_source
     if (status == SWEEP_OK) {
         status = sweep_plan_missing(plan, summary->runs, has_run, db, &summary->missing);
     }
-    if (status == SWEEP_OK && junit != NULL) {
-        status = tell_missing(summary, junit);
+    for (size_t i = 0; junit != NULL && i < summary->missing.count; i++) {
+        const struct sweep_range *range = &summary->missing.ranges[i];
+        const struct sweep_scenario *scenario = &plan->scenarios[range->scenario];
+        sweep_junit_unreached(junit, scenario->path, scenario->name, range->count);
     }
     return status == SWEEP_OK && summary->is_out_of_memory ? SWEEP_ERR_NOMEM : status;
 }

@@ -1,31 +1,13 @@
 /* The last line of `sweep --json`. */
-#include <inttypes.h>
-
 #include "sim/base/json_value.h"
 #include "sim/search/sweep/summary.h"
-
-static json_t *make_count(uint64_t count)
-{
-    return json_integer(count > INT64_MAX ? INT64_MAX : (json_int_t)count);
-}
-
-/* Jansson's integers are signed; seeds beyond them are texts. */
-static json_t *make_seed(uint64_t seed)
-{
-    char text[24];
-    if (seed <= INT64_MAX) {
-        return json_integer((json_int_t)seed);
-    }
-    (void)snprintf(text, sizeof text, "%" PRIu64, seed);
-    return json_string(text);
-}
 
 static json_t *make_ends(const struct sweep_summary *summary)
 {
     json_t *ends = json_object();
     for (int end = 0; end < SWEEP_END_COUNT; end++) {
         json_object_set_new(ends, sweep_end_name((enum sweep_end)end),
-                            make_count(summary->ends[end]));
+                            sim_json_count(summary->ends[end]));
     }
     return ends;
 }
@@ -34,13 +16,14 @@ static json_t *make_group(const struct sweep_group *group)
 {
     json_t *scenarios = json_array();
     for (size_t i = 0; i < group->scenario_count; i++) {
-        json_array_append_new(scenarios, json_string(group->scenarios[i]));
+        json_array_append_new(scenarios, sim_json_text(group->scenarios[i]));
     }
-    return json_pack("{ss ss ss ss so so so ss ss so ss ss ss sf}", "end",
-                     sweep_end_name(group->end), "property", group->property, "place", group->place,
-                     "message", group->message, "runs", make_count(group->run_count), "first",
-                     make_count(group->first_count), "scenarios", scenarios, "path", group->path,
-                     "scenario", group->scenario, "seed", make_seed(group->seed), "repeat",
+    return json_pack("{ss ss so so so so so so so so ss ss ss sf}", "end",
+                     sweep_end_name(group->end), "property", group->property, "place",
+                     sim_json_text(group->place), "message", sim_json_text(group->message), "runs",
+                     sim_json_count(group->run_count), "first", sim_json_count(group->first_count),
+                     "scenarios", scenarios, "path", sim_json_text(group->path), "scenario",
+                     sim_json_text(group->scenario), "seed", sim_json_seed(group->seed), "repeat",
                      group->repeat, "node", group->node, "detail", group->detail, "time_s",
                      group->time_s);
 }
@@ -65,9 +48,10 @@ static json_t *make_missing(const struct sweep_summary *summary)
         const struct sweep_range *range = &summary->missing.ranges[i];
         const struct sweep_scenario *scenario = &summary->plan->scenarios[range->scenario];
         json_array_append_new(
-            list, json_pack("{ss ss s[oo] so}", "scenario", scenario->name, "path", scenario->path,
-                            "seeds", make_seed(range->seed_first), make_seed(range->seed_last),
-                            "runs", make_count(range->count)));
+            list,
+            json_pack("{so so s[oo] so}", "scenario", sim_json_text(scenario->name), "path",
+                      sim_json_text(scenario->path), "seeds", sim_json_seed(range->seed_first),
+                      sim_json_seed(range->seed_last), "runs", sim_json_count(range->count)));
     }
     return list;
 }
@@ -79,9 +63,10 @@ static json_t *make_unseen(const struct sweep_summary *summary)
         const struct sweep_scenario_sum *sum = &summary->scenarios[i];
         for (size_t k = 0; k < sum->name_count; k++) {
             if (!sum->names[k].is_reached) {
-                json_array_append_new(list, json_pack("{ss ss}", "scenario",
-                                                      summary->plan->scenarios[i].name, "name",
-                                                      sum->names[k].name));
+                json_array_append_new(list,
+                                      json_pack("{so so}", "scenario",
+                                                sim_json_text(summary->plan->scenarios[i].name),
+                                                "name", sim_json_text(sum->names[k].name)));
             }
         }
     }
@@ -97,7 +82,7 @@ static json_t *make_reach(const struct sweep_summary *summary)
         for (size_t row = 0; row < sim_reach_row_count(group); row++) {
             if (summary->reach[index][row] > 0) {
                 json_object_set_new(rows, sim_reach_row_name(group, row),
-                                    make_count(summary->reach[index][row]));
+                                    sim_json_count(summary->reach[index][row]));
             }
         }
         json_object_set_new(groups, sim_reach_group_name(group), rows);
@@ -111,10 +96,10 @@ static json_t *make_shorts(const struct sweep_summary *summary)
     struct sweep_short row;
     size_t at = 0;
     while (sweep_summary_next_short(summary, &at, &row)) {
-        json_array_append_new(list,
-                              json_pack("{ss ss so so}", "group", sim_reach_group_name(row.group),
-                                        "name", sim_reach_row_name(row.group, row.row), "count",
-                                        make_count(row.count), "floor", make_count(row.floor)));
+        json_array_append_new(
+            list, json_pack("{ss ss so so}", "group", sim_reach_group_name(row.group), "name",
+                            sim_reach_row_name(row.group, row.row), "count",
+                            sim_json_count(row.count), "floor", sim_json_count(row.floor)));
     }
     return list;
 }
@@ -124,11 +109,12 @@ json_t *sweep_summary_json(const struct sweep_summary *summary)
     const struct sweep_plan *plan = summary->plan;
     json_t *object = json_pack(
         "{sb so so s[oo] s[ii] so so so so so so so so so so so so so}", "summary", 1, "runs",
-        make_count(summary->runs), "ends", make_ends(summary), "seeds", make_seed(plan->seed_first),
-        make_seed(plan->seed_last), "shard", (int)plan->shard_index, (int)plan->shard_count,
-        "scenarios", make_count(plan->scenario_count), "vacuous", make_count(summary->vacuous),
-        "events", make_count(summary->events), "bytes_replicated",
-        make_count(summary->bytes_replicated), "virtual_seconds", json_real(summary->virtual_s),
+        sim_json_count(summary->runs), "ends", make_ends(summary), "seeds",
+        sim_json_seed(plan->seed_first), sim_json_seed(plan->seed_last), "shard",
+        (int)plan->shard_index, (int)plan->shard_count, "scenarios",
+        sim_json_count(plan->scenario_count), "vacuous", sim_json_count(summary->vacuous), "events",
+        sim_json_count(summary->events), "bytes_replicated",
+        sim_json_count(summary->bytes_replicated), "virtual_seconds", json_real(summary->virtual_s),
         "lag", sweep_lags_json(&summary->lags), "lost", sweep_losses_json(&summary->losses),
         "groups", make_groups(summary), "not_reached", make_missing(summary),
         "never_reached_states", make_unseen(summary), "reach", make_reach(summary), "under_floor",

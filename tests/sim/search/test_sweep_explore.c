@@ -4,6 +4,7 @@
 
 #include "sim/search/sweep/explore.h"
 #include "sim/search/sweep/mutate.h"
+#include "tests/lib/view.h"
 #include "tests/lib/test.h"
 
 static const struct sweep_scenario SCENARIOS[] = {
@@ -200,15 +201,11 @@ TEST(empty_cells_are_listed)
     const struct sweep_run run = {.extra = extra};
     const struct sweep_run bare = {.extra = NULL};
     uint64_t new_states = 7;
-    char text[16384] = "";
     ck_assert_int_eq(sweep_seen_add(seen, &run, &new_states), SWEEP_OK);
     ck_assert_uint_eq(new_states, 2);
     ck_assert_int_eq(sweep_seen_add(seen, &bare, &new_states), SWEEP_OK);
     ck_assert_uint_eq(new_states, 0);
-    FILE *file = tmpfile();
-    sweep_seen_print(seen, file);
-    rewind(file);
-    ck_assert_uint_gt(fread(text, 1, sizeof text - 1, file), 0);
+    char *text = render_view("coverage.cells", sweep_seen_json(seen));
     ck_assert_ptr_nonnull(strstr(text, "  kill        1 of "));
     ck_assert_ptr_nonnull(strstr(text, " pull.attempt"));
     ck_assert_ptr_null(strstr(text, " pull.begun"));
@@ -220,7 +217,7 @@ TEST(empty_cells_are_listed)
     ck_assert_ptr_nonnull(json_object_get(kill, "pull.dial"));
     json_decref(json);
     json_decref(extra);
-    fclose(file);
+    free(text);
     sweep_seen_free(seen);
 }
 

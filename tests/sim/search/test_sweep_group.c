@@ -6,6 +6,7 @@
 
 #include "sim/search/sweep/group.h"
 #include "sim/search/sweep/junit.h"
+#include "tests/lib/view.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 
@@ -213,18 +214,16 @@ static void add(struct sweep_junit *junit, const char *name, uint64_t seed, enum
         json_t *list = json_object_get(made.result, "violations");
         json_object_set_new(json_array_get(list, 0), "detail", json_string_nocheck(detail));
     }
-    ck_assert_int_eq(sweep_junit_add(junit, &made.run), SWEEP_OK);
+    sweep_junit_add(junit, &made.run);
     run_clear(&made);
 }
 
 /* Writes the document, has xmllint check it, and gives it as text. */
 static char *write_valid(struct sweep_junit *junit)
 {
-    char *text = NULL, path[] = "junit.XXXXXX", command[1024];
-    size_t size_bytes;
-    FILE *file = open_memstream(&text, &size_bytes);
-    ck_assert_int_eq(sweep_junit_write(junit, file), SWEEP_OK);
-    fclose(file);
+    char path[] = "junit.XXXXXX", command[1024];
+    char *text = render_view("junit.sweep", sweep_junit_json(junit));
+    const size_t size_bytes = strlen(text);
     sweep_junit_free(junit);
     int handle = mkstemp(path);
     ck_assert_int_ge(handle, 0);
@@ -245,13 +244,13 @@ TEST(junit_tells_each_scenario)
     struct sweep_junit *junit = sweep_junit_new("sweep");
     add(junit, "held", 1, SWEEP_END_PASS, NULL);
     add(junit, "held", 2, SWEEP_END_PASS, NULL);
-    ck_assert_int_eq(sweep_junit_unreached(junit, "scenarios/held.lua", "held", 3), SWEEP_OK);
+    sweep_junit_unreached(junit, "scenarios/held.lua", "held", 3);
     add(junit, "mixed", 1, SWEEP_END_FAIL, NULL);
     add(junit, "mixed", UINT64_MAX, SWEEP_END_FAIL, NULL);
     add(junit, "mixed", 3, SWEEP_END_PASS, NULL);
     add(junit, "worse", 1, SWEEP_END_FAIL, NULL);
     add(junit, "worse", 2, SWEEP_END_CRASH, NULL);
-    ck_assert_int_eq(sweep_junit_unreached(junit, "scenarios/none.lua", "none", 5), SWEEP_OK);
+    sweep_junit_unreached(junit, "scenarios/none.lua", "none", 5);
     char *text = write_valid(junit);
     static const char *const parts[] = {
         "<testsuites name=\"sweep\" tests=\"4\" failures=\"1\" errors=\"1\" time=\"0.875\">",
@@ -280,8 +279,8 @@ TEST(junit_tells_a_scenario_once)
     add(junit, "a", 1, SWEEP_END_PASS, NULL);
     add(junit, "b", 1, SWEEP_END_FAIL, NULL);
     add(junit, "a", 2, SWEEP_END_PASS, NULL);
-    ck_assert_int_eq(sweep_junit_unreached(junit, "scenarios/a.lua", "a", 3), SWEEP_OK);
-    ck_assert_int_eq(sweep_junit_unreached(junit, "scenarios/b.lua", "b", 4), SWEEP_OK);
+    sweep_junit_unreached(junit, "scenarios/a.lua", "a", 3);
+    sweep_junit_unreached(junit, "scenarios/b.lua", "b", 4);
     char *text = write_valid(junit);
     ck_assert_msg(strstr(text, " tests=\"2\" failures=\"1\"") != NULL, "%s", text);
     ck_assert_ptr_nonnull(strstr(text, "2 runs, 2 passed, 3 not begun"));
@@ -314,7 +313,7 @@ TEST(junit_is_valid_whatever_the_bytes, .end = ROWS(nasty))
     json_object_set_new(json_array_get(list, 0), "detail", json_string_nocheck(nasty[_i].bytes));
     made.run.scenario = nasty[_i].bytes;
     made.run.path = nasty[_i].bytes;
-    ck_assert_int_eq(sweep_junit_add(junit, &made.run), SWEEP_OK);
+    sweep_junit_add(junit, &made.run);
     run_clear(&made);
     char *text = write_valid(junit);
     ck_assert_msg(strstr(text, nasty[_i].shown) != NULL, "%s: %s", nasty[_i].name, text);

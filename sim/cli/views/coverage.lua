@@ -1,0 +1,81 @@
+-- What the runs of a sweep reached: the floors of --reach, and which faults met which protocol states.
+local terminal = require "sim.cli.views.terminal"
+local coverage = {}
+
+local COLUMNS_MAX = 98
+
+--- Returns a row for each fault kind: the number of protocol states that it met, and the names of the others.
+local function tally(cells)
+  local faults = {}
+  for name, states in pairs(cells) do
+    local fault = { name = name, met = 0, never = {} }
+    for state, hits in pairs(states) do
+      if hits > 0 then fault.met = fault.met + 1 else table.insert(fault.never, state) end
+    end
+    faults[#faults + 1] = fault
+  end
+  return faults, faults[1].met + #faults[1].never
+end
+
+--- Prints `start`, which ends at `column`, and the words, wrapped.
+local function print_wrapped(out, start, column, words)
+  out.write(start)
+  for _, word in ipairs(words) do
+    if column + #word + 1 > COLUMNS_MAX then
+      column = 14
+      out.write("\n" .. (" "):rep(column))
+    end
+    out.write(" " .. word)
+    column = column + #word + 1
+  end
+  out.write("\n")
+end
+
+--- Prints the lines of --explore.
+---@param out terminal.Output
+---@param sweep sweep.Summary
+function coverage.explored(out, sweep)
+  local faults, state_count = tally(sweep.novelty.cells)
+  local met = terminal.map(faults, function(fault)
+    return fault.name ~= "none" and fault.met > 0 and fault.name .. " " .. fault.met
+  end)
+  out.raw("  states       %d abstract ones", sweep.novelty.states)
+  out.raw("  faults met   %s of %d protocol states",
+    #met > 0 and table.concat(met, ", ") or "none", state_count)
+  out.raw("  explored     %d runs, %d of them with changed decisions, which found %d states that "
+    .. "no run before them had", table.unpack(sweep.explored))
+end
+
+--- Prints the states that each fault kind never met. Kinds that were never active share one line.
+---@param out terminal.Output
+---@param novelty { states: integer, cells: table<string, table<string, integer>> }
+function coverage.cells(out, novelty)
+  local faults, state_count = tally(novelty.cells)
+  local cell_count, inactive = 0, {}
+  for _, fault in ipairs(faults) do cell_count = cell_count + fault.met end
+  out.raw("  states: %d abstract ones; faults by protocol state, %d cells:", novelty.states, cell_count)
+  for _, fault in ipairs(faults) do
+    if fault.met > 0 then
+      print_wrapped(out, ("  %-10s %2d of %d%s"):format(fault.name, fault.met, state_count,
+        #fault.never > 0 and "; never:" or ""), 31, fault.never)
+    else
+      inactive[#inactive + 1] = fault.name
+    end
+  end
+  if #inactive > 0 then print_wrapped(out, "  never active:", 15, inactive) end
+end
+
+--- Prints the lines of --reach.
+---@param out terminal.Output
+---@param sweep sweep.Summary
+function coverage.reach(out, sweep)
+  local below = #sweep.under_floor
+  out.raw("  reach        %d of %d checks, faults, states and ack codes came up often enough%s",
+    sweep.floor_count - below, sweep.floor_count, below > 0 and "; too seldom:" or "")
+  for _, row in ipairs(sweep.under_floor) do
+    out.raw("    %-14s %-28s %d of %d", row.group, row.name, row.count, row.floor)
+  end
+  coverage.cells(out, sweep.novelty)
+end
+
+return coverage

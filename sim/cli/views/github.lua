@@ -1,0 +1,59 @@
+-- What GitHub Actions shows of a sweep: annotations, and the summary page of the job.
+local sweep_view = require "sim.cli.views.sweep"
+local terminal = require "sim.cli.views.terminal"
+local count, head = terminal.count, terminal.head
+local github = {}
+
+-- GitHub shows ten annotations of each level for a step, and accepts a page of 1 MiB.
+local ANNOTATIONS_MAX, GROUPS_ON_PAGE = 10, 500
+
+local function percent(character) return ("%%%02X"):format(character:byte()) end
+
+--- Prints a workflow command, escaping the characters that would end one of its parts.
+local function annotate(out, level, title, message, path, line)
+  local function property(text) return (text:gsub("[%%\r\n:,]", percent)) end
+  out.raw("::%s %stitle=%s::%s", level,
+    path and ("file=%s,line=%d,"):format(property(path), line) or "",
+    property(title), (message:gsub("[%%\r\n]", percent)))
+end
+
+--- Returns the line that a Lua error such as "file.lua:12: ..." names, or 1 for the file as a whole.
+local function line_of(group)
+  local _, name_end = group.detail:find(group.path:match("[^/]*$"), 1, true)
+  local digits = name_end and group.detail:match("^:(%d+)", name_end + 1) or "1"
+  return math.max(tonumber(digits:sub(1, 9)), 1)
+end
+
+---@param out terminal.Output
+---@param sweep sweep.Summary
+function github.annotations(out, sweep)
+  local limit = #sweep.groups > ANNOTATIONS_MAX and ANNOTATIONS_MAX - 1 or ANNOTATIONS_MAX
+  local groups, rest = head(sweep.groups, limit)
+  for _, group in ipairs(groups) do
+    annotate(out, "error", group.property ~= "" and group.property or group["end"],
+      ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"), group["repeat"]),
+      group.path, line_of(group))
+  end
+  if rest > 0 then
+    annotate(out, "error", "replisim", rest .. " more causes are in the summary of this job")
+  end
+  for _, loss in ipairs((head(sweep.lost.scenarios, ANNOTATIONS_MAX))) do
+    annotate(out, "warning", count(loss.files, "file") .. " lost in " .. count(loss.runs, "run"),
+      loss.example .. "\n" .. loss["repeat"], loss.path, 1)
+  end
+  for _, warning in ipairs((head(sweep.warnings, ANNOTATIONS_MAX))) do
+    annotate(out, "warning", "replisim", warning.text)
+  end
+end
+
+---@param out terminal.Output
+---@param sweep sweep.Summary
+function github.page(out, sweep)
+  local fence = ("~"):rep(16)
+  sweep.is_quiet = false
+  out.raw("### replisim sweep\n\n%stext", fence)
+  sweep_view.summary(out, sweep, GROUPS_ON_PAGE)
+  out.raw("\n  version: %s\n%s\n", sweep.program, fence)
+end
+
+return github

@@ -1,0 +1,144 @@
+-- JUnit XML in the dialect that Jenkins, GitLab and GitHub Actions read. It is valid whatever bytes the texts hold.
+local markup = require "sim.base.lua.markup"
+local remarks = require "reports.run.remarks"
+local terminal = require "sim.cli.views.terminal"
+local junit = {}
+
+local tag = markup.formatter(function(value) return markup.escape_xml(value, true) end)
+local text = markup.escape_xml
+
+---@class junit.Suite
+---@field name string
+---@field is_root_named boolean? the element <testsuites> repeats the name
+---@field failures integer
+---@field errors integer
+---@field skipped integer
+---@field seconds number
+---@field release string
+---@field warnings string[]
+---@field cases string[] <testcase> elements
+
+---@param out terminal.Output
+---@param suite junit.Suite
+local function print_suite(out, suite)
+  local name = tag(' name="%s"', suite.name)
+  local counts = tag(' tests="%d" failures="%d" errors="%d" time="%.3f"',
+    #suite.cases, suite.failures, suite.errors, suite.seconds)
+  out.raw('<?xml version="1.0" encoding="UTF-8"?>')
+  out.raw("<testsuites%s%s>", suite.is_root_named and name or "", counts)
+  out.raw('  <testsuite%s%s skipped="%d">\n    <properties>', name, counts, suite.skipped)
+  out.write(tag('      <property name="release" value="%s"/>\n', suite.release))
+  for _, warning in ipairs(suite.warnings) do
+    out.write(tag('      <property name="warning" value="%s"/>\n', warning))
+  end
+  out.raw("    </properties>")
+  for _, case in ipairs(suite.cases) do out.raw("    %s", case) end
+  out.raw("  </testsuite>\n</testsuites>")
+end
+
+--- Returns "scenarios.rotation.pod" for "scenarios/rotation/pod.lua". Readers show the class as a package.
+local function class_name(path)
+  local name = path:match("(.+)%.lua$") or path
+  while name:find("^%.?%.?/") do name = name:match("/(.*)") end
+  return (name:gsub("/", "."))
+end
+
+local function join_warnings(case, is_first, template)
+  return table.concat(terminal.map(remarks.warnings(case.remarks, is_first), function(warning)
+    return template:format(warning)
+  end))
+end
+
+--- Returns the lines of the listed runs, and counts the others of `total`.
+local function list_runs(runs, total, describe)
+  return table.concat(terminal.map(runs, function(run)
+    return ("seed %s: %s\n  repeat: %s\n"):format(run.seed, describe(run), run["repeat"] or "-")
+  end)) .. (total > #runs and ("and %d more\n"):format(total - #runs) or "")
+end
+
+--- `why` describes the first cause of a run.
+local function describe_failure(run)
+  local lines = {}
+  for _, cause in pairs(run.causes) do
+    lines[#lines + 1] = ("  also %s at %s: %s%s"):format(cause.property, cause.place,
+      cause.detail:sub(1, 200), cause.node == "" and "" or " (" .. cause.node .. ")")
+  end
+  lines[1] = run.why
+  return table.concat(lines, "\n")
+end
+
+local function describe_loss(run)
+  return ("%d lost, at %.3f s %s: %s"):format(run.files, run.time_s, run.path, run.reason)
+end
+
+--- Returns <error> if a run had no verdict, else <failure>. Some CI systems show only the message.
+local function problem(case)
+  local element, bad_runs = case.errors > 0 and "error" or "failure", case.runs - case.passed
+  local message = ("%s%s%d of %d runs failed%s"):format(join_warnings(case, true, "%s "),
+    case.reason == "" and "" or case.reason .. "; ", bad_runs, case.runs,
+    case.errors > 0 and (", %d of them without a verdict"):format(case.errors) or "")
+  return tag('      <%s message="%s" type="%s">%s</%s>\n', element, message, case.type,
+    markup.raw(text(list_runs(case.failures, bad_runs, describe_failure))), element)
+end
+
+local function system_out(case)
+  local lines = ("%s%d runs, %d passed%s"):format(join_warnings(case, true, "warning %s\n"),
+    case.runs, case.passed, case.unreached ~= 0 and (", %s not begun"):format(case.unreached) or "")
+  if case.runs > 0 then
+    lines = lines .. join_warnings(case, false, "\nwarning %s")
+      .. "\nrelease " .. remarks.release(case.remarks)
+  end
+  if case.lost_runs == 0 then return lines end
+  return ("%s\n%d files were lost in %d runs:\n%s"):format(lines, case.lost_files, case.lost_runs,
+    list_runs(case.losses, case.lost_runs, describe_loss))
+end
+
+--- Prints a sweep, with one test case for each scenario.
+---@param out terminal.Output
+---@param sweep { name: string, remarks: remarks.Remarks, cases: table[] } see sweep_junit_json
+function junit.sweep(out, sweep)
+  local suite = {
+    name = sweep.name, is_root_named = true, failures = 0, errors = 0, skipped = 0, seconds = 0,
+    release = remarks.release(sweep.remarks), warnings = remarks.warnings(sweep.remarks, true),
+    cases = {},
+  }
+  for _, line in ipairs(remarks.warnings(sweep.remarks, false)) do table.insert(suite.warnings, line) end
+  for index, case in ipairs(sweep.cases) do
+    local outcome, total = "", nil
+    if case.passed < case.runs then
+      outcome, total = problem(case), case.errors > 0 and "errors" or "failures"
+    elseif case.runs == 0 then
+      outcome = tag('      <skipped message="none of %s runs was begun"/>\n', case.unreached)
+      total = "skipped"
+    end
+    if total then suite[total] = suite[total] + 1 end
+    suite.seconds = suite.seconds + case.seconds
+    suite.cases[index] = tag('<testcase name="%s" classname="%s" time="%.3f">\n',
+        case.scenario, class_name(case.path), case.seconds)
+      .. ("%s      <system-out>%s</system-out>\n    </testcase>"):format(outcome, text(system_out(case)))
+  end
+  print_suite(out, suite)
+end
+
+local CONFORM_OUTCOMES = {
+  held = "", failed = '<failure type="conform" message="%s"/>', skipped = '<skipped message="%s"/>',
+  weak = "<system-out>known weakness: %s</system-out>",
+}
+
+--- Prints a run of the conformance suite, with one test case for each item.
+---@param out terminal.Output
+---@param report conform.Report
+function junit.conform(out, report)
+  local seconds = 0
+  local cases = terminal.map(report.items, function(item)
+    seconds = seconds + item.seconds
+    return tag('<testcase classname="wire.md %s" time="%.3f" name="%s: %s">', item.section,
+      item.seconds, item.name, item.claim) .. tag(CONFORM_OUTCOMES[item.verdict], item.note) .. "</testcase>"
+  end)
+  print_suite(out, {
+    name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
+    skipped = report.skipped, seconds = seconds, release = report.release, warnings = {}, cases = cases,
+  })
+end
+
+return junit

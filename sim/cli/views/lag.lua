@@ -1,0 +1,98 @@
+-- Replication lag in the summaries of a run and of a sweep. A lag of nil is infinite.
+local format = require "sim.base.lua.format"
+local terminal = require "sim.cli.views.terminal"
+local lag = {}
+
+local SCENARIOS_SHOWN = 6
+local UNUSUAL_ENDS = {
+  { "missing", "red", "never arrived" },
+  { "after_story", "red", "only after the story" },
+  { "superseded", "plain", "replaced before they arrived" },
+  { "deleted", "plain", "deleted before they arrived" },
+  { "retired", "plain", "of nodes that were stopped for good" },
+}
+local STAGES = {
+  { "down", "node down" }, { "unheard", "not heard of yet" }, { "queued", "in a queue" },
+  { "failed", "retrying" }, { "transfer", "transfer" }, { "verify", "verifying and storing" },
+}
+
+local function print_copies(out, copies)
+  local text = ("%s of %d copies arrived"):format(out.paint("red", "none"), copies.count)
+  if copies.arrived + copies.after_story > 0 then
+    local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
+      return key .. " " .. (copies[key] and format.seconds(copies[key]) or out.paint("red", "never"))
+    end)
+    text = table.concat(quantiles, ", ") .. "; " .. terminal.count(copies.count, "copy", "copies")
+  end
+  for _, row in ipairs(UNUSUAL_ENDS) do
+    local count = copies[row[1]]
+    if count > 0 then text = text .. ", " .. out.paint(row[2], count .. " " .. row[3]) end
+  end
+  out.raw("  lag          %s", text)
+end
+
+--- Prints the stages that took at least 1 % of the time. The window "" is the whole run.
+local function print_stages(out, stages)
+  local seconds, total = {}, 0
+  for _, row in ipairs(stages) do
+    if row.window == "" then
+      seconds[row.stage], total = (seconds[row.stage] or 0) + row.seconds, total + row.seconds
+    end
+  end
+  local shares = terminal.map(STAGES, function(stage)
+    local share = 100 * (seconds[stage[1]] or 0) / total
+    return share >= 1 and ("%s %.0f %%"):format(stage[2], share)
+  end)
+  if total > 0 then out.raw("  time went to %s", table.concat(shares, ", ")) end
+end
+
+--- Prints how long ready nodes served stale data.
+local function print_behind(out, staleness)
+  local count, behind_count, worst = 0, 0, nil
+  for name, node in pairs(staleness) do
+    count = count + 1
+    if node.behind > 0 then
+      behind_count = behind_count + 1
+      if not worst or node.ready_max > staleness[worst].ready_max then worst = name end
+    end
+  end
+  if not worst then return end
+  out.raw("  behind       %d of %d nodes for over 1 s while ready, %s for up to %s",
+    behind_count, count, worst, format.seconds(staleness[worst].ready_max))
+end
+
+---@param out terminal.Output
+---@param result run.Result
+function lag.of_run(out, result)
+  if result.lag_seconds.count == 0 then
+    local verb = result.lost.count > 0 and "was" or "had to be"
+    return out.raw("  lag          no file %s copied to another node", verb)
+  end
+  print_copies(out, result.lag_seconds)
+  print_stages(out, result.stages)
+  print_behind(out, result.staleness)
+end
+
+--- Prints the slowest scenarios. Ties keep their order.
+---@param out terminal.Output
+---@param scenarios table[] the member `lag` of a sweep's summary
+function lag.of_sweep(out, scenarios)
+  if #scenarios == 0 then return end
+  local function seconds(value) return format.seconds(value or math.huge) end
+  for index, row in ipairs(scenarios) do row.index, row.max = index, row.max or math.huge end
+  table.sort(scenarios, function(left, right)
+    return left.max > right.max or left.max == right.max and left.index < right.index
+  end)
+  local shown, rest = terminal.head(scenarios, SCENARIOS_SHOWN)
+  local width = 24
+  for _, row in ipairs(shown) do width = math.max(width, math.min(#row.scenario, 60)) end
+  out.raw("  lag          of copies in the median run, and the worst copy of all%s",
+    rest > 0 and "; the latest scenarios" or "")
+  for _, row in ipairs(shown) do
+    out.raw("    %-" .. width .. "s p50 %s, p99 %s, worst %s (seed %s)%s", row.scenario,
+      seconds(row.p50), seconds(row.p99), seconds(row.max), row.worst_seed,
+      row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
+  end
+end
+
+return lag

@@ -1,0 +1,190 @@
+-- The summary of one run.
+local format = require "sim.base.lua.format"
+local lag = require "sim.cli.views.lag"
+local terminal = require "sim.cli.views.terminal"
+local verdict = require "sim.cli.views.verdict"
+local count, head, map = terminal.count, terminal.head, terminal.map
+local run = {}
+
+---@alias run.Result table the members of result.json (docs/results.md), and those that summary.c adds
+
+local GROUPS_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 12, 3, 12, 5
+
+local function prefix(name) return name and name .. ": " or "" end
+
+local function print_head(out, result)
+  out.raw("%s  %s  seed %s",
+    out.paint(result.verdict == "pass" and "green" or "red", result.verdict:upper()),
+    out.paint("bold", result.scenario or ""), result.seed)
+  verdict.remarks(out, result)
+  out.line("  scenario     %s", result.path)
+  if result.params_text and result.params_text ~= "{}" then
+    out.line("  parameters   %s", result.params_text)
+  end
+  out.raw("  ran          %s of virtual time in %s, %d events",
+    format.seconds(result.virtual_seconds), format.seconds(result.wall_seconds), result.events)
+  out.raw("  cluster      %s, %s, %s replicated", count(result.nodes, "node"),
+    count(result.files, "registered file"), format.bytes(result.bytes_replicated))
+end
+
+local function print_lost(out, result)
+  local lost = result.lost
+  if lost.count == 0 then return end
+  -- A file whose registration was undone may still be on a disk.
+  local undone = map(lost.files, function(file) return file.cause == "undone" end)
+  out.raw("  %s         %s (%s) %s %son no disk any more", out.paint("red", "lost"),
+    count(lost.count, "file"), format.bytes(lost.bytes), lost.count == 1 and "is" or "are",
+    #undone > 0 and "in no manifest or " or "")
+  for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
+    out.line("    %10.3f s  %s%s", file.time_s, prefix(file.cluster), file.path)
+    out.line("%18s%s", "", file.reason)
+  end
+  if lost.count > SAMPLES_SHOWN then
+    out.raw("%18sand %d more: `lost` in the result (--json, --out)", "", lost.count - SAMPLES_SHOWN)
+  end
+  if #map(result.violations, function(violation) return violation.is_loss end) == 0 then
+    verdict.loss_command(out, result.arguments, (" "):rep(18))
+  end
+end
+
+local function print_cut_offs(out, sentences)
+  local shown, rest = head(sentences, CUT_OFFS_SHOWN)
+  for _, sentence in ipairs(shown) do
+    out.raw("  %s      %s", out.paint("yellow", "cut off"), terminal.escape(sentence))
+  end
+  if rest > 0 then out.raw("%15sand %d more; the result (--json) has them all", "", rest) end
+end
+
+--- Prints what cannot be recovered, except the files that are listed as lost.
+local function print_unrecoverable(out, result)
+  local function name(file) return prefix(file.cluster) .. prefix(file.path) end
+  local is_lost = {}
+  for _, file in ipairs(result.lost.files) do is_lost[name(file)] = true end
+  local items = map(result.unrecoverable, function(item) return not is_lost[name(item)] and item end)
+  local shown, rest = head(items, UNRECOVERABLE_SHOWN)
+  for _, item in ipairs(shown) do
+    out.raw("  %s  %s", out.paint("yellow", "no recovery"), terminal.escape(name(item) .. item.reason))
+  end
+  if rest > 0 then
+    out.raw("%15sand %d more; `unrecoverable` in the result (--json) has all", "", rest)
+  end
+  if #shown == 0 then return end
+  out.raw("%15sThe nodes that run cannot repair this. %s", "",
+    "By itself it fails no run; a wait for it does.")
+end
+
+--- Prints what the run exercised and checked.
+local function print_coverage(out, result)
+  local function print_list(template, names)
+    if #names > 0 then out.raw(template, table.concat(map(names, terminal.escape), ", ")) end
+  end
+  print_list("  seen         c:sometimes: %s", result.reached)
+  print_list("  never seen   c:sometimes: %s", result.missed)
+  print_list("  not checked  %s (--without)", result.without)
+  if result.random_faults then
+    local total, kinds = 0, {}
+    for kind, number in pairs(result.random_faults) do
+      total = total + number
+      if number > 0 then kinds[#kinds + 1] = (#kinds == 0 and ": " or ", ") .. number .. " " .. kind end
+    end
+    out.raw("  faults       %d at random%s", total, table.concat(kinds))
+  end
+  if result.vacuous then
+    out.raw("  %s    c:nemesis caused no fault, or no file was fetched in the story: this run",
+      out.paint("yellow", "no effect"))
+    out.raw("               proves little. Give it more time or more files.")
+  end
+  if result.closing == "short" then
+    out.raw("  closing      short: the final checks ran once, without restarting the nodes")
+  end
+end
+
+--- Prints violations of one property at one place.
+local function print_group(out, group, is_rule_shown)
+  local first = group[1]
+  local label = first.tolerated and out.paint("yellow", "accepted") or out.paint("red", "violated")
+  out.write(("\n  %s %s"):format(label,
+    out.paint("bold", ("%s  at %s\n"):format(first.property, first.place))))
+  if first.rule and is_rule_shown then out.raw("    rule: %s", first.rule) end
+  if first.tolerated or first.is_expected then
+    out.raw("    does not fail the run: %s", first.tolerated
+      and "older releases are known to break this rule" or "the scenario expects it")
+  end
+  local shown, rest = head(group, SAMPLES_SHOWN)
+  for _, violation in ipairs(shown) do
+    out.line("    %10.3f s  %s  %s", violation.time_s, violation.node, violation.detail)
+  end
+  if rest > 0 then out.raw("    and %d more like these", rest) end
+end
+
+local function print_violations(out, violations)
+  local groups, rest = head(terminal.group(violations, function(violation)
+    return ("%s %s %s"):format(violation.property, violation.tolerated, violation.place)
+  end), GROUPS_SHOWN)
+  local has_rule = {}
+  for _, group in ipairs(groups) do
+    print_group(out, group, not has_rule[group[1].property])
+    has_rule[group[1].property] = true
+  end
+  if rest > 0 then
+    out.raw("\n  and more: `violations` in the result (--json) has all %d", #violations)
+  end
+end
+
+--- Prints the next commands for each failed property, because each may have its own cause.
+local function print_next_commands(out, result)
+  local groups = terminal.group(result.violations, function(violation)
+    return not violation.tolerated and violation.property
+  end)
+  if #groups <= 1 then return verdict.next_commands(out, result) end
+  for _, group in ipairs(groups) do
+    verdict.next_commands(out, { arguments = result.arguments, property = group[1].property })
+  end
+end
+
+---@param out terminal.Output
+---@param result run.Result
+function run.summary(out, result)
+  print_head(out, result)
+  lag.of_run(out, result)
+  print_lost(out, result)
+  print_cut_offs(out, result.cut_off_sentences)
+  print_unrecoverable(out, result)
+  print_coverage(out, result)
+  out.raw("  fingerprint  %s", result.fingerprint)
+  print_violations(out, result.violations)
+  if result.verdict ~= "pass" then out.raw("") end
+  if result.is_repeated then out.raw("  determinism: a second run was the same, event by event") end
+  if result.hashes.is_on then
+    out.raw("  hashes       %d compared with their bytes, %d wrong",
+      result.hashes.compared, result.hashes.wrong)
+  end
+  if result.report then out.line("  report: %s/index.html", result.report) end
+  out.raw("  version: %s", result.program)
+  out.line("  repeat: replisim run %s", result.arguments.text)
+  if result.verdict == "fail" then print_next_commands(out, result) end
+end
+
+--- Prints only warnings, violations and lost files: `run --quiet`.
+---@param out terminal.Output
+---@param result run.Result
+function run.quiet(out, result)
+  local lost, is_loss_shown = result.lost, false
+  if #result.remarks.warnings > 0 then verdict.remarks(out, { remarks = result.remarks }) end
+  for _, violation in ipairs(result.violations) do
+    if not violation.tolerated then
+      out.line("%s at %.3f s: %s%s%s: %s", violation.property, violation.time_s, violation.node,
+        violation.node == "" and "" or " ", violation.place, violation.detail)
+      is_loss_shown = is_loss_shown or violation.is_loss
+    end
+  end
+  if lost.count > 0 and not is_loss_shown then
+    out.line("lost %s: %s: %s", count(lost.count, "file", "files, the first"),
+      lost.files[1].path, lost.files[1].reason)
+  end
+  if result.verdict == "fail" or lost.count > 0 then
+    out.line("repeat: replisim run %s", result.arguments.text)
+  end
+end
+
+return run

@@ -1,0 +1,167 @@
+-- The summary of a sweep.
+local coverage = require "sim.cli.views.coverage"
+local format = require "sim.base.lua.format"
+local lag = require "sim.cli.views.lag"
+local terminal = require "sim.cli.views.terminal"
+local verdict = require "sim.cli.views.verdict"
+local count, head, map = terminal.count, terminal.head, terminal.map
+local view = {}
+
+--- A seed is an integer, or a string if it exceeds 2^63-1.
+---@alias sweep.Summary table the last line of `sweep --json` (docs/results.md), and what sweep_view.c adds
+
+local GROUPS_SHOWN, ROWS_SHOWN, NAMES_SHOWN = 20, 12, 6
+local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
+local ENDS = {
+  pass = "passed", fail = "failed", error = "had an error in the scenario",
+  broken = "ended with an error of replisim", crash = "crashed", timeout = "took too long",
+  memory = "ran out of memory", sanitizer = "were stopped by a sanitizer",
+  lost = "ended without a result",
+}
+local STOPS = {
+  budget = ": the time budget was over", interrupted = ": the sweep was interrupted",
+  ["fail-fast"] = ": --fail-fast stopped at the first failure", broken = ": the sweep could not go on",
+}
+
+--- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
+local function verdict_word(out, sweep)
+  local code = sweep.exit_code
+  if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
+    return out.paint("yellow", "INTERRUPTED")
+  end
+  local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
+  if sweep.runs == 0 and code == EXIT_PASS then word = "NOTHING TO RUN" end
+  if sweep.runs == 0 and #sweep.not_reached > 0 then word = "NO RESULT" end
+  return out.paint(code == EXIT_PASS and "green" or "red", word)
+end
+
+local function print_head(out, sweep)
+  local first, last = table.unpack(sweep.seeds)
+  local seeds = first == last and "seed " .. first or ("seeds %s..%s"):format(first, last)
+  if first == last and sweep.is_seed_alone and first ~= 0 and first ~= 1 then
+    seeds = ("%s alone (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
+  end
+  out.raw("%s  %s, %s%s", verdict_word(out, sweep), count(sweep.scenarios, "scenario"), seeds,
+    sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "")
+end
+
+local function print_runs(out, sweep)
+  if sweep.runs == 0 then
+    return out.raw("  runs         %s", #sweep.not_reached > 0
+      and "none has ended: give the sweep more time" or "none: there are fewer runs than shards")
+  end
+  local ends, passed = {}, sweep.ends.pass
+  for name, runs in pairs(sweep.ends) do
+    if runs > 0 then ends[#ends + 1] = runs .. " " .. ENDS[name] end
+  end
+  out.raw("  runs         %s", table.concat(ends, ", "))
+  if sweep.wrong_scenarios > 0 then
+    out.raw("  errors       in %s, named below%s", count(sweep.wrong_scenarios, "scenario"),
+      passed > 0 and passed == sweep.runs - sweep.ends.error and "; all other runs passed" or "")
+  end
+  if sweep.vacuous > 0 then
+    out.raw("  untested     %s with random faults: none struck, or no file was replicated meanwhile",
+      count(sweep.vacuous, "run"))
+  end
+end
+
+local function print_times(out, sweep)
+  local found = sweep.runs - sweep.ran
+  out.raw("  took         %s%s%s", format.seconds(sweep.wall_seconds),
+    sweep.ran == 0 and ", in which no run ended"
+      or (" with %s, %.3g runs a second"):format(count(sweep.jobs, "worker"), sweep.runs_per_second),
+    found == 0 and "" or ("; %s in the database before"):format(count(found, "run was", "runs were")))
+end
+
+--- Returns at most `limit` names, escaped, and "and 3 more" followed by `noun` for the others.
+local function list_names(names, limit, noun)
+  local shown, rest = head(names, limit)
+  return table.concat(map(shown, terminal.escape), ", ")
+    .. (rest > 0 and (" and %d more%s"):format(rest, noun) or "")
+end
+
+--- Prints the failures that have one cause.
+local function print_group(out, group)
+  local label, detail = out.paint("red", group["end"]), group.detail:match("[^\n]*")
+  local runs = ("    %s of %s"):format(count(group.runs, "run"),
+    list_names(group.scenarios[1] and group.scenarios or { group.scenario }, ROWS_SHOWN, ""))
+  if group.property == "" then
+    out.raw("\n  %s %s\n%s", label, terminal.escape(detail), runs)
+  else
+    out.raw("\n  %s %s at %s", label, out.paint("bold", group.property), group.place)
+    out.raw("%s, such as this:", runs)
+    out.line("    %s%s%s", group.node, group.node == "" and "" or ": ", detail)
+  end
+  out.line("    repeat: %s", group["repeat"])
+  if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
+end
+
+local function print_losses(out, lost)
+  local shown, rest = head(lost.scenarios, ROWS_SHOWN)
+  if #shown == 0 then return end
+  out.raw("\n  %s %s (%s) in %s", out.paint("red", "lost"), count(lost.files, "file"),
+    format.bytes(lost.bytes), count(lost.runs, "run"))
+  for _, loss in ipairs(shown) do
+    out.raw("    %s: %s in %s %s%s", loss.scenario, count(loss.files, "file"),
+      count(loss.runs, "run, seed", "runs, seeds"), table.concat(loss.seeds, ", "),
+      loss.runs > #loss.seeds and ", ..." or "")
+    out.line("      %s", loss.example)
+    verdict.loss_command(out, loss.arguments, "      ")
+  end
+  if rest > 0 then out.raw("    and in %d more scenarios; --json and --db have all", rest) end
+end
+
+local function seeds_of(range)
+  return range.runs == 1 and "seed " .. range.seeds[1]
+    or ("seeds %s..%s (%s runs)"):format(range.seeds[1], range.seeds[2], range.runs)
+end
+
+--- Prints one line for all scenarios that lack the same seeds. Scenarios that never ran come first.
+local function print_not_reached(out, sweep)
+  if #sweep.not_reached == 0 then return end
+  out.raw("\n  %s%s", out.paint("yellow", "not reached"), STOPS[sweep.stop] or "")
+  local groups, rows = terminal.group(sweep.not_reached, seeds_of), 0
+  for _, has_run in ipairs { false, true } do
+    for _, ranges in ipairs(groups) do
+      if ranges[1].has_run == has_run and rows < ROWS_SHOWN then
+        local names = map(ranges, function(range) return range.scenario end)
+        out.raw("    %s of %s", seeds_of(ranges[1]), list_names(names, NAMES_SHOWN, " scenarios"))
+        rows = rows + 1
+      end
+    end
+  end
+  if rows == ROWS_SHOWN then out.raw("    (--json lists all)") end
+end
+
+local function print_unseen_states(out, states)
+  local shown, rest = head(states, ROWS_SHOWN)
+  if #shown > 0 then out.raw("\n  never the case in any run (c:sometimes):") end
+  for _, state in ipairs(shown) do out.line("    %-24s %s", state.scenario, state.name) end
+  if rest > 0 then out.raw("    and %d more; --json lists all", rest) end
+end
+
+---@param out terminal.Output
+---@param sweep sweep.Summary
+---@param group_limit? integer how many causes of failures are printed
+function view.summary(out, sweep, group_limit)
+  if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
+    sweep.reason = "The runs reached some checks, faults or states too seldom (--reach)."
+  end
+  if not sweep.is_quiet then print_head(out, sweep) end
+  if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then verdict.remarks(out, sweep) end
+  if not sweep.is_quiet then
+    print_runs(out, sweep)
+    print_times(out, sweep)
+    lag.of_sweep(out, sweep.lag)
+    if sweep.explored then coverage.explored(out, sweep) end
+  end
+  if sweep.is_reach_listed then coverage.reach(out, sweep) end
+  local groups, rest = head(sweep.groups, group_limit or GROUPS_SHOWN)
+  for _, group in ipairs(groups) do print_group(out, group) end
+  if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
+  print_losses(out, sweep.lost)
+  if not sweep.explored then print_not_reached(out, sweep) end -- Exploration has no end to reach.
+  if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
+end
+
+return view

@@ -1,0 +1,56 @@
+-- The lines that accompany any verdict: warnings, the reason, the release, and the commands to try next.
+local remarks = require "reports.run.remarks"
+local verdict = {}
+
+--- Prints the lines below a verdict.
+---@param out terminal.Output
+---@param document { remarks: remarks.Remarks, reason: string? }
+function verdict.remarks(out, document)
+  local function print_warnings(is_first)
+    for _, text in ipairs(remarks.warnings(document.remarks, is_first)) do
+      out.raw("  %s      %s", out.paint("yellow", "warning"), text)
+    end
+  end
+  print_warnings(true)
+  if document.reason then out.line("  reason       %s", document.reason) end
+  print_warnings(false)
+  if document.remarks.runs > 0 then
+    out.raw("  release      %s", remarks.release(document.remarks))
+  end
+end
+
+---@alias verdict.Arguments { command: string, text: string, options: string[][] } see sim/base/arguments.h
+
+--- Returns the set of options of a run, or nil if `explain` and `shrink` cannot reproduce that run.
+---@param arguments verdict.Arguments?
+local function explainable_options(arguments)
+  if not (arguments and arguments.command == "run" and arguments.options) then return nil end
+  local options = {}
+  for _, option in ipairs(arguments.options) do options[option[1]] = true end
+  return not (options["--decisions"] or options["--without"]) and options or nil
+end
+
+--- Prints the commands that explain and shrink a failed run. Without a property they take the first violation.
+---@param out terminal.Output
+---@param failure { arguments: verdict.Arguments?, property: string? }
+---@param indent? string
+function verdict.next_commands(out, failure, indent)
+  if not explainable_options(failure.arguments) then return end
+  local text = failure.arguments.text
+  if failure.property then text = text .. " --property " .. failure.property end
+  out.line("%sexplain: replisim explain %s", indent or "  ", text)
+  out.line("%sshrink: replisim shrink %s --out small.lua", indent or "  ", text)
+end
+
+--- Prints the command that explains lost files, unless the loss already fails the run.
+---@param out terminal.Output
+---@param arguments verdict.Arguments
+---@param indent string
+function verdict.loss_command(out, arguments, indent)
+  local options = explainable_options(arguments)
+  if options and not options["--no-loss"] then
+    out.line("%swhy: replisim explain %s --no-loss", indent, arguments.text)
+  end
+end
+
+return verdict
