@@ -245,4 +245,10 @@ scenario raises "error('$bad')" "breaks = { arc = 'converges' },"
 stays_text run raises.lua
 stays_text matrix raises.lua
 
+# The JSON summary of a sweep escapes a path that is not UTF-8.
+latin1=$(printf 'caf\351.lua')
+cp lines.lua "$latin1"
+run sweep "$latin1" --seeds 1 --json
+has out.txt '^{"summary":true.*"path":"caf\\\\xe9.lua"' 'a path that is not UTF-8'
+
 finish

@@ -170,13 +170,13 @@ static int check_node(const struct conform_options *options, const char *peer_ad
     struct conform_report report = {.suite = suite_of(options),
                                     .address = options->address,
                                     .release = options->spec.release,
-                                    .is_json = options->is_json};
+                                    .is_json = options->is_json,
+                                    .items = json_array()};
     const struct cli_listen_options listen = {options->listen, peer_address, options->voters,
                                               options->is_own};
     int code = CLI_EXIT_BROKEN;
-    int error = !conform_report_begin(&report) ? RP_ERR_NOMEM
-                : is_listener ? cli_conform_listen(&options->spec, &listen, &report)
-                              : check_server(options, &report);
+    int error = is_listener ? cli_conform_listen(&options->spec, &listen, &report)
+                            : check_server(options, &report);
     if (error == 0) {
         code = conform_report_end(&report, options->junit);
     } else if (error == RP_ERR_IO) {
@@ -190,7 +190,7 @@ static int check_node(const struct conform_options *options, const char *peer_ad
     } else {
         cli_error("replisim conform: %s", rp_strerror(error));
     }
-    conform_report_clear(&report);
+    json_decref(report.items);
     return code;
 }
 

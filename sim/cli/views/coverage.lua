@@ -53,7 +53,8 @@ function coverage.cells(out, novelty)
   local faults, state_count = tally(novelty.cells)
   local cell_count, inactive = 0, {}
   for _, fault in ipairs(faults) do cell_count = cell_count + fault.met end
-  out.raw("  states: %d abstract ones; faults by protocol state, %d cells:", novelty.states, cell_count)
+  out.raw("  states: %d abstract ones; faults by protocol state, %d cells:",
+    novelty.states, cell_count)
   for _, fault in ipairs(faults) do
     if fault.met > 0 then
       print_wrapped(out, ("  %-10s %2d of %d%s"):format(fault.name, fault.met, state_count,

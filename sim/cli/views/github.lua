@@ -30,8 +30,9 @@ function github.annotations(out, sweep)
   local limit = #sweep.groups > ANNOTATIONS_MAX and ANNOTATIONS_MAX - 1 or ANNOTATIONS_MAX
   local groups, rest = head(sweep.groups, limit)
   for _, group in ipairs(groups) do
-    annotate(out, "error", group.property ~= "" and group.property or group["end"],
-      ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"), group["repeat"]),
+    local message = ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"),
+      group["repeat"])
+    annotate(out, "error", group.property ~= "" and group.property or group["end"], message,
       group.path, line_of(group))
   end
   if rest > 0 then

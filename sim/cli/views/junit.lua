@@ -102,7 +102,9 @@ function junit.sweep(out, sweep)
     release = remarks.release(sweep.remarks), warnings = remarks.warnings(sweep.remarks, true),
     cases = {},
   }
-  for _, line in ipairs(remarks.warnings(sweep.remarks, false)) do table.insert(suite.warnings, line) end
+  for _, line in ipairs(remarks.warnings(sweep.remarks, false)) do
+    table.insert(suite.warnings, line)
+  end
   for index, case in ipairs(sweep.cases) do
     local outcome, total = "", nil
     if case.passed < case.runs then
@@ -115,7 +117,8 @@ function junit.sweep(out, sweep)
     suite.seconds = suite.seconds + case.seconds
     suite.cases[index] = tag('<testcase name="%s" classname="%s" time="%.3f">\n',
         case.scenario, class_name(case.path), case.seconds)
-      .. ("%s      <system-out>%s</system-out>\n    </testcase>"):format(outcome, text(system_out(case)))
+      .. outcome .. "      <system-out>" .. text(system_out(case))
+      .. "</system-out>\n    </testcase>"
   end
   print_suite(out, suite)
 end
@@ -132,12 +135,14 @@ function junit.conform(out, report)
   local seconds = 0
   local cases = terminal.map(report.items, function(item)
     seconds = seconds + item.seconds
-    return tag('<testcase classname="wire.md %s" time="%.3f" name="%s: %s">', item.section,
-      item.seconds, item.name, item.claim) .. tag(CONFORM_OUTCOMES[item.verdict], item.note) .. "</testcase>"
+    return tag('<testcase classname="wire.md %s" time="%.3f" name="%s: %s">',
+        item.section, item.seconds, item.name, item.claim)
+      .. tag(CONFORM_OUTCOMES[item.verdict], item.note) .. "</testcase>"
   end)
   print_suite(out, {
     name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
-    skipped = report.skipped, seconds = seconds, release = report.release, warnings = {}, cases = cases,
+    skipped = report.skipped, seconds = seconds, release = report.release, warnings = {},
+    cases = cases,
   })
 end
 

@@ -20,7 +20,8 @@ local function print_copies(out, copies)
   local text = ("%s of %d copies arrived"):format(out.paint("red", "none"), copies.count)
   if copies.arrived + copies.after_story > 0 then
     local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
-      return key .. " " .. (copies[key] and format.seconds(copies[key]) or out.paint("red", "never"))
+      local seconds = copies[key]
+      return key .. " " .. (seconds and format.seconds(seconds) or out.paint("red", "never"))
     end)
     text = table.concat(quantiles, ", ") .. "; " .. terminal.count(copies.count, "copy", "copies")
   end

@@ -60,10 +60,11 @@ local function print_unrecoverable(out, result)
   local function name(file) return prefix(file.cluster) .. prefix(file.path) end
   local is_lost = {}
   for _, file in ipairs(result.lost.files) do is_lost[name(file)] = true end
-  local items = map(result.unrecoverable, function(item) return not is_lost[name(item)] and item end)
-  local shown, rest = head(items, UNRECOVERABLE_SHOWN)
-  for _, item in ipairs(shown) do
-    out.raw("  %s  %s", out.paint("yellow", "no recovery"), terminal.escape(name(item) .. item.reason))
+  local shown, rest = head(map(result.unrecoverable, function(item)
+    return not is_lost[name(item)] and name(item) .. item.reason
+  end), UNRECOVERABLE_SHOWN)
+  for _, text in ipairs(shown) do
+    out.raw("  %s  %s", out.paint("yellow", "no recovery"), terminal.escape(text))
   end
   if rest > 0 then
     out.raw("%15sand %d more; `unrecoverable` in the result (--json) has all", "", rest)
@@ -85,9 +86,10 @@ local function print_coverage(out, result)
     local total, kinds = 0, {}
     for kind, number in pairs(result.random_faults) do
       total = total + number
-      if number > 0 then kinds[#kinds + 1] = (#kinds == 0 and ": " or ", ") .. number .. " " .. kind end
+      if number > 0 then kinds[#kinds + 1] = number .. " " .. kind end
     end
-    out.raw("  faults       %d at random%s", total, table.concat(kinds))
+    out.raw("  faults       %d at random%s%s", total, total > 0 and ": " or "",
+      table.concat(kinds, ", "))
   end
   if result.vacuous then
     out.raw("  %s    c:nemesis caused no fault, or no file was fetched in the story: this run",

@@ -20,7 +20,8 @@ local ENDS = {
 }
 local STOPS = {
   budget = ": the time budget was over", interrupted = ": the sweep was interrupted",
-  ["fail-fast"] = ": --fail-fast stopped at the first failure", broken = ": the sweep could not go on",
+  ["fail-fast"] = ": --fail-fast stopped at the first failure",
+  broken = ": the sweep could not go on",
 }
 
 --- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
@@ -60,17 +61,19 @@ local function print_runs(out, sweep)
       passed > 0 and passed == sweep.runs - sweep.ends.error and "; all other runs passed" or "")
   end
   if sweep.vacuous > 0 then
-    out.raw("  untested     %s with random faults: none struck, or no file was replicated meanwhile",
-      count(sweep.vacuous, "run"))
+    out.raw("  untested     %s with random faults: %s", count(sweep.vacuous, "run"),
+      "none struck, or no file was replicated meanwhile")
   end
 end
 
 local function print_times(out, sweep)
-  local found = sweep.runs - sweep.ran
-  out.raw("  took         %s%s%s", format.seconds(sweep.wall_seconds),
-    sweep.ran == 0 and ", in which no run ended"
-      or (" with %s, %.3g runs a second"):format(count(sweep.jobs, "worker"), sweep.runs_per_second),
-    found == 0 and "" or ("; %s in the database before"):format(count(found, "run was", "runs were")))
+  local found, text = sweep.runs - sweep.ran, ", in which no run ended"
+  if sweep.ran > 0 then
+    text = (" with %s, %.3g runs a second"):format(count(sweep.jobs, "worker"),
+      sweep.runs_per_second)
+  end
+  out.raw("  took         %s%s%s", format.seconds(sweep.wall_seconds), text,
+    found == 0 and "" or "; " .. count(found, "run was", "runs were") .. " in the database before")
 end
 
 --- Returns at most `limit` names, escaped, and "and 3 more" followed by `noun` for the others.

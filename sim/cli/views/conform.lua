@@ -1,0 +1,39 @@
+-- The items and results of `replisim conform`.
+local conform = {}
+
+---@alias conform.Report table the output of `conform --json`
+
+local COLOURS = { held = "green", failed = "red", weak = "yellow", skipped = "dim" }
+
+local function claim(item)
+  return ("%-16s  %s (wire.md %s)"):format(item.name, item.claim, item.section)
+end
+
+---@param out terminal.Output
+---@param rows { item: table, weak_releases: string[], weakness: string? }[]
+function conform.catalogue(out, rows)
+  for _, row in ipairs(rows) do
+    out.raw("%3d  %s", row.item.number, claim(row.item))
+    if #row.weak_releases > 0 then
+      out.raw("%23snot in %s: %s", "", table.concat(row.weak_releases, ", "), row.weakness)
+    end
+  end
+end
+
+---@param out terminal.Output
+---@param item table one of the `items` of a report
+function conform.item(out, item)
+  out.raw("%3d  %s  %s", item.number,
+    out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), claim(item))
+  if item.note ~= "" then out.raw("%32s%s", "", item.note) end
+end
+
+---@param out terminal.Output
+---@param report conform.Report
+function conform.totals(out, report)
+  out.raw("\n%d held, %d failed, %d known weaknesses of %s, %d skipped",
+    report.held, report.failed, report.weak, report.release, report.skipped)
+  if report.items[1].verdict == "failed" then out.raw("%s", report.first_failed) end
+end
+
+return conform
