@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/session.h"
 
 /* What an item found. OTHER: the peer gave the opposite answer, as releases do that are known not to hold the item. Any
@@ -189,11 +190,7 @@ static void deep_heartbeat(struct conform_session *session, size_t depth)
     static const char KEY[] = "\"deep\":";
     session_heartbeat(session, 0, false);
     size_t lists = depth - 1, length = sizeof KEY - 1 + 2 * lists + 1;
-    uint8_t *text = rp_arena_allocate(&session->arena, length);
-    if (text == NULL) {
-        session->error = RP_ERR_NOMEM;
-        return;
-    }
+    uint8_t *text = sim_must(rp_arena_allocate(&session->arena, length));
     memcpy(text, KEY, sizeof KEY - 1);
     memset(text + sizeof KEY - 1, '[', lists);
     memset(text + sizeof KEY - 1 + lists, ']', lists);
@@ -370,17 +367,13 @@ static enum finding fetch_body(struct conform_session *session, int64_t byte_off
     }
     body->size_bytes = ack->size_bytes;
     memcpy(body->announced, ack->sha256.bytes, RP_SHA256_HEX);
-    bool is_whole = false;
-    if (rp_sha256_new(session->spec->alloc, &whole) != 0 ||
-        rp_sha256_new(session->spec->alloc, &tail) != 0) {
-        session->error = RP_ERR_NOMEM;
-    } else {
-        rp_sha256_begin(whole);
-        rp_sha256_begin(tail);
-        is_whole = read_body(session, whole, tail, body);
-        rp_sha256_hex(whole, body->whole);
-        rp_sha256_hex(tail, body->tail);
-    }
+    sim_must_succeed(rp_sha256_new(session->spec->alloc, &whole));
+    sim_must_succeed(rp_sha256_new(session->spec->alloc, &tail));
+    rp_sha256_begin(whole);
+    rp_sha256_begin(tail);
+    bool is_whole = read_body(session, whole, tail, body);
+    rp_sha256_hex(whole, body->whole);
+    rp_sha256_hex(tail, body->tail);
     rp_sha256_free(whole);
     rp_sha256_free(tail);
     return is_whole ? FOUND_RIGHT
@@ -500,11 +493,7 @@ static enum finding check_file_names(struct conform_session *session)
 
 static enum finding check_small_answer(struct conform_session *session)
 {
-    uint8_t *path = rp_arena_allocate(&session->arena, LONG_PATH_BYTES);
-    if (path == NULL) {
-        session->error = RP_ERR_NOMEM;
-        return FOUND_WRONG;
-    }
+    uint8_t *path = sim_must(rp_arena_allocate(&session->arena, LONG_PATH_BYTES));
     memset(path, 'a', LONG_PATH_BYTES);
     const struct session_fetch fetch = {.path = rp_view_make(path, LONG_PATH_BYTES),
                                         .is_forged = true};

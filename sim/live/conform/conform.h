@@ -74,7 +74,7 @@ struct conform_item {
 size_t conform_count(void);
 const struct conform_item *conform_at(size_t index);
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (empty secret). */
+/* Errors: RP_ERR_INVALID (empty secret). */
 RP_MUST_USE int conform_session_new(const struct conform_spec *spec,
                                     struct conform_session **session_out);
 void conform_session_free(struct conform_session *session); /* NULL is fine */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 enum { ITEM_JOIN, ITEM_COMMAND, ITEM_FIRST_FILE };
@@ -263,26 +264,10 @@ void conform_listener_start(struct conform_listener *listener)
 
 /* ---- Life ---------------------------------------------------------------------------------------- */
 
-static int prepare(struct conform_listener *listener)
-{
-    const struct conform_listen_spec *spec = &listener->spec;
-    int error = listener->traits->forwarded_commands == 0 ? RP_ERR_UNSUPPORTED : 0;
-    if (error == 0) {
-        error = rp_auth_new(listener->traits, spec->secret, spec->alloc, &listener->auth);
-    }
-    for (size_t i = 0; i < conform_listen_count() && error == 0; i++) {
-        error = listen_probe_init(listener, i);
-    }
-    return error;
-}
-
 int conform_listener_new(const struct conform_listen_spec *spec,
                          struct conform_listener **listener_out)
 {
-    struct conform_listener *listener = rp_allocate_zeroed(spec->alloc, sizeof *listener);
-    if (listener == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct conform_listener *listener = sim_allocate(spec->alloc, sizeof *listener);
     listener->spec = *spec;
     listener->traits = rp_release_traits(spec->release);
     listener->heartbeat_timer = (struct rp_timer){.fire = on_heartbeat_timer, .context = listener};
@@ -290,7 +275,12 @@ int conform_listener_new(const struct conform_listen_spec *spec,
     rp_buffer_init(&listener->frame, spec->alloc, RP_FRAME_LENGTH_MAX + 4);
     listen_links_init(listener);
     draw_hex(listener, listener->run, 4);
-    int error = prepare(listener);
+    for (size_t i = 0; i < conform_listen_count(); i++) {
+        listen_probe_init(listener, i);
+    }
+    int error = listener->traits->forwarded_commands == 0
+                    ? RP_ERR_UNSUPPORTED
+                    : rp_auth_new(listener->traits, spec->secret, spec->alloc, &listener->auth);
     if (error != 0) {
         conform_listener_free(listener);
         return error;

@@ -41,7 +41,7 @@ struct conform_listen_spec {
 size_t conform_listen_count(void); /* at most CONFORM_LISTEN_MAX */
 const struct conform_item *conform_listen_at(size_t index);
 
-/* Errors: RP_ERR_NOMEM, RP_ERR_INVALID (empty secret), RP_ERR_UNSUPPORTED (the release). */
+/* Errors: RP_ERR_INVALID (empty secret), RP_ERR_UNSUPPORTED (the release). */
 RP_MUST_USE int conform_listener_new(const struct conform_listen_spec *spec,
                                      struct conform_listener **listener_out);
 /* Before the ports are closed. NULL is fine. */

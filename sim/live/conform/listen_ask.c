@@ -1,5 +1,6 @@
 #include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define ANSWER_PATIENCE_NS (20 * RP_NS_PER_S)
@@ -64,23 +65,12 @@ static const struct listen_link_type ASK = {on_connected, on_received, on_given_
 static void send_message(struct conform_listener *listener, const struct rp_message *message,
                          const char nonce[RP_NONCE_HEX], listen_answered *answered)
 {
-    struct ask *ask = rp_allocate_zeroed(listener->spec.alloc, sizeof *ask);
-    if (ask == NULL) {
-        listen_end(listener, RP_ERR_NOMEM);
-        return;
-    }
+    struct ask *ask = sim_allocate(listener->spec.alloc, sizeof *ask);
     ask->answered = answered;
     memcpy(ask->nonce, nonce, RP_NONCE_HEX);
     rp_buffer_init(&ask->frame, listener->spec.alloc, RP_FRAME_LENGTH_MAX + 4);
-    int error = rp_message_encode(listener->traits, message, &ask->frame);
-    struct listen_link *link = error == 0 ? listen_link_dial(listener, &ASK, ask) : NULL;
-    if (link == NULL) {
-        rp_buffer_clear(&ask->frame);
-        rp_release(listener->spec.alloc, ask);
-        listen_end(listener, RP_ERR_NOMEM);
-    } else {
-        listen_link_arm(link, ANSWER_PATIENCE_NS);
-    }
+    sim_must_succeed(rp_message_encode(listener->traits, message, &ask->frame));
+    listen_link_arm(listen_link_dial(listener, &ASK, ask), ANSWER_PATIENCE_NS);
 }
 
 /* ---- Signed messages ----------------------------------------------------------------------------- */
@@ -206,11 +196,7 @@ void listen_command(struct conform_listener *listener, bool is_deletion, listen_
         count += 1;
     }
     rp_buffer_init(&command, listener->spec.alloc, RP_FRAME_LENGTH_MAX);
-    int error = rp_command_encode_batch(&command, operations, count);
-    if (error == 0) {
-        forward(listener, rp_buffer_view(&command), answered);
-    } else {
-        listen_end(listener, error);
-    }
+    sim_must_succeed(rp_command_encode_batch(&command, operations, count));
+    forward(listener, rp_buffer_view(&command), answered);
     rp_buffer_clear(&command);
 }

@@ -1,5 +1,6 @@
 #include "protocol/base/error.h"
 #include "protocol/replication/fetch_client.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
@@ -112,11 +113,9 @@ static int make_client(const struct listen_probe *probe, struct check *check)
 void listen_check(struct listen_probe *probe)
 {
     struct conform_listener *listener = probe->listener;
-    struct check *check = rp_allocate_zeroed(listener->spec.alloc, sizeof *check);
-    if (check == NULL || make_client(probe, check) != 0) {
-        if (check != NULL) {
-            rp_hash_close(check->hash);
-        }
+    struct check *check = sim_allocate(listener->spec.alloc, sizeof *check);
+    if (make_client(probe, check) != 0) {
+        rp_hash_close(check->hash);
         rp_release(listener->spec.alloc, check);
         listen_end(listener, RP_ERR_NOMEM);
         return;
@@ -124,8 +123,6 @@ void listen_check(struct listen_probe *probe)
     check->probe = probe;
     check->class = RP_FETCH_CLASS_CANCELLED;
     struct listen_link *link = listen_link_dial(listener, &CHECK, check);
-    if (link != NULL) {
-        step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_START});
-        listen_link_arm(link, CHECK_TIMEOUT_NS);
-    }
+    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_START});
+    listen_link_arm(link, CHECK_TIMEOUT_NS);
 }

@@ -89,7 +89,6 @@ struct listen_link {
     struct rp_frame_reader reader;
 };
 
-/* NULL: out of memory; the run is over then. */
 struct listen_link *listen_link_dial(struct conform_listener *listener,
                                      const struct listen_link_type *type, void *state);
 bool listen_link_send(struct listen_link *link, struct rp_view bytes);
@@ -136,8 +135,7 @@ struct listen_probe {
 
 /* Byte `at` of its file. */
 uint8_t listen_probe_byte(const struct listen_probe *probe, size_t at);
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int listen_probe_init(struct conform_listener *listener, size_t index);
+void listen_probe_init(struct conform_listener *listener, size_t index);
 void listen_probe_offer(struct listen_probe *probe); /* its file is being registered */
 /* The node asks for the file: what it hears. */
 enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_offset);

@@ -1,5 +1,6 @@
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 static void destroy(struct listen_link *link)
@@ -38,11 +39,7 @@ static void on_timer(void *context)
 static struct listen_link *make(struct conform_listener *listener,
                                 const struct listen_link_type *type, void *state)
 {
-    struct listen_link *link = rp_allocate_zeroed(listener->spec.alloc, sizeof *link);
-    if (link == NULL) {
-        listen_end(listener, RP_ERR_NOMEM);
-        return NULL;
-    }
+    struct listen_link *link = sim_allocate(listener->spec.alloc, sizeof *link);
     link->listener = listener;
     link->type = type;
     link->state = state;
@@ -57,7 +54,7 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
 {
     const struct rp_net_port *net = &listener->spec.net;
     struct listen_link *link = make(listener, type, state);
-    if (link != NULL && net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
+    if (net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
         link->conn = 0; /* no connection has it; the link ends when its time is over */
     }
     return link;
@@ -71,10 +68,7 @@ bool listen_link_send(struct listen_link *link, struct rp_view bytes)
     if (bytes.length_bytes == 0) {
         return true;
     }
-    if (rp_block_new(link->listener->spec.alloc, bytes.length_bytes, &block, &copy) != 0) {
-        listen_end(link->listener, RP_ERR_NOMEM);
-        return false;
-    }
+    sim_must_succeed(rp_block_new(link->listener->spec.alloc, bytes.length_bytes, &block, &copy));
     memcpy(copy, bytes.bytes, bytes.length_bytes);
     size_t taken = net->send(net->state, link->conn, rp_chunk_of(block));
     rp_block_release(block);
@@ -124,10 +118,8 @@ static void on_accepted(void *context, rp_conn conn)
 {
     struct conform_listener *listener = context;
     struct listen_link *link = make(listener, &LISTEN_SERVER, NULL);
-    if (link != NULL) {
-        link->conn = conn;
-        listen_link_arm(link, RP_FIRST_FRAME_TIMEOUT_NS);
-    }
+    link->conn = conn;
+    listen_link_arm(link, RP_FIRST_FRAME_TIMEOUT_NS);
 }
 
 static void on_connected(void *context, rp_conn conn, int error)

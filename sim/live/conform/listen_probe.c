@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define CHECK_PAUSE_NS (100 * RP_NS_PER_MS)
@@ -98,7 +99,7 @@ static void on_timer(void *context)
     }
 }
 
-int listen_probe_init(struct conform_listener *listener, size_t index)
+void listen_probe_init(struct conform_listener *listener, size_t index)
 {
     struct listen_probe *probe = &listener->probes[index];
     struct rp_sha256 *hash = NULL;
@@ -112,14 +113,11 @@ int listen_probe_init(struct conform_listener *listener, size_t index)
     for (size_t at = 0; at < sizeof bytes; at++) {
         bytes[at] = listen_probe_byte(probe, at);
     }
-    if (rp_sha256_new(listener->spec.alloc, &hash) != 0) {
-        return RP_ERR_NOMEM;
-    }
+    sim_must_succeed(rp_sha256_new(listener->spec.alloc, &hash));
     rp_sha256_begin(hash);
     rp_sha256_update(hash, rp_view_make(bytes, sizeof bytes));
     rp_sha256_hex(hash, probe->sha256);
     rp_sha256_free(hash);
-    return 0;
 }
 
 void listen_probe_offer(struct listen_probe *probe)

@@ -1,5 +1,6 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 /* What the node hears when it dials us.
@@ -35,8 +36,8 @@ struct ack {
     const char *sha256;
 };
 
-static int append_ack(struct conform_listener *listener, struct rp_buffer *text,
-                      const struct ack *ack)
+static void append_ack(struct conform_listener *listener, struct rp_buffer *text,
+                       const struct ack *ack)
 {
     const struct rp_message message = {
         .type = RP_MSG_FETCH_FILE_ACK,
@@ -47,18 +48,17 @@ static int append_ack(struct conform_listener *listener, struct rp_buffer *text,
             .size_bytes = ack->size_bytes,
             .sha256 = rp_view_make(ack->sha256, ack->sha256 == NULL ? 0 : RP_SHA256_HEX),
             .byte_offset = ack->byte_offset}};
-    return rp_message_encode(listener->traits, &message, text);
+    sim_must_succeed(rp_message_encode(listener->traits, &message, text));
 }
 
 /* Bytes `from` to `to` of the file; those of another file where they are to be wrong. */
-static int append_body(struct serving *serving, size_t from, size_t to, bool is_wrong)
+static void append_body(struct serving *serving, size_t from, size_t to, bool is_wrong)
 {
     uint8_t *bytes;
-    int error = rp_buffer_extend(&serving->text, to - from, &bytes);
-    for (size_t at = 0; at < to - from && error == 0; at++) {
+    sim_must_succeed(rp_buffer_extend(&serving->text, to - from, &bytes));
+    for (size_t at = 0; at < to - from; at++) {
         bytes[at] = (uint8_t)(listen_probe_byte(serving->probe, from + at) ^ (is_wrong ? 1 : 0));
     }
-    return error;
 }
 
 static void write_length(struct rp_buffer *frame)
@@ -70,40 +70,36 @@ static void write_length(struct rp_buffer *frame)
 }
 
 /* Into the JSON of an ack that has no body yet, behind its first brace. */
-static int insert_key(struct rp_buffer *frame, const char *text)
+static void insert_key(struct rp_buffer *frame, const char *text)
 {
     size_t place = 6, moved_bytes = frame->length_bytes - place, length = strlen(text);
     uint8_t *end;
-    int error = rp_buffer_extend(frame, length, &end);
-    if (error == 0) {
-        memmove(frame->bytes + place + length, frame->bytes + place, moved_bytes);
-        memcpy(frame->bytes + place, text, length);
-        write_length(frame);
-    }
-    return error;
+    sim_must_succeed(rp_buffer_extend(frame, length, &end));
+    memmove(frame->bytes + place + length, frame->bytes + place, moved_bytes);
+    memcpy(frame->bytes + place, text, length);
+    write_length(frame);
 }
 
 /* "status" becomes "STATUS". */
-static int change_case(struct rp_buffer *frame)
+static void change_case(struct rp_buffer *frame)
 {
     static const char KEY[] = "{\"status\"";
     RP_ASSERT(memcmp(frame->bytes + 5, KEY, sizeof KEY - 1) == 0);
     memcpy(frame->bytes + 5, "{\"STATUS\"", sizeof KEY - 1);
-    return 0;
 }
 
 /* ---- Answers ------------------------------------------------------------------------------------- */
 
-static int write_refusal(struct conform_listener *listener, struct serving *serving,
-                         const char *code, const char *error)
+static void write_refusal(struct conform_listener *listener, struct serving *serving,
+                          const char *code, const char *error)
 {
     const struct ack ack = {.status = "error", .code = code, .error = error};
-    return append_ack(listener, &serving->text, &ack);
+    append_ack(listener, &serving->text, &ack);
 }
 
 /* An ack that says so much, and its body from there to `end`. */
-static int write_file(struct conform_listener *listener, struct serving *serving,
-                      enum listen_answer answer, size_t offset)
+static void write_file(struct conform_listener *listener, struct serving *serving,
+                       enum listen_answer answer, size_t offset)
 {
     static const char OTHER_HASH[] =
         "00000000000000000000000000000000000000000000000000000000000000ff";
@@ -125,57 +121,55 @@ static int write_file(struct conform_listener *listener, struct serving *serving
         end = offset; /* the ack is enough */
     }
     serving->probe->half_bytes = end;
-    int error = append_ack(listener, &serving->text, &ack);
-    if (error == 0 && answer == LISTEN_UNKNOWN_KEY) {
-        error = insert_key(&serving->text, "\"unheard_of\":{\"a\":[1,null]},");
-    } else if (error == 0 && answer == LISTEN_KEY_CASE) {
-        error = change_case(&serving->text);
+    append_ack(listener, &serving->text, &ack);
+    if (answer == LISTEN_UNKNOWN_KEY) {
+        insert_key(&serving->text, "\"unheard_of\":{\"a\":[1,null]},");
+    } else if (answer == LISTEN_KEY_CASE) {
+        change_case(&serving->text);
     }
-    if (error == 0) {
-        error = append_body(serving, offset, end, answer == LISTEN_OTHER_BODY);
+    append_body(serving, offset, end, answer == LISTEN_OTHER_BODY);
+    if (answer == LISTEN_MORE_BYTES) {
+        sim_must_succeed(rp_buffer_append_text(&serving->text, "and more"));
     }
-    return error != 0 || answer != LISTEN_MORE_BYTES
-               ? error
-               : rp_buffer_append_text(&serving->text, "and more");
 }
 
 /* What is no ack at all. */
-static int write_nonsense(struct conform_listener *listener, struct serving *serving,
-                          enum listen_answer answer)
+static void write_nonsense(struct conform_listener *listener, struct serving *serving,
+                           enum listen_answer answer)
 {
     struct rp_buffer *text = &serving->text;
     if (answer == LISTEN_GARBAGE) {
-        return rp_buffer_append_text(text, "HTTP/1.1 400 Bad Request\r\n\r\n");
-    }
-    if (answer == LISTEN_LONG_FRAME) {
-        return rp_buffer_append(text, rp_view_make("\0\x10\0\x01!", 5));
-    }
-    int error = write_file(listener, serving, answer, 0);
-    if (error == 0 && answer == LISTEN_OTHER_TYPE) {
+        sim_must_succeed(rp_buffer_append_text(text, "HTTP/1.1 400 Bad Request\r\n\r\n"));
+    } else if (answer == LISTEN_LONG_FRAME) {
+        sim_must_succeed(rp_buffer_append(text, rp_view_make("\0\x10\0\x01!", 5)));
+    } else if (answer == LISTEN_OTHER_TYPE) {
+        write_file(listener, serving, answer, 0);
         text->bytes[4] = RP_MSG_HEARTBEAT_ACK;
-    } else if (error == 0) {
-        error = rp_buffer_append_byte(text, 'x');
+    } else {
+        write_file(listener, serving, answer, 0);
+        sim_must_succeed(rp_buffer_append_byte(text, 'x'));
         write_length(text);
     }
-    return error;
 }
 
-static int write_text(struct conform_listener *listener, struct serving *serving,
-                      enum listen_answer answer, size_t offset)
+static void write_text(struct conform_listener *listener, struct serving *serving,
+                       enum listen_answer answer, size_t offset)
 {
     switch (answer) {
-    case LISTEN_SILENCE: return 0;
+    case LISTEN_SILENCE: break;
     case LISTEN_NOT_FOUND:
-        return write_refusal(listener, serving, "not_found", "file not found on local backend");
+        write_refusal(listener, serving, "not_found", "file not found on local backend");
+        break;
     case LISTEN_NOT_IN_MANIFEST:
-        return write_refusal(listener, serving, "manifest", "file not in manifest");
-    case LISTEN_REFUSED: return write_refusal(listener, serving, "backend", "the disk is away");
-    case LISTEN_BAD_OFFSET: return write_refusal(listener, serving, "bad_offset", "no such offset");
+        write_refusal(listener, serving, "manifest", "file not in manifest");
+        break;
+    case LISTEN_REFUSED: write_refusal(listener, serving, "backend", "the disk is away"); break;
+    case LISTEN_BAD_OFFSET: write_refusal(listener, serving, "bad_offset", "no such offset"); break;
     case LISTEN_GARBAGE:
     case LISTEN_LONG_FRAME:
     case LISTEN_OTHER_TYPE:
-    case LISTEN_SYNTAX: return write_nonsense(listener, serving, answer);
-    default: return write_file(listener, serving, answer, offset);
+    case LISTEN_SYNTAX: write_nonsense(listener, serving, answer); break;
+    default: write_file(listener, serving, answer, offset); break;
     }
 }
 
@@ -203,16 +197,15 @@ static void plan(const struct conform_listener *listener, struct serving *servin
     }
 }
 
-static int write_answer(struct conform_listener *listener, struct serving *serving,
-                        enum listen_answer answer, size_t offset)
+static void write_answer(struct conform_listener *listener, struct serving *serving,
+                         enum listen_answer answer, size_t offset)
 {
     serving->is_right = answer < LISTEN_OTHER_BODY;
     serving->ending = answer == LISTEN_HALF_RESET   ? END_RESET
                       : answer >= LISTEN_OTHER_SIZE ? END_HANG_UP
                                                     : END_CLOSE;
-    int error = write_text(listener, serving, answer, offset);
+    write_text(listener, serving, answer, offset);
     plan(listener, serving, answer);
-    return error;
 }
 
 /* ---- Sending ------------------------------------------------------------------------------------- */
@@ -361,13 +354,9 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
 {
     struct conform_listener *listener = link->listener;
     bool is_tested = rp_view_equal(request->node_id, listen_peer_id(listener));
-    struct serving *serving = rp_allocate_zeroed(listener->spec.alloc, sizeof *serving);
+    struct serving *serving = sim_allocate(listener->spec.alloc, sizeof *serving);
     enum listen_answer answer = LISTEN_NOT_FOUND;
     bool is_offset = request->byte_offset > 0 && request->byte_offset <= LISTEN_FILE_SIZE;
-    if (serving == NULL) {
-        listen_end(listener, RP_ERR_NOMEM);
-        return;
-    }
     link->state = serving;
     rp_buffer_init(&serving->text, listener->spec.alloc, RP_FRAME_LENGTH_MAX);
     if (is_tested) {
@@ -380,11 +369,7 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
     } else if (serving->probe != NULL) {
         answer = listen_probe_asked(serving->probe, request->byte_offset);
     }
-    if (write_answer(listener, serving, answer, is_offset ? (size_t)request->byte_offset : 0) !=
-        0) {
-        listen_end(listener, RP_ERR_NOMEM);
-        return;
-    }
+    write_answer(listener, serving, answer, is_offset ? (size_t)request->byte_offset : 0);
     if (serving->ending == END_HANG_UP) {
         listen_probe_wait(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
     }

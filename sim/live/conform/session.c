@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 
 #define FRAME_HEAD_BYTES 5 /* length and type */
 
@@ -19,10 +20,7 @@ static int prepare(struct conform_session *session)
 
 int conform_session_new(const struct conform_spec *spec, struct conform_session **session_out)
 {
-    struct conform_session *session = rp_allocate_zeroed(spec->alloc, sizeof *session);
-    if (session == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct conform_session *session = sim_allocate(spec->alloc, sizeof *session);
     session->spec = spec;
     session->traits = rp_release_traits(spec->release);
     session->connection = -1;
