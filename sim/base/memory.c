@@ -6,7 +6,7 @@
 _Noreturn void sim_out_of_memory(void)
 {
     (void)fputs("error: out of memory" RP_PANIC_NO_MEMORY "\n", stderr);
-    _Exit(SIM_OUT_OF_MEMORY_EXIT_CODE);
+    quick_exit(SIM_OUT_OF_MEMORY_EXIT_CODE);
 }
 
 void *sim_calloc(size_t count, size_t item_bytes)

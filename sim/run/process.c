@@ -1,16 +1,32 @@
 #include "sim/run/process.h"
 
+#include <openssl/crypto.h>
 #include <stdlib.h>
 #ifdef __GLIBC__
 #include <malloc.h>
 #endif
 
+#include "sim/base/memory.h"
 #include "sim/consensus/raft_heap.h"
+
+static void *crypto_resize(void *block, size_t size_bytes, const char *file, int line)
+{
+    (void)file;
+    (void)line;
+    return sim_must(realloc(block, size_bytes == 0 ? 1 : size_bytes));
+}
+
+static void *crypto_allocate(size_t size_bytes, const char *file, int line)
+{
+    return crypto_resize(NULL, size_bytes, file, line);
+}
 
 void sim_process_prepare(void)
 {
+    (void)CRYPTO_set_mem_functions(crypto_allocate, crypto_resize,
+                                   NULL); /* NULL keeps OpenSSL's own free. */
     sim_raft_heap_install();
-#ifdef __GLIBC__ /* what went back to the system a run would only ask for again */
+#ifdef __GLIBC__ /* Keep released memory, since the next run would only ask for it again. */
     (void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
     (void)mallopt(M_TRIM_THRESHOLD, 512 << 20);
 #endif

@@ -1,3 +1,4 @@
+#include "sim/base/process/temporary.h"
 #include "sim/cli/common/cli.h"
 
 #include <dirent.h>
@@ -60,13 +61,13 @@ bool cli_file_open(struct cli_file *output, const char *path)
         unlink(output->temporary);
         return tell(path, "cannot be written");
     }
-    cli_watch_temporary(output->temporary);
+    process_temporary_add(output->temporary);
     return true;
 }
 
 bool cli_file_commit(struct cli_file *output)
 {
-    cli_watch_temporary(NULL);
+    process_temporary_forget(output->temporary);
     bool is_written = !ferror(output->file) && fflush(output->file) == 0;
     is_written = fclose(output->file) == 0 && is_written;
     output->file = NULL;
@@ -80,7 +81,7 @@ bool cli_file_commit(struct cli_file *output)
 void cli_file_drop(struct cli_file *output)
 {
     if (output->file != NULL) {
-        cli_watch_temporary(NULL);
+        process_temporary_forget(output->temporary);
         fclose(output->file);
         output->file = NULL;
         unlink(output->temporary);
@@ -193,6 +194,7 @@ bool cli_folder_open(struct cli_folder *folder, const char *path)
     }
     (void)chmod(temporary, 0777 & ~current_umask());
     memcpy(folder->temporary, temporary, sizeof temporary);
+    process_temporary_add(temporary);
     return true;
 }
 
@@ -232,6 +234,7 @@ static bool remove_file(const char *temporary, const char *final)
  * one step. */
 bool cli_folder_commit(struct cli_folder *folder)
 {
+    process_temporary_forget(folder->temporary);
     if (folder->is_new && rename(folder->temporary, folder->path) == 0) {
         folder->temporary[0] = '\0';
         return true;
@@ -249,6 +252,7 @@ bool cli_folder_commit(struct cli_folder *folder)
 void cli_folder_drop(struct cli_folder *folder)
 {
     if (folder->temporary[0] != '\0') {
+        process_temporary_forget(folder->temporary);
         for_each_file(folder, remove_file);
         rmdir(folder->temporary);
         folder->temporary[0] = '\0';

@@ -210,8 +210,6 @@ void cli_watch_alarm(double timeout_s);
 /* Before a scenario is loaded: a script that returns no control for a minute ends the program. */
 void cli_watch_script(const char *path);
 void cli_watch_world(struct sim_world *world); /* NULL: none any more */
-/* Names a file to remove if a run has to be ended by force. The path is borrowed; NULL: none. */
-void cli_watch_temporary(const char *path);
 void cli_watch_end(void);
 bool cli_watch_is_timed_out(void);
 bool cli_watch_is_interrupted(void);

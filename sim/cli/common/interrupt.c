@@ -1,4 +1,5 @@
-/* The one changing global of the program: a signal handler can reach nothing else. */
+/* Time-outs and interrupts. Their state is global, because a signal handler can reach nothing else. */
+#include "sim/base/process/temporary.h"
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
 
@@ -22,7 +23,6 @@ static struct {
     const char *script;               /* borrowed: the scenario that is loaded and run */
     uint64_t progress;                /* at the last look; UINT64_MAX: there was none */
     volatile sig_atomic_t has_script; /* it is loaded or runs */
-    const char *volatile temporary;   /* borrowed: a file to remove if the process ends at once */
     volatile sig_atomic_t overdue_s;  /* since the time-out */
     volatile sig_atomic_t is_timed_out;
     volatile sig_atomic_t is_interrupted;
@@ -43,9 +43,7 @@ static void say(const char *text)
 
 static void end_process(enum cli_exit code)
 {
-    if (watch.temporary != NULL) {
-        unlink(watch.temporary);
-    }
+    process_temporary_remove_files();
     _exit((int)code);
 }
 
@@ -117,7 +115,7 @@ static void handle(int signal_number, void (*handler)(int))
     sigaction(signal_number, &action, NULL);
 }
 
-static void set_alarm(double timeout_s)
+void cli_watch_alarm(double timeout_s)
 {
     watch.is_timed_out = 0;
     watch.overdue_s = 0;
@@ -134,18 +132,12 @@ static void set_alarm(double timeout_s)
     }
 }
 
-void cli_watch_alarm(double timeout_s)
-{
-    watch.temporary = NULL; /* The temporary file belongs to the parent process. */
-    set_alarm(timeout_s);
-}
-
 void cli_watch_begin(double timeout_s)
 {
     handle(SIGALRM, on_alarm);
     handle(SIGINT, on_interrupt);
     handle(SIGTERM, on_interrupt);
-    set_alarm(timeout_s);
+    cli_watch_alarm(timeout_s);
 }
 
 void cli_watch_script(const char *path)
@@ -166,11 +158,6 @@ void cli_watch_world(struct sim_world *world)
     } else if (watch.is_timed_out || watch.is_interrupted) {
         sim_world_abandon(world);
     }
-}
-
-void cli_watch_temporary(const char *path)
-{
-    watch.temporary = path;
 }
 
 void cli_watch_end(void)

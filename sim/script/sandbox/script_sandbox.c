@@ -6,6 +6,7 @@
 /* For realpath; before any header. */
 #define _XOPEN_SOURCE 700
 
+#include "sim/base/memory.h"
 #include "sim/script/sandbox/script_state.h"
 
 #include <errno.h>
@@ -55,11 +56,8 @@ static void *allocate(void *context, void *pointer, size_t old_bytes, size_t new
         }
         memory->made_bytes += new_bytes;
     }
-    void *moved = realloc(pointer, new_bytes);
-    if (moved != NULL) {
-        memory->used_bytes = memory->used_bytes - old_bytes + new_bytes;
-    }
-    return moved;
+    memory->used_bytes = memory->used_bytes - old_bytes + new_bytes;
+    return sim_must(realloc(pointer, new_bytes));
 }
 
 static void end_by_limit(lua_State *lua, const char *what);

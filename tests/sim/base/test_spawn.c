@@ -1,9 +1,14 @@
 #include "sim/base/process/spawn.h"
 
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
+#include "sim/base/memory.h"
+#include "sim/base/process/temporary.h"
 #include "tests/lib/test.h"
 
 static char output[256];
@@ -56,4 +61,29 @@ TEST(failure_to_start_shows_in_the_exit_code)
     ck_assert_str_eq(output, "No such file or directory\n");
     spec.folder = "/nonexistent";
     ck_assert_int_eq(run(spec), PROCESS_EXIT_SETUP_FAILED);
+}
+
+TEST(temporary_files_are_removed_when_memory_runs_out)
+{
+    char folder[] = "/tmp/replisim-test-XXXXXX";
+    ck_assert_ptr_nonnull(mkdtemp(folder));
+    ck_assert_int_eq(chdir(folder), 0);
+    const char *const files[] = {"parents", "file", "kept", "folder/file"};
+    ck_assert_int_eq(mkdir("folder", 0700), 0);
+    for (int row = 0; row < ROWS(files); row += 1) {
+        ck_assert_int_eq(close(creat(files[row], 0600)), 0);
+    }
+    process_temporary_add("parents");
+    const pid_t child = fork();
+    if (child == 0) {
+        process_temporary_add("file");
+        process_temporary_add("kept");
+        process_temporary_add("folder");
+        process_temporary_forget("kept");
+        sim_out_of_memory();
+    }
+    ck_assert_int_eq(waitpid(child, NULL, 0), child);
+    ck_assert_int_eq(unlink("parents"), 0);
+    ck_assert_int_eq(unlink("kept"), 0);
+    ck_assert_int_eq(rmdir(folder), 0);
 }
