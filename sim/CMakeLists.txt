@@ -1,5 +1,5 @@
 # These libraries are deterministic: they use no clock, randomness or environment (layering.symbols).
-replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON)
+replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
     FOLDERS engine lag result store consensus net cluster workload attack check check/* kubernetes nemesis run

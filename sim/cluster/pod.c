@@ -1,5 +1,6 @@
 #include "sim/cluster/pod.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -326,6 +327,12 @@ void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view te
                    sim_pod_label(pod), text);
 }
 
+void sim_pod_publish_fault(const struct sim_pod *pod, struct sim_fault_record fault)
+{
+    fault.node = sim_pod_label(pod);
+    sim_trace_fault(pod->world->trace, sim_event_queue_now(pod->world->queue), &fault);
+}
+
 void sim_pod_scrub(struct sim_pod *pod)
 {
     bool is_able = rp_release_traits(pod->life_release)->scrub != RP_SCRUB_NEVER;
@@ -344,7 +351,7 @@ static int damaged(struct sim_pod *pod, int error)
 
 int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
 {
-    sim_pod_mark(pod, "remove", path);
+    sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_REMOVE, .text = path});
     sim_reach_fault(sim_world_reach(pod->world), "remove");
     return damaged(pod, sim_store_remove(pod->store, path));
 }
@@ -358,7 +365,7 @@ int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_corruptio
         [SIM_CORRUPT_SWAP] = SIM_STORE_SWAP,
     };
     sim_reach_fault(sim_world_reach(pod->world), "corrupt");
-    sim_pod_mark(pod, "corrupt", path);
+    sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = path});
     return damaged(pod, sim_store_damage(pod->store, path, DAMAGE[kind]));
 }
 
@@ -385,13 +392,28 @@ static void note_wall(struct sim_pod *pod)
 void sim_pod_clock(struct sim_pod *pod, const int64_t *skew_ns, const int64_t *drift_ppm,
                    const int64_t *jump_ns)
 {
-    bool is_off = (skew_ns != NULL && *skew_ns != 0) || (drift_ppm != NULL && *drift_ppm != 0);
-    if (is_off || (jump_ns != NULL && *jump_ns != 0)) {
-        sim_reach_fault(sim_world_reach(pod->world), "clock");
-        sim_pod_mark(pod, "clock", rp_view_text(""));
-    } else {
-        sim_pod_mark(pod, "clock-right", rp_view_text(""));
+    struct sim_fault_record fault = {.kind = SIM_FAULT_CLOCK};
+    struct sim_fault_settings storage;
+    if (skew_ns != NULL && *skew_ns != 0) {
+        sim_fault_set_value(&fault, &storage, "skew", FAULT_VALUE_DURATION, (uint64_t)*skew_ns);
     }
+    if (drift_ppm != NULL && *drift_ppm != 0) {
+        sim_fault_set(&fault, &storage, "drift_ppm", "%" PRId64, *drift_ppm);
+    }
+    if (jump_ns != NULL && *jump_ns != 0) {
+        sim_fault_set_value(&fault, &storage, "jump", FAULT_VALUE_DURATION, (uint64_t)*jump_ns);
+    }
+    fault.is_end = fault.setting_count == 0;
+    if (!fault.is_end) {
+        sim_reach_fault(sim_world_reach(pod->world), "clock");
+        if (skew_ns != NULL && *skew_ns == 0) {
+            sim_fault_unset(&fault, &storage, "skew");
+        }
+        if (drift_ppm != NULL && *drift_ppm == 0) {
+            sim_fault_unset(&fault, &storage, "drift_ppm");
+        }
+    }
+    sim_pod_publish_fault(pod, fault);
     note_wall(pod);
     if (skew_ns != NULL) {
         sim_clock_set_skew(pod->clock, *skew_ns);
@@ -448,8 +470,22 @@ static void note_hostile(const struct sim_pod *pod, rp_time_ns duration_ns)
     const uint64_t words[6] = {pod->number,       (uint64_t)spec->kind, spec->chance,
                                spec->after_bytes, duration_ns,          spec->matches != NULL};
     sim_trace_note_words(pod->world->trace, "hostile", words, 6);
-    sim_pod_mark(pod, pod->is_hostile ? "hostile" : "hostile-right",
-                 rp_view_text(pod->is_hostile ? fault_hostile_name(spec->kind) : ""));
+    struct sim_fault_record fault = {SIM_FAULT_HOSTILE, .is_end = !pod->is_hostile};
+    struct sim_fault_settings storage;
+    if (pod->is_hostile) {
+        fault.text = rp_view_text(fault_hostile_name(spec->kind));
+        sim_fault_set(&fault, &storage, "kind", "\"%s\"", fault_hostile_name(spec->kind));
+        if (spec->chance < FAULT_CHANCE_ALWAYS) {
+            sim_fault_set_value(&fault, &storage, "p", FAULT_VALUE_CHANCE, spec->chance);
+        }
+        if (spec->has_after_bytes) {
+            sim_fault_set(&fault, &storage, "after_bytes", "%" PRIu64, spec->after_bytes);
+        }
+        if (duration_ns != 0) {
+            sim_fault_set_value(&fault, &storage, "for_", FAULT_VALUE_DURATION, duration_ns);
+        }
+    }
+    sim_pod_publish_fault(pod, fault);
 }
 
 void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *spec,
@@ -486,9 +522,26 @@ bool sim_pod_was_hostile(const struct sim_pod *pod)
     return pod->was_hostile;
 }
 
-void sim_pod_mark_disk(const struct sim_pod *pod)
+/* Publishes the disk faults that are active, and the end of those that no longer are. */
+static void publish_disk(struct sim_pod *pod, struct fault_disk_spec active)
 {
-    sim_pod_mark(pod, sim_store_is_healthy(pod->store) ? "disk-right" : "disk", rp_view_text(""));
+    struct sim_fault_record fault = {SIM_FAULT_DISK, .is_end = fault_disk_is_healthy(&active)};
+    struct sim_fault_settings storage;
+    for (int kind = 0; kind < FAULT_DISK_COUNT && !fault.is_end; kind += 1) {
+        const struct fault_disk_row *row = &fault_disk_rows[kind];
+        if (fault_disk_has(&active, (enum fault_disk_kind)kind)) {
+            sim_fault_set_value(&fault, &storage, row->key, row->value, active.values[kind]);
+        } else if (fault_disk_has(&pod->published_disk, (enum fault_disk_kind)kind)) {
+            sim_fault_unset(&fault, &storage, row->key);
+        }
+    }
+    pod->published_disk = active;
+    sim_pod_publish_fault(pod, fault);
+}
+
+void sim_pod_mark_disk(struct sim_pod *pod)
+{
+    publish_disk(pod, sim_store_faults(pod->store));
 }
 
 /* In the trace no_append stands before torn: fingerprints depend on it. */
@@ -520,9 +573,15 @@ static void note_disk(const struct sim_pod *pod, const struct fault_disk_spec *f
 
 void sim_pod_set_disk(struct sim_pod *pod, const struct fault_disk_spec *faults)
 {
+    /* Writes use up `free`. A caller that passes on the remainder has not changed that setting. */
+    struct fault_disk_spec active = *faults;
+    if (pod->published_disk.has_free_bytes &&
+        faults->free_bytes == sim_store_faults(pod->store).free_bytes) {
+        active.free_bytes = faults->has_free_bytes ? pod->published_disk.free_bytes : 0;
+    }
     note_disk(pod, faults);
     sim_store_set_faults(pod->store, faults);
-    sim_pod_mark_disk(pod);
+    publish_disk(pod, active);
 }
 
 void sim_pod_set_capacity(struct sim_pod *pod, uint64_t capacity_bytes)

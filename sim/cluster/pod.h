@@ -114,7 +114,7 @@ void sim_pod_set_disk(struct sim_pod *pod, const struct fault_disk_spec *faults)
  * unless the successor was given one before it had the volume. A new volume is as large as the one that was lost. */
 void sim_pod_set_capacity(struct sim_pod *pod, uint64_t capacity_bytes);
 /* Marks in the trace whether its disk is healthy, as it is now. */
-void sim_pod_mark_disk(const struct sim_pod *pod);
+void sim_pod_mark_disk(struct sim_pod *pod);
 
 /* How far the node's wall clock is off; drift bends its monotonic clock as well. */
 void sim_pod_clock(struct sim_pod *pod, const int64_t *skew_ns, const int64_t *drift_ppm,

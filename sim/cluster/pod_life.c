@@ -601,7 +601,7 @@ static void begin_grace(struct sim_pod *pod, rp_time_ns grace_ns)
     pod->state = SIM_POD_STOPPING;
     pod->grace_ns = grace_ns;
     sim_reach_fault(sim_world_reach(world), "stop");
-    sim_pod_mark(pod, "stop", rp_view_text(""));
+    sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_STOP});
     pod->grace_event =
         sim_event_queue_add(world->queue, sim_event_queue_now(world->queue) + grace_ns,
                             SIM_EVENT_POD, on_grace_over, pod, pod->number);
@@ -634,7 +634,9 @@ void sim_pod_kill(struct sim_pod *pod, bool is_host)
 {
     if (pod->state != SIM_POD_DOWN) {
         sim_reach_fault(sim_world_reach(pod->world), "kill");
-        sim_pod_mark(pod, "kill", rp_view_text(is_host ? "host" : ""));
+        sim_pod_publish_fault(
+            pod,
+            (struct sim_fault_record){SIM_FAULT_KILL, .text = rp_view_text(is_host ? "host" : "")});
     }
     sim_pod_cancel_boot(pod);
     end_life(pod, true, is_host);
@@ -664,7 +666,7 @@ void sim_pod_thaw(struct sim_pod *pod)
         return;
     }
     note_state(pod);
-    sim_pod_mark(pod, "thaw", rp_view_text(""));
+    sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_PAUSE, .is_end = true});
     judge_port(pod);
     sim_pod_go_on(pod);
     if (pod->state == SIM_POD_STOPPING) { /* asked while frozen, or already on its way: refused */
@@ -687,7 +689,7 @@ void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
         return;
     }
     sim_reach_fault(sim_world_reach(pod->world), "pause");
-    sim_pod_mark(pod, "pause", rp_view_text(""));
+    sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_PAUSE});
     cancel_event(pod, &pod->thaw_event);
     sim_pod_hold(pod);
     pod->is_frozen = true;

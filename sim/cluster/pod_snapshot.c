@@ -16,7 +16,8 @@ static struct sim_snapshot_damage draw_damage(const struct sim_pod *pod,
 static void note_damage(struct sim_pod *pod, const char *which)
 {
     sim_reach_fault(sim_world_reach(pod->world), "corrupt_snapshot");
-    sim_pod_mark(pod, "corrupt", rp_view_text(which));
+    sim_pod_publish_fault(
+        pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = rp_view_text(which)});
 }
 
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)

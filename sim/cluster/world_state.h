@@ -18,6 +18,7 @@
 #include "sim/consensus/consensus_raft.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/clock.h"
+#include "sim/engine/fault_record.h"
 #include "sim/lag/copies.h"
 #include "sim/lag/faults.h"
 #include "sim/lag/staleness.h"
@@ -126,6 +127,7 @@ struct sim_pod {
 
     /* Its misdeeds; they outlast a life. */
     bool is_hostile, was_hostile;
+    struct fault_disk_spec published_disk; /* the disk faults in the latest record */
     struct fault_hostile_spec hostile_spec;
     struct sim_rng hostile_random;
     sim_event hostile_event; /* its end */
@@ -274,6 +276,8 @@ void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper); /* 
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);
 /* A mark of that node in the trace, for readers. `text` may be empty. */
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text);
+/* Publishes a fault of this pod in the trace. */
+void sim_pod_publish_fault(const struct sim_pod *pod, struct sim_fault_record fault);
 /* Nothing unless it is down and no boot is planned. */
 void sim_pod_boot_at(struct sim_pod *pod, rp_time_ns at_ns);
 void sim_pod_cancel_boot(struct sim_pod *pod);

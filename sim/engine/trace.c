@@ -13,6 +13,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
+#include "sim/engine/fault_record.h"
 #include "sim/engine/trace_internal.h"
 
 #define GATHER_BYTES  8192u
@@ -229,22 +230,34 @@ void sim_trace_note_words(struct sim_trace *trace, const char *what, const uint6
     note(trace, what, rp_view_make(bytes, 8 * word_count), true);
 }
 
-void sim_trace_mark(struct sim_trace *trace, rp_time_ns now_ns, const char *name,
-                    struct rp_view node_id, struct rp_view text)
+static void publish_mark(struct sim_trace *trace, struct sim_trace_record record)
 {
-    struct sim_trace_record record = {0};
     record.sort = SIM_TRACE_MARK;
     record.number = trace->count;
-    record.time_ns = now_ns;
-    record.name = name;
-    record.node_id = node_id;
-    record.data = text;
     if (trace->mark_listener.record != NULL) {
         trace->mark_listener.record(trace->mark_listener.context, &record);
     }
     if (trace->listener_count > 0) {
         tell(trace, &record);
     }
+}
+
+void sim_trace_mark(struct sim_trace *trace, rp_time_ns now_ns, const char *name,
+                    struct rp_view node_id, struct rp_view text)
+{
+    publish_mark(trace, (struct sim_trace_record){
+                            .time_ns = now_ns, .name = name, .node_id = node_id, .data = text});
+}
+
+void sim_trace_fault(struct sim_trace *trace, rp_time_ns now_ns,
+                     const struct sim_fault_record *fault)
+{
+    publish_mark(trace,
+                 (struct sim_trace_record){.time_ns = now_ns,
+                                           .name = sim_fault_mark(fault->kind, fault->is_end),
+                                           .node_id = fault->node,
+                                           .data = fault->text,
+                                           .fault = fault});
 }
 
 /* ---- Listeners --------------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "sim/engine/event_queue.h"
 
 struct sim_trace;
+struct sim_fault_record;
 
 struct sim_fingerprint {
     uint64_t low, high;
@@ -35,9 +36,10 @@ struct sim_trace_record {
     uint64_t argument;
     struct rp_view node_id; /* of an observation or a mark */
     struct rp_observation observation;
-    const char *name;    /* of a note or a mark; constant texts only */
-    struct rp_view data; /* of a note: its bytes; of a mark: its text */
-    bool is_words;       /* of a note: numbers of 8 bytes, little-endian */
+    const char *name;                     /* of a note or a mark; constant texts only */
+    struct rp_view data;                  /* of a note: its bytes; of a mark: its text */
+    bool is_words;                        /* of a note: numbers of 8 bytes, little-endian */
+    const struct sim_fault_record *fault; /* the fault that a mark derives from, or NULL */
 };
 
 struct sim_trace *sim_trace_new(const struct rp_alloc *alloc);
@@ -75,6 +77,9 @@ void sim_trace_listen_marks(struct sim_trace *trace, const struct sim_trace_list
 /* Something that people who read a trace look for. `node_id` and `text` may be empty. */
 void sim_trace_mark(struct sim_trace *trace, rp_time_ns now_ns, const char *name,
                     struct rp_view node_id, struct rp_view text);
+/* Publishes a fault (fault_record.h) as a mark that carries the record. */
+void sim_trace_fault(struct sim_trace *trace, rp_time_ns now_ns,
+                     const struct sim_fault_record *fault);
 
 /* Replaces the contents of `line` with the record as one JSON object (docs/results.md, Traces), without a newline. */
 struct sim_builder;

@@ -11,6 +11,7 @@
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/engine/fault_record.h"
 #include "sim/engine/trace_internal.h"
 
 #define NOTE_BYTES_MAX 512u /* of a note in full; beyond, a digest stands for the rest */
@@ -159,6 +160,20 @@ static void put_note(struct sim_builder *line, const struct sim_trace_record *re
     }
 }
 
+/* These keys follow `time_s`, where `diff` stops comparing, because older traces lack them. */
+static void put_fault(struct sim_builder *line, const struct sim_fault_record *fault)
+{
+    if (fault->id != 0) {
+        put_count(line, "fault_id", fault->id);
+    }
+    for (size_t row = 0; row < fault->setting_count; row += 1) {
+        sim_builder_text(line, row == 0 ? ",\"settings\":[{\"key\":" : ",{\"key\":");
+        trace_put_text(line, fault->settings[row].key);
+        trace_put_member(line, "value", fault->settings[row].value);
+        sim_builder_text(line, row + 1 == fault->setting_count ? "}]" : "}");
+    }
+}
+
 void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record *record)
 {
     static const char *const NAMES[] = {",\"name\":\"", ",\"name\":\"", ",\"note\":\"",
@@ -185,6 +200,9 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
     case SIM_TRACE_MARK: trace_put_member(line, "text", record->data); break;
     }
     trace_put_story_time(line, record->time_ns, record->zero_ns);
+    if (record->fault != NULL) {
+        put_fault(line, record->fault);
+    }
     sim_builder_text(line, "}");
 }
 

@@ -8,7 +8,18 @@ struct line {
     int64_t size_bytes, error, stamp_unix_ns;
     struct rp_view name, mark, note, node, text;
     struct rp_view path, sha256, peer, address, code;
+    uint64_t fault_id;
+    struct sim_fault_setting *settings;
+    size_t setting_count;
+    bool has_settings;
 };
+
+static const struct rp_json_field SETTING_FIELDS[] = {
+    {RP_JSON_FIELD(struct sim_fault_setting, key, "key", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct sim_fault_setting, value, "value", RP_JSON_TEXT)},
+};
+static const struct rp_json_shape SETTING_SHAPE =
+    RP_JSON_SHAPE(struct sim_fault_setting, SETTING_FIELDS);
 
 static const struct rp_json_field LINE_FIELDS[] = {
     {RP_JSON_FIELD(struct line, time_ns, "time_ns", RP_JSON_UINT)},
@@ -28,6 +39,9 @@ static const struct rp_json_field LINE_FIELDS[] = {
     {RP_JSON_FIELD(struct line, value, "value", RP_JSON_UINT)},
     {RP_JSON_FIELD(struct line, value2, "value2", RP_JSON_UINT)},
     {RP_JSON_FIELD(struct line, stamp_unix_ns, "stamp_unix_ns", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct line, fault_id, "fault_id", RP_JSON_UINT)},
+    {RP_JSON_LIST_FIELD(struct line, settings, setting_count, has_settings, "settings"),
+     .shape = &SETTING_SHAPE},
 };
 static const struct rp_json_shape LINE_SHAPE = RP_JSON_SHAPE(struct line, LINE_FIELDS);
 
@@ -65,6 +79,11 @@ int sim_trace_line_read(struct rp_view text, struct rp_arena *arena,
         .note = line.note,
         .text = line.text,
         .stamp_unix_ns = line.stamp_unix_ns,
+        .fault = {.id = line.fault_id,
+                  .node = line.node,
+                  .text = line.text,
+                  .settings = line.settings,
+                  .setting_count = line.setting_count},
         .seen = {.error = (int)line.error,
                  .path = line.path,
                  .sha256 = line.sha256,
@@ -76,6 +95,7 @@ int sim_trace_line_read(struct rp_view text, struct rp_arena *arena,
                  .value = line.value,
                  .value2 = line.value2},
     };
+    entry_out->is_fault = sim_fault_parse_mark(line.mark, &entry_out->fault);
     entry_out->is_observation = line.name.length_bytes != 0 && line.node.length_bytes != 0 &&
                                 find_kind(line.name, &entry_out->seen.kind);
     return 0;

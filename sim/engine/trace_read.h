@@ -4,6 +4,7 @@
 
 #include "protocol/base/buffer.h"
 #include "protocol/observe.h"
+#include "sim/engine/fault_record.h"
 
 /* Texts are borrowed from the line, or live in the arena; those that the line lacks are empty. */
 struct sim_trace_entry {
@@ -14,6 +15,8 @@ struct sim_trace_entry {
     bool
         is_observation; /* `seen` is one. False, and neither mark nor note: nothing that a reader knows */
     struct rp_observation seen;
+    bool is_fault; /* the mark derives from `fault`, whose sides are not stored */
+    struct sim_fault_record fault;
     int64_t stamp_unix_ns; /* of a registration, by its origin's wall clock; 0: none */
 };
 

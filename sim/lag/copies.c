@@ -3,50 +3,15 @@
 
 #include "sim/lag/copies_internal.h"
 
-/* ---- Birth and death -------------------------------------------------------------------------- */
-
-static char *copy_text(const struct rp_alloc *alloc, struct rp_view text)
+struct sim_lag_copies *sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths)
 {
-    char *copy = rp_allocate(alloc, text.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    if (text.length_bytes != 0) {
-        memcpy(copy, text.bytes, text.length_bytes);
-    }
-    copy[text.length_bytes] = '\0';
-    return copy;
-}
-
-static void add_window(struct sim_lag_copies *copies, const char *name, rp_time_ns now_ns)
-{
-    copies->windows = rp_resize(copies->alloc, copies->windows,
-                                (copies->window_count + 1) * sizeof copies->windows[0]);
-    RP_ASSERT(copies->windows != NULL);
-    copies->windows[copies->window_count++] =
-        (struct lag_window){copy_text(copies->alloc, rp_view_text(name)), now_ns};
-}
-
-int sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths,
-                       struct sim_lag_copies **copies_out)
-{
-    struct sim_lag_copies *copies = rp_allocate_zeroed(alloc, sizeof *copies);
-    if (copies == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_lag_copies *copies = sim_allocate(alloc, sizeof *copies);
     copies->alloc = alloc;
     copies->paths = paths;
     copies->over_ns = RP_TIME_NEVER;
+    rp_arena_init(&copies->arena, alloc);
     rp_table_init(&copies->servers, alloc);
-    *copies_out = copies;
-    return 0;
-}
-
-static void free_table(struct rp_table *table, const struct rp_alloc *alloc)
-{
-    size_t cursor = 0;
-    for (void *value; (value = rp_table_next(table, &cursor)) != NULL;) {
-        rp_release(alloc, value);
-    }
-    rp_table_clear(table);
+    return copies;
 }
 
 void sim_lag_copies_free(struct sim_lag_copies *copies)
@@ -59,35 +24,29 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
         sim_dense_release_all(alloc, &node->open);
     }
-    for (struct sim_lag_version *next, *version = copies->versions; version != NULL;
-         version = next) {
-        next = version->next;
-        rp_release(alloc, version);
-    }
-    for (size_t row = 0; row < copies->window_count; row += 1) {
-        rp_release(alloc, copies->windows[row].name);
-    }
-    free_table(&copies->servers, alloc);
-    rp_release(alloc, copies->windows);
-    sim_dense_release_all(alloc, &copies->nodes);
-    rp_release(alloc, copies->ended);
+    rp_table_clear(&copies->servers);
+    rp_arena_clear(&copies->arena);
+    rp_release(alloc, (void *)copies->nodes.items);
+    free(copies->windows.items);
+    free(copies->ended.items);
     rp_release(alloc, copies);
 }
 
-/* ---- The story -------------------------------------------------------------------------------- */
+/* ---- The scenario ---------------------------------------------------------------------------- */
 
 void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
     RP_ASSERT(!copies->is_begun);
     copies->is_begun = true;
     copies->zero_ns = now_ns;
-    add_window(copies, "", now_ns);
+    sim_lag_window_begins(copies, "", now_ns);
 }
 
 void sim_lag_window_begins(struct sim_lag_copies *copies, const char *name, rp_time_ns now_ns)
 {
     RP_ASSERT(copies->is_begun && copies->over_ns == RP_TIME_NEVER);
-    add_window(copies, name, now_ns);
+    *SIM_APPEND(copies->windows) =
+        (struct lag_window){sim_arena_copy(&copies->arena, rp_view_text(name)), now_ns};
 }
 
 void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns)
@@ -97,8 +56,8 @@ void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns)
 
 size_t lag_window_of(const struct sim_lag_copies *copies, rp_time_ns from_ns)
 {
-    size_t window = copies->window_count - 1;
-    while (window > 0 && copies->windows[window].from_ns > from_ns) {
+    size_t window = copies->windows.count - 1;
+    while (window > 0 && copies->windows.items[window].from_ns > from_ns) {
         window -= 1;
     }
     return window;
@@ -121,8 +80,7 @@ static struct lag_node *node_of(struct sim_lag_copies *copies, uint64_t number)
 {
     struct lag_node *node = sim_dense_get(&copies->nodes, number);
     if (node == NULL) {
-        node = rp_allocate_zeroed(copies->alloc, sizeof *node);
-        RP_ASSERT(node != NULL);
+        node = sim_arena_allocate(&copies->arena, sizeof *node);
         sim_dense_put(copies->alloc, &copies->nodes, number, node);
     }
     return node;
@@ -138,7 +96,7 @@ bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct 
     if (is_first) {
         node->label = label;
         node->scope_bytes = label.length_bytes - id.length_bytes;
-        node->born_ns = now_ns;
+        node->first_start_ns = now_ns;
     }
     node->is_up = true;
     node->has_lost = false;
@@ -149,8 +107,8 @@ bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct 
 void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_ns now_ns)
 {
     struct lag_node *node = node_of(copies, number);
-    if (node->is_up) { /* else its start failed */
-        node->ran_ns = lag_running_time(node, now_ns);
+    if (node->is_up) { /* A start that failed leaves it down. */
+        node->uptime_ns = lag_uptime(node, now_ns);
         node->is_up = false;
         node->changed_ns = now_ns;
     }
@@ -158,17 +116,11 @@ void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_n
 
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
-/* Gives the new record, which is valid until the next one. */
+/* Returns the new record, which is valid until the next call. */
 static struct lag_ended *add_ended(struct sim_lag_copies *copies, const struct lag_node *node,
                                    const struct lag_open *open, enum sim_lag_end end)
 {
-    if (copies->ended_count == copies->ended_max) {
-        copies->ended_max = copies->ended_max == 0 ? 256 : copies->ended_max * 2;
-        copies->ended =
-            rp_resize(copies->alloc, copies->ended, copies->ended_max * sizeof copies->ended[0]);
-        RP_ASSERT(copies->ended != NULL);
-    }
-    struct lag_ended *ended = &copies->ended[copies->ended_count++];
+    struct lag_ended *ended = SIM_APPEND(copies->ended);
     *ended = (struct lag_ended){
         .version = open->version,
         .from_ns = open->from_ns,
@@ -180,7 +132,7 @@ static struct lag_ended *add_ended(struct sim_lag_copies *copies, const struct l
     return ended;
 }
 
-/* Refills have lags of their own, and no share in what is said of all copies. */
+/* Refills are reported separately, so they never count among the slowest copies. */
 static void note_slow(struct sim_lag_copies *copies, const struct lag_open *open,
                       const struct lag_ended *ended, const rp_time_ns *stages_ns)
 {
@@ -223,7 +175,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     }
 }
 
-/* What was committed after its end is nobody's loss. */
+/* Files that were committed after the node's last stop do not count as copies. */
 void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
 {
     struct lag_node *node = node_of(copies, number);
@@ -243,16 +195,13 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
 const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, struct rp_view path,
                                               uint64_t index, rp_time_ns now_ns)
 {
-    struct sim_lag_version *version = rp_allocate(copies->alloc, sizeof *version);
-    RP_ASSERT(version != NULL);
+    struct sim_lag_version *version = sim_arena_allocate(&copies->arena, sizeof *version);
     *version = (struct sim_lag_version){
-        .next = copies->versions,
         .path = sim_paths_get(copies->paths, path),
         .commit_ns = now_ns,
         .number = copies->version_count++,
         .index = index,
     };
-    copies->versions = version;
     return version;
 }
 
@@ -263,19 +212,18 @@ static void open_copy(struct sim_lag_copies *copies, const struct sim_lag_versio
         sim_dense_get(&node->open, version->path->number) != NULL) {
         return;
     }
-    struct lag_open *open = rp_allocate(copies->alloc, sizeof *open);
-    RP_ASSERT(open != NULL);
+    struct lag_open *open = sim_must(rp_allocate(copies->alloc, sizeof *open));
     *open = (struct lag_open){
         .version = version,
         .from_ns = now_ns,
         .kind = kind,
-        .marks = {lag_running_time(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
-                  RP_TIME_NEVER},
+        .milestones = {lag_uptime(node, now_ns), RP_TIME_NEVER, RP_TIME_NEVER, RP_TIME_NEVER,
+                       RP_TIME_NEVER},
     };
     sim_dense_put(copies->alloc, &node->open, version->path->number, open);
 }
 
-/* A node that is not born yet will lack it. */
+/* A node that has never started gets its copies from sim_lag_lacks when it starts. */
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns)
 {
@@ -293,7 +241,7 @@ void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *
         node->has_lost = true;
         return;
     }
-    open_copy(copies, version, node, now_ns == node->born_ns ? SIM_LAG_FILL : SIM_LAG_REFILL,
+    open_copy(copies, version, node, now_ns == node->first_start_ns ? SIM_LAG_FILL : SIM_LAG_REFILL,
               now_ns);
 }
 
@@ -310,7 +258,7 @@ int lag_order(const struct sim_lag_version *left, const struct lag_node *left_no
     return order != 0 ? order : (left->number > right->number) - (left->number < right->number);
 }
 
-static int order_of_labels(const void *left_pointer, const void *right_pointer)
+static int compare_labels(const void *left_pointer, const void *right_pointer)
 {
     const struct lag_node *const *left = left_pointer, *const *right = right_pointer;
     return rp_view_compare((*left)->label, (*right)->label);
@@ -319,13 +267,13 @@ static int order_of_labels(const void *left_pointer, const void *right_pointer)
 static void rank_nodes(struct sim_lag_copies *copies)
 {
     struct lag_node **nodes =
-        (struct lag_node **)lag_report_rows(copies->nodes.max, sizeof(struct lag_node *));
+        (struct lag_node **)sim_calloc(copies->nodes.max + 1, sizeof(struct lag_node *));
     size_t cursor = 0;
     uint32_t count = 0;
     while ((nodes[count] = sim_dense_next(&copies->nodes, &cursor)) != NULL) {
         count += 1;
     }
-    qsort((void *)nodes, count, sizeof(struct lag_node *), order_of_labels);
+    qsort((void *)nodes, count, sizeof(struct lag_node *), compare_labels);
     for (uint32_t rank = 0; rank < count; rank += 1) {
         nodes[rank]->rank = rank;
     }

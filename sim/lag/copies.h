@@ -1,8 +1,8 @@
-/* Follows every copy of a run from the moment when a node owes it: when it arrived, or why it never did, and where its
- * time went. It only listens: no event and no random number comes from here.
+/* Tracks every copy of a run from the moment when a node needs it: when it arrived or why it never did, and where
+ * its time went. The tracker only listens; it creates no event and draws no random number.
  *
- * Nodes are known by their number in the run. `paths` and names are borrowed, and outlive the record. Times are true
- * virtual time, and never go back. Out of memory is a panic. */
+ * Nodes are identified by their number in the run. `paths` and labels are borrowed and must outlive the tracker.
+ * Times are true virtual time and never decrease. */
 #ifndef REPLISIM_SIM_LAG_COPIES_H
 #define REPLISIM_SIM_LAG_COPIES_H
 
@@ -14,63 +14,52 @@
 
 struct sim_lag_copies;
 
-RP_MUST_USE int sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths,
-                                   struct sim_lag_copies **copies_out);
+struct sim_lag_copies *sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths);
 void sim_lag_copies_free(struct sim_lag_copies *copies);
 
-/* ---- The story. Nothing is owed before it begins. */
+/* ---- The scenario. No copy is tracked before it begins. */
 void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns);
-/* What follows is a window of that name, until the next one. */
+/* Begins a named window, which lasts until the next one. */
 void sim_lag_window_begins(struct sim_lag_copies *copies, const char *name, rp_time_ns now_ns);
 void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns);
 
-/* ---- Nodes. A life begins; true: `sim_lag_lacks` is to be told of each committed file that the node lacks. `id` is the
- * end of `label`, by which other nodes know it. */
+/* ---- Nodes. Records a process start. If this returns true, the caller must call `sim_lag_lacks` for each committed
+ * file that the node is missing. `id` is the suffix of `label` by which other nodes know the node. */
 bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct rp_view label,
                          struct rp_view id, rp_time_ns now_ns);
 void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_ns now_ns);
-/* It will never start again: from the end of its last life on it owes nothing. */
+/* Records that the node will never start again. It needs no copies since its last process ended. */
 void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number);
 
-/* ---- Files. A version is committed, by the command of that index. */
+/* ---- Files. Records that the log entry at `index` committed a new version. */
 struct sim_lag_version;
 const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, struct rp_view path,
                                               uint64_t index, rp_time_ns now_ns);
-/* From now on the node owes it. For each node but its maker, at the commit. */
+/* Starts a copy. The caller does this at the commit, for each node but the writer. */
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns);
-/* The node lacks what was committed before: it is new, or had it. */
+/* Starts a copy of a version that was committed earlier, because the node is new or has lost the file. */
 void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                    uint64_t number, rp_time_ns now_ns);
 void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                      rp_time_ns now_ns);
-/* The node owes the present version no more: it was superseded or deleted. */
+/* Ends a copy whose version was superseded or deleted. */
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                     enum sim_lag_end end);
 
-/* What nodes report of themselves. */
+/* Takes an observation of a node, which may advance a copy to its next stage. */
 void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
                   const struct rp_observation *observation, rp_time_ns now_ns);
 
-/* ---- The end. What has not arrived by now never does; nothing is heard any more. */
+/* ---- The end. Closes the tracker; copies that have not arrived count as missing. The functions below need this. */
 void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns);
 
-/* After it: fills what the report says of copies, windows and stages, and leaves the rest. */
+/* Fills the copies, windows and stages of the report. */
 void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
-/* After it: one copy, borrowed. */
-struct sim_lag_copy {
-    struct rp_view node, path;
-    double committed_s, from_s; /* its lag begins at the later of commit and the node's birth */
-    double lag_s;               /* INFINITY: missing; NAN: it was owed no more */
-    enum sim_lag_kind kind;
-    enum sim_lag_end end;
-    double stages_s[SIM_LAG_STAGE_COUNT]; /* of one that arrived */
-};
-/* Every copy once, so without refills, in the order in which they ended. Start with `*cursor` 0; false: no more. */
-bool sim_lag_next_copy(const struct sim_lag_copies *copies, size_t *cursor,
-                       struct sim_lag_copy *copy_out);
-/* lag.csv (docs/results.md): the same in the order of commit, node and path. Errors: RP_ERR_IO, RP_ERR_NOMEM. */
+/* Returns the rows of the database's table `lag`, as an array that the caller releases. */
+struct json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies);
+/* Writes lag.csv (docs/results.md): all copies except refills, ordered by commit, node and path. Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file);
 
 #endif

@@ -1,162 +1,163 @@
 #include "sim/lag/faults.h"
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
+#include "sim/base/arena.h"
 #include "sim/base/csv.h"
 
-/* By the names of their marks. `cure`: what ends it too, on all nodes when that names none. */
-static const struct kind {
-    const char *begin, *end, *cure;
-    bool is_single; /* a node has it once, however often it is told */
-} kinds[] = {
-    {"partition", "partition-over", "heal", false},
-    {"isolate", "partition-over", "heal", false},
-    {"inbound", "inbound-right", "heal", true},
-    {"firewall", "firewall-over", "heal", false},
-    {"disk", "disk-right", "", true},
-    {"clock", "clock-right", "", true},
-    {"pause", "thaw", "kill", true},
-    {"hostile", "hostile-right", "", true},
+/* The kinds that faults.csv lists. */
+static const struct {
+    bool is_listed;
+    bool can_overlap; /* a node can have this fault several times at once */
+    bool is_healed;   /* healing the network ends it */
+} kinds[SIM_FAULT_KIND_COUNT] = {
+    [SIM_FAULT_PARTITION] = {true, .can_overlap = true, .is_healed = true},
+    [SIM_FAULT_ISOLATE] = {true, .can_overlap = true, .is_healed = true},
+    [SIM_FAULT_FIREWALL] = {true, .can_overlap = true, .is_healed = true},
+    [SIM_FAULT_INBOUND] = {true, .is_healed = true},
+    [SIM_FAULT_DISK] = {.is_listed = true},
+    [SIM_FAULT_CLOCK] = {.is_listed = true},
+    [SIM_FAULT_PAUSE] = {.is_listed = true},
+    [SIM_FAULT_HOSTILE] = {.is_listed = true},
 };
-#define KIND_COUNT (sizeof kinds / sizeof kinds[0])
 
-struct fault {
-    const struct kind *kind;
-    rp_time_ns from_ns, to_ns; /* NEVER: it lasts */
-    struct fault *next;        /* in the order of their beginnings */
-    struct fault *next_open;
-    size_t node_bytes, text_bytes;
-    char words[]; /* node, text */
+/* A row of faults.csv. */
+struct interval {
+    enum sim_fault_kind kind;
+    uint64_t id;
+    struct rp_view node, key, detail;
+    rp_time_ns from_ns, to_ns;
+    struct interval *next, *next_open;
 };
 
 struct sim_faults {
-    const struct rp_alloc *alloc; /* borrowed */
-    struct fault *first, *last;   /* owned */
-    struct fault *open;           /* those that last, latest first */
+    struct rp_arena arena;         /* owns the intervals and their strings */
+    struct interval *first, *last; /* in the order of their beginnings */
+    struct interval *open;         /* the intervals that have not ended, newest first */
     bool is_over;
 };
 
-int sim_faults_new(const struct rp_alloc *alloc, struct sim_faults **faults_out)
+struct sim_faults *sim_faults_new(const struct rp_alloc *alloc)
 {
-    *faults_out = rp_allocate_zeroed(alloc, sizeof **faults_out);
-    if (*faults_out == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    (*faults_out)->alloc = alloc;
-    return 0;
+    struct sim_faults *faults = sim_allocate(alloc, sizeof *faults);
+    rp_arena_init(&faults->arena, alloc);
+    return faults;
 }
 
 void sim_faults_free(struct sim_faults *faults)
 {
-    while (faults != NULL && faults->first != NULL) {
-        struct fault *next = faults->first->next;
-        rp_release(faults->alloc, faults->first);
-        faults->first = next;
-    }
     if (faults != NULL) {
-        rp_release(faults->alloc, faults);
+        rp_arena_clear(&faults->arena);
+        rp_release(faults->arena.alloc, faults);
     }
 }
 
-static struct rp_view node_of(const struct fault *fault)
+static bool is_target(const struct sim_fault_record *record, const struct interval *interval)
 {
-    return rp_view_make(fault->words, fault->node_bytes);
+    if (record->kind == SIM_FAULT_NETWORK) {
+        return kinds[interval->kind].is_healed;
+    }
+    return interval->kind == (record->kind == SIM_FAULT_KILL ? SIM_FAULT_PAUSE : record->kind) &&
+           interval->id == record->id && rp_view_equal(interval->node, record->node);
 }
 
-/* The latest of the kind on the node, or with `is_all` every one of the kind that matches. */
-static void end(struct sim_faults *faults, const struct kind *kind, struct rp_view node_id,
-                bool is_all, rp_time_ns now_ns)
+/* Returns the link to the newest open interval that the record refers to, or the list's final NULL. The search starts
+ * at `link`. An empty key matches every setting. */
+static struct interval **find_open(struct interval **link, const struct sim_fault_record *record,
+                                   struct rp_view key)
 {
-    struct fault **place = &faults->open;
-    while (*place != NULL) {
-        struct fault *fault = *place;
-        bool is_meant = fault->kind == kind && (rp_view_equal(node_of(fault), node_id) ||
-                                                (is_all && node_id.length_bytes == 0));
-        if (!is_meant) {
-            place = &fault->next_open;
-            continue;
-        }
-        fault->to_ns = now_ns;
-        *place = fault->next_open;
-        if (!is_all) {
+    while (*link != NULL && !(is_target(record, *link) &&
+                              (key.length_bytes == 0 || rp_view_equal((*link)->key, key)))) {
+        link = &(*link)->next_open;
+    }
+    return link;
+}
+
+static void end_interval(struct interval **link, rp_time_ns now_ns)
+{
+    (*link)->to_ns = now_ns;
+    *link = (*link)->next_open;
+}
+
+/* Begins an interval, unless the same fault is already active. An empty detail only ends the setting of that key. */
+static void begin_interval(struct sim_faults *faults, const struct sim_fault_record *record,
+                           struct rp_view key, struct rp_view detail, rp_time_ns now_ns)
+{
+    struct interval **link = find_open(&faults->open, record, key);
+    if (*link != NULL && !kinds[record->kind].can_overlap) {
+        if (key.length_bytes == 0 || rp_view_equal((*link)->detail, detail)) {
             return;
         }
+        end_interval(link, now_ns);
     }
-}
-
-static bool is_open(const struct sim_faults *faults, const struct kind *kind,
-                    struct rp_view node_id)
-{
-    const struct fault *fault = faults->open;
-    while (fault != NULL && (fault->kind != kind || !rp_view_equal(node_of(fault), node_id))) {
-        fault = fault->next_open;
-    }
-    return fault != NULL;
-}
-
-static void copy(char *target, struct rp_view text)
-{
-    if (text.length_bytes != 0) {
-        memcpy(target, text.bytes, text.length_bytes);
-    }
-}
-
-static void begin(struct sim_faults *faults, const struct kind *kind, struct rp_view node_id,
-                  struct rp_view text, rp_time_ns now_ns)
-{
-    if (kind->is_single && is_open(faults, kind, node_id)) {
+    if (key.length_bytes != 0 && detail.length_bytes == 0) {
         return;
     }
-    struct fault *fault =
-        rp_allocate_zeroed(faults->alloc, sizeof *fault + node_id.length_bytes + text.length_bytes);
-    RP_ASSERT(fault != NULL);
-    fault->kind = kind;
-    fault->from_ns = now_ns;
-    fault->to_ns = RP_TIME_NEVER;
-    fault->node_bytes = node_id.length_bytes;
-    fault->text_bytes = text.length_bytes;
-    copy(fault->words, node_id);
-    copy(fault->words + node_id.length_bytes, text);
-    *(faults->last == NULL ? &faults->first : &faults->last->next) = fault;
-    faults->last = fault;
-    fault->next_open = faults->open;
-    faults->open = fault;
+    struct interval *interval = sim_arena_allocate(&faults->arena, sizeof *interval);
+    *interval = (struct interval){
+        .kind = record->kind,
+        .id = record->id,
+        .node = sim_arena_copy(&faults->arena, record->node),
+        .key = sim_arena_copy(&faults->arena, key),
+        .detail = sim_arena_copy(&faults->arena, detail),
+        .from_ns = now_ns,
+        .to_ns = RP_TIME_NEVER,
+        .next_open = faults->open,
+    };
+    *(faults->last == NULL ? &faults->first : &faults->last->next) = interval;
+    faults->last = faults->open = interval;
 }
 
-void sim_faults_mark(struct sim_faults *faults, const char *name, struct rp_view node_id,
-                     struct rp_view text, rp_time_ns now_ns)
+/* Gives each setting a row. A record that has a text gets a single row, with that text as its detail. */
+static void begin_faults(struct sim_faults *faults, const struct sim_fault_record *record,
+                         rp_time_ns now_ns)
 {
-    for (size_t row = 0; row < KIND_COUNT && !faults->is_over; row += 1) {
-        if (strcmp(name, kinds[row].begin) == 0) {
-            begin(faults, &kinds[row], node_id, text, now_ns);
-        } else if (strcmp(name, kinds[row].end) == 0) {
-            end(faults, &kinds[row], node_id, false, now_ns);
-        } else if (strcmp(name, kinds[row].cure) == 0) {
-            end(faults, &kinds[row], node_id, true, now_ns);
+    bool has_text = record->text.length_bytes != 0;
+    if (record->setting_count == 0) {
+        begin_interval(faults, record, rp_view_text(""), record->text, now_ns);
+    }
+    for (size_t row = 0; row < record->setting_count && (row == 0 || !has_text); row += 1) {
+        struct sim_fault_setting setting = record->settings[row];
+        char pair[128];
+        (void)snprintf(pair, sizeof pair, "%.*s = %.*s", (int)setting.key.length_bytes,
+                       setting.key.bytes, (int)setting.value.length_bytes, setting.value.bytes);
+        struct rp_view detail = has_text ? record->text : rp_view_text(pair);
+        begin_interval(faults, record, setting.key,
+                       setting.value.length_bytes == 0 ? setting.value : detail, now_ns);
+    }
+}
+
+void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record *record,
+                       rp_time_ns now_ns)
+{
+    if (record->is_end || record->kind == SIM_FAULT_KILL) {
+        struct interval **link = &faults->open;
+        while (*(link = find_open(link, record, rp_view_text(""))) != NULL) {
+            end_interval(link, now_ns);
+            if (kinds[record->kind].can_overlap) {
+                break; /* Traces without ids do not say which one ended. Assume the newest. */
+            }
         }
+    } else if (kinds[record->kind].is_listed && !faults->is_over) {
+        begin_faults(faults, record, now_ns);
     }
 }
 
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns)
 {
-    for (; faults->open != NULL; faults->open = faults->open->next_open) {
-        faults->open->to_ns = now_ns;
+    while (faults->open != NULL) {
+        end_interval(&faults->open, now_ns);
     }
     faults->is_over = true;
 }
 
 int sim_faults_write(const struct sim_faults *faults, FILE *file)
 {
-    int error = 0;
     (void)fputs("fault,node,detail,from_s,to_s\n", file);
-    for (const struct fault *fault = faults->first; fault != NULL && error == 0;
-         fault = fault->next) {
-        (void)fprintf(file, "%s,", fault->kind->begin);
-        sim_csv_name(node_of(fault), file);
+    for (const struct interval *row = faults->first; row != NULL; row = row->next) {
+        (void)fprintf(file, "%s,", sim_fault_mark(row->kind, false));
+        sim_csv_name(row->node, file);
         (void)fputc(',', file);
-        sim_csv_name(rp_view_make(fault->words + fault->node_bytes, fault->text_bytes), file);
-        (void)fprintf(file, ",%.9f,%.9f\n", (double)fault->from_ns / 1e9,
-                      (double)fault->to_ns / 1e9);
+        sim_csv_name(row->detail, file);
+        (void)fprintf(file, ",%.9f,%.9f\n", (double)row->from_ns / 1e9, (double)row->to_ns / 1e9);
     }
-    return error != 0 ? error : ferror(file) ? RP_ERR_IO : 0;
+    return ferror(file) ? RP_ERR_IO : 0;
 }

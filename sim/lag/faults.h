@@ -1,25 +1,23 @@
-/* Which faults lasted when, in the story: what a reader of a staleness curve looks for. Nodes that are down are known from
- * their lanes (staleness.h); slow and lossy links are conditions of a scenario, and not listed. */
+/* Records when each fault of a scenario began and ended, to explain the staleness curves. Slow and lossy links are not
+ * listed, and neither are nodes that are down, which staleness.h covers. Times count from the scenario's beginning. */
 #ifndef REPLISIM_SIM_LAG_FAULTS_H
 #define REPLISIM_SIM_LAG_FAULTS_H
 
 #include <stdio.h>
 
-#include "protocol/base/types.h"
+#include "sim/engine/fault_record.h"
 
 struct sim_faults;
 
-/* Errors: RP_ERR_NOMEM. Later calls that find no memory are a panic. */
-RP_MUST_USE int sim_faults_new(const struct rp_alloc *alloc, struct sim_faults **faults_out);
+struct sim_faults *sim_faults_new(const struct rp_alloc *alloc);
 void sim_faults_free(struct sim_faults *faults);
 
-/* A mark of the trace (sim/engine/trace.h); most are no such fault. Times count from the beginning of the story. */
-void sim_faults_mark(struct sim_faults *faults, const char *name, struct rp_view node_id,
-                     struct rp_view text, rp_time_ns now_ns);
-/* The story is over, and with it every fault. */
+void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record *record,
+                       rp_time_ns now_ns);
+/* Ends all faults when the scenario ends. Later records are ignored. */
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns);
 
-/* faults.csv (docs/results.md). Errors: RP_ERR_IO, RP_ERR_NOMEM. */
+/* Writes faults.csv (docs/results.md). Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_faults_write(const struct sim_faults *faults, FILE *file);
 
 #endif

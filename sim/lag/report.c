@@ -1,27 +1,7 @@
+#include "sim/base/arena.h"
 #include "sim/lag/lag.h"
 
 #include <math.h>
-#include <stdlib.h>
-
-#define KEY(name, key) key,
-
-const char *sim_lag_end_key(enum sim_lag_end end)
-{
-    static const char *const keys[] = {SIM_LAG_END_TABLE(KEY)};
-    return keys[end];
-}
-
-const char *sim_lag_kind_key(enum sim_lag_kind kind)
-{
-    static const char *const keys[] = {SIM_LAG_KIND_TABLE(KEY)};
-    return keys[kind];
-}
-
-const char *sim_lag_stage_key(enum sim_lag_stage stage)
-{
-    static const char *const keys[] = {SIM_LAG_STAGE_TABLE(KEY)};
-    return keys[stage];
-}
 
 uint64_t sim_lag_count(const struct sim_lag_sums *sums)
 {
@@ -41,36 +21,22 @@ double sim_lag_quantile(const double *lags_s, size_t count, unsigned percent)
     return lags_s[rank - 1];
 }
 
+void *sim_lag_report_rows(struct sim_lag_report *report, size_t count, size_t row_bytes)
+{
+    if (report->arena.alloc == NULL) {
+        rp_arena_init(&report->arena, sim_libc_alloc());
+    }
+    return sim_arena_allocate(&report->arena, (count + 1) * row_bytes);
+}
+
+char *sim_lag_report_text(struct sim_lag_report *report, struct rp_view text)
+{
+    char *copy = sim_lag_report_rows(report, text.length_bytes, 1);
+    return text.length_bytes == 0 ? copy : memcpy(copy, text.bytes, text.length_bytes);
+}
+
 void sim_lag_report_clear(struct sim_lag_report *report)
 {
-    for (size_t row = 0; row < report->window_count; row += 1) {
-        free(report->windows[row].name);
-    }
-    for (size_t row = 0; row < report->part_count; row += 1) {
-        free(report->parts[row].node);
-        free(report->parts[row].buckets);
-    }
-    for (size_t row = 0; row < report->staleness_count; row += 1) {
-        free(report->staleness[row].node);
-    }
-    for (size_t row = 0; row < report->transfer_count; row += 1) {
-        free(report->transfers[row].server);
-        free(report->transfers[row].puller);
-    }
-    for (size_t row = 0; row < report->stage_count; row += 1) {
-        free(report->stages[row].node);
-    }
-    for (size_t row = 0; row < report->slow_copy_count; row += 1) {
-        free(report->slow_copies[row].node);
-        free(report->slow_copies[row].path);
-        free(report->slow_copies[row].server);
-        free(report->slow_copies[row].last_code);
-    }
-    free(report->windows);
-    free(report->parts);
-    free(report->staleness);
-    free(report->transfers);
-    free(report->stages);
-    free(report->slow_copies);
+    rp_arena_clear(&report->arena);
     *report = (struct sim_lag_report){0};
 }

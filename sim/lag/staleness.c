@@ -1,33 +1,30 @@
 #include "sim/lag/staleness.h"
 
 #include <math.h>
-#include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "sim/base/csv.h"
-#include "sim/base/dense.h"
+#include "sim/base/memory.h"
 
-/* Files that a node has lacked since the same moment. */
+/* The files that a node has been missing since the same moment. */
 struct batch {
     rp_time_ns since_ns;
-    uint64_t file_count; /* that it lacks still */
+    uint64_t file_count; /* how many are still missing */
 };
 
-/* From this moment to the next one. */
+/* The state of a node from `at_ns` until the next moment. */
 struct moment {
     rp_time_ns at_ns;
-    rp_time_ns since_ns; /* of the oldest batch; NEVER: nothing is lacking */
-    rp_time_ns ready_ns; /* ready since then; only where it says so */
-    enum sim_node_says says;
+    rp_time_ns since_ns; /* start of the oldest batch, or RP_TIME_NEVER */
+    rp_time_ns ready_ns; /* when the node became ready; valid in SIM_NODE_READY */
+    enum sim_node_says state;
 };
 
 struct node {
-    uint32_t *batch_of; /* owned; by file: 1 + number of its batch, 0: it is not lacking */
+    uint32_t *batch_of; /* owned; for each file 1 + its batch number, or 0 if the node has it */
     size_t file_max;
     struct batch *batches; /* owned; oldest first; those before `first` are empty */
     size_t first, batch_count, batch_max;
-    uint32_t number;        /* of batches[0] */
+    uint32_t number;        /* the batch number of batches[0] */
     struct moment *moments; /* owned */
     size_t moment_count, moment_max;
 };
@@ -35,19 +32,16 @@ struct node {
 struct sim_staleness {
     const struct rp_alloc *alloc; /* borrowed */
     struct node *nodes;           /* owned */
-    size_t node_count, node_max;  /* those that were told of, and room */
+    size_t node_count, node_max;
     bool is_over;
     rp_time_ns end_ns;
 };
 
-int sim_staleness_new(const struct rp_alloc *alloc, struct sim_staleness **stale_out)
+struct sim_staleness *sim_staleness_new(const struct rp_alloc *alloc)
 {
-    *stale_out = rp_allocate_zeroed(alloc, sizeof **stale_out);
-    if (*stale_out == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    (*stale_out)->alloc = alloc;
-    return 0;
+    struct sim_staleness *stale = sim_allocate(alloc, sizeof *stale);
+    stale->alloc = alloc;
+    return stale;
 }
 
 void sim_staleness_free(struct sim_staleness *stale)
@@ -74,9 +68,9 @@ static struct node *node_of(struct sim_staleness *stale, uint64_t number)
     return &stale->nodes[number];
 }
 
-static enum sim_node_says says_of(const struct node *node)
+static enum sim_node_says state_of(const struct node *node)
 {
-    return node->moment_count == 0 ? SIM_NODE_ABSENT : node->moments[node->moment_count - 1].says;
+    return node->moment_count == 0 ? SIM_NODE_ABSENT : node->moments[node->moment_count - 1].state;
 }
 
 static rp_time_ns oldest_of(const struct node *node)
@@ -84,28 +78,26 @@ static rp_time_ns oldest_of(const struct node *node)
     return node->first == node->batch_count ? RP_TIME_NEVER : node->batches[node->first].since_ns;
 }
 
-/* What lasts for no time is not kept. */
-static void note(const struct sim_staleness *stale, struct node *node, enum sim_node_says says,
-                 rp_time_ns now_ns)
+/* A moment replaces an earlier one at the same time. */
+static void record_moment(const struct sim_staleness *stale, struct node *node,
+                          enum sim_node_says state, rp_time_ns now_ns)
 {
-    struct moment moment = {now_ns, oldest_of(node), now_ns, says};
+    struct moment moment = {now_ns, oldest_of(node), now_ns, state};
     if (node->moment_count != 0 && node->moments[node->moment_count - 1].at_ns == now_ns) {
         node->moment_count -= 1;
     }
     const struct moment *last =
         node->moment_count == 0 ? NULL : &node->moments[node->moment_count - 1];
-    if (last != NULL && last->since_ns == moment.since_ns && last->says == says) {
+    if (last != NULL && last->since_ns == moment.since_ns && last->state == state) {
         return;
     }
-    if (last != NULL && last->says == says) {
+    if (last != NULL && last->state == state) {
         moment.ready_ns = last->ready_ns;
     }
-    node->moments = sim_dense_reserve(stale->alloc, node->moments, &node->moment_max,
-                                      node->moment_count + 1, sizeof *node->moments);
-    node->moments[node->moment_count++] = moment;
+    *SIM_APPEND_IN(stale->alloc, node->moments, node->moment_count, node->moment_max) = moment;
 }
 
-/* Batches that are empty now make room for later ones. */
+/* Drops the empty batches at the front, and compacts the array once they fill half of it. */
 static void drop_empty(struct node *node)
 {
     while (node->first < node->batch_count && node->batches[node->first].file_count == 0) {
@@ -125,9 +117,8 @@ static void add_lacking(const struct sim_staleness *stale, struct node *node, ui
 {
     if (node->batch_count == node->first ||
         node->batches[node->batch_count - 1].since_ns != now_ns) {
-        node->batches = sim_dense_reserve(stale->alloc, node->batches, &node->batch_max,
-                                          node->batch_count + 1, sizeof *node->batches);
-        node->batches[node->batch_count++] = (struct batch){now_ns, 0};
+        SIM_APPEND_IN(stale->alloc, node->batches, node->batch_count, node->batch_max)->since_ns =
+            now_ns;
     }
     node->batches[node->batch_count - 1].file_count += 1;
     node->batch_of = sim_dense_reserve(stale->alloc, node->batch_of, &node->file_max,
@@ -152,32 +143,32 @@ void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t 
         node->batch_of[file] = 0;
         drop_empty(node);
     }
-    note(stale, node, says_of(node), now_ns);
+    record_moment(stale, node, state_of(node), now_ns);
 }
 
-void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says says,
+void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
                         rp_time_ns now_ns)
 {
     if (stale->is_over) {
         return;
     }
     struct node *node = node_of(stale, number);
-    for (size_t row = node->first; row < node->batch_count && says_of(node) == SIM_NODE_ABSENT;
+    for (size_t row = node->first; row < node->batch_count && state_of(node) == SIM_NODE_ABSENT;
          row += 1) {
-        node->batches[row].since_ns = now_ns; /* nobody lacks anything before birth */
+        node->batches[row].since_ns = now_ns; /* Staleness counts from the first start. */
     }
-    note(stale, node, says, now_ns);
+    record_moment(stale, node, state, now_ns);
 }
 
 void sim_staleness_retire(struct sim_staleness *stale, uint64_t number)
 {
     struct node *node = node_of(stale, number);
-    while (node->moment_count > 1 && says_of(node) == SIM_NODE_DOWN &&
-           node->moments[node->moment_count - 2].says == SIM_NODE_DOWN) {
+    while (node->moment_count > 1 && state_of(node) == SIM_NODE_DOWN &&
+           node->moments[node->moment_count - 2].state == SIM_NODE_DOWN) {
         node->moment_count -= 1;
     }
-    if (says_of(node) == SIM_NODE_DOWN) {
-        node->moments[node->moment_count - 1].says = SIM_NODE_ABSENT;
+    if (state_of(node) == SIM_NODE_DOWN) {
+        node->moments[node->moment_count - 1].state = SIM_NODE_ABSENT;
     }
 }
 
@@ -189,35 +180,35 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
-/* A stretch of time in which nothing changed but the age of what is lacking. */
-struct stretch {
+/* An interval in which only the age of the missing files changed. */
+struct interval {
     rp_time_ns from_ns, to_ns, since_ns;
-    rp_time_ns ready_since_ns; /* since then it has been ready and lacked that file */
-    enum sim_node_says says;
+    rp_time_ns ready_since_ns; /* since when the node was ready while missing that file */
+    enum sim_node_says state;
 };
 
-static struct stretch stretch_at(const struct sim_staleness *stale, const struct node *node,
-                                 size_t row)
+static struct interval interval_at(const struct sim_staleness *stale, const struct node *node,
+                                   size_t row)
 {
     const struct moment *moment = &node->moments[row];
     bool is_last = row + 1 == node->moment_count;
-    return (struct stretch){
+    return (struct interval){
         .from_ns = moment->at_ns,
         .to_ns = is_last ? stale->end_ns : moment[1].at_ns,
         .since_ns = moment->since_ns,
         .ready_since_ns = moment->since_ns > moment->ready_ns ? moment->since_ns : moment->ready_ns,
-        .says = moment->says,
+        .state = moment->state,
     };
 }
 
-/* From when on the node is behind in it; its end: never. */
-static rp_time_ns behind_from(const struct stretch *stretch)
+/* Returns when the node begins to be behind in the interval, or the interval's end if it never does. */
+static rp_time_ns behind_from(const struct interval *interval)
 {
-    rp_time_ns stale_ns = rp_time_add(stretch->ready_since_ns, SIM_STALENESS_FRESH_NS);
-    if (stretch->says != SIM_NODE_READY || stale_ns >= stretch->to_ns) {
-        return stretch->to_ns;
+    rp_time_ns stale_ns = rp_time_add(interval->ready_since_ns, SIM_STALENESS_FRESH_NS);
+    if (interval->state != SIM_NODE_READY || stale_ns >= interval->to_ns) {
+        return interval->to_ns;
     }
-    return stale_ns > stretch->from_ns ? stale_ns : stretch->from_ns;
+    return stale_ns > interval->from_ns ? stale_ns : interval->from_ns;
 }
 
 static double staleness_s(rp_time_ns since_ns, rp_time_ns at_ns)
@@ -225,10 +216,10 @@ static double staleness_s(rp_time_ns since_ns, rp_time_ns at_ns)
     return since_ns >= at_ns ? 0 : (double)(at_ns - since_ns) / 1e9;
 }
 
-static bool is_born(const struct node *node)
+static bool has_started(const struct node *node)
 {
     size_t row = 0;
-    while (row < node->moment_count && node->moments[row].says == SIM_NODE_ABSENT) {
+    while (row < node->moment_count && node->moments[row].state == SIM_NODE_ABSENT) {
         row += 1;
     }
     return row < node->moment_count;
@@ -239,156 +230,136 @@ static void sum_up(const struct sim_staleness *stale, const struct node *node,
 {
     rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
     for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct stretch stretch = stretch_at(stale, node, row);
-        rp_time_ns length_ns = stretch.to_ns - stretch.from_ns;
-        double oldest_s = staleness_s(stretch.since_ns, stretch.to_ns);
-        if (stretch.says != SIM_NODE_ABSENT && oldest_s > sums->max_s) {
+        struct interval interval = interval_at(stale, node, row);
+        rp_time_ns length_ns = interval.to_ns - interval.from_ns;
+        double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
+        if (interval.state != SIM_NODE_ABSENT && oldest_s > sums->max_s) {
             sums->max_s = oldest_s;
-            sums->max_at_s = (double)stretch.to_ns / 1e9;
+            sums->max_at_s = (double)interval.to_ns / 1e9;
         }
-        double ready_s = staleness_s(stretch.ready_since_ns, stretch.to_ns);
-        if (stretch.says == SIM_NODE_READY &&
-            !(ready_s <= sums->ready_max_s)) { /* NaN: the first */
+        double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
+        if (interval.state == SIM_NODE_READY &&
+            !(ready_s <= sums->ready_max_s)) { /* The negation also accepts the initial NAN. */
             sums->ready_max_s = ready_s;
         }
-        behind_ns += stretch.to_ns - behind_from(&stretch);
-        not_ready_ns += stretch.says == SIM_NODE_NOT_READY ? length_ns : 0;
-        down_ns += stretch.says == SIM_NODE_DOWN ? length_ns : 0;
+        behind_ns += interval.to_ns - behind_from(&interval);
+        not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
+        down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
     }
     sums->behind_s = (double)behind_ns / 1e9;
     sums->not_ready_s = (double)not_ready_ns / 1e9;
     sums->down_s = (double)down_ns / 1e9;
 }
 
-static char *copy_name(struct rp_view name)
-{
-    char *copy = malloc(name.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, name.bytes, name.length_bytes);
-    copy[name.length_bytes] = '\0';
-    return copy;
-}
-
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report)
 {
-    report->staleness = calloc(stale->node_count + 1, sizeof *report->staleness);
-    RP_ASSERT(report->staleness != NULL);
+    report->staleness = sim_lag_report_rows(report, stale->node_count, sizeof *report->staleness);
     for (size_t number = 0; number < stale->node_count; number += 1) {
-        if (is_born(&stale->nodes[number])) {
+        if (has_started(&stale->nodes[number])) {
             struct sim_lag_staleness *row = &report->staleness[report->staleness_count++];
-            row->node = copy_name(names[number]);
+            row->node = sim_lag_report_text(report, names[number]);
             row->max_at_s = row->ready_max_s = NAN;
             sum_up(stale, &stale->nodes[number], row);
         }
     }
 }
 
-/* ---- Files --------------------------------------------------------------------------------------- */
+/* ---- CSV files ------------------------------------------------------------------------------- */
 
-static int draw_corner(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name, FILE *file)
+static void write_corner(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name, FILE *file)
 {
     sim_csv_name(name, file);
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
-    return 0;
 }
 
-/* Both ends of each straight line; where one ends as high as the next one begins, that corner once. */
-static int write_curve(const struct sim_staleness *stale, const struct node *node,
-                       struct rp_view name, FILE *file)
+/* Writes both ends of each straight segment. A corner that two segments share is written once. */
+static void write_curve(const struct sim_staleness *stale, const struct node *node,
+                        struct rp_view name, FILE *file)
 {
-    int error = 0;
     bool is_joined = false;
-    for (size_t row = 0; row < node->moment_count && error == 0;) {
-        struct stretch line = stretch_at(stale, node, row);
+    for (size_t row = 0; row < node->moment_count;) {
+        struct interval line = interval_at(stale, node, row);
         row += 1;
-        if (line.says == SIM_NODE_ABSENT) {
+        if (line.state == SIM_NODE_ABSENT) {
             is_joined = false;
             continue;
         }
         while (row < node->moment_count && node->moments[row].since_ns == line.since_ns &&
-               node->moments[row].says != SIM_NODE_ABSENT) {
-            line.to_ns = stretch_at(stale, node, row).to_ns;
+               node->moments[row].state != SIM_NODE_ABSENT) {
+            line.to_ns = interval_at(stale, node, row).to_ns;
             row += 1;
         }
-        error = is_joined ? 0 : draw_corner(line.from_ns, line.since_ns, name, file);
-        error = error == 0 ? draw_corner(line.to_ns, line.since_ns, name, file) : error;
+        if (!is_joined) {
+            write_corner(line.from_ns, line.since_ns, name, file);
+        }
+        write_corner(line.to_ns, line.since_ns, name, file);
         is_joined =
             row < node->moment_count && staleness_s(line.since_ns, line.to_ns) ==
                                             staleness_s(node->moments[row].since_ns, line.to_ns);
     }
-    return error;
 }
 
 int sim_staleness_write_curves(const struct sim_staleness *stale, const struct rp_view *names,
                                FILE *file)
 {
     (void)fputs("node,time_s,staleness_s\n", file);
-    int error = 0;
-    for (size_t number = 0; number < stale->node_count && error == 0; number += 1) {
-        error = write_curve(stale, &stale->nodes[number], names[number], file);
+    for (size_t number = 0; number < stale->node_count; number += 1) {
+        write_curve(stale, &stale->nodes[number], names[number], file);
     }
-    return error != 0 ? error : ferror(file) ? RP_ERR_IO : 0;
+    return ferror(file) ? RP_ERR_IO : 0;
 }
 
-/* A lane is written when another state follows. */
+/* A row of lanes.csv, which grows until another state follows. */
 struct lane {
-    const char *state; /* NULL: none is begun */
+    const char *state; /* NULL if no row is open */
     rp_time_ns from_ns, to_ns;
 };
 
-static int end_lane(struct lane *lane, struct rp_view name, FILE *file)
+static void end_lane(struct lane *lane, struct rp_view name, FILE *file)
 {
-    int error = 0;
     if (lane->state != NULL && lane->from_ns < lane->to_ns) {
         sim_csv_name(name, file);
         (void)fprintf(file, ",%.9f,%.9f,%s\n", (double)lane->from_ns / 1e9,
                       (double)lane->to_ns / 1e9, lane->state);
     }
     lane->state = NULL;
-    return error;
 }
 
-static int draw_lane(struct lane *lane, const char *state, rp_time_ns from_ns, rp_time_ns to_ns,
-                     struct rp_view name, FILE *file)
+static void extend_lane(struct lane *lane, const char *state, rp_time_ns from_ns, rp_time_ns to_ns,
+                        struct rp_view name, FILE *file)
 {
-    int error = 0;
     if (from_ns == to_ns) {
-        return 0;
+        return;
     }
     if (lane->state != state) {
-        error = end_lane(lane, name, file);
+        end_lane(lane, name, file);
         *lane = (struct lane){state, from_ns, to_ns};
     }
     lane->to_ns = to_ns;
-    return error;
 }
 
-static int write_lanes(const struct sim_staleness *stale, const struct node *node,
-                       struct rp_view name, FILE *file)
+static void write_lanes(const struct sim_staleness *stale, const struct node *node,
+                        struct rp_view name, FILE *file)
 {
     static const char *const states[] = {NULL, "down", "not-ready", "ready"};
     static const char behind[] = "behind";
     struct lane lane = {.state = NULL};
-    int error = 0;
-    for (size_t row = 0; row < node->moment_count && error == 0; row += 1) {
-        struct stretch stretch = stretch_at(stale, node, row);
-        rp_time_ns behind_ns = behind_from(&stretch);
-        error = draw_lane(&lane, states[stretch.says], stretch.from_ns, behind_ns, name, file);
-        if (error == 0) {
-            error = draw_lane(&lane, behind, behind_ns, stretch.to_ns, name, file);
-        }
+    for (size_t row = 0; row < node->moment_count; row += 1) {
+        struct interval interval = interval_at(stale, node, row);
+        rp_time_ns behind_ns = behind_from(&interval);
+        extend_lane(&lane, states[interval.state], interval.from_ns, behind_ns, name, file);
+        extend_lane(&lane, behind, behind_ns, interval.to_ns, name, file);
     }
-    return error == 0 ? end_lane(&lane, name, file) : error;
+    end_lane(&lane, name, file);
 }
 
 int sim_staleness_write_lanes(const struct sim_staleness *stale, const struct rp_view *names,
                               FILE *file)
 {
     (void)fputs("node,from_s,to_s,state\n", file);
-    int error = 0;
-    for (size_t number = 0; number < stale->node_count && error == 0; number += 1) {
-        error = write_lanes(stale, &stale->nodes[number], names[number], file);
+    for (size_t number = 0; number < stale->node_count; number += 1) {
+        write_lanes(stale, &stale->nodes[number], names[number], file);
     }
-    return error != 0 ? error : ferror(file) ? RP_ERR_IO : 0;
+    return ferror(file) ? RP_ERR_IO : 0;
 }

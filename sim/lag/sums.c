@@ -1,19 +1,20 @@
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 
 #include "sim/lag/copies_internal.h"
 
-/* Counts, quantiles and buckets of all copies, and of each node's in each window. */
+/* Computes counts, quantiles and histograms: of all copies, and of each node's copies in each window. */
 
 /* ---- Sorting ---------------------------------------------------------------------------------- */
 
-/* A copy, and what it is sorted by. */
+/* A copy with its sort key. */
 struct member {
     uint64_t key;
     const struct lag_ended *ended;
 };
 
-/* By that byte of their keys; equal ones keep their order. */
+/* Sorts stably by the key's byte at `shift`. */
 static void distribute(const struct member *from, size_t count, unsigned shift, struct member *to)
 {
     size_t places[UINT8_MAX + 2] = {0};
@@ -28,11 +29,10 @@ static void distribute(const struct member *from, size_t count, unsigned shift, 
     }
 }
 
-/* A radix sort, whose time grows in step with the copies. Equal ones keep their order. Gives an array in the place of
- * this one. */
-static struct member *sorted(struct member *members, size_t count)
+/* Sorts stably and in linear time. Takes ownership of `members` and returns the sorted array. */
+static struct member *radix_sort(struct member *members, size_t count)
 {
-    struct member *spare = lag_report_rows(count, sizeof *spare);
+    struct member *spare = sim_calloc(count + 1, sizeof *spare);
     uint64_t differing = 0;
     for (size_t row = 0; row < count; row += 1) {
         differing |= members[row].key ^ members[0].key;
@@ -51,11 +51,11 @@ static struct member *sorted(struct member *members, size_t count)
 
 static struct member *list_by_lag(const struct sim_lag_copies *copies)
 {
-    struct member *members = lag_report_rows(copies->ended_count, sizeof *members);
-    for (size_t row = 0; row < copies->ended_count; row += 1) {
-        members[row] = (struct member){copies->ended[row].lag_ns, &copies->ended[row]};
+    struct member *members = sim_calloc(copies->ended.count + 1, sizeof *members);
+    for (size_t row = 0; row < copies->ended.count; row += 1) {
+        members[row] = (struct member){copies->ended.items[row].lag_ns, &copies->ended.items[row]};
     }
-    return sorted(members, copies->ended_count);
+    return radix_sort(members, copies->ended.count);
 }
 
 /* ---- Quantiles -------------------------------------------------------------------------------- */
@@ -68,7 +68,7 @@ static void fill_quantiles(const double *lags_s, size_t count, struct sim_lag_su
     sums->max_s = sim_lag_quantile(lags_s, count, 100);
 }
 
-/* What was superseded, deleted or retired has no lag: nobody knows when it would have arrived. */
+/* A copy that was superseded, deleted or retired has no lag, because its arrival time is unknown. */
 static bool has_lag(const struct lag_ended *ended)
 {
     return ended->end == SIM_LAG_ARRIVED || ended->end == SIM_LAG_AFTER_STORY ||
@@ -77,45 +77,34 @@ static bool has_lag(const struct lag_ended *ended)
 
 /* ---- Buckets ---------------------------------------------------------------------------------- */
 
-#define AN_OCTAVE     32
-#define FIRST_BOUND_S 1e-6
+/* A histogram uses every `step`-th bound of lag_format.h. Its last bucket also holds all longer lags. */
+struct scale {
+    size_t step, bucket_count;
+};
+#define BUCKET_COUNT_MAX 2048 /* reaches beyond 2^64 ns */
+static const struct scale fine_scale = {1, BUCKET_COUNT_MAX};
+static const struct scale coarse_scale = {SIM_LAG_COARSE_STEP, SIM_LAG_COARSE_BUCKET_COUNT};
 
-/* Powers of two, by 32nds. Products of few exact factors: every machine has the same bounds. */
-static double bound_s(size_t bucket)
+/* The lags must ascend. Infinite ones come last and are not counted. */
+static void fill_buckets(const double *lags_s, size_t count, struct scale scale,
+                         struct sim_lag_report *report, struct sim_lag_part *part)
 {
-    static const double roots[AN_OCTAVE] = {
-        1.0000000000000000000, 1.0218971486541166782, 1.0442737824274138403, 1.0671404006768236182,
-        1.0905077326652576592, 1.1143867425958925363, 1.1387886347566916537, 1.1637248587775775138,
-        1.1892071150027210667, 1.2152473599804688781, 1.2418578120734840486, 1.2690509571917332226,
-        1.2968395546510096659, 1.3252366431597412946, 1.3542555469368927283, 1.3839098819638319549,
-        1.4142135623730950488, 1.4451808069770466200, 1.4768261459394993114, 1.5091644275934227398,
-        1.5422108254079408236, 1.5759808451078864865, 1.6104903319492543082, 1.6457554781539648445,
-        1.6817928305074290861, 1.7186192981224779156, 1.7562521603732994831, 1.7947090750031071864,
-        1.8340080864093424635, 1.8741676341102999013, 1.9152065613971472939, 1.9571441241754002690,
-    };
-    return ldexp(roots[bucket % AN_OCTAVE], (int)(bucket / AN_OCTAVE)) * FIRST_BOUND_S;
-}
-
-/* Of ascending lags; what is missing comes last, and is in none. */
-static void fill_buckets(const double *lags_s, size_t count, struct sim_lag_part *part)
-{
-    size_t bucket = 0, bucket_max = 0;
-    double bound = bound_s(bucket);
-    for (size_t row = 0; row < count && isfinite(lags_s[row]); row += 1) {
-        while (bound < lags_s[row]) {
-            bucket += 1;
-            bound = bound_s(bucket);
+    struct sim_lag_bucket buckets[BUCKET_COUNT_MAX];
+    size_t row = 0;
+    for (size_t bucket = 0; row < count && isfinite(lags_s[row]); bucket += 1) {
+        RP_ASSERT(bucket < scale.bucket_count);
+        double bound_s = sim_lag_bound_s(bucket * scale.step);
+        double limit_s = bucket + 1 == scale.bucket_count ? DBL_MAX : bound_s;
+        size_t first = row;
+        while (row < count && lags_s[row] <= limit_s) {
+            row += 1;
         }
-        if (part->bucket_count == 0 || part->buckets[part->bucket_count - 1].bound_s < bound) {
-            if (part->bucket_count == bucket_max) {
-                bucket_max = bucket_max == 0 ? 16 : bucket_max * 2;
-                part->buckets = realloc(part->buckets, bucket_max * sizeof part->buckets[0]);
-                RP_ASSERT(part->buckets != NULL);
-            }
-            part->buckets[part->bucket_count++] = (struct sim_lag_bucket){.bound_s = bound};
+        if (row > first) {
+            buckets[part->bucket_count++] = (struct sim_lag_bucket){bound_s, row - first};
         }
-        part->buckets[part->bucket_count - 1].count += 1;
     }
+    part->buckets = sim_lag_report_rows(report, part->bucket_count, sizeof buckets[0]);
+    memcpy(part->buckets, buckets, part->bucket_count * sizeof buckets[0]);
 }
 
 /* ---- All copies ------------------------------------------------------------------------------- */
@@ -137,7 +126,7 @@ static void sum_all(const struct member *by_lag, size_t ended_count, double *lag
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
-/* The key of a part: window, node and kind, in the order of a report. */
+/* The key sorts parts as a report lists them: by window, node and kind. */
 static struct member member_of(size_t window, const struct lag_ended *ended)
 {
     return (struct member){(uint64_t)window << 40 | (uint64_t)ended->node->rank << 8 | ended->kind,
@@ -149,14 +138,14 @@ static size_t window_of(const struct member *member)
     return (size_t)(member->key >> 40);
 }
 
-/* Each copy in each of its windows: by part, and within a part by lag. */
+/* Lists each copy once for the whole scenario and once for its named window, sorted by part and then by lag. */
 static struct member *list_by_part(const struct sim_lag_copies *copies, const struct member *by_lag,
                                    size_t *count_out)
 {
-    struct member *members = lag_report_rows(copies->ended_count * 2, sizeof *members);
+    struct member *members = sim_calloc(copies->ended.count * 2 + 1, sizeof *members);
     size_t count = 0;
-    RP_ASSERT(copies->window_count <= UINT64_MAX >> 40);
-    for (size_t row = 0; row < copies->ended_count; row += 1) {
+    RP_ASSERT(copies->windows.count <= UINT64_MAX >> 40);
+    for (size_t row = 0; row < copies->ended.count; row += 1) {
         const struct lag_ended *ended = by_lag[row].ended;
         size_t window = lag_window_of(copies, ended->from_ns);
         members[count++] = member_of(0, ended);
@@ -165,16 +154,17 @@ static struct member *list_by_part(const struct sim_lag_copies *copies, const st
         }
     }
     *count_out = count;
-    return sorted(members, count);
+    return radix_sort(members, count);
 }
 
-static void fill_part(const struct member *members, size_t count, double *lags_s,
-                      struct sim_lag_part *part)
+static void append_part(const struct member *members, size_t count, double *lags_s,
+                        struct scale scale, struct sim_lag_report *report)
 {
+    struct sim_lag_part *part = &report->parts[report->part_count++];
     size_t lag_count = 0;
     *part = (struct sim_lag_part){
         .window = window_of(members),
-        .node = lag_report_text(members[0].ended->node->label),
+        .node = sim_lag_report_text(report, members[0].ended->node->label),
         .kind = (enum sim_lag_kind)members[0].ended->kind,
     };
     for (size_t row = 0; row < count; row += 1) {
@@ -184,30 +174,30 @@ static void fill_part(const struct member *members, size_t count, double *lags_s
         lag_count += has_lag(ended);
     }
     fill_quantiles(lags_s, lag_count, &part->sums);
-    fill_buckets(lags_s, lag_count, part);
+    fill_buckets(lags_s, lag_count, scale, report, part);
 }
 
 static void sum_parts(const struct member *members, size_t count, double *lags_s,
-                      struct sim_lag_report *report)
+                      struct scale scale, struct sim_lag_report *report)
 {
     size_t part_count = 0;
     for (size_t row = 0; row < count; row += 1) {
         part_count += row == 0 || members[row - 1].key != members[row].key;
     }
-    report->parts = lag_report_rows(part_count, sizeof report->parts[0]);
+    report->parts = sim_lag_report_rows(report, part_count, sizeof report->parts[0]);
     for (size_t first = 0; first < count;) {
         size_t last = first + 1;
         while (last < count && members[first].key == members[last].key) {
             last += 1;
         }
-        fill_part(members + first, last - first, lags_s, &report->parts[report->part_count++]);
+        append_part(members + first, last - first, lags_s, scale, report);
         first = last;
     }
 }
 
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
-/* Of the copies of one node and window. */
+/* Appends the stage totals of the members, which belong to one node and one window. */
 static void append_stages(const struct member *members, size_t count, struct sim_lag_report *report)
 {
     uint64_t copies[SIM_LAG_STAGE_COUNT] = {0};
@@ -224,7 +214,7 @@ static void append_stages(const struct member *members, size_t count, struct sim
         if (copies[stage] != 0) {
             report->stages[report->stage_count++] = (struct sim_lag_stage_sum){
                 .window = window_of(members),
-                .node = lag_report_text(members[0].ended->node->label),
+                .node = sim_lag_report_text(report, members[0].ended->node->label),
                 .stage = (enum sim_lag_stage)stage,
                 .copies = copies[stage],
                 .seconds = lag_seconds(sums_ns[stage]),
@@ -233,11 +223,11 @@ static void append_stages(const struct member *members, size_t count, struct sim
     }
 }
 
-/* Each node has a part in each of its windows at least, so parts bound the rows. */
+/* A node has at least one part in each of its windows, so the number of parts bounds the rows. */
 static void sum_stages(const struct member *members, size_t count, struct sim_lag_report *report)
 {
-    report->stages =
-        lag_report_rows(report->part_count * SIM_LAG_STAGE_COUNT, sizeof report->stages[0]);
+    report->stages = sim_lag_report_rows(report, report->part_count * SIM_LAG_STAGE_COUNT,
+                                         sizeof report->stages[0]);
     for (size_t first = 0; first < count;) {
         size_t last = first + 1;
         while (last < count && members[last].key >> 8 == members[first].key >> 8) {
@@ -248,15 +238,43 @@ static void sum_stages(const struct member *members, size_t count, struct sim_la
     }
 }
 
+static int compare_by_label_and_lag(const void *left_pointer, const void *right_pointer)
+{
+    const struct lag_ended *left = ((const struct member *)left_pointer)->ended;
+    const struct lag_ended *right = ((const struct member *)right_pointer)->ended;
+    int order = rp_view_compare(left->node->label, right->node->label);
+    return order != 0 ? order : (left->lag_ns > right->lag_ns) - (left->lag_ns < right->lag_ns);
+}
+
+void lag_report_by_node(const struct sim_lag_copies *copies, struct sim_lag_report *report)
+{
+    double *lags_s = sim_calloc(copies->ended.count + 1, sizeof *lags_s);
+    struct member *members = sim_calloc(copies->ended.count + 1, sizeof *members);
+    size_t count = 0;
+    for (size_t row = 0; row < copies->ended.count; row += 1) {
+        members[count].ended = &copies->ended.items[row];
+        count += members[count].ended->kind != SIM_LAG_REFILL;
+    }
+    qsort(members, count, sizeof *members, compare_by_label_and_lag);
+    for (size_t row = 1; row < count; row += 1) {
+        members[row].key =
+            members[row - 1].key +
+            !rp_view_equal(members[row - 1].ended->node->label, members[row].ended->node->label);
+    }
+    sum_parts(members, count, lags_s, coarse_scale, report);
+    free(members);
+    free(lags_s);
+}
+
 void lag_report_sums(const struct sim_lag_copies *copies, struct sim_lag_report *report)
 {
-    double *lags_s = lag_report_rows(copies->ended_count, sizeof *lags_s);
+    double *lags_s = sim_calloc(copies->ended.count + 1, sizeof *lags_s);
     struct member *by_lag = list_by_lag(copies);
-    sum_all(by_lag, copies->ended_count, lags_s, &report->all);
+    sum_all(by_lag, copies->ended.count, lags_s, &report->all);
     size_t count = 0;
     struct member *members = list_by_part(copies, by_lag, &count);
     free(by_lag);
-    sum_parts(members, count, lags_s, report);
+    sum_parts(members, count, lags_s, fine_scale, report);
     sum_stages(members, count, report);
     free(members);
     free(lags_s);

@@ -2,19 +2,15 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
-#include "protocol/base/table.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/base/dense.h"
+#include "sim/base/arena.h"
 
 struct pair {
     struct sim_lag_transfer sums; /* without names */
-    size_t server_bytes;
-    char server[]; /* its id */
+    struct rp_view server_id;
 };
 
-/* Bytes that one attempt brought, in their place of the file. */
+/* The byte range of a file that one attempt delivered. */
 struct piece {
     struct pair *from;
     uint64_t begin, end;
@@ -23,35 +19,31 @@ struct piece {
 /* A file that a node has asked for and not published yet. */
 struct pull {
     struct piece *pieces; /* owned; each begins where the one before it ends */
-    size_t piece_count;
-    uint64_t begin; /* of the attempt under way */
+    size_t piece_count, piece_capacity;
+    uint64_t begin; /* offset at which the current attempt starts */
 };
 
 struct puller {
-    struct rp_table pairs;  /* by id of the server; owned */
-    struct sim_dense pulls; /* by number of the path; owned */
-    size_t label_bytes;
-    char label[];
+    struct rp_table pairs;  /* struct pair by server id */
+    struct sim_dense pulls; /* owns a struct pull for each path number */
+    struct rp_view label;
 };
 
 struct sim_transfers {
     const struct rp_alloc *alloc; /* borrowed */
     struct sim_paths *paths;      /* borrowed */
-    struct sim_dense pullers;     /* by number; owned */
+    struct rp_arena arena;        /* owns the pullers, pairs and names */
+    struct sim_dense pullers;     /* by node number */
     size_t pair_count;
 };
 
-int sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths,
-                      struct sim_transfers **transfers_out)
+struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths)
 {
-    struct sim_transfers *transfers = rp_allocate_zeroed(alloc, sizeof *transfers);
-    *transfers_out = transfers;
-    if (transfers == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct sim_transfers *transfers = sim_allocate(alloc, sizeof *transfers);
     transfers->alloc = alloc;
     transfers->paths = paths;
-    return 0;
+    rp_arena_init(&transfers->arena, alloc);
+    return transfers;
 }
 
 static void free_pull(const struct sim_transfers *transfers, struct pull *pull)
@@ -65,11 +57,7 @@ static void free_pull(const struct sim_transfers *transfers, struct pull *pull)
 static void clear_puller(const struct sim_transfers *transfers, struct puller *puller)
 {
     size_t cursor = 0;
-    for (void *pair; (pair = rp_table_next(&puller->pairs, &cursor)) != NULL;) {
-        rp_release(transfers->alloc, pair);
-    }
     rp_table_clear(&puller->pairs);
-    cursor = 0;
     for (struct pull *pull; (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
         rp_release(transfers->alloc, pull->pieces);
     }
@@ -85,22 +73,21 @@ void sim_transfers_free(struct sim_transfers *transfers)
     for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
         clear_puller(transfers, puller);
     }
-    sim_dense_release_all(transfers->alloc, &transfers->pullers);
+    rp_release(transfers->alloc, (void *)transfers->pullers.items);
+    rp_arena_clear(&transfers->arena);
     rp_release(transfers->alloc, transfers);
 }
 
-/* ---- Watching ---------------------------------------------------------------------------------- */
+/* ---- Observations ---------------------------------------------------------------------------- */
 
 static struct puller *puller_of(struct sim_transfers *transfers, uint64_t number,
                                 struct rp_view label)
 {
     struct puller *puller = sim_dense_get(&transfers->pullers, number);
     if (puller == NULL) {
-        puller = rp_allocate_zeroed(transfers->alloc, sizeof *puller + label.length_bytes);
-        RP_ASSERT(puller != NULL);
+        puller = sim_arena_allocate(&transfers->arena, sizeof *puller);
+        puller->label = sim_arena_copy(&transfers->arena, label);
         rp_table_init(&puller->pairs, transfers->alloc);
-        puller->label_bytes = label.length_bytes;
-        memcpy(puller->label, label.bytes, label.length_bytes);
         sim_dense_put(transfers->alloc, &transfers->pullers, number, puller);
     }
     return puller;
@@ -117,20 +104,15 @@ static struct pair *pair_of(struct sim_transfers *transfers, struct puller *pull
 {
     struct pair *pair = rp_table_get(&puller->pairs, server);
     if (pair == NULL) {
-        pair = rp_allocate_zeroed(transfers->alloc, sizeof *pair + server.length_bytes);
-        RP_ASSERT(pair != NULL);
-        pair->server_bytes = server.length_bytes;
-        if (server.length_bytes != 0) {
-            memcpy(pair->server, server.bytes, server.length_bytes);
-        }
-        server = rp_view_make(pair->server, server.length_bytes);
-        RP_ASSERT(rp_table_put(&puller->pairs, server, pair, NULL) == 0);
+        pair = sim_arena_allocate(&transfers->arena, sizeof *pair);
+        pair->server_id = sim_arena_copy(&transfers->arena, server);
+        sim_table_put(&puller->pairs, pair->server_id, pair);
         transfers->pair_count += 1;
     }
     return pair;
 }
 
-/* What the attempt that brings the next bytes does not go on with came in vain. */
+/* Discards the received bytes from offset `end` on, and counts them as wasted. */
 static void cut_pieces(struct pull *pull, uint64_t end)
 {
     while (pull->piece_count != 0) {
@@ -151,23 +133,13 @@ static void see_dial(struct sim_transfers *transfers, struct puller *puller,
 {
     uint32_t path = path_number(transfers, seen);
     struct pull *pull = sim_dense_get(&puller->pulls, path);
-    if (pull != NULL) { /* an earlier attempt came to nothing */
+    if (pull != NULL) { /* An earlier attempt has failed. */
         pair_of(transfers, puller, seen->peer_id)->sums.retries += 1;
     } else {
-        pull = rp_allocate_zeroed(transfers->alloc, sizeof *pull);
-        RP_ASSERT(pull != NULL);
+        pull = sim_allocate(transfers->alloc, sizeof *pull);
         sim_dense_put(transfers->alloc, &puller->pulls, path, pull);
     }
     pull->begin = seen->value2;
-}
-
-static void add_piece(const struct sim_transfers *transfers, struct pull *pull, struct pair *from,
-                      uint64_t size_bytes)
-{
-    pull->pieces =
-        rp_resize(transfers->alloc, pull->pieces, (pull->piece_count + 1) * sizeof *pull->pieces);
-    RP_ASSERT(pull->pieces != NULL);
-    pull->pieces[pull->piece_count++] = (struct piece){from, pull->begin, pull->begin + size_bytes};
 }
 
 static bool is_refusal(const struct rp_observation *seen)
@@ -191,7 +163,8 @@ static void see_end(struct sim_transfers *transfers, struct puller *puller,
     }
     if (pull != NULL && seen->value2 != 0) {
         cut_pieces(pull, pull->begin);
-        add_piece(transfers, pull, pair, seen->value2);
+        *SIM_APPEND_IN(transfers->alloc, pull->pieces, pull->piece_count, pull->piece_capacity) =
+            (struct piece){pair, pull->begin, pull->begin + seen->value2};
     }
 }
 
@@ -208,48 +181,41 @@ void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct 
     }
 }
 
-/* ---- Reading ------------------------------------------------------------------------------------ */
+/* ---- The report ------------------------------------------------------------------------------ */
 
-static char *copy_text(struct rp_view before, struct rp_view text)
+/* A server is in the same cluster as its puller, so both labels have the same prefix. */
+static char *server_label(const struct puller *puller, const struct pair *pair,
+                          struct sim_lag_report *report)
 {
-    char *copy = malloc(before.length_bytes + text.length_bytes + 1);
-    RP_ASSERT(copy != NULL);
-    memcpy(copy, before.bytes, before.length_bytes);
-    if (text.length_bytes != 0) {
-        memcpy(copy + before.length_bytes, text.bytes, text.length_bytes);
+    size_t prefix_bytes = puller->label.length_bytes;
+    while (prefix_bytes != 0 && puller->label.bytes[prefix_bytes - 1] != '/') {
+        prefix_bytes -= 1;
     }
-    copy[before.length_bytes + text.length_bytes] = '\0';
-    return copy;
+    char *label = sim_lag_report_rows(report, prefix_bytes + pair->server_id.length_bytes, 1);
+    memcpy(label, puller->label.bytes, prefix_bytes);
+    memcpy(label + prefix_bytes, pair->server_id.bytes, pair->server_id.length_bytes);
+    return label;
 }
 
-/* Nodes that talk to each other are of one cluster, so the server's name begins as the puller's. */
-static void name_pair(const struct puller *puller, const struct pair *pair,
-                      struct sim_lag_transfer *row)
-{
-    struct rp_view label = rp_view_make(puller->label, puller->label_bytes), cluster = label;
-    while (cluster.length_bytes != 0 && cluster.bytes[cluster.length_bytes - 1] != '/') {
-        cluster.length_bytes -= 1;
-    }
-    row->puller = copy_text(rp_view_text(""), label);
-    row->server = copy_text(cluster, rp_view_make(pair->server, pair->server_bytes));
-}
-
-/* Gives how many rows it has filled. */
-static size_t report_puller(const struct puller *puller, struct sim_lag_transfer *rows)
+/* Returns the number of rows that it has filled. */
+static size_t report_puller(const struct puller *puller, struct sim_lag_transfer *rows,
+                            struct sim_lag_report *report)
 {
     size_t cursor = 0, count = 0;
     for (struct pull *pull; (pull = sim_dense_next(&puller->pulls, &cursor)) != NULL;) {
-        cut_pieces(pull, 0); /* nobody goes on with them any more */
+        cut_pieces(pull, 0);
     }
     cursor = 0;
+    char *label = sim_lag_report_text(report, puller->label);
     for (const struct pair *pair; (pair = rp_table_next(&puller->pairs, &cursor)) != NULL;) {
         rows[count] = pair->sums;
-        name_pair(puller, pair, &rows[count++]);
+        rows[count].puller = label;
+        rows[count++].server = server_label(puller, pair, report);
     }
     return count;
 }
 
-static int order_of_pairs(const void *left_pointer, const void *right_pointer)
+static int compare_pairs(const void *left_pointer, const void *right_pointer)
 {
     const struct sim_lag_transfer *left = left_pointer, *right = right_pointer;
     if (left->bytes != right->bytes) {
@@ -259,37 +225,31 @@ static int order_of_pairs(const void *left_pointer, const void *right_pointer)
     return order != 0 ? order : strcmp(left->puller, right->puller);
 }
 
-/* The first of them takes in the others. */
-static void sum_up_rest(struct sim_lag_transfer *rest, size_t count)
+/* Adds the other rows to the first one. */
+static void sum_up_rest(struct sim_lag_transfer *rest, size_t count, struct sim_lag_report *report)
 {
-    for (size_t row = 0; row < count; row += 1) {
-        struct sim_lag_transfer *more = &rest[row];
-        free(more->server);
-        free(more->puller);
-        if (row != 0) {
-            rest->files += more->files;
-            rest->bytes += more->bytes;
-            rest->wasted_bytes += more->wasted_bytes;
-            rest->refused += more->refused;
-            rest->broken += more->broken;
-            rest->retries += more->retries;
-        }
+    for (const struct sim_lag_transfer *more = rest + 1; more < rest + count; more += 1) {
+        rest->files += more->files;
+        rest->bytes += more->bytes;
+        rest->wasted_bytes += more->wasted_bytes;
+        rest->refused += more->refused;
+        rest->broken += more->broken;
+        rest->retries += more->retries;
     }
-    rest->server = copy_text(rp_view_text(""), rp_view_text(""));
-    rest->puller = copy_text(rp_view_text(""), rp_view_text(""));
+    rest->server = rest->puller = sim_lag_report_text(report, rp_view_text(""));
 }
 
 void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report *report)
 {
     size_t cursor = 0, count = 0;
-    struct sim_lag_transfer *rows = calloc(transfers->pair_count + 1, sizeof *rows);
-    RP_ASSERT(rows != NULL);
+    struct sim_lag_transfer *rows =
+        sim_lag_report_rows(report, transfers->pair_count, sizeof *rows);
     for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
-        count += report_puller(puller, rows + count);
+        count += report_puller(puller, rows + count, report);
     }
-    qsort(rows, count, sizeof *rows, order_of_pairs);
+    qsort(rows, count, sizeof *rows, compare_pairs);
     if (count > SIM_TRANSFER_ROWS_MAX) {
-        sum_up_rest(rows + SIM_TRANSFER_ROWS_MAX, count - SIM_TRANSFER_ROWS_MAX);
+        sum_up_rest(rows + SIM_TRANSFER_ROWS_MAX, count - SIM_TRANSFER_ROWS_MAX, report);
         count = SIM_TRANSFER_ROWS_MAX + 1;
     }
     report->transfers = rows;

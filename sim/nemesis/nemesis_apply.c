@@ -100,6 +100,11 @@ static bool set_partition(const struct change *change)
     return is_possible;
 }
 
+#define LINK_CHANCE   chance_of(decision)
+#define LINK_DURATION value_ns(decision)
+#define LINK_CASE(name, key, value, member, ...)                                                   \
+    case SIM_LINK_##name: faults.member = LINK_##value; break;
+
 /* What one directed link is to be like; `is_over`: as before. */
 static void set_link(struct sim_net *net, sim_site from, sim_site to,
                      const struct sim_decision *decision, bool is_over)
@@ -122,10 +127,7 @@ static void set_link(struct sim_net *net, sim_site from, sim_site to,
         case SIM_LINK_BANDWIDTH:
             faults.bandwidth_bytes_per_s = (uint64_t)decision->values[0];
             break;
-        case SIM_LINK_RESET: faults.reset = chance_of(decision); break;
-        case SIM_LINK_CORRUPT: faults.corrupt = chance_of(decision); break;
-        case SIM_LINK_DUPLICATE: faults.duplicate = chance_of(decision); break;
-        case SIM_LINK_REORDER: faults.reorder = chance_of(decision); break;
+            FAULT_LINK_TABLE(LINK_CASE)
         case SIM_LINK_STALL: break;
         }
     }

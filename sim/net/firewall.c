@@ -11,6 +11,7 @@ struct net_firewall {
     struct net_firewall *next; /* an older one */
     struct sim_net *net;
     struct sim_firewall_spec spec;
+    uint64_t fault_id;
     rp_time_ns since_ns;
     sim_event event; /* its end; 0: until healed */
     size_t site_count;
@@ -107,11 +108,15 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
 
 /* ---- Beginning and end ------------------------------------------------------------------------- */
 
-static void mark_left_side(const struct net_firewall *firewall, const char *name, const char *text)
+/* Publishes a record for each node of the left side. */
+static void publish_firewall(const struct net_firewall *firewall, bool is_end)
 {
+    const char *action = is_end ? "" : firewall->spec.is_reset ? "reset" : "drop";
+    struct sim_fault_record fault = {SIM_FAULT_FIREWALL, is_end, firewall->fault_id,
+                                     .text = rp_view_text(action)};
     for (sim_site site = 0; site < firewall->site_count; site += 1) {
         if ((firewall->sides[site] & SIDE_LEFT) != 0) {
-            net_mark(firewall->net, name, site, rp_view_text(text));
+            net_publish_fault(firewall->net, site, fault);
         }
     }
 }
@@ -161,7 +166,7 @@ static void firewall_over(void *context, uint64_t argument)
     struct net_firewall *firewall = context;
     struct sim_net *net = firewall->net;
     firewall->event = 0;
-    mark_left_side(firewall, "firewall-over", "");
+    publish_firewall(firewall, true);
     firewall_free(firewall);
     let_pass(net);
     net_kick(net);
@@ -177,6 +182,7 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
     firewall->next = net->firewalls;
     firewall->net = net;
     firewall->spec = *spec;
+    firewall->fault_id = ++net->last_fault_id;
     firewall->since_ns = net_now(net);
     firewall->site_count = net->site_count;
     for (size_t at = 0; at < left_count; at += 1) {
@@ -190,5 +196,5 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
         firewall->event = sim_event_queue_add(net->spec.queue, net_now(net) + spec->duration_ns,
                                               SIM_EVENT_FAULT, firewall_over, firewall, 0);
     }
-    mark_left_side(firewall, "firewall", spec->is_reset ? "reset" : "drop");
+    publish_firewall(firewall, false);
 }

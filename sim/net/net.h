@@ -28,6 +28,7 @@
 #ifndef REPLISIM_SIM_NET_NET_H
 #define REPLISIM_SIM_NET_NET_H
 
+#include "fault/link.h"
 #include "protocol/ports.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
@@ -129,10 +130,10 @@ struct sim_link_faults {
     struct sim_range jitter_ns;     /* added to each latency */
     sim_chance loss;                /* of a piece; replaces the network's when has_loss */
     uint64_t bandwidth_bytes_per_s; /* of this link alone, besides the sites'; 0: unlimited */
-    sim_chance reset;               /* a piece finds its connection reset at both ends */
-    sim_chance corrupt;             /* a bit of a piece is flipped, past the checksum of TCP */
-    sim_chance duplicate, reorder;  /* datagrams only */
     rp_time_ns late_ns;             /* data and closes take so much longer */
+#define SIM_LINK_MEMBER(name, key, value, member, ...) uint64_t member;
+    FAULT_LINK_TABLE(SIM_LINK_MEMBER)
+#undef SIM_LINK_MEMBER
 };
 void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
                       const struct sim_link_faults *faults);

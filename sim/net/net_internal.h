@@ -3,6 +3,7 @@
 #define REPLISIM_SIM_NET_NET_INTERNAL_H
 
 #include "fault/piece.h"
+#include "sim/engine/fault_record.h"
 #include "sim/net/line.h"
 #include "sim/net/net.h"
 
@@ -200,8 +201,9 @@ struct net_datagram {
 struct net_partition {
     struct net_partition *next;
     struct sim_net *net;
-    sim_event event;         /* 0: until healed */
-    sim_site isolated;       /* or SIM_SITE_NONE */
+    sim_event event;   /* 0: until healed */
+    sim_site isolated; /* or SIM_SITE_NONE */
+    uint64_t fault_id;
     struct net_link **links; /* owned: those it cuts */
     size_t link_count;
 };
@@ -210,6 +212,7 @@ struct sim_net {
     struct sim_net_spec spec;
     struct net_site *sites; /* owned */
     size_t site_count, site_max;
+    uint64_t last_fault_id;        /* numbers partitions, isolations and firewalls */
     struct net_trouble no_trouble; /* stays zeroed */
     struct net_trouble *troubles;  /* owned, the latest first */
     struct net_channel *channels;  /* owned */
@@ -266,7 +269,8 @@ rp_time_ns net_latency_middle(const struct sim_net *net, const struct net_link *
 /* The first retransmission not before now of something first sent at since_ns. */
 rp_time_ns net_retry_ns(const struct sim_net *net, rp_time_ns since_ns, rp_time_ns first_ns);
 void net_partitions_free(struct sim_net *net);
-void net_mark(struct sim_net *net, const char *name, sim_site site, struct rp_view text);
+/* Publishes a fault of this site, or of SIM_SITE_NONE, in the trace. */
+void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_record fault);
 
 /* firewall.c */
 /* Something is to pass now: sets `forgotten_ns` if the connection has been idle for too long. */

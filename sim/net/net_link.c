@@ -1,6 +1,7 @@
 /* Links between sites: their latencies, their faults, and what cuts them. */
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
@@ -181,11 +182,12 @@ bool net_is_cut(const struct sim_net *net, const struct net_link *link)
     return false;
 }
 
+#define OR_IS_SET(name, key, value, member, ...) || faults->member != 0
+
 static bool is_bent(const struct sim_link_faults *faults)
 {
     return faults->has_latency || faults->has_loss || faults->jitter_ns.high != 0 ||
-           faults->bandwidth_bytes_per_s != 0 || faults->reset != 0 || faults->corrupt != 0 ||
-           faults->duplicate != 0 || faults->reorder != 0;
+           faults->bandwidth_bytes_per_s != 0 FAULT_LINK_TABLE(OR_IS_SET);
 }
 
 void net_count_faults(const struct sim_net *net, const struct net_link *link)
@@ -242,12 +244,13 @@ rp_time_ns net_retry_ns(const struct sim_net *net, rp_time_ns since_ns, rp_time_
     return since_ns;
 }
 
-void net_mark(struct sim_net *net, const char *name, sim_site site, struct rp_view text)
+void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_record fault)
 {
-    struct rp_view none = {NULL, 0};
+    if (site != SIM_SITE_NONE) {
+        fault.node = sim_net_site_id(net, site);
+    }
     if (net->spec.trace != NULL) {
-        sim_trace_mark(net->spec.trace, net_now(net), name,
-                       site == SIM_SITE_NONE ? none : sim_net_site_id(net, site), text);
+        sim_trace_fault(net->spec.trace, net_now(net), &fault);
     }
 }
 
@@ -257,8 +260,10 @@ void sim_net_set_link(struct sim_net *net, sim_site from, sim_site to,
     struct net_link *link = troubled_link(net, from, to);
     link->trouble->faults = *faults;
     net_link_set_rate(net, link);
-    net_mark(net, is_bent(faults) || faults->late_ns != 0 ? "link" : "link-right", from,
-             sim_net_site_id(net, to));
+    net_publish_fault(net, from,
+                      (struct sim_fault_record){SIM_FAULT_LINK,
+                                                .is_end = !is_bent(faults) && faults->late_ns == 0,
+                                                .text = sim_net_site_id(net, to)});
 }
 
 const struct sim_link_faults *sim_net_link(struct sim_net *net, sim_site from, sim_site to)
@@ -273,7 +278,9 @@ void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns d
     link->trouble->stalled_until_ns = duration_ns == 0 ? 0 : net_now(net) + duration_ns;
     ease_all(net, link, former_until_ns);
     if (duration_ns != 0) {
-        net_mark(net, "stall", from, sim_net_site_id(net, to));
+        net_publish_fault(
+            net, from,
+            (struct sim_fault_record){SIM_FAULT_STALL, .text = sim_net_site_id(net, to)});
     }
 }
 
@@ -318,7 +325,10 @@ static void partition_over(void *context, uint64_t argument)
     struct net_partition *partition = context;
     struct sim_net *net = partition->net;
     partition->event = 0;
-    net_mark(net, "partition-over", partition->isolated, rp_view_text(""));
+    enum sim_fault_kind kind =
+        partition->isolated == SIM_SITE_NONE ? SIM_FAULT_PARTITION : SIM_FAULT_ISOLATE;
+    net_publish_fault(net, partition->isolated,
+                      (struct sim_fault_record){kind, .is_end = true, .id = partition->fault_id});
     partition_free(partition);
     net_kick(net);
 }
@@ -328,6 +338,7 @@ static struct net_partition *partition_new(struct sim_net *net, rp_time_ns durat
     struct net_partition *partition = sim_allocate(net->spec.alloc, sizeof *partition);
     partition->net = net;
     partition->isolated = SIM_SITE_NONE;
+    partition->fault_id = ++net->last_fault_id;
     partition->next = net->partitions;
     net->partitions = partition;
     if (duration_ns != 0) {
@@ -345,21 +356,37 @@ static void partition_cut(struct net_partition *partition, sim_site from, sim_si
     partition->link_count += 1;
 }
 
-/* "a, b | c", as much of it as fits. */
-static void mark_partition(struct sim_net *net, const sim_site *sources, size_t source_count,
-                           const sim_site *targets, size_t target_count, bool is_oneway)
+/* The text of the mark is "a, b | c", cut to this length. */
+#define PARTITION_TEXT_BYTES_MAX 511
+
+static void publish_partition(const struct net_partition *partition, const sim_site *sources,
+                              size_t source_count, const sim_site *targets, size_t target_count,
+                              bool is_oneway)
 {
-    char text[512] = "";
-    size_t length = 0;
-    for (size_t at = 0; at < source_count + target_count && length + 1 < sizeof text; at += 1) {
-        struct rp_view id =
+    struct sim_net *net = partition->net;
+    struct rp_view *ids =
+        sim_allocate(net->spec.alloc, (source_count + target_count + 1) * sizeof *ids);
+    struct sim_builder text = {0};
+    for (size_t at = 0; at < source_count + target_count; at += 1) {
+        ids[at] =
             sim_net_site_id(net, at < source_count ? sources[at] : targets[at - source_count]);
-        const char *join = at == 0 ? "" : at != source_count ? ", " : is_oneway ? " -> " : " | ";
-        int more = snprintf(text + length, sizeof text - length, "%s%.*s", join,
-                            (int)id.length_bytes, (const char *)id.bytes);
-        length += more > 0 ? (size_t)more : 0;
+        sim_builder_text(&text, at == 0              ? ""
+                                : at != source_count ? ", "
+                                : is_oneway          ? " -> "
+                                                     : " | ");
+        sim_builder_append(&text, ids[at]);
     }
-    net_mark(net, "partition", SIM_SITE_NONE, rp_view_text(text));
+    if (text.length_bytes > PARTITION_TEXT_BYTES_MAX) {
+        sim_builder_truncate(&text, PARTITION_TEXT_BYTES_MAX);
+    }
+    net_publish_fault(net, SIM_SITE_NONE,
+                      (struct sim_fault_record){
+                          SIM_FAULT_PARTITION, .id = partition->fault_id,
+                          .text = sim_builder_view(&text),
+                          .sides = {{ids, source_count}, {ids + source_count, target_count}},
+                          .is_oneway = is_oneway});
+    sim_builder_clear(&text);
+    rp_release(net->spec.alloc, ids);
 }
 
 void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t source_count,
@@ -367,7 +394,7 @@ void sim_net_partition(struct sim_net *net, const sim_site *sources, size_t sour
                        rp_time_ns duration_ns)
 {
     struct net_partition *partition = partition_new(net, duration_ns);
-    mark_partition(net, sources, source_count, targets, target_count, is_oneway);
+    publish_partition(partition, sources, source_count, targets, target_count, is_oneway);
     partition->links = sim_allocate(net->spec.alloc, (source_count * target_count * 2 + 1) *
                                                          sizeof(struct net_link *));
     for (size_t source = 0; source < source_count; source += 1) {
@@ -388,7 +415,8 @@ void sim_net_isolate(struct sim_net *net, sim_site site, rp_time_ns duration_ns)
     struct net_partition *partition = partition_new(net, duration_ns);
     partition->isolated = site;
     net->sites[site].isolated_count += 1;
-    net_mark(net, "isolate", site, rp_view_text(""));
+    net_publish_fault(net, site,
+                      (struct sim_fault_record){SIM_FAULT_ISOLATE, .id = partition->fault_id});
 }
 
 void sim_net_end_isolation(struct sim_net *net, sim_site site)
@@ -405,7 +433,9 @@ void sim_net_end_isolation(struct sim_net *net, sim_site site)
 void sim_net_set_inbound(struct sim_net *net, sim_site site, enum sim_net_inbound inbound)
 {
     net->sites[site].inbound = inbound;
-    net_mark(net, inbound == SIM_NET_ANSWERS ? "inbound-right" : "inbound", site, rp_view_text(""));
+    net_publish_fault(
+        net, site,
+        (struct sim_fault_record){SIM_FAULT_INBOUND, .is_end = inbound == SIM_NET_ANSWERS});
     net_kick(net);
 }
 
@@ -427,7 +457,8 @@ static void heal_link(struct sim_net *net, struct net_link *link)
 
 void sim_net_heal(struct sim_net *net)
 {
-    net_mark(net, "heal", SIM_SITE_NONE, rp_view_text(""));
+    net_publish_fault(net, SIM_SITE_NONE,
+                      (struct sim_fault_record){SIM_FAULT_NETWORK, .is_end = true});
     net_partitions_free(net);
     net_firewalls_free(net);
     for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {

@@ -113,8 +113,11 @@ static const struct sim_variant hostiles[] = {FAULT_HOSTILE_TABLE(HOSTILE_ROW)};
     .lua = "c.net:" call "($left, $right, " value ") c:sleep($time) c.net:" call                   \
            "($left, $right, " none ")",                                                            \
     .targets = SIM_TARGET_ENDS
-#define LINK(key, text)  ENDS("link", "{ " key " = " text " }", "{}")
-#define LINK_CHANCE(key) key, LINK(key, "$chance"), .values = {"per_1024"}
+#define LINK(key, text)    ENDS("link", "{ " key " = " text " }", "{}")
+#define LINK_CHANCE(key)   key, LINK(key, "$chance"), .values = {"per_1024"}
+#define LINK_DURATION(key) key, LINK(key, "$ms"), .values = {key "_ms"}
+#define LINK_ROW(name, key, value, member, low, high, about)                                       \
+    {LINK_##value(key), .drawn = {{low, high, 1}}},
 static const struct sim_variant links[] = {
     [SIM_LINK_LATENCY] = {"latency", LINK("latency", "$ms"), .values = {"latency_ms"},
                           .drawn = {{5, 300, 1}}},
@@ -123,12 +126,8 @@ static const struct sim_variant links[] = {
     [SIM_LINK_LOSS] = {LINK_CHANCE("loss"), .drawn = {{10, 200, 1}}},
     [SIM_LINK_BANDWIDTH] = {"bandwidth", LINK("bandwidth", "\"$numberB/s\""),
                             .values = {"bytes_per_s"}, .drawn = {{20000, 2000000, 1}}},
-    [SIM_LINK_RESET] = {LINK_CHANCE("reset"), .drawn = {{1, 40, 1}}},
-    [SIM_LINK_CORRUPT] = {LINK_CHANCE("corrupt"), .drawn = {{1, 20, 1}}},
-    [SIM_LINK_DUPLICATE] = {LINK_CHANCE("duplicate"), .drawn = {{50, 500, 1}}},
-    [SIM_LINK_REORDER] = {LINK_CHANCE("reorder"), .drawn = {{50, 500, 1}}},
-    [SIM_LINK_STALL] = {"stall", .lua = "c.net:link($left, $right, { stall = $time })",
-                        .targets = SIM_TARGET_ENDS},
+    FAULT_LINK_TABLE(LINK_ROW) /* each with its comma */
+    {"stall", .lua = "c.net:link($left, $right, { stall = $time })", .targets = SIM_TARGET_ENDS},
 };
 static const struct sim_variant segments[] = {
     [SIM_SEGMENT_BYTES] = {"bytes", ENDS("segment", "{ sizes = { 1 } }", "{}")},

@@ -6,6 +6,7 @@
 #ifndef REPLISIM_SIM_RESULT_DECISION_H
 #define REPLISIM_SIM_RESULT_DECISION_H
 
+#include "fault/link.h"
 #include "protocol/base/types.h"
 
 /* X(name, text, about, variants, draw, set, is_undone): the kinds of random trouble. `variants` is a
@@ -120,15 +121,13 @@ enum sim_clock_variant {
     SIM_CLOCK_JUMP_OUTSIDE,
     SIM_CLOCK_DRIFT_HARD
 };
+#define SIM_LINK_VARIANT(name, ...) SIM_LINK_##name,
 enum sim_link_variant {
     SIM_LINK_LATENCY,
     SIM_LINK_JITTER,
     SIM_LINK_LOSS,
     SIM_LINK_BANDWIDTH,
-    SIM_LINK_RESET,
-    SIM_LINK_CORRUPT,
-    SIM_LINK_DUPLICATE,
-    SIM_LINK_REORDER,
+    FAULT_LINK_TABLE(SIM_LINK_VARIANT) /* each with its comma */
     SIM_LINK_STALL
 };
 enum sim_snapshot_variant { SIM_SNAPSHOT_TAKE, SIM_SNAPSHOT_TRUNCATE };

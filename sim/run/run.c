@@ -25,7 +25,9 @@ static void on_mark(void *context, const struct sim_trace_record *record)
 {
     struct sim_run *run = context;
     rp_time_ns now_ns = record->time_ns > run->zero_ns ? record->time_ns - run->zero_ns : 0;
-    sim_faults_mark(run->faults, record->name, record->node_id, record->data, now_ns);
+    if (record->fault != NULL) {
+        sim_faults_record(run->faults, record->fault, now_ns);
+    }
 }
 
 /* Disks are the run's; what is seen on one is the business of the cluster that its pod is of. */
@@ -181,10 +183,10 @@ static void make_parts(struct sim_run *run, uint64_t permutation_key)
     run->bodies = sim_bodies_new(alloc);
     run->dns = sim_dns_new(alloc, run->seed);
     sim_paths_init(&run->paths, alloc);
-    sim_must_succeed(sim_lag_copies_new(alloc, &run->paths, &run->copies));
-    sim_must_succeed(sim_staleness_new(alloc, &run->staleness));
-    sim_must_succeed(sim_transfers_new(alloc, &run->paths, &run->transfers));
-    sim_must_succeed(sim_faults_new(alloc, &run->faults));
+    run->copies = sim_lag_copies_new(alloc, &run->paths);
+    run->staleness = sim_staleness_new(alloc);
+    run->transfers = sim_transfers_new(alloc, &run->paths);
+    run->faults = sim_faults_new(alloc);
     sim_trace_listen_marks(run->trace, &(struct sim_trace_listener){run, on_mark});
     sim_must_succeed(rp_entry_pool_new(alloc, &run->pool));
 }

@@ -107,7 +107,7 @@ static bool is_event(const char *line)
     return comma == NULL || strncmp(comma, ",\"name\":", 8) == 0;
 }
 
-/* Older traces have neither `time_s`, the last key of a line, nor the mark `release`. Both are ignored. */
+/* Older traces have neither the mark `release`, nor `time_s` and the keys that follow it. These are ignored. */
 #define STORY_TIME_KEY ",\"time_s\":"
 
 static bool is_compared(const char *line, bool is_events_only)

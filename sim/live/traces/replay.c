@@ -21,14 +21,10 @@ int sim_replay_new(const struct rp_alloc *alloc, const struct sim_replay_disks *
     rp_table_init(&replay->files, alloc);
     rp_table_init(&replay->codes, alloc);
     sim_paths_init(&replay->paths, alloc);
-    int error = sim_lag_copies_new(alloc, &replay->paths, &replay->copies);
-    error = error == 0 ? sim_staleness_new(alloc, &replay->staleness) : error;
-    error = error == 0 ? sim_transfers_new(alloc, &replay->paths, &replay->transfers) : error;
-    error = error == 0 ? sim_faults_new(alloc, &replay->faults) : error;
-    if (error != 0) {
-        sim_replay_free(replay);
-        return error;
-    }
+    replay->copies = sim_lag_copies_new(alloc, &replay->paths);
+    replay->staleness = sim_staleness_new(alloc);
+    replay->transfers = sim_transfers_new(alloc, &replay->paths);
+    replay->faults = sim_faults_new(alloc);
     *replay_out = replay;
     return 0;
 }
@@ -168,9 +164,9 @@ static void take_mark_of_node(struct sim_replay *replay, struct replay_node *nod
 static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *entry)
 {
     enum rp_release release;
-    char name[32];
-    snprintf(name, sizeof name, "%.*s", (int)entry->mark.length_bytes, entry->mark.bytes);
-    sim_faults_mark(replay->faults, name, entry->node, entry->text, replay_story_time(replay));
+    if (entry->is_fault) {
+        sim_faults_record(replay->faults, &entry->fault, replay_story_time(replay));
+    }
     if (is_text(entry->mark, "phase") && is_text(entry->text, "story")) {
         begin_story(replay);
     } else if (is_text(entry->mark, "phase")) {

@@ -415,7 +415,7 @@ bool shrink_trial_witness(const struct shrink_trials *trials, const char *text,
     alone.record_max = 0;
     struct shrink_report failing = *known;
     failing.failure = trials->target; /* others may have come before it */
-    struct shrink_witness *witness = shrink_witness_new(text, &failing);
+    struct shrink_witness *witness = shrink_witness_new(&failing);
     struct job job = {
         .text = text, .is_cut = true, .witness = witness, .lines = lines, .picture = picture};
     bool is_run = run_alone(&alone, &job, report_out);

@@ -209,10 +209,6 @@ static void on_record(void *context, const struct sim_trace_record *record)
     switch (record->sort) {
     case SIM_TRACE_EVENT: /* about to run: what the one before did is done */
         witness_settle(witness);
-        if (witness->is_cut_changed) {
-            witness_end_partitions(witness, witness->event_s);
-            witness->is_cut_changed = false;
-        }
         witness->event_s = sim_world_seconds(witness->world, record->time_ns);
         witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
                                     ? record->argument & UINT32_MAX
@@ -226,13 +222,12 @@ static void on_record(void *context, const struct sim_trace_record *record)
 
 /* ---- Birth and end -------------------------------------------------------------------------------------- */
 
-struct shrink_witness *shrink_witness_new(const char *text, const struct shrink_report *known)
+struct shrink_witness *shrink_witness_new(const struct shrink_report *known)
 {
     static const size_t kept[SHRINK_RANK_COUNT] = {1024, 8192, 1024, 64};
     struct shrink_witness *witness = shrink_grow(NULL, sizeof *witness);
     memset(witness, 0, sizeof *witness);
     witness->known = *known;
-    witness->text = text;
     witness->is_loss = sim_is_loss(known->failure.place);
     witness->subjects = shrink_subjects_of(known->failure.property);
     witness->message_site = WITNESS_NO_SITE;

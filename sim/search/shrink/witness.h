@@ -61,16 +61,17 @@ enum shrink_harm {
 struct shrink_struck {
     enum shrink_harm harm;
     double begin_s, end_s; /* HUGE_VAL: not over */
-    char node[SHRINK_ID_MAX], peer[SHRINK_ID_MAX];
+    char node[SHRINK_ID_MAX];
     char words[160];
-    unsigned link_count; /* bad lines that the words are about */
-    const char *mark;    /* constant; of the trace, that told of it */
+    uint64_t partition_id; /* the id of the fault record, or 0 for other faults */
+    unsigned link_count;   /* bad lines that the words are about */
+    const char *mark;      /* constant; of the trace, that told of it */
 };
 
 struct shrink_witness;
 
-/* Out of memory ends the process. `known`: how the run of that text fails; copied. The text is borrowed. */
-struct shrink_witness *shrink_witness_new(const char *text, const struct shrink_report *known);
+/* Out of memory ends the process. `known`: how the run of that text fails; copied. */
+struct shrink_witness *shrink_witness_new(const struct shrink_report *known);
 void shrink_witness_free(struct shrink_witness *witness);
 /* When the world begins. */
 void shrink_witness_begin(struct shrink_witness *witness, struct sim_world *world);

@@ -1,8 +1,10 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
 #include "sim/cluster/loss.h"
 #include "sim/cluster/world.h"
+#include "sim/engine/fault_record.h"
 #include "sim/search/shrink/witness_internal.h"
 
 /* ---- Faults -------------------------------------------------------------------------------------------- */
@@ -34,128 +36,62 @@ static void recover(struct shrink_witness *witness, const char *mark, double now
     }
 }
 
-static bool is_name_end(char byte)
+/* Adds the partition to each node of its smaller side. */
+static void begin_partition(struct shrink_witness *witness, double now_s,
+                            const struct sim_fault_record *fault)
 {
-    return byte == '\0' || byte == ',' || byte == ' ';
-}
-
-/* "a, b | c": told of the smaller side. */
-static void partition(struct shrink_witness *witness, double now_s, const char *text)
-{
-    const char *middle = strstr(text, " | ");
-    bool is_oneway = middle == NULL;
-    middle = is_oneway ? strstr(text, " -> ") : middle;
-    if (middle == NULL) {
-        return;
+    bool is_first_smaller = fault->sides[0].count <= fault->sides[1].count;
+    struct sim_fault_side smaller = fault->sides[!is_first_smaller];
+    struct sim_fault_side larger = fault->sides[is_first_smaller];
+    struct sim_builder others = {0};
+    for (size_t row = 0; row < larger.count; row += 1) {
+        sim_builder_text(&others, row == 0 ? "" : ", ");
+        sim_builder_append(&others, larger.nodes[row]);
     }
-    char sides[2][512];
-    (void)snprintf(sides[0], sizeof sides[0], "%.*s", (int)(middle - text), text);
-    (void)snprintf(sides[1], sizeof sides[1], "%s", middle + (is_oneway ? 4 : 3));
-    size_t counts[2] = {1, 1};
-    for (int side = 0; side < 2; side += 1) {
-        for (const char *at = sides[side]; *at != '\0'; at += 1) {
-            counts[side] += *at == ',';
-        }
-    }
-    int smaller = counts[0] <= counts[1] ? 0 : 1;
-    const char *others = sides[1 - smaller];
-    char words[160];
-    (void)snprintf(words, sizeof words, "%s %.90s%s",
-                   !is_oneway     ? "cut off from"
-                   : smaller == 0 ? "cannot reach"
-                                  : "hears nothing of",
-                   others, strlen(others) > 90 ? "..." : "");
-    for (const char *at = sides[smaller]; *at != '\0';) {
-        size_t length = 0;
-        while (!is_name_end(at[length])) {
-            length += 1;
-        }
+    for (size_t row = 0; row < smaller.count; row += 1) {
         struct shrink_struck *struck =
-            strike(witness, "partition", SHRINK_HARM_CUT, now_s, rp_view_make(at, length), words);
+            strike(witness, "partition", SHRINK_HARM_CUT, now_s, smaller.nodes[row], "");
         if (struck != NULL) {
-            (void)snprintf(struck->peer, sizeof struck->peer, "%.*s", (int)strcspn(others, ","),
-                           others);
-        }
-        at += length + strspn(at + length, ", ");
-    }
-}
-
-static sim_site site_of(struct sim_net *net, const char *id)
-{
-    for (sim_site site = 0; site < sim_net_site_count(net); site += 1) {
-        if (rp_view_equal(sim_net_site_id(net, site), rp_view_text(id))) {
-            return site;
+            struck->partition_id = fault->id;
+            (void)snprintf(struck->words, sizeof struck->words, "%s %.90s%s",
+                           !fault->is_oneway  ? "cut off from"
+                           : is_first_smaller ? "cannot reach"
+                                              : "hears nothing of",
+                           others.bytes, others.length_bytes > 90 ? "..." : "");
         }
     }
-    return SIM_SITE_NONE;
+    sim_builder_clear(&others);
 }
 
-/* Marks do not say which partition is over: the network does. */
-void witness_end_partitions(struct shrink_witness *witness, double now_s)
+/* Ends the partition that the record refers to, or all of them when the network heals. */
+static void end_partitions(struct shrink_witness *witness, double now_s,
+                           const struct sim_fault_record *fault)
 {
-    struct sim_net *net = sim_world_net(witness->world);
     for (size_t at = 0; at < witness->struck_count; at += 1) {
         struct shrink_struck *struck = &witness->struck[at];
-        if (struck->harm != SHRINK_HARM_CUT || struck->end_s != HUGE_VAL ||
-            struck->peer[0] == '\0') {
-            continue;
+        if (struck->partition_id != 0 && struck->end_s == HUGE_VAL &&
+            (fault->kind == SIM_FAULT_NETWORK || fault->id == struck->partition_id)) {
+            struck->end_s = now_s;
         }
-        sim_site left = site_of(net, struck->node), right = site_of(net, struck->peer);
-        bool is_cut = left != SIM_SITE_NONE && right != SIM_SITE_NONE &&
-                      (sim_net_is_cut(net, left, right) || sim_net_is_cut(net, right, left));
-        struck->end_s = is_cut ? struck->end_s : now_s;
     }
 }
 
+/* The other faults that an explanation shows. Kills and stops come from the notes of the trace. */
 static const struct {
-    const char *begin, *end, *words;
+    const char *words;
     enum shrink_harm harm;
-} marks[] = {
-    {"isolate", "partition-over", "cut off from all others", SHRINK_HARM_CUT},
-    {"inbound", "inbound-right", "nobody can connect to it", SHRINK_HARM_CUT},
-    {"link", "link-right", "a slow or bad link to", SHRINK_HARM_CUT},
-    {"firewall", "firewall-over", "a firewall forgets its idle connections:", SHRINK_HARM_CUT},
-    {"disk", "disk-right", "its disk is bad", SHRINK_HARM_DISK},
-    {"clock", "clock-right", "its clock is wrong", SHRINK_HARM_CLOCK},
-    {"pause", "thaw", "is paused", SHRINK_HARM_PAUSE},
-    {"hostile", "hostile-right", "sends forged data", SHRINK_HARM_HOSTILE},
-    {"remove", "", "somebody removes", SHRINK_HARM_MOMENT},
-    {"corrupt", "", "somebody damages", SHRINK_HARM_MOMENT},
+} kinds[SIM_FAULT_KIND_COUNT] = {
+    [SIM_FAULT_ISOLATE] = {"cut off from all others", SHRINK_HARM_CUT},
+    [SIM_FAULT_INBOUND] = {"nobody can connect to it", SHRINK_HARM_CUT},
+    [SIM_FAULT_LINK] = {"a slow or bad link to", SHRINK_HARM_CUT},
+    [SIM_FAULT_FIREWALL] = {"a firewall forgets its idle connections:", SHRINK_HARM_CUT},
+    [SIM_FAULT_DISK] = {"its disk is bad", SHRINK_HARM_DISK},
+    [SIM_FAULT_CLOCK] = {"its clock is wrong", SHRINK_HARM_CLOCK},
+    [SIM_FAULT_PAUSE] = {"is paused", SHRINK_HARM_PAUSE},
+    [SIM_FAULT_HOSTILE] = {"sends forged data", SHRINK_HARM_HOSTILE},
+    [SIM_FAULT_REMOVE] = {"somebody removes", SHRINK_HARM_MOMENT},
+    [SIM_FAULT_CORRUPT] = {"somebody damages", SHRINK_HARM_MOMENT},
 };
-
-/* Marks do not say what is wrong with a disk or clock; the scenario does: `n:disk{ torn = 1 }`. The only
- * such call on a line that names the node, or the only one there is. */
-static void put_settings(const struct shrink_witness *witness, const char *call, const char *node,
-                         char *words, size_t words_bytes)
-{
-    char opening[32], quoted[SHRINK_ID_MAX + 2], found[2][80] = {"", ""};
-    bool is_many[2] = {false, false};
-    (void)snprintf(opening, sizeof opening, ":%s{ ", call);
-    (void)snprintf(quoted, sizeof quoted, "\"%s\"", node);
-    for (const char *at = witness->text; (at = strstr(at, opening)) != NULL;) {
-        const char *line = at, *settings = at + strlen(opening);
-        while (line > witness->text && line[-1] != '\n') {
-            line -= 1;
-        }
-        size_t length = strcspn(settings, "}\n");
-        const char *name = strstr(line, quoted);
-        bool is_own = name != NULL && name < at;
-        char text[80];
-        (void)snprintf(text, sizeof text, "%.*s", (int)(length > 0 ? length - 1 : 0), settings);
-        at = settings;
-        if (length == 0 || length > 70 || strstr(text, "= false") != NULL) {
-            continue;
-        }
-        is_many[is_own] =
-            is_many[is_own] || (found[is_own][0] != '\0' && strcmp(found[is_own], text) != 0);
-        memcpy(found[is_own], text, sizeof text);
-    }
-    int chosen = found[1][0] != '\0';
-    size_t used = strlen(words);
-    if (found[chosen][0] != '\0' && !is_many[chosen]) {
-        (void)snprintf(words + used, words_bytes - used, ": %s", found[chosen]);
-    }
-}
 
 /* Lines of a node that go bad together are told together. */
 static bool joins_links(struct shrink_witness *witness, double now_s, struct rp_view node)
@@ -175,31 +111,55 @@ static bool joins_links(struct shrink_witness *witness, double now_s, struct rp_
     return false;
 }
 
-static void strike_marked(struct shrink_witness *witness, const struct sim_trace_record *record,
-                          size_t row, const char *text)
+static void begin_fault(struct shrink_witness *witness, double now_s,
+                        const struct sim_fault_record *fault)
 {
-    double now_s = sim_world_seconds(witness->world, record->time_ns);
-    bool is_link = strcmp(record->name, "link") == 0;
-    bool has_text = text[0] != '\0' && strcmp(record->name, "hostile") != 0;
-    char words[160], node[SHRINK_ID_MAX];
-    witness_copy(node, sizeof node, record->node_id);
-    (void)snprintf(words, sizeof words, "%s%s%.120s", marks[row].words, has_text ? " " : "",
-                   has_text ? text : "");
-    if (!has_text) {
-        put_settings(witness, record->name, node, words, sizeof words);
-    }
-    if (is_link && joins_links(witness, now_s, record->node_id)) {
+    bool is_link = fault->kind == SIM_FAULT_LINK;
+    if (is_link && joins_links(witness, now_s, fault->node)) {
         return;
     }
-    struct shrink_struck *struck =
-        strike(witness, marks[row].begin, marks[row].harm, now_s, record->node_id, words);
+    struct sim_builder words = {0};
+    sim_builder_text(&words, kinds[fault->kind].words);
+    if (fault->setting_count == 0 && fault->text.length_bytes != 0) {
+        char text[121];
+        witness_copy(text, sizeof text, fault->text);
+        sim_builder_format(&words, " %s", text);
+    }
+    const char *separator = ": ";
+    for (size_t row = 0; row < fault->setting_count; row += 1) {
+        if (fault->settings[row].value.length_bytes != 0) {
+            sim_builder_text(&words, separator);
+            sim_builder_append(&words, fault->settings[row].key);
+            sim_builder_text(&words, " = ");
+            sim_builder_append(&words, fault->settings[row].value);
+            separator = ", ";
+        }
+    }
+    struct shrink_struck *struck = strike(witness, sim_fault_mark(fault->kind, false),
+                                          kinds[fault->kind].harm, now_s, fault->node, words.bytes);
     if (struck != NULL) {
         struck->link_count = is_link;
     }
+    sim_builder_clear(&words);
 }
 
-/* A disk does not have the lost file any more. False: the mark tells of something else. */
-static bool see_loss(struct shrink_witness *witness, const struct sim_trace_record *record)
+static void see_fault(struct shrink_witness *witness, double now_s,
+                      const struct sim_fault_record *fault)
+{
+    /* When a file was lost, `see_loss` reports the damage to that file only. */
+    bool is_shown = kinds[fault->kind].words != NULL &&
+                    !(witness->is_loss && kinds[fault->kind].harm == SHRINK_HARM_MOMENT);
+    if (fault->kind == SIM_FAULT_PARTITION || fault->kind == SIM_FAULT_NETWORK) {
+        (fault->is_end ? end_partitions : begin_partition)(witness, now_s, fault);
+    } else if (is_shown && fault->is_end) {
+        recover(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
+    } else if (is_shown) {
+        begin_fault(witness, now_s, fault);
+    }
+}
+
+/* A disk does not have the lost file any more. */
+static void see_loss(struct shrink_witness *witness, const struct sim_trace_record *record)
 {
     static const struct {
         const char *mark, *words;
@@ -220,35 +180,18 @@ static bool see_loss(struct shrink_witness *witness, const struct sim_trace_reco
             if (witness_rank(witness, event.path, 0) == SHRINK_OF_FILE) {
                 witness_add(witness, SHRINK_OF_FILE, &event);
             }
-            return true;
         }
     }
-    return false;
 }
 
 void witness_mark(struct shrink_witness *witness, const struct sim_trace_record *record)
 {
-    double now_s = sim_world_seconds(witness->world, record->time_ns);
-    char text[512];
-    if (witness->is_loss && see_loss(witness, record)) {
-        return;
-    }
-    witness_copy(text, sizeof text, record->data);
-    witness->is_closing =
-        witness->is_closing || (strcmp(record->name, "phase") == 0 && strcmp(text, "closing") == 0);
-    witness->is_cut_changed = witness->is_cut_changed || strcmp(record->name, "heal") == 0 ||
-                              strcmp(record->name, "partition-over") == 0;
-    if (strcmp(record->name, "partition") == 0) {
-        partition(witness, now_s, text);
-    }
-    for (size_t row = 0; row < sizeof marks / sizeof marks[0]; row += 1) {
-        bool is_of_file =
-            marks[row].harm == SHRINK_HARM_MOMENT; /* `see_loss` tells of the lost one */
-        if (strcmp(record->name, marks[row].begin) == 0 && !(is_of_file && witness->is_loss)) {
-            strike_marked(witness, record, row, text);
-        } else if (strcmp(record->name, marks[row].end) == 0 && record->node_id.length_bytes > 0) {
-            recover(witness, marks[row].begin, now_s, record->node_id);
-        }
+    if (record->fault != NULL) {
+        see_fault(witness, sim_world_seconds(witness->world, record->time_ns), record->fault);
+    } else if (strcmp(record->name, "phase") == 0) {
+        witness->is_closing |= rp_view_equal(record->data, rp_view_text("closing"));
+    } else if (witness->is_loss) {
+        see_loss(witness, record);
     }
 }
 

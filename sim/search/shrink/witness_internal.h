@@ -23,7 +23,6 @@ struct pending {
 };
 
 struct shrink_witness {
-    const char *text; /* borrowed; of the scenario */
     struct shrink_report known;
     struct sim_world *world; /* borrowed */
     struct sim_net_tap tap;
@@ -55,7 +54,7 @@ struct shrink_witness {
     /* Of the event that runs, when it brings a consensus message; else WITNESS_NO_SITE. */
     uint64_t message_site;
     double event_s;
-    bool is_cut_changed, is_closing;
+    bool is_closing;
 };
 
 /* ---- witness.c ---- */
@@ -91,8 +90,6 @@ void witness_lose_late(struct shrink_witness *witness);
 
 void witness_mark(struct shrink_witness *witness, const struct sim_trace_record *record);
 void witness_note(struct shrink_witness *witness, const struct sim_trace_record *record);
-/* After an event in which one ended. */
-void witness_end_partitions(struct shrink_witness *witness, double now_s);
 
 /* ---- witness_text.c ---- */
 

@@ -6,22 +6,12 @@
 #include <stdlib.h>
 
 #include "protocol/replication/fetch_client.h"
-#include "sim/base/alloc.h"
+#include "sim/base/memory.h"
 #include "tests/lib/test.h"
 
-static char *copied(const char *text)
-{
-    char *copy = strdup(text);
-    ck_assert_ptr_nonnull(copy);
-    return copy;
-}
-
-static void *rows(size_t count, size_t size_bytes)
-{
-    void *list = calloc(count, size_bytes);
-    ck_assert_ptr_nonnull(list);
-    return list;
-}
+/* These macros allocate in the variable `report`. */
+#define REPORT_TEXT(text)              sim_lag_report_text(&report, rp_view_text(text))
+#define REPORT_ROWS(count, size_bytes) sim_lag_report_rows(&report, count, size_bytes)
 
 /* ---- The report as JSON ------------------------------------------------------------------------ */
 
@@ -66,38 +56,39 @@ TEST(rows_have_the_keys_of_the_contract)
                                     .transfer_count = 1,
                                     .stage_count = 1,
                                     .slow_copy_count = 1};
-    report.windows = rows(2, sizeof report.windows[0]);
-    report.windows[0] = (struct sim_lag_window){copied(""), 0, 9};
-    report.windows[1] = (struct sim_lag_window){copied("update"), 4, 9};
-    report.parts = rows(1, sizeof report.parts[0]);
+    report.windows = REPORT_ROWS(2, sizeof report.windows[0]);
+    report.windows[0] = (struct sim_lag_window){REPORT_TEXT(""), 0, 9};
+    report.windows[1] = (struct sim_lag_window){REPORT_TEXT("update"), 4, 9};
+    report.parts = REPORT_ROWS(1, sizeof report.parts[0]);
     report.parts[0] = (struct sim_lag_part){
         .window = 1,
-        .node = copied("reader-1"),
+        .node = REPORT_TEXT("reader-1"),
         .kind = SIM_LAG_FILL,
         .sums = {.ends = {[SIM_LAG_ARRIVED] = 2, [SIM_LAG_MISSING] = 1},
                  .p50_s = 0.5,
                  .p90_s = INFINITY,
                  .p99_s = INFINITY,
                  .max_s = INFINITY},
-        .buckets = rows(1, sizeof(struct sim_lag_bucket)),
+        .buckets = REPORT_ROWS(1, sizeof(struct sim_lag_bucket)),
         .bucket_count = 1,
     };
     report.parts[0].buckets[0] = (struct sim_lag_bucket){0.5, 2};
-    report.staleness = rows(1, sizeof report.staleness[0]);
-    report.staleness[0] = (struct sim_lag_staleness){copied("reader-1"), 3, 8, 1.5, 2, 1, 0.5};
-    report.transfers = rows(1, sizeof report.transfers[0]);
-    report.transfers[0] =
-        (struct sim_lag_transfer){copied("writer-1"), copied("reader-1"), 2, 2048, 24, 1, 2, 3};
-    report.stages = rows(1, sizeof report.stages[0]);
-    report.stages[0] = (struct sim_lag_stage_sum){1, copied("reader-1"), SIM_LAG_QUEUED, 2, 0.25};
-    report.slow_copies = rows(1, sizeof report.slow_copies[0]);
+    report.staleness = REPORT_ROWS(1, sizeof report.staleness[0]);
+    report.staleness[0] = (struct sim_lag_staleness){REPORT_TEXT("reader-1"), 3, 8, 1.5, 2, 1, 0.5};
+    report.transfers = REPORT_ROWS(1, sizeof report.transfers[0]);
+    report.transfers[0] = (struct sim_lag_transfer){
+        REPORT_TEXT("writer-1"), REPORT_TEXT("reader-1"), 2, 2048, 24, 1, 2, 3};
+    report.stages = REPORT_ROWS(1, sizeof report.stages[0]);
+    report.stages[0] =
+        (struct sim_lag_stage_sum){1, REPORT_TEXT("reader-1"), SIM_LAG_QUEUED, 2, 0.25};
+    report.slow_copies = REPORT_ROWS(1, sizeof report.slow_copies[0]);
     report.slow_copies[0] = (struct sim_lag_slow_copy){
-        .node = copied("reader-1"),
-        .path = copied("db/\xff"),
+        .node = REPORT_TEXT("reader-1"),
+        .path = REPORT_TEXT("db/\xff"),
         .committed_s = 4.5,
         .lag_s = INFINITY,
         .attempts = 3,
-        .last_code = copied("file_not_on_peer"),
+        .last_code = REPORT_TEXT("file_not_on_peer"),
         .stages_s = {0, 1, 2, 3, 4, 5},
     };
     assert_member(&report, "windows",
@@ -154,7 +145,7 @@ static struct record begun(void)
     struct record record = {.paths = malloc(sizeof *record.paths), .index = 1};
     ck_assert_ptr_nonnull(record.paths);
     sim_paths_init(record.paths, sim_libc_alloc());
-    ck_assert_int_eq(sim_lag_copies_new(sim_libc_alloc(), record.paths, &record.copies), 0);
+    record.copies = sim_lag_copies_new(sim_libc_alloc(), record.paths);
     born(&record, WRITER, "writer-1", 1);
     born(&record, READER, "reader-1", 1);
     sim_lag_story_begins(record.copies, s(10));
@@ -230,7 +221,7 @@ static const struct sim_lag_part *part_of(const struct sim_lag_report *report, s
             return part;
         }
     }
-    ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_key(kind), node, window);
+    ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_keys[kind], node, window);
 }
 
 /* One copy for each way to end. The missing one is infinitely late, and so is the maximum. */
@@ -456,7 +447,7 @@ static const struct quantile_row quantile_rows[] = {
 TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
 {
     const struct quantile_row *row = &quantile_rows[_i];
-    double *lags_s = rows(row->count, sizeof *lags_s);
+    double *lags_s = sim_calloc(row->count + 1, sizeof *lags_s);
     for (size_t i = 0; i < row->count; i += 1) {
         lags_s[i] = (double)(i + 1);
     }

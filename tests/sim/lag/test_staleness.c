@@ -123,8 +123,7 @@ static const struct {
 
 static struct sim_staleness *record(const struct step *steps)
 {
-    struct sim_staleness *stale = NULL;
-    ck_assert_int_eq(sim_staleness_new(sim_libc_alloc(), &stale), 0);
+    struct sim_staleness *stale = sim_staleness_new(sim_libc_alloc());
     for (const struct step *step = steps; step->kind != END; step += 1) {
         if (step->kind == SAYS) {
             sim_staleness_says(stale, 0, (enum sim_node_says)step->what, step->at_s * S);
@@ -222,8 +221,7 @@ TEST(the_oldest_is_found_among_many)
 {
     enum { FILES = 40, STEPS = 4000 };
     uint64_t since[FILES] = {0}, random = 1;
-    struct sim_staleness *stale = NULL;
-    ck_assert_int_eq(sim_staleness_new(sim_libc_alloc(), &stale), 0);
+    struct sim_staleness *stale = sim_staleness_new(sim_libc_alloc());
     sim_staleness_says(stale, 0, SIM_NODE_READY, 0);
     double max_s = 0;
     for (uint64_t now = 1; now <= STEPS; now += 1) {
@@ -261,16 +259,19 @@ TEST(faults_last_until_their_end)
         {"pause", "a", "", 10},    {"pause", "b", "", 11},        {"heal", "", "", 12},
         {"kill", "a", "host", 13}, {"clock", "c", "", 14},        {"phase", "", "story", 15},
     };
-    struct sim_faults *faults = NULL;
+    struct sim_faults *faults = sim_faults_new(sim_libc_alloc());
     char *text = NULL;
     size_t length = 0;
-    ck_assert_int_eq(sim_faults_new(sim_libc_alloc(), &faults), 0);
     for (size_t row = 0; row < sizeof marks / sizeof marks[0]; row += 1) {
-        sim_faults_mark(faults, marks[row].name, rp_view_text(marks[row].node),
-                        rp_view_text(marks[row].text), marks[row].at_s * S);
+        struct sim_fault_record fault = {.node = rp_view_text(marks[row].node),
+                                         .text = rp_view_text(marks[row].text)};
+        if (sim_fault_parse_mark(rp_view_text(marks[row].name), &fault)) {
+            sim_faults_record(faults, &fault, marks[row].at_s * S);
+        }
     }
     sim_faults_end(faults, 20 * S);
-    sim_faults_mark(faults, "clock", rp_view_text("b"), rp_view_text(""), 21 * S);
+    sim_faults_record(
+        faults, &(struct sim_fault_record){SIM_FAULT_CLOCK, .node = rp_view_text("b")}, 21 * S);
     FILE *file = open_memstream(&text, &length);
     ck_assert_int_eq(sim_faults_write(faults, file), 0);
     ck_assert_int_eq(fclose(file), 0);
@@ -282,6 +283,41 @@ TEST(faults_last_until_their_end)
                            "pause,a,\"\",10.000000000,13.000000000\n"
                            "pause,b,\"\",11.000000000,20.000000000\n"
                            "clock,c,\"\",14.000000000,20.000000000\n");
+    free(text);
+    sim_faults_free(faults);
+}
+
+/* Each disk setting is a fault of its own, and an end refers to its partition even if a newer one is active. */
+TEST(each_fault_has_its_own_row)
+{
+    struct sim_faults *faults = sim_faults_new(sim_libc_alloc());
+    struct sim_fault_record disk = {SIM_FAULT_DISK, .node = rp_view_text("a")};
+    struct sim_fault_settings storage;
+    sim_fault_set_value(&disk, &storage, "slow", FAULT_VALUE_DURATION, 50 * RP_NS_PER_MS);
+    sim_faults_record(faults, &disk, 1 * S);
+    sim_fault_set_value(&disk, &storage, "torn", FAULT_VALUE_CHANCE, FAULT_CHANCE_ALWAYS / 10);
+    sim_faults_record(faults, &disk, 2 * S);
+    disk.setting_count = 0;
+    sim_fault_unset(&disk, &storage, "slow");
+    sim_faults_record(faults, &disk, 3 * S);
+    for (uint64_t id = 1; id <= 2; id += 1) {
+        sim_faults_record(faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .id = id},
+                          (3 + id) * S);
+    }
+    sim_faults_record(
+        faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .is_end = true, .id = 1}, 6 * S);
+    sim_faults_end(faults, 7 * S);
+
+    char *text = NULL;
+    size_t length = 0;
+    FILE *file = open_memstream(&text, &length);
+    ck_assert_int_eq(sim_faults_write(faults, file), 0);
+    ck_assert_int_eq(fclose(file), 0);
+    ck_assert_str_eq(text, "fault,node,detail,from_s,to_s\n"
+                           "disk,a,\"slow = \"\"50ms\"\"\",1.000000000,3.000000000\n"
+                           "disk,a,torn = 0.1,2.000000000,7.000000000\n"
+                           "partition,\"\",\"\",4.000000000,6.000000000\n"
+                           "partition,\"\",\"\",5.000000000,7.000000000\n");
     free(text);
     sim_faults_free(faults);
 }

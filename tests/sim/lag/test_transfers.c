@@ -58,7 +58,7 @@ static struct sim_transfers *make(void)
     struct sim_transfers *transfers = NULL;
     sim_paths_init(&paths, sim_libc_alloc());
     sim_paths_init(&pullers, sim_libc_alloc());
-    ck_assert_int_eq(sim_transfers_new(sim_libc_alloc(), &paths, &transfers), 0);
+    transfers = sim_transfers_new(sim_libc_alloc(), &paths);
     return transfers;
 }
 
