@@ -56,8 +56,8 @@ done <out.txt
 (cd "$sources/scenarios" && find reference -name '[a-z]*.lua' | LC_ALL=C sort) >there.txt
 grep -o '`reference/[a-z0-9_]*\.lua`' "$sources/docs/reference.md" | tr -d '`' | LC_ALL=C sort -u >told.txt
 cmp -s there.txt told.txt || fail "docs/reference.md: $(diff there.txt told.txt)"
-sh "$sources/sim/cli/man.sh" "$program" >page.1
+"$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
-    fail "docs/replisim.1 is out of date: sh sim/cli/man.sh PROGRAM >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"
+    fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"
 
 finish

@@ -12,53 +12,12 @@
 
 #include "protocol/uv/raft/raft_transport.h"
 #include "sim/live/calibrate/measure.h"
-#include "sim/cli/common/cli.h"
-
-const char cli_help_calibrate[] =
-    "usage: replisim calibrate [--data DIR] [--out FILE]\n"
-    "\n"
-    "Measures this machine for the simulator: how fast it hashes, how fast its disk writes, reads "
-    "and\n"
-    "makes files durable, and how fast its nodes reach each other over loopback. Any scenario then "
-    "runs\n"
-    "with these figures in the place of its own:\n"
-    "\n"
-    "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
-    "  replisim run scenarios/rotation/pod_rotation.lua --set machine.toml\n"
-    "\n"
-    "Files are written, read and sent with the code of real nodes (`replisim node`). It takes a "
-    "few\n"
-    "seconds, up to 60 MiB of the disk, and removes its files, also when it is interrupted.\n"
-    "\n"
-    "options:\n"
-    "  --data DIR           a folder on the disk to be measured; default: the current one\n"
-    "  --out FILE, -o FILE  writes the figures as parameters, for --set FILE\n"
-    "  --json               prints them as one JSON object, with their spread\n"
-    "  --help\n"
-    "\n"
-    "A duration such as 40us..60us is a range: each use draws a value from it. The network is that "
-    "of one\n"
-    "machine; for nodes on several ones edit `latency` and `bandwidth` in FILE, or set them behind "
-    "it:\n"
-    "\n"
-    "  replisim run FILE.lua --set machine.toml --set network.latency=300us..500us\n"
-    "\n"
-    "exit codes: 0 measured, even if the machine was too busy for figures to trust, which is "
-    "told;\n"
-    "2 an option is wrong, or DIR cannot be used; 3 the program itself failed\n";
+#include "sim/cli/commands/commands.h"
 
 #define ROUND_COUNT 9
 /* Beyond these shares figures are not to be trusted: of the processors' time that others used; between rounds. */
 #define OTHERS_MAX 0.1
 #define DRIFT_MAX  0.25
-
-enum { OPTION_DATA, OPTION_OUT, OPTION_JSON };
-
-static const struct cli_option options_known[] = {
-    [OPTION_DATA] = {"--data", NULL, true},
-    [OPTION_OUT] = {"--out", "-o", true},
-    [OPTION_JSON] = {"--json", NULL, false},
-};
 
 struct calibration {
     const char *data, *out; /* borrowed; out NULL: no file */
@@ -357,21 +316,14 @@ static int print_json(const struct calibration *calibration)
 
 /* ---- The command ------------------------------------------------------------------------------------------- */
 
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct calibration *calibration = context;
-    switch (option) {
-    case OPTION_DATA: calibration->data = value; return true;
-    case OPTION_OUT: calibration->out = value; return true;
-    default: calibration->is_json = true; return true;
-    }
-}
+static struct {
+    const char *data, *out;
+    bool is_json;
+} given = {.data = "."};
 
-static bool take_word(void *context, const char *word)
+static bool refuse_word(const char *word)
 {
-    (void)context;
-    cli_error("replisim calibrate: %s: takes options only; did you mean --data %s?", word, word);
-    return false;
+    return cli_refuse("%s: takes options only; did you mean --data %s?", word, word);
 }
 
 /* They are asked for, so that files go first. */
@@ -411,26 +363,46 @@ static int calibrate(struct calibration *calibration)
     return CLI_EXIT_PASS;
 }
 
-int cli_calibrate(int argc, char **argv)
+static int calibrate_command(void)
 {
-    struct calibration *calibration = calloc(1, sizeof *calibration);
-    const struct cli_reader reader = {
-        .command = "calibrate",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = calibration,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    int code = CLI_EXIT_WRONG;
-    if (calibration == NULL) {
-        return CLI_EXIT_BROKEN;
-    }
-    calibration->data = ".";
-    if (cli_read(&reader, argc, argv)) {
-        hold_signals();
-        code = calibrate(calibration);
-    }
-    free(calibration);
-    return code;
+    static struct calibration calibration;
+    calibration.data = given.data;
+    calibration.out = given.out;
+    calibration.is_json = given.is_json;
+    hold_signals();
+    return calibrate(&calibration);
 }
+
+static const struct cli_option option_rows[] = {
+    {"--data", "DIR", .folder = &given.data,
+     .help = "a folder on the disk to be measured; default: the current one"},
+    {"--out", "FILE", .alias = "-o", .file = &given.out,
+     .help = "writes the figures as parameters, for --set FILE"},
+    {"--json", .flag = &given.is_json, .help = "prints them as one JSON object, with their spread"},
+    {0},
+};
+
+const struct cli_command cli_calibrate_command = {
+    .name = "calibrate",
+    .summary = "measures this machine, so that simulations run with its figures",
+    .usage = "[--data DIR] [--out FILE]",
+    .prose =
+        "Measures this machine for the simulator: how fast it hashes, how fast its disk writes, reads and\n"
+        "makes files durable, and how fast its nodes reach each other over loopback. Any scenario then runs\n"
+        "with these figures in the place of its own:\n\n"
+        "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
+        "  replisim run scenarios/rotation/pod_rotation.lua --set machine.toml\n\n"
+        "Files are written, read and sent with the code of real nodes (`replisim node`). It takes a few\n"
+        "seconds, up to 60 MiB of the disk, and removes its files, also when it is interrupted.\n",
+    .options = option_rows,
+    .epilogue =
+        "A duration such as 40us..60us is a range: each use draws a value from it. The network is that of one\n"
+        "machine; for nodes on several ones edit `latency` and `bandwidth` in FILE, or set them behind it:\n"
+        "\n"
+        "  replisim run FILE.lua --set machine.toml --set network.latency=300us..500us\n\n"
+        "exit codes: 0 measured, even if the machine was too busy for figures to trust, which is told;\n"
+        "2 an option is wrong, or DIR cannot be used; 3 the program itself failed\n",
+    .take_word = refuse_word,
+    .complete = cli_complete_files,
+    .run = calibrate_command,
+};

@@ -2,90 +2,14 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/live/conform/sockets/listener.h"
 #include "sim/live/conform/sockets/peer.h"
 #include "sim/cli/views/conform_report.h"
-#include "sim/live/node/real_config.h"
 #include "sim/base/alloc.h"
 
-const char cli_help_conform[] =
-    "usage: replisim conform HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
-    "       replisim conform HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]\n"
-    "\n"
-    "Checks whether a running node keeps to the protocol of the peer channel (docs/wire.md). It\n"
-    "sends right and wrong requests, each over a connection of its own, and changes nothing in "
-    "the\n"
-    "cluster. What the release of the node is known not to hold is told, and is no failure.\n"
-    "\n"
-    "With --listen it checks how the node fetches. It joins the cluster of the node, registers\n"
-    "files there, and gives right and wrong answers when the node asks for them. So let the node\n"
-    "lead a cluster of its own, without files that matter.\n"
-    "\n"
-    "Arc before 26.09.2 gives every member a vote, and the suite never casts it. There the suite\n"
-    "joins only if --voters shows that the cluster keeps its majority: all of 2 or 3 voters must "
-    "be\n"
-    "up, or 4 of 5. The suite does not speak TLS.\n"
-    "\n"
-    "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
-    "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
-    "  replisim conform --list\n"
-    "\n"
-    "options:\n"
-    "  --secret-file FILE   its first line is the secret of the cluster; default:\n"
-    "                       ARC_CLUSTER_SHARED_SECRET\n"
-    "  --cluster NAME       default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster\n"
-    "  --release NAME       what the node runs (`replisim list releases`); default: current\n"
-    "  --listen HOST:PORT   checks how the node fetches, from this address; port 0: any\n"
-    "  --voters HOST:PORT,..\n"
-    "                       with --listen: the peer addresses of all voters of the cluster, even\n"
-    "                       those that are down. `none`: the node gives a compactor no vote\n"
-    "  --file PATH          a file that the node has, as `replisim flush` tells it. Without one,\n"
-    "                       items about bodies and offsets are skipped\n"
-    "  --sha256 HEX, --size BYTES\n"
-    "                       of that file; default: what the node says\n"
-    "  --quick              leaves out what waits for a time limit (11 s; with --listen 65 s)\n"
-    "  --junit FILE         writes the results as JUnit's XML, too\n"
-    "  --json               prints the results as one JSON object\n"
-    "  --list               prints the items, and which releases do not hold them\n"
-    "  --i-own-this-peer    the node is on another machine, and yours. Without this option only\n"
-    "                       loopback addresses are used\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 no item failed; 1 an item failed; 2 no item was checked: an option or a file "
-    "is\n"
-    "wrong, the node wants TLS, or a join could cost its cluster the majority; 3 the node cannot "
-    "be\n"
-    "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n";
-
-enum {
-    OPTION_SECRET,
-    OPTION_CLUSTER,
-    OPTION_RELEASE,
-    OPTION_FILE,
-    OPTION_SHA256,
-    OPTION_SIZE,
-    OPTION_LISTEN,
-    OPTION_VOTERS,
-    OPTION_QUICK,
-    OPTION_JUNIT,
-    OPTION_JSON,
-    OPTION_LIST,
-    OPTION_OWN
-};
-
-static const struct cli_option options_known[] = {
-    [OPTION_SECRET] = {"--secret-file", NULL, true},   [OPTION_CLUSTER] = {"--cluster", NULL, true},
-    [OPTION_RELEASE] = {"--release", NULL, true},      [OPTION_FILE] = {"--file", NULL, true},
-    [OPTION_SHA256] = {"--sha256", NULL, true},        [OPTION_SIZE] = {"--size", NULL, true},
-    [OPTION_LISTEN] = {"--listen", NULL, true},        [OPTION_VOTERS] = {"--voters", NULL, true},
-    [OPTION_QUICK] = {"--quick", NULL, false},         [OPTION_JUNIT] = {"--junit", NULL, true},
-    [OPTION_JSON] = {"--json", NULL, false},           [OPTION_LIST] = {"--list", NULL, false},
-    [OPTION_OWN] = {"--i-own-this-peer", NULL, false},
-};
-
 struct conform_options {
-    struct cli_settings settings;
+    struct live_settings settings;
     struct rp_config config;
     struct cli_peer peer;
     struct conform_port port;
@@ -204,8 +128,7 @@ static bool may_listen(const struct conform_options *options)
     }
     if (cli_peer_find(options->listen, options->is_own, getaddrinfo, &own, note) !=
         CLI_PEER_FOUND) {
-        cli_error("replisim conform: --listen %s: %s", options->listen, note);
-        return false;
+        return cli_refuse("--listen %s: %s", options->listen, note);
     }
     cli_peer_clear(&own);
     return true;
@@ -239,53 +162,28 @@ static int find_and_check(struct conform_options *options)
 
 /* ---- The command ------------------------------------------------------------------------------- */
 
-static bool take_sha256(struct conform_options *options, const char *value)
+static struct conform_options given = {
+    .spec = {.release = RP_RELEASE_CURRENT, .file = {.size_bytes = -1}}};
+
+static bool take_sha256(const char *value)
 {
-    if (strlen(value) != RP_SHA256_HEX || strspn(value, "0123456789abcdef") != RP_SHA256_HEX) {
-        cli_error("replisim conform: --sha256 %s: is no hash of 64 lowercase hex digits", value);
-        return false;
-    }
-    options->spec.file.sha256 = value;
-    return true;
+    return (strlen(value) == RP_SHA256_HEX && strspn(value, "0123456789abcdef") == RP_SHA256_HEX) ||
+           cli_refuse("--sha256 %s: is no hash of 64 lowercase hex digits", value);
 }
 
-static bool take_size(struct conform_options *options, const char *value)
+static bool take_size(const char *value)
 {
     uint64_t size_bytes = 0;
-    bool is_right = cli_take_number("conform", "--size", value, 0, INT64_MAX, &size_bytes);
-    options->spec.file.size_bytes = (int64_t)size_bytes;
-    return is_right;
+    bool is_valid = cli_take_number("--size", value, 0, INT64_MAX, &size_bytes);
+    given.spec.file.size_bytes = (int64_t)size_bytes;
+    return is_valid;
 }
 
-static bool take_option(void *context, size_t option, const char *value)
+static bool take_peer(const char *word)
 {
-    struct conform_options *options = context;
-    switch (option) {
-    case OPTION_SECRET: options->secret_file = value; return true;
-    case OPTION_CLUSTER: return cli_settings_add(&options->settings, "cluster_name", value);
-    case OPTION_RELEASE: return cli_take_release("conform", value, &options->spec.release);
-    case OPTION_FILE: options->spec.file.path = value; return true;
-    case OPTION_SHA256: return take_sha256(options, value);
-    case OPTION_SIZE: return take_size(options, value);
-    case OPTION_LISTEN: options->listen = value; return true;
-    case OPTION_VOTERS: options->voters = value; return true;
-    case OPTION_QUICK: options->spec.is_quick = true; return true;
-    case OPTION_JUNIT: options->junit = value; return true;
-    case OPTION_JSON: options->is_json = true; return true;
-    case OPTION_LIST: options->is_list = true; return true;
-    default: options->is_own = true; return true;
-    }
-}
-
-static bool take_word(void *context, const char *word)
-{
-    struct conform_options *options = context;
-    if (options->address != NULL) {
-        cli_error("replisim conform: %s: one peer at a time", word);
-        return false;
-    }
-    options->address = word;
-    return true;
+    bool is_first = given.address == NULL;
+    given.address = word;
+    return is_first || cli_refuse("%s: one peer at a time", word);
 }
 
 /* A file that is named here stands above the environment. */
@@ -301,17 +199,16 @@ static bool find_secret(struct conform_options *options)
                 0 ||
             rp_config_set_text(config, rp_view_text("shared_secret_file"),
                                rp_view_text(options->secret_file), note) != 0) {
-            cli_error("replisim conform: --secret-file: %s", note);
-            return false;
+            return cli_refuse("--secret-file: %s", note);
         }
-        if (!cli_secret_read("conform", config)) {
-            return false;
+        struct sim_builder error = {0};
+        if (!live_secrets_read(config, &error)) {
+            return cli_refuse_with(&error);
         }
     }
     if (config->shared_secret[0] == '\0') {
-        cli_error("replisim conform: the secret of the cluster is needed: name its file with "
-                  "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
-        return false;
+        return cli_refuse("the secret of the cluster is needed: name its file with "
+                          "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
     }
     options->spec.secret = rp_view_text(config->shared_secret);
     options->spec.cluster = rp_view_text(config->cluster_name);
@@ -348,27 +245,69 @@ static int conform(struct conform_options *options)
     return find_secret(options) ? find_and_check(options) : CLI_EXIT_WRONG;
 }
 
-int cli_conform(int argc, char **argv)
+static int conform_command(void)
 {
-    struct conform_options options = {
-        .settings = {.command = "conform"},
-        .spec = {.alloc = sim_libc_alloc(),
-                 .release = RP_RELEASE_CURRENT,
-                 .file = {.size_bytes = -1}},
-    };
-    const struct cli_reader reader = {
-        .command = "conform",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = &options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (rp_config_init(&options.config, options.spec.alloc) != 0) {
-        cli_error("replisim conform: out of memory");
-        return CLI_EXIT_BROKEN;
+    given.spec.alloc = sim_libc_alloc();
+    if (rp_config_init(&given.config, given.spec.alloc) != 0) {
+        sim_out_of_memory();
     }
-    int code = cli_read(&reader, argc, argv) ? conform(&options) : CLI_EXIT_WRONG;
-    rp_config_clear(&options.config);
-    return code;
+    return conform(&given);
 }
+
+static const struct cli_option option_rows[] = {
+    {"--secret-file", "FILE", .file = &given.secret_file,
+     .help = "its first line is the secret of the cluster; default:\n"
+             "ARC_CLUSTER_SHARED_SECRET"},
+    {"--cluster", "NAME", .settings = &given.settings, .key = "cluster_name",
+     .help = "default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster"},
+    {"--release", "NAME", .release = &given.spec.release,
+     .help = "what the node runs (`replisim list releases`); default: current"},
+    {"--listen", "HOST:PORT", .text = &given.listen,
+     .help = "checks how the node fetches, from this address; port 0: any"},
+    {"--voters", "HOST:PORT,..", .text = &given.voters,
+     .help = "\nwith --listen: the peer addresses of all voters of the cluster, even\n"
+             "those that are down. `none`: the node gives a compactor no vote"},
+    {"--file", "PATH", .text = &given.spec.file.path,
+     .help = "a file that the node has, as `replisim flush` tells it. Without one,\n"
+             "items about bodies and offsets are skipped"},
+    {"--sha256", "HEX", .text = &given.spec.file.sha256, .take = take_sha256},
+    {"--size", "BYTES", .take = take_size, .help = "\nof that file; default: what the node says"},
+    {"--quick", .flag = &given.spec.is_quick,
+     .help = "leaves out what waits for a time limit (11 s; with --listen 65 s)"},
+    {"--junit", "FILE", .file = &given.junit, .help = "writes the results as JUnit's XML, too"},
+    {"--json", .flag = &given.is_json, .help = "prints the results as one JSON object"},
+    {"--list", .flag = &given.is_list,
+     .help = "prints the items, and which releases do not hold them"},
+    {"--i-own-this-peer", .flag = &given.is_own,
+     .help = "the node is on another machine, and yours. Without this option only\n"
+             "loopback addresses are used"},
+    {0},
+};
+
+const struct cli_command cli_conform_command = {
+    .name = "conform",
+    .summary = "checks whether a running node keeps to the protocol",
+    .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
+             "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]",
+    .prose =
+        "Checks whether a running node keeps to the protocol of the peer channel (docs/wire.md). It\n"
+        "sends right and wrong requests, each over a connection of its own, and changes nothing in the\n"
+        "cluster. What the release of the node is known not to hold is told, and is no failure.\n\n"
+        "With --listen it checks how the node fetches. It joins the cluster of the node, registers\n"
+        "files there, and gives right and wrong answers when the node asks for them. So let the node\n"
+        "lead a cluster of its own, without files that matter.\n\n"
+        "Arc before 26.09.2 gives every member a vote, and the suite never casts it. There the suite\n"
+        "joins only if --voters shows that the cluster keeps its majority: all of 2 or 3 voters must be\n"
+        "up, or 4 of 5. The suite does not speak TLS.\n\n"
+        "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
+        "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
+        "  replisim conform --list\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 no item failed; 1 an item failed; 2 no item was checked: an option or a file is\n"
+        "wrong, the node wants TLS, or a join could cost its cluster the majority; 3 the node cannot be\n"
+        "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n",
+    .take_word = take_peer,
+    .complete = cli_complete_files,
+    .run = conform_command,
+};

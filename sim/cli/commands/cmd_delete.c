@@ -1,61 +1,63 @@
 /* `replisim delete`: removes files from a running cluster. */
 #include "protocol/wire/path.h"
-#include "sim/cli/common/cli.h"
-#include "sim/live/node/signed.h"
-
-const char cli_help_delete[] =
-    "usage: replisim delete [OPTION...] PATH...\n"
-    "\n"
-    "Deletes files from a running cluster, through a writer that has a leader. Prints each path "
-    "when\n"
-    "its deletion is committed. Every node then removes its copy; a node that is down does so "
-    "when\n"
-    "it is back. A deletion cannot be undone.\n"
-    "\n"
-    "A path is the first column of what `replisim flush` prints. It is also the name of the file\n"
-    "below DATA/files on any node that is ready, so `find` lists all paths.\n"
-    "\n"
-    "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
-    "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n"
-    "\n" CLI_SIGNED_HELP "  --help\n"
-    "\n"
-    "exit codes: 0 all were deleted; 1 a path is not in the manifest, and the others were "
-    "deleted;\n"
-    "2 an argument is wrong, and nothing was sent; 3 the node refused, or did not answer\n";
+#include "sim/cli/commands/signed_common.h"
 
 #define RETRY_S      3 /* the node itself waits for an election, too */
 #define EMPTY_SHA256 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
-static int delete_all(const struct cli_signed_options *options)
+static int delete_all(void)
 {
+    if (!cli_signed_begin("path")) {
+        return CLI_EXIT_WRONG;
+    }
     int code = CLI_EXIT_PASS;
-    for (size_t i = 0; i < options->word_count; i++) {
-        const struct rp_view path = rp_view_text(options->words[i]);
+    for (size_t i = 0; i < cli_signed.words.count; i++) {
+        const struct rp_view path = rp_view_text(cli_signed.words.items[i]);
         if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) != RP_PATH_OK ||
             !rp_path_is_utf8(path)) {
             code =
                 cli_error("replisim delete: '%s' cannot be in the manifest: give a path as flush "
                           "prints it, such as default/cpu/2026/04/11/16/a.parquet",
-                          options->words[i]);
+                          cli_signed.words.items[i]);
         }
     }
-    for (size_t i = 0; i < options->word_count && code <= CLI_EXIT_FAIL; i++) {
-        const struct cli_signed_request request = {.subject = options->words[i],
-                                                   .path = options->words[i],
-                                                   .body_fd = -1,
-                                                   .sha256 = EMPTY_SHA256,
-                                                   .retry_s = RETRY_S};
-        switch (cli_signed_send(options, &request)) {
-        case CLI_SIGNED_NOT_FOUND: code = CLI_EXIT_FAIL; break;
-        case CLI_SIGNED_FAILED: code = CLI_EXIT_BROKEN; break;
+    for (size_t i = 0; i < cli_signed.words.count && code <= CLI_EXIT_FAIL; i++) {
+        const struct live_signed_request request = {.subject = cli_signed.words.items[i],
+                                                    .path = cli_signed.words.items[i],
+                                                    .body_fd = -1,
+                                                    .body_sha256 = EMPTY_SHA256,
+                                                    .retry_s = RETRY_S};
+        switch (cli_signed_send(request)) {
+        case LIVE_SIGNED_NOT_FOUND: code = CLI_EXIT_FAIL; break;
+        case LIVE_SIGNED_FAILED: code = CLI_EXIT_BROKEN; break;
         default: printf("%s\n", request.path); (void)fflush(stdout);
         }
     }
     return code;
 }
 
-int cli_delete(int argc, char **argv)
-{
-    const struct cli_signed_command command = {"delete", "path", false, delete_all};
-    return cli_signed_main(&command, argc, argv);
-}
+static const struct cli_option option_rows[] = {
+    CLI_SIGNED_OPTIONS,
+    {0},
+};
+
+const struct cli_command cli_delete_command = {
+    .name = "delete",
+    .summary = "deletes files from a running cluster",
+    .usage = "[OPTION...] PATH...",
+    .prose =
+        "Deletes files from a running cluster, through a writer that has a leader. Prints each path when\n"
+        "its deletion is committed. Every node then removes its copy; a node that is down does so when\n"
+        "it is back. A deletion cannot be undone.\n\n"
+        "A path is the first column of what `replisim flush` prints. It is also the name of the file\n"
+        "below DATA/files on any node that is ready, so `find` lists all paths.\n\n"
+        "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
+        "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n\n" CLI_SIGNED_PROSE,
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 all were deleted; 1 a path is not in the manifest, and the others were deleted;\n"
+        "2 an argument is wrong, and nothing was sent; 3 the node refused, or did not answer\n",
+    .words = &cli_signed.words,
+    .complete = cli_complete_files,
+    .run = delete_all,
+};

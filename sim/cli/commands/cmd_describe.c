@@ -1,4 +1,4 @@
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -11,38 +11,6 @@
 #include "sim/result/property.h"
 #include "sim/result/reach.h"
 #include "sim/script/script.h"
-
-const char cli_help_describe[] =
-    "usage: replisim describe NAME\n"
-    "       replisim describe converges FILE.lua [--set KEY=VALUE]...\n"
-    "\n"
-    "Explains one thing that `replisim list` lists: a property, a fault, a configuration key, a\n"
-    "release, a code of a refused fetch, or a scenario (its name or its file). There are also\n"
-    "\n"
-    "  disk, hostile, attacker   the faults of one kind, and how a scenario causes them\n"
-    "  nemesis                   the random faults of `c:nemesis`\n"
-    "  limits                    how much a scenario may compute, store and start\n"
-    "  lag.p99, stale.max, ...   the figures that `replisim report` compares and limits\n"
-    "\n"
-    "Of any other name it shows what the manual says: of calls (c:settle), options (grace), keys "
-    "of\n"
-    "a result (lost), and commands.\n"
-    "\n"
-    "With a scenario file after `converges` it computes how long the nodes of that cluster may "
-    "take\n"
-    "until all have all files.\n"
-    "\n"
-    "options:\n"
-    "  --set KEY=VALUE      sets a parameter of the scenario; may be given again\n"
-    "  --config KEY=VALUE   sets a configuration key of every node; may be given again\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n"
-    "\n"
-    "examples:\n"
-    "  replisim describe query-complete\n"
-    "  replisim describe replication_pull_workers\n"
-    "  replisim describe converges scenarios/rotation/pod_rotation.lua\n";
 
 void cli_describe_heading(const char *name, const char *kind)
 {
@@ -235,13 +203,11 @@ static bool describe_scenario(const char *word, bool is_last_resort, int *code_o
 
 static bool describe_command(const char *name)
 {
-    for (size_t i = 0; i < cli_command_count(); i++) {
-        if (strcmp(cli_command_at(i)->name, name) == 0) {
-            (void)fputs(cli_command_at(i)->help, stdout);
-            return true;
-        }
+    const struct cli_command *command = cli_command_find(name);
+    if (command != NULL) {
+        cli_print_help(command);
     }
-    return false;
+    return command != NULL;
 }
 
 /* ---- What was meant -------------------------------------------------------------------------- */
@@ -304,22 +270,45 @@ static int describe_nothing(const char *name)
                      meant != NULL ? meant : "", meant != NULL ? "?" : "");
 }
 
-int cli_describe(int argc, char **argv)
+static struct {
+    const char *name; /* NULL for `converges` with a scenario */
+    const char *path;
+    char located[CLI_PATH_MAX];
+    struct cli_sets sets;
+} given;
+
+static bool take_scenario(const char *word)
 {
-    int code = CLI_EXIT_PASS;
+    if (given.path != NULL) {
+        cli_error("replisim describe converges: takes one scenario file");
+        return false;
+    }
+    given.path = cli_scenario_locate(word, given.located);
+    return cli_scenario_check(given.path);
+}
+
+/* Only `converges` takes options and a scenario. */
+static bool parse(const struct cli_command *command, int argc, char **argv)
+{
     if (argc > 2 && strcmp(argv[1], "converges") == 0) {
-        return cli_describe_converges(argc, argv);
+        return cli_parse(command, argc - 1, argv + 1) &&
+               cli_sets_resolve(&given.sets, &given.path, given.path == NULL ? 0 : 1);
     }
     if (argc > 1 && argv[1][0] == '-') {
-        return cli_error("replisim describe: unknown option %s; see replisim describe --help",
-                         argv[1]);
+        return cli_refuse("unknown option %s; see replisim describe --help", argv[1]);
     }
-    if (argc != 2) {
-        return cli_error(
-            "replisim describe: takes one name, as in `replisim describe converges`; replisim "
-            "list names everything");
+    given.name = argv[1];
+    return argc == 2 || cli_refuse("takes one name, as in `replisim describe converges`; "
+                                   "replisim list names everything");
+}
+
+static int describe(void)
+{
+    int code = CLI_EXIT_PASS;
+    const char *name = given.name;
+    if (name == NULL) {
+        return cli_describe_converges(given.path, &given.sets);
     }
-    const char *name = argv[1];
     bool is_found = describe_property(name) || describe_sweep_property(name) ||
                     describe_release(name) || describe_fault(name) || cli_describe_group(name) ||
                     cli_describe_config(name) || cli_describe_code(name) || describe_limits(name) ||
@@ -331,3 +320,38 @@ int cli_describe(int argc, char **argv)
     }
     return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_SET_AND_CONFIG_OPTIONS(&given.sets),
+    {0},
+};
+
+const struct cli_command cli_describe_command = {
+    .name = "describe",
+    .summary = "explains one of them: replisim describe converges",
+    .usage = "NAME\n"
+             "converges FILE.lua [--set KEY=VALUE]...",
+    .prose =
+        "Explains one thing that `replisim list` lists: a property, a fault, a configuration key, a\n"
+        "release, a code of a refused fetch, or a scenario (its name or its file). There are also\n\n"
+        "  disk, hostile, attacker   the faults of one kind, and how a scenario causes them\n"
+        "  nemesis                   the random faults of `c:nemesis`\n"
+        "  limits                    how much a scenario may compute, store and start\n"
+        "  lag.p99, stale.max, ...   the figures that `replisim report` compares and limits\n\n"
+        "Of any other name it shows what the manual says: of calls (c:settle), options (grace), keys of\n"
+        "a result (lost), and commands.\n\n"
+        "With a scenario file after `converges` it computes how long the nodes of that cluster may take\n"
+        "until all have all files.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n\n"
+        "examples:\n"
+        "  replisim describe query-complete\n"
+        "  replisim describe replication_pull_workers\n"
+        "  replisim describe converges scenarios/rotation/pod_rotation.lua\n",
+    .take_word = take_scenario,
+    .complete_first = cli_complete_described,
+    .complete = cli_complete_files,
+    .parse = parse,
+    .run = describe,
+};

@@ -1,4 +1,4 @@
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -10,40 +10,6 @@
 #include "sim/search/first_difference.h"
 #include "sim/cluster/world.h"
 #include "sim/script/script.h"
-
-const char cli_help_diff[] =
-    "usage: replisim diff FILE.lua [--against PROGRAM | --against TRACE.jsonl] [OPTION...]\n"
-    "       replisim diff A.jsonl B.jsonl\n"
-    "\n"
-    "Finds the first event in which two runs differ, and prints it with the events before it. Use "
-    "it\n"
-    "to see what another build of replisim, or another machine, does differently:\n"
-    "\n"
-    "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n"
-    "\n"
-    "Without --against it runs the scenario twice, which must give the same events. Traces come "
-    "from\n"
-    "`replisim run FILE.lua --trace TRACE.jsonl`.\n"
-    "\n"
-    "options:\n"
-    "  --against PROGRAM    another build of replisim, which runs the same scenario\n"
-    "  --against FILE.jsonl a trace of the same scenario, parameters and seed\n"
-    "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
-    "  --set KEY=VALUE      sets a parameter of the scenario; may be given again\n"
-    "  --config KEY=VALUE   sets a configuration key of every node; may be given again\n"
-    "  --events-only        compares events only: other versions of replisim may write other "
-    "notes\n"
-    "                       between them\n"
-    "  --timeout TIME       stops after so much real time, such as 10m; default: no limit\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 both runs are the same; 1 they differ; 2 the command, the scenario, a trace or "
-    "the\n"
-    "other program is wrong; 3 two runs of this program differ, or it failed\n"
-    "\n"
-    "examples:\n"
-    "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
-    "  replisim diff here.jsonl there.jsonl\n";
 
 struct diff_options {
     const char *words[2]; /* a scenario, or two traces */
@@ -60,35 +26,6 @@ struct diff_options {
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
-enum { OPTION_SEED, OPTION_SET, OPTION_CONFIG, OPTION_AGAINST, OPTION_TIMEOUT, OPTION_EVENTS_ONLY };
-
-static const struct cli_option options_known[] = {
-    [OPTION_SEED] = {"--seed", NULL, true},
-    [OPTION_SET] = {"--set", NULL, true},
-    [OPTION_CONFIG] = {"--config", NULL, true},
-    [OPTION_AGAINST] = {"--against", NULL, true},
-    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
-    [OPTION_EVENTS_ONLY] = {"--events-only", NULL, false},
-};
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct diff_options *options = context;
-    switch (option) {
-    case OPTION_SEED:
-        options->seed_text = value;
-        return cli_take_number("diff", "--seed", value, 0, UINT64_MAX, &options->seed);
-    case OPTION_SET: return cli_take_set("diff", value, &options->sets);
-    case OPTION_CONFIG: return cli_take_config("diff", value, &options->sets);
-    case OPTION_TIMEOUT:
-        options->timeout_text = value;
-        return cli_take_seconds("diff", "--timeout", value, &options->timeout_s);
-    case OPTION_AGAINST: options->against = value; return true;
-    case OPTION_EVENTS_ONLY: options->is_events_only = true; return true;
-    default: return false;
-    }
-}
-
 static bool is_trace(const char *path)
 {
     return cli_has_ending(path, ".jsonl");
@@ -99,58 +36,33 @@ static bool check_words(const struct diff_options *options)
     bool is_run_asked = options->against != NULL || options->seed_text != NULL ||
                         options->sets.count > 0 || options->timeout_text != NULL;
     if (options->word_count == 0) {
-        cli_error(
-            "replisim diff: name a scenario file or two traces; replisim diff --help has examples");
-        return false;
+        return cli_refuse("name a scenario file or two traces; replisim diff --help has examples");
     }
     if (options->word_count == 1 && is_trace(options->words[0])) {
-        cli_error("replisim diff: %s: name what to compare it with: another trace, or FILE.lua "
-                  "--against %s",
-                  options->words[0], options->words[0]);
-        return false;
+        return cli_refuse("%s: name what to compare it with: another trace, or FILE.lua "
+                          "--against %s",
+                          options->words[0], options->words[0]);
     }
     if (options->word_count == 2 && !(is_trace(options->words[0]) && is_trace(options->words[1]))) {
-        cli_error("replisim diff: takes one scenario or two .jsonl traces, not %s and %s",
-                  options->words[0], options->words[1]);
-        return false;
+        return cli_refuse("takes one scenario or two .jsonl traces, not %s and %s",
+                          options->words[0], options->words[1]);
     }
     if (options->word_count == 2 && is_run_asked) {
-        cli_error("replisim diff: two traces are compared without a run: leave out --seed, --set, "
-                  "--against and --timeout");
-        return false;
+        return cli_refuse("two traces are compared without a run: leave out --seed, --set, "
+                          "--against and --timeout");
     }
     return true;
 }
 
-static bool take_word(void *context, const char *word)
-{
-    struct diff_options *options = context;
-    if (options->word_count == 2) {
-        cli_error("replisim diff: takes one scenario or two traces; %s is one too many", word);
-        return false;
-    }
-    options->words[options->word_count++] = word;
-    return true;
-}
+static struct diff_options given = {.seed = 1};
 
-static bool read_options(struct diff_options *options, int argc, char **argv)
+static bool take_word(const char *word)
 {
-    const struct cli_reader reader = {
-        .command = "diff",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv) || !check_words(options)) {
-        return false;
+    if (given.word_count == 2) {
+        return cli_refuse("takes one scenario or two traces; %s is one too many", word);
     }
-    if (options->word_count == 2) {
-        return true;
-    }
-    options->words[0] = cli_scenario_locate(options->words[0], options->located);
-    return cli_scenario_check(options->words[0]);
+    given.words[given.word_count++] = word;
+    return true;
 }
 
 static FILE *open_trace(const char *path)
@@ -483,16 +395,57 @@ static int diff(const struct diff_options *options)
     return diff_with_program(options);
 }
 
-int cli_diff(int argc, char **argv)
+static int diff_command(void)
 {
-    struct diff_options options = {.seed = 1};
-    int code = CLI_EXIT_WRONG;
-    if (read_options(&options, argc, argv) &&
-        cli_sets_resolve("diff", &options.sets, options.words, 1)) {
-        cli_watch_begin(options.timeout_s);
-        code = diff(&options);
-        cli_watch_end();
+    if (!check_words(&given)) {
+        return CLI_EXIT_WRONG;
     }
-    cli_sets_end(&options.sets);
+    if (given.word_count == 1) {
+        given.words[0] = cli_scenario_locate(given.words[0], given.located);
+    }
+    if ((given.word_count == 1 && !cli_scenario_check(given.words[0])) ||
+        !cli_sets_resolve(&given.sets, given.words, 1)) {
+        return CLI_EXIT_WRONG;
+    }
+    cli_watch_begin(given.timeout_s);
+    int code = diff(&given);
+    cli_watch_end();
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    {"--against", "PROGRAM", .file = &given.against,
+     .help = "another build of replisim, which runs the same scenario"},
+    {"--against", "FILE.jsonl", .help = "a trace of the same scenario, parameters and seed"},
+    CLI_SEED_OPTION(.number = &given.seed, .text = &given.seed_text),
+    CLI_SET_AND_CONFIG_OPTIONS(&given.sets),
+    {"--events-only", .flag = &given.is_events_only,
+     .help = "compares events only: other versions of replisim may write other notes\n"
+             "between them"},
+    CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s, .text = &given.timeout_text),
+    {0},
+};
+
+const struct cli_command cli_diff_command = {
+    .name = "diff",
+    .summary = "finds the first event in which two runs differ",
+    .usage = "FILE.lua [--against PROGRAM | --against TRACE.jsonl] [OPTION...]\n"
+             "A.jsonl B.jsonl",
+    .prose =
+        "Finds the first event in which two runs differ, and prints it with the events before it. Use it\n"
+        "to see what another build of replisim, or another machine, does differently:\n\n"
+        "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n\n"
+        "Without --against it runs the scenario twice, which must give the same events. Traces come from\n"
+        "`replisim run FILE.lua --trace TRACE.jsonl`.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 both runs are the same; 1 they differ; 2 the command, the scenario, a trace or the\n"
+        "other program is wrong; 3 two runs of this program differ, or it failed\n\n"
+        "examples:\n"
+        "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
+        "  replisim diff here.jsonl there.jsonl\n",
+    .take_word = take_word,
+    .complete = cli_complete_scenarios,
+    .is_simulation = true,
+    .run = diff_command,
+};

@@ -14,42 +14,6 @@
 #include "sim/search/shrink/weaken.h"
 #include "sim/search/shrink/witness.h"
 
-const char cli_help_explain[] =
-    "usage: replisim explain FILE.lua --seed N [OPTION...]\n"
-    "\n"
-    "Finds out why a run fails. The run is repeated without some of its faults until only those\n"
-    "are left that the failure needs. You read\n"
-    "  - which faults these are, and what happens without each of them,\n"
-    "  - what the nodes did before the failure, the file and the property concerned first,\n"
-    "  - the rule that was broken.\n"
-    "This takes some 20 runs. Ctrl-C ends the search and prints what it found.\n"
-    "\n"
-    "options:\n"
-    "  --seed N            the seed of the failing run, 0 to 2^64-1; default 1\n"
-    "  --set KEY=VALUE     a parameter of the failing run; may be given again\n"
-    "  --config KEY=VALUE  a configuration key of the failing run; may be given again\n"
-    "  --no-loss           explain why a file is lost, also when the run passes\n"
-    "  --at-most WHAT=LIMIT  a limit of the failing run; may be given again\n"
-    "  --property NAME     explain the first violation of this property; default: the first of "
-    "the\n"
-    "                      run\n"
-    "  --out DIR, -o DIR   also write DIR/index.html: the same text beside a diagram of the\n"
-    "                      messages and faults before the failure\n"
-    "  --jobs N, -j N      runs at the same time; default: as many as processors. The result is\n"
-    "                      the same\n"
-    "  --tries N           at most N runs; default 3000\n"
-    "  --budget TIME       stop searching after so long, such as 10m\n"
-    "  --timeout TIME      stop a single run after so long\n"
-    "  --json              one JSON object instead of the text\n"
-    "  -q, --quiet         no progress\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 explained; 2 the run does not fail, or the command or the scenario is wrong;\n"
-    "3 the program itself failed; 130 interrupted\n"
-    "\n"
-    "example:\n"
-    "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n";
-
 #define PASSES    "passes"
 #define LINES_MAX (SHRINK_LINES_MAX + SHRINK_RANK_COUNT)
 
@@ -548,23 +512,72 @@ static int explain(struct cli_small *small, const struct shrink_small *found)
     return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
 }
 
-int cli_explain(int argc, char **argv)
+static int explain_command(void)
 {
     static const char plan[] =
         "Looks for the faults that the failure needs: repeats the run without some of "
         "them, again and again.";
-    struct cli_small small;
     struct shrink_small found;
     int code = CLI_EXIT_WRONG;
-    if (cli_small_read(&small, "explain", plan, argc, argv) &&
-        (small.out == NULL || cli_folder_check(small.out))) {
-        small.request.is_faults_only = true;
+    if (cli_small_begin(&cli_small, plan) &&
+        (cli_small.out == NULL || cli_folder_check(cli_small.out))) {
+        cli_small.request.is_faults_only = true;
         cli_watch_begin(0);
-        shrink_make_small(&small.request, &found);
-        code = explain(&small, &found);
+        shrink_make_small(&cli_small.request, &found);
+        code = explain(&cli_small, &found);
         cli_watch_end();
         shrink_small_clear(&found);
     }
-    cli_small_clear(&small);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_FAILING_RUN_OPTIONS,
+    {"--no-loss", .flag = &cli_small.request.is_no_loss,
+     .help = "explain why a file is lost, also when the run passes"},
+    {"--at-most", "WHAT=LIMIT", .limits = &cli_small.sets,
+     .help = "a limit of the failing run; may be given again"},
+    {"--property", "NAME", .take = cli_small_take_property, .complete = cli_complete_properties,
+     .help = "explain the first violation of this property; default: the first of the\n"
+             "run"},
+    {"--out", "DIR", .alias = "-o", .folder = &cli_small.out,
+     .help = "also write DIR/index.html: the same text beside a diagram of the\n"
+             "messages and faults before the failure"},
+    {"--jobs", "N", .alias = "-j", .count = &cli_small.request.jobs, .min = 1,
+     .max = SHRINK_JOBS_MAX,
+     .help = "runs at the same time; default: as many as processors. The result is\n"
+             "the same"},
+    {"--tries", "N", .number = &cli_small.request.tries_max, .min = 1,
+     .help = "at most N runs; default 3000"},
+    {"--budget", "TIME", .seconds = &cli_small.request.budget_s,
+     .help = "stop searching after so long, such as 10m"},
+    {"--timeout", "TIME", .seconds = &cli_small.request.timeout_s,
+     .help = "stop a single run after so long"},
+    {"--json", .flag = &cli_small.is_json, .help = "one JSON object instead of the text"},
+    {"-q", .alias = "--quiet", .flag = &cli_small.is_quiet, .help = "no progress"},
+    {0},
+};
+
+const struct cli_command cli_explain_command = {
+    .name = "explain",
+    .summary = "finds out which faults a failing run needs, and shows its last events",
+    .usage = "FILE.lua --seed N [OPTION...]",
+    .prose =
+        "Finds out why a run fails. The run is repeated without some of its faults until only those\n"
+        "are left that the failure needs. You read\n"
+        "  - which faults these are, and what happens without each of them,\n"
+        "  - what the nodes did before the failure, the file and the property concerned first,\n"
+        "  - the rule that was broken.\n"
+        "This takes some 20 runs. Ctrl-C ends the search and prints what it found.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 explained; 2 the run does not fail, or the command or the scenario is wrong;\n"
+        "3 the program itself failed; 130 interrupted\n\n"
+        "example:\n"
+        "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",
+    .help_column = 22,
+    .take_word = cli_small_take_scenario,
+    .complete = cli_complete_scenarios,
+    .is_simulation = true,
+    .run = explain_command,
+};

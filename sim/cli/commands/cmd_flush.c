@@ -10,35 +10,13 @@
 
 #include "protocol/uv/control/request.h"
 #include "protocol/wire/auth.h"
-#include "sim/cli/common/cli.h"
-#include "sim/live/node/signed.h"
+#include "sim/cli/commands/signed_common.h"
 #include "sim/base/alloc.h"
-
-const char cli_help_flush[] =
-    "usage: replisim flush [OPTION...] FILE...\n"
-    "\n"
-    "Gives files to a running writer, as a database does that has just written them: the node "
-    "stores\n"
-    "and registers each, and the other nodes fetch it. Prints the path, the SHA-256 and the size "
-    "of\n"
-    "each. The path is DATABASE/MEASUREMENT/YEAR/MONTH/DAY/HOUR/NAME, so a file replaces one that "
-    "was\n"
-    "flushed with the same name in the same hour; standard error says so.\n"
-    "\n"
-    "Names are UTF-8, end in .parquet, contain no colon, and do not begin with a dot or an\n"
-    "underscore. Different files of one command need different names.\n"
-    "\n"
-    "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n"
-    "\n" CLI_SIGNED_HELP "  --database NAME      default: default\n"
-    "  --measurement NAME   default: files\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 the node has all files; 2 a file or option is wrong; 3 the node refused one, "
-    "or\n"
-    "did not answer\n";
 
 #define RETRY_S    30
 #define PATH_BYTES 4096
+
+static const char *database = "default", *measurement = "files";
 
 struct file {
     const char *name;
@@ -102,7 +80,7 @@ static const char *base_of(const char *name)
 }
 
 /* Sets the path to database/measurement/year/month/day/hour/name, with the current hour, as a database would. */
-static bool place(const struct cli_signed_options *options, struct file *file)
+static bool place(struct file *file)
 {
     char hour[32];
     struct tm parts;
@@ -110,26 +88,26 @@ static bool place(const struct cli_signed_options *options, struct file *file)
     if (gmtime_r(&now, &parts) == NULL || strftime(hour, sizeof hour, "%Y/%m/%d/%H", &parts) == 0) {
         return fail(file, "the clock cannot be read");
     }
-    (void)snprintf(file->path, sizeof file->path, "%s/%s/%s/%s", options->database,
-                   options->measurement, hour, base_of(file->name));
+    (void)snprintf(file->path, sizeof file->path, "%s/%s/%s/%s", database, measurement, hour,
+                   base_of(file->name));
     const char *defect = real_request_check_path(rp_view_text(file->path));
     return defect == NULL || fail(file, defect);
 }
 
 /* After the barrier of the first file, the node knows all files of earlier commands. */
-static int send_file(const struct cli_signed_options *options, const struct file *file)
+static int send_file(const struct file *file)
 {
-    const struct cli_signed_request request = {.subject = file->name,
-                                               .path = file->path,
-                                               .body_fd = file->fd,
-                                               .body_bytes = file->size_bytes,
-                                               .sha256 = file->sha256,
-                                               .skips_barrier = !file->is_first,
-                                               .retry_s = RETRY_S};
-    enum cli_signed_result result = cli_signed_send(options, &request);
-    if (result == CLI_SIGNED_REPLACED) {
+    const struct live_signed_request request = {.subject = file->name,
+                                                .path = file->path,
+                                                .body_fd = file->fd,
+                                                .body_bytes = file->size_bytes,
+                                                .body_sha256 = file->sha256,
+                                                .skips_barrier = !file->is_first,
+                                                .retry_s = RETRY_S};
+    enum live_signed_result result = cli_signed_send(request);
+    if (result == LIVE_SIGNED_REPLACED) {
         cli_error("replisim flush: %s replaced the earlier file at %s", file->name, file->path);
-    } else if (result != CLI_SIGNED_DONE) {
+    } else if (result != LIVE_SIGNED_DONE) {
         return CLI_EXIT_BROKEN;
     }
     printf("%s  %s  %" PRIu64 "\n", file->path, file->sha256, file->size_bytes);
@@ -137,11 +115,11 @@ static int send_file(const struct cli_signed_options *options, const struct file
     return CLI_EXIT_PASS;
 }
 
-static int flush_file(const struct cli_signed_options *options, size_t index)
+static int flush_file(size_t index)
 {
-    struct file file = {.name = options->words[index], .is_first = index == 0, .fd = -1};
-    bool is_ready = open_file(&file) && hash(&file) && place(options, &file);
-    int code = is_ready ? send_file(options, &file) : CLI_EXIT_WRONG;
+    struct file file = {.name = cli_signed.words.items[index], .is_first = index == 0, .fd = -1};
+    bool is_ready = open_file(&file) && hash(&file) && place(&file);
+    int code = is_ready ? send_file(&file) : CLI_EXIT_WRONG;
     close_file(&file);
     return code;
 }
@@ -178,13 +156,13 @@ static bool has_own_name(json_t *owners, const struct file *file)
 }
 
 /* Reports every file that is wrong. */
-static bool check_files(const struct cli_signed_options *options)
+static bool check_files(void)
 {
     json_t *owners = json_object(); /* by name: the file that has it */
     bool is_valid = true;
-    for (size_t i = 0; i < options->word_count; i++) {
-        struct file file = {.name = options->words[i], .fd = -1};
-        if (!open_file(&file) || !place(options, &file) || !has_own_name(owners, &file)) {
+    for (size_t i = 0; i < cli_signed.words.count; i++) {
+        struct file file = {.name = cli_signed.words.items[i], .fd = -1};
+        if (!open_file(&file) || !place(&file) || !has_own_name(owners, &file)) {
             is_valid = false;
         }
         close_file(&file);
@@ -193,19 +171,41 @@ static bool check_files(const struct cli_signed_options *options)
     return is_valid;
 }
 
-static int flush_all(const struct cli_signed_options *options)
+static int flush_all(void)
 {
-    bool is_valid = is_folder_name("--database", options->database) &&
-                    is_folder_name("--measurement", options->measurement) && check_files(options);
+    bool is_valid = cli_signed_begin("file") && is_folder_name("--database", database) &&
+                    is_folder_name("--measurement", measurement) && check_files();
     int code = is_valid ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
-    for (size_t i = 0; i < options->word_count && code == CLI_EXIT_PASS; i++) {
-        code = flush_file(options, i);
+    for (size_t i = 0; i < cli_signed.words.count && code == CLI_EXIT_PASS; i++) {
+        code = flush_file(i);
     }
     return code;
 }
 
-int cli_flush(int argc, char **argv)
-{
-    const struct cli_signed_command command = {"flush", "file", true, flush_all};
-    return cli_signed_main(&command, argc, argv);
-}
+static const struct cli_option option_rows[] = {
+    CLI_SIGNED_OPTIONS,
+    {"--database", "NAME", .text = &database, .help = "default: default"},
+    {"--measurement", "NAME", .text = &measurement, .help = "default: files"},
+    {0},
+};
+
+const struct cli_command cli_flush_command = {
+    .name = "flush",
+    .summary = "gives files to a running node, as a database does",
+    .usage = "[OPTION...] FILE...",
+    .prose =
+        "Gives files to a running writer, as a database does that has just written them: the node stores\n"
+        "and registers each, and the other nodes fetch it. Prints the path, the SHA-256 and the size of\n"
+        "each. The path is DATABASE/MEASUREMENT/YEAR/MONTH/DAY/HOUR/NAME, so a file replaces one that was\n"
+        "flushed with the same name in the same hour; standard error says so.\n\n"
+        "Names are UTF-8, end in .parquet, contain no colon, and do not begin with a dot or an\n"
+        "underscore. Different files of one command need different names.\n\n"
+        "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n\n" CLI_SIGNED_PROSE,
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 the node has all files; 2 a file or option is wrong; 3 the node refused one, or\n"
+        "did not answer\n",
+    .words = &cli_signed.words,
+    .complete = cli_complete_files,
+    .run = flush_all,
+};

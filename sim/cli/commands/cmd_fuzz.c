@@ -1,7 +1,7 @@
 /* Supervises the fuzz targets of tests/fuzz: takes the installed one or builds it with clang's
  * libFuzzer, runs it, and says what came of it. The fuzzing is another process; this one only reads
  * what it prints. */
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -12,37 +12,6 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-
-const char cli_help_fuzz[] =
-    "usage: replisim fuzz TARGET [OPTION...]\n"
-    "       replisim fuzz --list\n"
-    "\n"
-    "Feeds random input to one part of the protocol (a target), and reports crashes, failed\n"
-    "assertions, hangs and wrong uses of memory:\n"
-    "\n"
-    "  replisim fuzz frame\n"
-    "\n"
-    "A package brings its targets, as does an installation of the CMake preset `package`.\n"
-    "In a checkout, or with --source, the target is built first, with clang, which\n"
-    "takes a minute. Inputs that reach new code are kept in a folder, the corpus, and the next\n"
-    "call goes on from there. Ctrl-C stops early and keeps them. An input that fails is written\n"
-    "to fuzz-TARGET-... in the current folder.\n"
-    "\n"
-    "options:\n"
-    "  --list               lists the targets\n"
-    "  --time S             runs for S seconds; default 60\n"
-    "  --corpus DIR         folder of the corpus; default ~/.cache/replisim/corpus/TARGET (or\n"
-    "                       below XDG_CACHE_HOME), in a checkout build/fuzz/corpus/TARGET\n"
-    "  --source DIR         builds the target from this checkout\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 nothing found; 1 an input fails; 2 the command is wrong, or the target has to\n"
-    "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
-    "130 interrupted\n"
-    "\n"
-    "examples:\n"
-    "  replisim fuzz --list\n"
-    "  replisim fuzz fetch_client --time 600\n";
 
 #define DEFAULT_SECONDS 60.0
 #define LINE_BYTES_MAX  4096
@@ -78,7 +47,7 @@ static const struct {
 
 #define TARGET_COUNT (sizeof targets / sizeof targets[0])
 
-void cli_fuzz_targets(void)
+static void complete_targets(void)
 {
     for (size_t i = 0; i < TARGET_COUNT; i++) {
         printf("%s\t%s\n", targets[i].name, targets[i].about);
@@ -630,56 +599,72 @@ static int prepare_and_fuzz(struct run *run, const char *source, const char *cor
     return code == CLI_EXIT_PASS ? fuzz(run) : code;
 }
 
-int cli_fuzz(int argc, char **argv)
+static struct {
+    const char *target, *source, *corpus; /* NULL if not given */
+    double seconds;
+    bool is_list;
+} given = {.seconds = DEFAULT_SECONDS};
+
+static bool take_target(const char *word)
 {
-    enum { OPTION_TIME, OPTION_CORPUS, OPTION_SOURCE, OPTION_LIST, OPTION_COUNT };
-    static const struct cli_option options[OPTION_COUNT] = {
-        {"--time", NULL, true},
-        {"--corpus", NULL, true},
-        {"--source", NULL, true},
-        {"--list", NULL, false},
-    };
-    struct cli_arguments arguments = {.command = "fuzz",
-                                      .options = options,
-                                      .option_count = OPTION_COUNT,
-                                      .argc = argc,
-                                      .argv = argv,
-                                      .next = 1};
-    struct run run = {.seconds = DEFAULT_SECONDS};
-    const char *source = NULL;
-    const char *corpus = NULL;
-    bool is_list = false;
-    for (;;) {
-        size_t option = OPTION_COUNT;
-        const char *value = NULL;
-        enum cli_argument kind = cli_arguments_next(&arguments, &option, &value);
-        if (kind == CLI_ARGUMENT_END) {
-            break;
-        }
-        if (kind == CLI_ARGUMENT_WRONG) {
-            return CLI_EXIT_WRONG;
-        }
-        if (kind == CLI_ARGUMENT_WORD && run.target != NULL) {
-            return cli_error("replisim fuzz: takes one target, not two (%s and %s)", run.target,
-                             value);
-        }
-        if (kind == CLI_ARGUMENT_WORD) {
-            run.target = value;
-        } else if (option == OPTION_TIME && !cli_parse_seconds(value, &run.seconds)) {
-            return cli_error("replisim fuzz: --time takes seconds above 0, not \"%s\"", value);
-        } else if (option == OPTION_CORPUS) {
-            corpus = value;
-        } else if (option == OPTION_SOURCE) {
-            source = value;
-        } else if (option == OPTION_LIST) {
-            is_list = true;
-        }
+    if (given.target != NULL) {
+        return cli_refuse("takes one target, not two (%s and %s)", given.target, word);
     }
-    if (is_list) {
+    given.target = word;
+    return true;
+}
+
+static bool take_time(const char *value)
+{
+    return cli_parse_seconds(value, &given.seconds) ||
+           cli_refuse("--time takes seconds above 0, not \"%s\"", value);
+}
+
+static int fuzz_command(void)
+{
+    struct run run = {.target = given.target, .seconds = given.seconds};
+    if (given.is_list) {
         return list_targets();
     }
     if (run.target == NULL) {
         return cli_error("replisim fuzz: name a target; replisim fuzz --list lists them");
     }
-    return prepare_and_fuzz(&run, source, corpus);
+    return prepare_and_fuzz(&run, given.source, given.corpus);
 }
+
+static const struct cli_option option_rows[] = {
+    {"--list", .flag = &given.is_list, .help = "lists the targets"},
+    {"--time", "S", .take = take_time, .help = "runs for S seconds; default 60"},
+    {"--corpus", "DIR", .folder = &given.corpus,
+     .help = "folder of the corpus; default ~/.cache/replisim/corpus/TARGET (or\n"
+             "below XDG_CACHE_HOME), in a checkout build/fuzz/corpus/TARGET"},
+    {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
+    {0},
+};
+
+const struct cli_command cli_fuzz_command = {
+    .name = "fuzz",
+    .summary = "feeds random input to one part of the protocol",
+    .usage = "TARGET [OPTION...]\n"
+             "--list",
+    .prose =
+        "Feeds random input to one part of the protocol (a target), and reports crashes, failed\n"
+        "assertions, hangs and wrong uses of memory:\n\n"
+        "  replisim fuzz frame\n\n"
+        "A package brings its targets, as does an installation of the CMake preset `package`.\n"
+        "In a checkout, or with --source, the target is built first, with clang, which\n"
+        "takes a minute. Inputs that reach new code are kept in a folder, the corpus, and the next\n"
+        "call goes on from there. Ctrl-C stops early and keeps them. An input that fails is written\n"
+        "to fuzz-TARGET-... in the current folder.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 nothing found; 1 an input fails; 2 the command is wrong, or the target has to\n"
+        "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
+        "130 interrupted\n\n"
+        "examples:\n"
+        "  replisim fuzz --list\n"
+        "  replisim fuzz fetch_client --time 600\n",
+    .take_word = take_target,
+    .complete_first = complete_targets,
+    .run = fuzz_command,
+};

@@ -1,4 +1,4 @@
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,34 +10,6 @@
 #include "sim/cli/views/scenario_index.h"
 #include "sim/result/property.h"
 #include "sim/script/script.h"
-
-const char cli_help_list[] =
-    "usage: replisim list [TOPIC]\n"
-    "       replisim list scenarios [PATH...] [--markdown]\n"
-    "\n"
-    "Lists what there is, with one line for each item; `replisim describe NAME` explains one of "
-    "them.\n"
-    "\n"
-    "topics:\n"
-    "  scenarios    scenario files, ready to be run: those of PATH (files, or folders that are\n"
-    "               searched for *.lua), else those that come with the program\n"
-    "  faults       what a scenario can break, and `c:nemesis` breaks at random\n"
-    "  properties   the rules that every run checks\n"
-    "  config       configuration keys of a node, with their defaults\n"
-    "  releases     the releases that a node can run as\n"
-    "  codes        codes of a refused fetch\n"
-    "Without a topic all of them are listed.\n"
-    "\n"
-    "options:\n"
-    "  --markdown   prints the scenarios of one folder as a page with tables, and which property\n"
-    "               each older release violates there\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 listed; 2 the command or a scenario file is wrong\n"
-    "\n"
-    "examples:\n"
-    "  replisim list properties\n"
-    "  replisim list scenarios scenarios/clock\n";
 
 static int list_scenario(const char *path)
 {
@@ -57,7 +29,7 @@ static int list_scenario(const char *path)
 
 /* What stands behind the topic. */
 struct list_words {
-    const char **words; /* owned */
+    const char **words;
     int count;
     bool is_page;
 };
@@ -67,7 +39,7 @@ static int list_page(const struct list_words *given)
 {
     struct cli_scenarios scenarios = {NULL, 0};
     char folder[CLI_PATH_MAX];
-    const char *root = given->words[0];
+    const char *root = given->count > 0 ? given->words[0] : NULL;
     if (given->count > 1) {
         return cli_error("replisim list scenarios --markdown: takes one folder, not several");
     }
@@ -202,40 +174,53 @@ static int list_topic(const char *name, const struct list_words *given)
                      meant != NULL ? meant : "", meant != NULL ? "?" : "");
 }
 
-static bool take_option(void *context, size_t option, const char *value)
+static struct cli_words arguments;
+static bool is_markdown;
+
+static int list_command(void)
 {
-    struct list_words *given = context;
-    (void)option;
-    (void)value;
-    given->is_page = true;
-    return true;
+    struct list_words given = {.is_page = is_markdown};
+    if (arguments.count == 0) {
+        return is_markdown ? cli_error("replisim list: --markdown is for scenarios")
+                           : list_everything(&given);
+    }
+    given.words = arguments.items + 1;
+    given.count = (int)arguments.count - 1;
+    return list_topic(arguments.items[0], &given);
 }
 
-static bool take_word(void *context, const char *word)
-{
-    struct list_words *given = context;
-    given->words[given->count++] = word;
-    return true;
-}
+static const struct cli_option option_rows[] = {
+    CLI_HEADING("topics:"),
+    {"scenarios", .help =
+                      "scenario files, ready to be run: those of PATH (files, or folders that are\n"
+                      "searched for *.lua), else those that come with the program"},
+    {"faults", .help = "what a scenario can break, and `c:nemesis` breaks at random"},
+    {"properties", .help = "the rules that every run checks"},
+    {"config", .help = "configuration keys of a node, with their defaults"},
+    {"releases", .help = "the releases that a node can run as"},
+    {"codes", .help = "codes of a refused fetch"},
+    {.prose = "Without a topic all of them are listed.\n\n"
+              "options:\n"},
+    {"--markdown", .flag = &is_markdown,
+     .help = "prints the scenarios of one folder as a page with tables, and which property\n"
+             "each older release violates there"},
+    {0},
+};
 
-int cli_list(int argc, char **argv)
-{
-    static const struct cli_option options[] = {{"--markdown", NULL, false}};
-    const char **words = calloc((size_t)argc + 1, sizeof *words);
-    struct list_words given = {.words = words};
-    const struct cli_reader reader = {"list", options, 1, &given, take_option, take_word};
-    int code = CLI_EXIT_WRONG;
-    if (words == NULL) {
-        return CLI_EXIT_BROKEN;
-    }
-    if (cli_read(&reader, argc, argv)) {
-        bool has_topic = given.count > 0;
-        given.words += has_topic;
-        given.count -= has_topic;
-        code = has_topic        ? list_topic(words[0], &given)
-               : !given.is_page ? list_everything(&given)
-                                : cli_error("replisim list: --markdown is for scenarios");
-    }
-    free(words);
-    return code;
-}
+const struct cli_command cli_list_command = {
+    .name = "list",
+    .summary = "lists scenarios, faults, properties, configuration keys, releases, codes",
+    .usage = "[TOPIC]\n"
+             "scenarios [PATH...] [--markdown]",
+    .prose =
+        "Lists what there is, with one line for each item; `replisim describe NAME` explains one of them.\n",
+    .options = option_rows,
+    .epilogue = "exit codes: 0 listed; 2 the command or a scenario file is wrong\n\n"
+                "examples:\n"
+                "  replisim list properties\n"
+                "  replisim list scenarios scenarios/clock\n",
+    .help_column = 15,
+    .words = &arguments,
+    .complete = cli_complete_files,
+    .run = list_command,
+};

@@ -9,70 +9,13 @@
 #include <string.h>
 
 #include "sim/base/process/pool.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/result/result.h"
-
-const char cli_help_matrix[] =
-    "usage: replisim matrix [PATH...] [OPTION...]\n"
-    "\n"
-    "Checks that scenarios show the known defects of older releases. A scenario declares them "
-    "with\n"
-    "breaks = { arc = \"query-complete\" }: run as release arc it must violate that property, and "
-    "as\n"
-    "release `current` it must pass. Each such run is one row of the table:\n"
-    "\n"
-    "  replisim matrix scenarios/reference/empty_file.lua\n"
-    "\n"
-    "With --release, every scenario is run as that release, whatever it declares. The table tells\n"
-    "which properties each violates, or why its story cannot be played in that release:\n"
-    "\n"
-    "  replisim matrix scenarios --release arc-26.09\n"
-    "\n"
-    "PATH is a scenario file, or a folder that is searched for *.lua; default: the scenarios in\n"
-    "reference/ that come with the program, with --release all that do.\n"
-    "\n"
-    "options:\n"
-    "  --release NAME       runs every scenario as this release (replisim list releases)\n"
-    "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
-    "  --jobs N, -j N       runs N at a time; default 1\n"
-    "  --timeout TIME       stops a single run after so long; default 10m\n"
-    "  --json               prints one JSON object instead of the table\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 every run ended as its scenario declares; 1 some did not; 2 the command or a\n"
-    "scenario is wrong; 3 the program itself failed. With --release: 0 whatever is violated,\n"
-    "3 when a run crashed or took too long\n"
-    "\n"
-    "examples:\n"
-    "  replisim matrix scenarios/reference/empty_file.lua\n"
-    "  replisim matrix --jobs 4 --seed 7\n";
 
 #define TIMEOUT_DEFAULT_S 600
 #define JOBS_MAX          64
 
 /* ---- Options ---------------------------------------------------------------------------------- */
-
-enum { OPTION_SEED, OPTION_JSON, OPTION_JOBS, OPTION_RELEASE, OPTION_TIMEOUT };
-
-static const struct cli_option options_known[] = {
-    [OPTION_SEED] = {"--seed", NULL, true},       [OPTION_JSON] = {"--json", NULL, false},
-    [OPTION_JOBS] = {"--jobs", "-j", true},       [OPTION_RELEASE] = {"--release", NULL, true},
-    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
-};
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct matrix *matrix = context;
-    switch (option) {
-    case OPTION_SEED:
-        return cli_take_number("matrix", "--seed", value, 0, UINT64_MAX, &matrix->seed);
-    case OPTION_JOBS: return cli_take_number("matrix", "--jobs", value, 1, JOBS_MAX, &matrix->jobs);
-    case OPTION_RELEASE:
-        matrix->has_release = true;
-        return cli_take_release("matrix", value, &matrix->release);
-    case OPTION_TIMEOUT: return cli_take_seconds("matrix", "--timeout", value, &matrix->timeout_s);
-    default: matrix->is_json = true; return true;
-    }
-}
 
 static bool find_default(struct matrix *matrix)
 {
@@ -81,24 +24,12 @@ static bool find_default(struct matrix *matrix)
     return cli_scenarios_find(&matrix->scenarios, path);
 }
 
-static bool take_word(void *context, const char *word)
-{
-    struct matrix *matrix = context;
-    matrix->has_path = true;
-    return cli_scenarios_find(&matrix->scenarios, word);
-}
+static struct matrix given = {.seed = 1, .jobs = 1, .timeout_s = TIMEOUT_DEFAULT_S};
 
-static bool read_options(struct matrix *matrix, int argc, char **argv)
+static bool take_path(const char *word)
 {
-    const struct cli_reader reader = {
-        .command = "matrix",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = matrix,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    return cli_read(&reader, argc, argv) && (matrix->has_path || find_default(matrix));
+    given.has_path = true;
+    return cli_scenarios_find(&given.scenarios, word);
 }
 
 /* ---- Rows ------------------------------------------------------------------------------------- */
@@ -428,21 +359,59 @@ static int tell(const struct matrix *matrix)
     return is_as_declared ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
 
-int cli_matrix(int argc, char **argv)
+static int matrix_command(void)
 {
-    struct matrix matrix = {.seed = 1, .jobs = 1, .timeout_s = TIMEOUT_DEFAULT_S};
     int code = CLI_EXIT_WRONG;
-    if (read_options(&matrix, argc, argv) && add_scenarios(&matrix)) {
-        if (!run_rows(&matrix)) {
+    if ((given.has_path || find_default(&given)) && add_scenarios(&given)) {
+        if (!run_rows(&given)) {
             code = CLI_EXIT_BROKEN;
         } else {
-            code = matrix.has_release ? matrix_release_tell(&matrix) : tell(&matrix);
+            code = given.has_release ? matrix_release_tell(&given) : tell(&given);
         }
     }
-    for (size_t i = 0; i < matrix.row_count; i++) {
-        free(matrix.rows[i].scenario);
+    for (size_t i = 0; i < given.row_count; i++) {
+        free(given.rows[i].scenario);
     }
-    free(matrix.rows);
-    cli_scenarios_clear(&matrix.scenarios);
+    free(given.rows);
+    cli_scenarios_clear(&given.scenarios);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    {"--release", "NAME", .release = &given.release, .flag = &given.has_release,
+     .help = "runs every scenario as this release (replisim list releases)"},
+    CLI_SEED_OPTION(.number = &given.seed),
+    {"--jobs", "N", .alias = "-j", .number = &given.jobs, .min = 1, .max = JOBS_MAX,
+     .help = "runs N at a time; default 1"},
+    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    {"--json", .flag = &given.is_json, .help = "prints one JSON object instead of the table"},
+    {0},
+};
+
+const struct cli_command cli_matrix_command = {
+    .name = "matrix",
+    .summary = "checks which properties the models of Arc's releases violate",
+    .usage = "[PATH...] [OPTION...]",
+    .prose =
+        "Checks that scenarios show the known defects of older releases. A scenario declares them with\n"
+        "breaks = { arc = \"query-complete\" }: run as release arc it must violate that property, and as\n"
+        "release `current` it must pass. Each such run is one row of the table:\n\n"
+        "  replisim matrix scenarios/reference/empty_file.lua\n\n"
+        "With --release, every scenario is run as that release, whatever it declares. The table tells\n"
+        "which properties each violates, or why its story cannot be played in that release:\n\n"
+        "  replisim matrix scenarios --release arc-26.09\n\n"
+        "PATH is a scenario file, or a folder that is searched for *.lua; default: the scenarios in\n"
+        "reference/ that come with the program, with --release all that do.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 every run ended as its scenario declares; 1 some did not; 2 the command or a\n"
+        "scenario is wrong; 3 the program itself failed. With --release: 0 whatever is violated,\n"
+        "3 when a run crashed or took too long\n\n"
+        "examples:\n"
+        "  replisim matrix scenarios/reference/empty_file.lua\n"
+        "  replisim matrix --jobs 4 --seed 7\n",
+    .take_word = take_path,
+    .complete = cli_complete_files,
+    .is_simulation = true,
+    .run = matrix_command,
+};

@@ -5,99 +5,15 @@
 #include "protocol/raft/generation.h"
 #include "protocol/uv/host.h"
 #include "protocol/uv/ports/random.h"
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/live/node/node_drill.h"
 #include "sim/live/node/node_trace.h"
-#include "sim/live/node/real_config.h"
 #include "sim/base/alloc.h"
-
-const char cli_help_node[] =
-    "usage: replisim node [OPTION...]\n"
-    "\n"
-    "Runs one node as a real process, with the protocol code that simulations run. Three on one\n"
-    "machine, of which the first forms the cluster and the others join it:\n"
-    "\n"
-    "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
-    "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
-    "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
-    "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n"
-    "\n"
-    "It joins only other replisim nodes. Arc uses another consensus library, so the node probes\n"
-    "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n"
-    "\n"
-    "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it gracefully: it\n"
-    "hands over what only it has. A second one, at least a second later, stops it at once. SIGHUP\n"
-    "reloads the TLS certificates.\n"
-    "\n"
-    "options:\n"
-    "  --config FILE        a configuration file of Arc, such as arc.toml; may be given again\n"
-    "  --config KEY=VALUE   one key, over files and environment. `replisim list config` lists "
-    "them\n"
-    "  --data DIR           the files are in DIR/files, the log of consensus in DIR/raft\n"
-    "  --listen HOST:PORT   where peers connect. Consensus listens at PORT+100, and the control\n"
-    "                       address (/readyz, /metrics, replisim status) at PORT+200 of loopback\n"
-    "  --seeds HOST:PORT,.. nodes of the cluster that is to be joined\n"
-    "  --bootstrap          forms a new cluster, if the node has none yet\n"
-    "  --force-new-cluster  after the majority is lost for good: goes on from this node's log, as\n"
-    "                       the only voter. What only others knew may be lost. Ignored once the\n"
-    "                       cluster was forced\n"
-    "  --generation N       with it, forces a cluster again: 3 the second time; default: 2\n"
-    "  --role ROLE          writer, reader, compactor or standalone\n"
-    "  --release NAME       behaves as an older release (`replisim list releases`)\n"
-    "  --log LEVEL          debug, info, warn or error; default: info\n"
-    "  --trace FILE         appends what the node observes, one JSON object a line\n"
-    "  --faults FILE.lua    a drill: gives the node the faults of a scenario (n:disk, n:clock,\n"
-    "                       n:hostile) at the story's times, counted from the start\n"
-    "  --faults-seed N      seed of what the drill leaves to chance; default: any, the log says "
-    "which\n"
-    "  --help\n"
-    "\n"
-    "Each key of the configuration is also a variable: ARC_CLUSTER_SEEDS, "
-    "ARC_CLUSTER_TLS_ENABLED.\n"
-    "The secret comes from ARC_CLUSTER_SHARED_SECRET or a file (shared_secret, "
-    "shared_secret_file).\n"
-    "While it is changed, ARC_CLUSTER_SECOND_SHARED_SECRET names one that is accepted too.\n"
-    "\n"
-    "exit codes: 0 stopped gracefully; 2 the configuration is wrong, or the seeds are not "
-    "replisim\n"
-    "nodes; 3 the node failed, or was stopped at once\n";
-
-enum {
-    OPTION_CONFIG,
-    OPTION_DATA,
-    OPTION_LISTEN,
-    OPTION_SEEDS,
-    OPTION_BOOTSTRAP,
-    OPTION_FORCE,
-    OPTION_GENERATION,
-    OPTION_ROLE,
-    OPTION_RELEASE,
-    OPTION_LOG,
-    OPTION_TRACE,
-    OPTION_FAULTS,
-    OPTION_FAULTS_SEED
-};
-
-static const struct cli_option options_known[] = {
-    [OPTION_CONFIG] = {"--config", NULL, true},
-    [OPTION_DATA] = {"--data", NULL, true},
-    [OPTION_LISTEN] = {"--listen", NULL, true},
-    [OPTION_SEEDS] = {"--seeds", NULL, true},
-    [OPTION_BOOTSTRAP] = {"--bootstrap", NULL, false},
-    [OPTION_FORCE] = {"--force-new-cluster", NULL, false},
-    [OPTION_GENERATION] = {"--generation", NULL, true},
-    [OPTION_ROLE] = {"--role", NULL, true},
-    [OPTION_RELEASE] = {"--release", NULL, true},
-    [OPTION_LOG] = {"--log", NULL, true},
-    [OPTION_TRACE] = {"--trace", NULL, true},
-    [OPTION_FAULTS] = {"--faults", NULL, true},
-    [OPTION_FAULTS_SEED] = {"--faults-seed", NULL, true},
-};
 
 #define TEXT_BYTES 4200
 
 struct node_options {
-    struct cli_settings settings;
+    struct live_settings settings;
     enum rp_release release;
     enum rp_log_level log_least;
     char files[TEXT_BYTES], raft[TEXT_BYTES]; /* folders */
@@ -121,82 +37,48 @@ struct surroundings {
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-static bool take_data(struct node_options *options, const char *folder)
+static struct node_options given = {.release = RP_RELEASE_CURRENT, .log_least = RP_LOG_INFO};
+
+static bool take_data(const char *folder)
 {
-    if (snprintf(options->files, TEXT_BYTES, "%s/files", folder) >= TEXT_BYTES) {
-        cli_error("replisim node: --data: the name is too long");
-        return false;
+    if (snprintf(given.files, TEXT_BYTES, "%s/files", folder) >= TEXT_BYTES) {
+        return cli_refuse("--data: the name is too long");
     }
-    (void)snprintf(options->raft, TEXT_BYTES, "%s/raft", folder);
-    return cli_settings_add(&options->settings, "storage.local_path", options->files) &&
-           cli_settings_add(&options->settings, "raft_data_dir", options->raft);
+    (void)snprintf(given.raft, TEXT_BYTES, "%s/raft", folder);
+    return cli_take_setting(&given.settings, "storage.local_path", given.files) &&
+           cli_take_setting(&given.settings, "raft_data_dir", given.raft);
 }
 
 /* Three ports from one. Port 0 is any, for all of them. */
-static bool take_listen(struct node_options *options, const char *address)
+static bool take_listen(const char *address)
 {
     const char *colon = strrchr(address, ':');
     uint64_t port = 0;
     if (colon == NULL || colon - address > 255 || !cli_parse_u64(colon + 1, &port) ||
         port > UINT16_MAX - 200) {
-        cli_error(
-            "replisim node: --listen %s: is no address as in 10.0.0.7:9100, with a port below "
-            "65336",
-            address);
-        return false;
+        return cli_refuse("--listen %s: is no address as in 10.0.0.7:9100, with a port below "
+                          "65336",
+                          address);
     }
-    (void)snprintf(options->raft_address, sizeof options->raft_address, "%.*s:%u",
-                   (int)(colon - address), address, port == 0 ? 0 : (unsigned)port + 100);
-    (void)snprintf(options->control_address, sizeof options->control_address, "127.0.0.1:%u",
+    (void)snprintf(given.raft_address, sizeof given.raft_address, "%.*s:%u", (int)(colon - address),
+                   address, port == 0 ? 0 : (unsigned)port + 100);
+    (void)snprintf(given.control_address, sizeof given.control_address, "127.0.0.1:%u",
                    port == 0 ? 0 : (unsigned)port + 200);
-    return cli_settings_add(&options->settings, "coordinator_addr", address) &&
-           cli_settings_add(&options->settings, "raft_bind_addr", options->raft_address) &&
-           cli_settings_add(&options->settings, "control_addr", options->control_address);
+    return cli_take_setting(&given.settings, "coordinator_addr", address) &&
+           cli_take_setting(&given.settings, "raft_bind_addr", given.raft_address) &&
+           cli_take_setting(&given.settings, "control_addr", given.control_address);
 }
 
-static bool take_log(struct node_options *options, const char *name)
+static bool take_log(const char *name)
 {
     static const char *const LEVELS[] = {"debug", "info", "warn", "error"};
     for (int i = 0; i < 4; i++) {
         if (strcmp(LEVELS[i], name) == 0) {
-            options->log_least = (enum rp_log_level)i;
+            given.log_least = (enum rp_log_level)i;
             return true;
         }
     }
-    cli_error("replisim node: --log %s: is none of debug, info, warn, error", name);
-    return false;
-}
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct node_options *options = context;
-    switch (option) {
-    case OPTION_CONFIG: return cli_settings_take(&options->settings, value);
-    case OPTION_DATA: return take_data(options, value);
-    case OPTION_LISTEN: return take_listen(options, value);
-    case OPTION_SEEDS: return cli_settings_add(&options->settings, "seeds", value);
-    case OPTION_BOOTSTRAP: return cli_settings_add(&options->settings, "raft_bootstrap", "true");
-    case OPTION_FORCE: options->is_forced = true; return true;
-    case OPTION_GENERATION:
-        return cli_take_number("node", "--generation", value, RP_GENERATION_FIRST_FORCED,
-                               RP_GENERATION_MAX, &options->generation);
-    case OPTION_ROLE: return cli_settings_add(&options->settings, "role", value);
-    case OPTION_RELEASE: return cli_take_release("node", value, &options->release);
-    case OPTION_TRACE: options->trace_path = value; return true;
-    case OPTION_FAULTS: options->faults_path = value; return true;
-    case OPTION_FAULTS_SEED:
-        options->has_faults_seed = true;
-        return cli_take_number("node", "--faults-seed", value, 0, UINT64_MAX,
-                               &options->faults_seed);
-    default: return take_log(options, value);
-    }
-}
-
-static bool take_word(void *context, const char *word)
-{
-    (void)context;
-    cli_error("replisim node: %s: takes options only; see replisim node --help", word);
-    return false;
+    return cli_refuse("--log %s: is none of debug, info, warn, error", name);
 }
 
 /* ---- Running ----------------------------------------------------------------------------------- */
@@ -307,37 +189,84 @@ static int run(const struct node_options *options, struct rp_config *config)
     return error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
 
-int cli_node(int argc, char **argv)
+static int node_command(void)
 {
-    static struct node_options options; /* too large for some stacks */
     struct rp_config config;
-    (void)signal(SIGHUP,
-                 SIG_IGN); /* until the node handles it; it has not read its certificates yet */
-    options = (struct node_options){
-        .settings = {.command = "node"}, .release = RP_RELEASE_CURRENT, .log_least = RP_LOG_INFO};
-    const struct cli_reader reader = {
-        .command = "node",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = &options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv)) {
-        return CLI_EXIT_WRONG;
-    }
-    if (options.generation != 0 && !options.is_forced) {
-        cli_error("replisim node: --generation goes with --force-new-cluster");
-        return CLI_EXIT_WRONG;
+    /* The node handles SIGHUP once it has read its certificates. */
+    (void)signal(SIGHUP, SIG_IGN);
+    if (given.generation != 0 && !given.is_forced) {
+        return cli_error("replisim node: --generation goes with --force-new-cluster");
     }
     if (rp_config_init(&config, sim_libc_alloc()) != 0) {
-        cli_error("replisim node: out of memory");
-        return CLI_EXIT_BROKEN;
+        sim_out_of_memory();
     }
-    int code = CLI_EXIT_WRONG;
-    if (set_defaults(&config) && cli_settings_apply(&options.settings, &config)) {
-        code = run(&options, &config);
-    }
+    bool is_ready = set_defaults(&config) && cli_settings_apply(&given.settings, &config);
+    int code = is_ready ? run(&given, &config) : CLI_EXIT_WRONG;
     rp_config_clear(&config);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    {"--config", "FILE", .settings = &given.settings,
+     .help = "a configuration file of Arc, such as arc.toml; may be given again"},
+    {"--config", "KEY=VALUE",
+     .help = "one key, over files and environment. `replisim list config` lists them"},
+    {"--data", "DIR", .take = take_data, .complete = cli_complete_folders,
+     .help = "the files are in DIR/files, the log of consensus in DIR/raft"},
+    {"--listen", "HOST:PORT", .take = take_listen,
+     .help = "where peers connect. Consensus listens at PORT+100, and the control\n"
+             "address (/readyz, /metrics, replisim status) at PORT+200 of loopback"},
+    {"--seeds", "HOST:PORT,..", .settings = &given.settings, .key = "seeds",
+     .help = "nodes of the cluster that is to be joined"},
+    {"--bootstrap", .settings = &given.settings, .key = "raft_bootstrap",
+     .help = "forms a new cluster, if the node has none yet"},
+    {"--force-new-cluster", .flag = &given.is_forced,
+     .help = "after the majority is lost for good: goes on from this node's log, as\n"
+             "the only voter. What only others knew may be lost. Ignored once the\n"
+             "cluster was forced"},
+    {"--generation", "N", .number = &given.generation, .min = RP_GENERATION_FIRST_FORCED,
+     .max = RP_GENERATION_MAX,
+     .help = "with it, forces a cluster again: 3 the second time; default: 2"},
+    {"--role", "ROLE", .settings = &given.settings, .key = "role",
+     .suggestions = "writer reader compactor standalone",
+     .help = "writer, reader, compactor or standalone"},
+    {"--release", "NAME", .release = &given.release,
+     .help = "behaves as an older release (`replisim list releases`)"},
+    {"--log", "LEVEL", .take = take_log, .suggestions = "debug info warn error",
+     .help = "debug, info, warn or error; default: info"},
+    {"--trace", "FILE", .file = &given.trace_path,
+     .help = "appends what the node observes, one JSON object a line"},
+    {"--faults", "FILE.lua", .text = &given.faults_path, .complete = cli_complete_lua_files,
+     .help = "a drill: gives the node the faults of a scenario (n:disk, n:clock,\n"
+             "n:hostile) at the story's times, counted from the start"},
+    {"--faults-seed", "N", .number = &given.faults_seed, .flag = &given.has_faults_seed,
+     .help = "seed of what the drill leaves to chance; default: any, the log says which"},
+    {0},
+};
+
+const struct cli_command cli_node_command = {
+    .name = "node",
+    .summary = "runs a node as a real process, over TCP and TLS",
+    .usage = "[OPTION...]",
+    .prose =
+        "Runs one node as a real process, with the protocol code that simulations run. Three on one\n"
+        "machine, of which the first forms the cluster and the others join it:\n\n"
+        "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
+        "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
+        "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
+        "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n\n"
+        "It joins only other replisim nodes. Arc uses another consensus library, so the node probes\n"
+        "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n\n"
+        "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it gracefully: it\n"
+        "hands over what only it has. A second one, at least a second later, stops it at once. SIGHUP\n"
+        "reloads the TLS certificates.\n",
+    .options = option_rows,
+    .epilogue =
+        "Each key of the configuration is also a variable: ARC_CLUSTER_SEEDS, ARC_CLUSTER_TLS_ENABLED.\n"
+        "The secret comes from ARC_CLUSTER_SHARED_SECRET or a file (shared_secret, shared_secret_file).\n"
+        "While it is changed, ARC_CLUSTER_SECOND_SHARED_SECRET names one that is accepted too.\n\n"
+        "exit codes: 0 stopped gracefully; 2 the configuration is wrong, or the seeds are not replisim\n"
+        "nodes; 3 the node failed, or was stopped at once\n",
+    .complete = cli_complete_files,
+    .run = node_command,
+};

@@ -1,5 +1,5 @@
 /* replisim report: what many runs say of replication lag, and whether it changed. */
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -12,84 +12,10 @@
 
 #define GATES_MAX 32
 
-const char cli_help_report[] =
-    "usage: replisim report FILE... [OPTION...]\n"
-    "\n"
-    "Sums up replication lag of many runs, simulated or real. FILE is\n"
-    "\n"
-    "  a database           of `replisim sweep --db`\n"
-    "  a folder             of `replisim run --out`\n"
-    "  a folder of traces   of a real cluster: a file a node, by `replisim node --trace`. A folder "
-    "with\n"
-    "                       such folders has a run in each\n"
-    "  a trace              of `replisim run --trace FILE.jsonl`\n"
-    "\n"
-    "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
-    "  replisim report new.db\n"
-    "\n"
-    "It says first whether a node was behind while it said that it was ready, then how late data "
-    "was, and\n"
-    "why. \"p99 9.1 s (8.8..9.5)\": 99 % of all copies arrived within 9.1 s, and with other seeds "
-    "that\n"
-    "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n"
-    "\n"
-    "what is told:\n"
-    "  --window NAME        only what was committed in that part of the story (c:window)\n"
-    "  --by NAME            one column a value of that parameter or configuration key; --by label "
-    "has\n"
-    "                       one a sweep, by its --label or version\n"
-    "  --fresh TIME         a node may be so stale and still counts as complete; default 1s\n"
-    "\n"
-    "did it change, and may it:\n"
-    "  --against FILE       compares with these results, seed by seed; may be given again\n"
-    "  --gate WHAT=LIMIT    fails when WHAT got worse by more than LIMIT, as in lag.p99=5%,\n"
-    "                       stale.max=200ms, missing=0; may be given again\n"
-    "  --at-most WHAT=LIMIT fails when WHAT is above LIMIT in any run, as in lag.p99=10s; needs "
-    "no\n"
-    "                       other results; may be given again\n"
-    "  --unpaired           the two sides have other seeds on purpose\n"
-    "\n"
-    "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost;\n"
-    "`replisim describe stale.max` explains one.\n"
-    "\n"
-    "Runs are compared by scenario and seed. Whatever else differs between the two sides "
-    "(program,\n"
-    "release, configuration, parameters) is the question, and is named first. The verdict is\n"
-    "\"slower\", \"faster\" or \"same\" when the seeds prove it, else \"cannot tell\", with the "
-    "number of\n"
-    "seeds that would probably do. Only \"slower\" closes a gate, and more missing copies than "
-    "before\n"
-    "close any.\n"
-    "\n"
-    "results:\n"
-    "  --out DIR, -o DIR    pages, plots and tables; DIR/index.html opens offline. The worst run "
-    "of "
-    "each\n"
-    "                       scenario is repeated for its curves, so call it where the sweep ran\n"
-    "\n"
-    "on standard output, instead of the summary:\n"
-    "  --markdown           for a pull request; fits into a comment\n"
-    "  --csv                a row a scenario, node and statistic\n"
-    "  --openmetrics        for Prometheus and its dashboards\n"
-    "  --json               everything\n"
-    "\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 reported; 1 a gate closed, or a limit was exceeded; 2 the command or a file is\n"
-    "wrong; 3 the report could not be written\n"
-    "\n"
-    "examples:\n"
-    "  replisim report results.db\n"
-    "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
-    "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
-    "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
-    "  replisim report traces/ new.db --out out/both\n";
-
 enum form { FORM_SUMMARY, FORM_MARKDOWN, FORM_CSV, FORM_OPENMETRICS, FORM_JSON };
 
 struct report_options {
-    const char **paths, **against; /* owned arrays */
-    size_t path_count, against_count;
+    struct cli_words paths, against;
     struct many_gate gates[GATES_MAX];
     size_t gate_count;
     struct many_gate limits[GATES_MAX]; /* of --at-most */
@@ -102,48 +28,18 @@ struct report_options {
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-enum {
-    OPTION_AGAINST,
-    OPTION_BY,
-    OPTION_WINDOW,
-    OPTION_FRESH,
-    OPTION_GATE,
-    OPTION_AT_MOST,
-    OPTION_OUT,
-    OPTION_UNPAIRED,
-    OPTION_MARKDOWN,
-    OPTION_CSV,
-    OPTION_OPENMETRICS,
-    OPTION_JSON
-};
+static struct report_options given = {.query = {.fresh_s = 1}};
 
-static const struct cli_option options_known[] = {
-    [OPTION_AGAINST] = {"--against", NULL, true},
-    [OPTION_BY] = {"--by", NULL, true},
-    [OPTION_WINDOW] = {"--window", NULL, true},
-    [OPTION_FRESH] = {"--fresh", NULL, true},
-    [OPTION_GATE] = {"--gate", NULL, true},
-    [OPTION_AT_MOST] = {"--at-most", NULL, true},
-    [OPTION_OUT] = {"--out", "-o", true},
-    [OPTION_UNPAIRED] = {"--unpaired", NULL, false},
-    [OPTION_MARKDOWN] = {"--markdown", NULL, false},
-    [OPTION_CSV] = {"--csv", NULL, false},
-    [OPTION_OPENMETRICS] = {"--openmetrics", NULL, false},
-    [OPTION_JSON] = {"--json", NULL, false},
-};
-
-static bool take_gate(const char *value, struct many_gate *gates, size_t *count,
-                      bool (*read)(const char *text, struct many_gate *gate_out,
-                                   char note_out[MANY_NOTE_BYTES]))
+static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
+                     bool (*read)(const char *text, struct many_gate *gate_out,
+                                  char note_out[MANY_NOTE_BYTES]))
 {
     char note[MANY_NOTE_BYTES];
     if (*count == GATES_MAX) {
-        cli_error("replisim report: more than %d gates or limits", GATES_MAX);
-        return false;
+        return cli_refuse("more than %d gates or limits", GATES_MAX);
     }
     if (!read(value, &gates[*count], note)) {
-        cli_error("replisim report: %s", note);
-        return false;
+        return cli_refuse("%s", note);
     }
     *count += 1;
     return true;
@@ -163,70 +59,39 @@ static bool warn_of_unit(const char *value, const struct many_gate *gate)
     return true;
 }
 
-static bool take_form(struct report_options *options, enum form form)
+static bool take_gate(const char *value)
 {
-    if (options->form != FORM_SUMMARY && options->form != form) {
-        cli_error(
-            "replisim report: standard output takes one of --markdown, --csv, --openmetrics and "
-            "--json");
-        return false;
-    }
-    options->form = form;
-    return true;
+    return add_gate(value, given.gates, &given.gate_count, many_gate_read) &&
+           warn_of_unit(value, &given.gates[given.gate_count - 1]);
 }
 
-static bool take_option(void *context, size_t option, const char *value)
+static bool take_limit(const char *value)
 {
-    struct report_options *options = context;
-    switch (option) {
-    case OPTION_AGAINST: options->against[options->against_count++] = value; return true;
-    case OPTION_BY: options->query.by = value; return true;
-    case OPTION_WINDOW: options->query.window = value[0] != '\0' ? value : NULL; return true;
-    case OPTION_FRESH: return cli_take_seconds("report", "--fresh", value, &options->query.fresh_s);
-    case OPTION_GATE:
-        return take_gate(value, options->gates, &options->gate_count, many_gate_read) &&
-               warn_of_unit(value, &options->gates[options->gate_count - 1]);
-    case OPTION_AT_MOST:
-        return take_gate(value, options->limits, &options->limit_count, many_limit_read);
-    case OPTION_OUT: options->out = value; return true;
-    case OPTION_UNPAIRED: options->is_unpaired = true; return true;
-    case OPTION_MARKDOWN: return take_form(options, FORM_MARKDOWN);
-    case OPTION_CSV: return take_form(options, FORM_CSV);
-    case OPTION_OPENMETRICS: return take_form(options, FORM_OPENMETRICS);
-    case OPTION_JSON: return take_form(options, FORM_JSON);
-    default: return false;
-    }
+    return add_gate(value, given.limits, &given.limit_count, many_limit_read);
 }
 
-static bool take_word(void *context, const char *word)
+static bool take_form(const char *option)
 {
-    struct report_options *options = context;
-    options->paths[options->path_count++] = word;
-    return true;
+    static const char *const options[] = {"", "--markdown", "--csv", "--openmetrics", "--json"};
+    enum form form = FORM_MARKDOWN;
+    while (form < FORM_JSON && strcmp(options[form], option) != 0) {
+        form++;
+    }
+    bool is_only = given.form == FORM_SUMMARY || given.form == form;
+    given.form = form;
+    return is_only ||
+           cli_refuse("standard output takes one of --markdown, --csv, --openmetrics and --json");
 }
 
-static bool read_options(struct report_options *options, int argc, char **argv)
+static bool check_options(const struct report_options *options)
 {
-    const struct cli_reader reader = {
-        .command = "report",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv)) {
-        return false;
+    if (options->paths.count == 0) {
+        return cli_refuse("no results named, as in `replisim report results.db`; replisim "
+                          "sweep --db makes them");
     }
-    if (options->path_count == 0) {
-        cli_error("replisim report: no results named, as in `replisim report results.db`; replisim "
-                  "sweep --db makes them");
-        return false;
-    }
-    if (options->against_count == 0 && (options->gate_count > 0 || options->is_unpaired)) {
-        cli_error("replisim report: --gate and --unpaired need results to compare with: --against "
-                  "FILE; a limit by itself is --at-most");
-        return false;
+    if (options->against.count == 0 && (options->gate_count > 0 || options->is_unpaired)) {
+        return cli_refuse("--gate and --unpaired need results to compare with: --against "
+                          "FILE; a limit by itself is --at-most");
     }
     return options->out == NULL || cli_folder_check(options->out);
 }
@@ -341,7 +206,8 @@ static int compare_and_tell(const struct report_options *options, const struct m
     struct many_set old;
     struct many_comparison comparison = {.changes = NULL};
     char note[MANY_NOTE_BYTES] = "";
-    int status = many_read(&old, options->against, options->against_count, &options->query, note);
+    int status =
+        many_read(&old, options->against.items, options->against.count, &options->query, note);
     if (status == MANY_OK) {
         status = many_compare(&old, set, options->gates, options->gate_count, options->is_unpaired,
                               &comparison, note);
@@ -364,30 +230,94 @@ static int report(const struct report_options *options, struct progress *progres
 {
     struct many_set set;
     char note[MANY_NOTE_BYTES] = "";
-    int status = many_read(&set, options->paths, options->path_count, &options->query, note);
+    int status = many_read(&set, options->paths.items, options->paths.count, &options->query, note);
     hide_progress(progress);
     int code = status != MANY_OK             ? tell_error(status, note)
-               : options->against_count == 0 ? tell(options, &set, NULL)
+               : options->against.count == 0 ? tell(options, &set, NULL)
                                              : compare_and_tell(options, &set);
     many_clear(&set);
     return code;
 }
 
-int cli_report(int argc, char **argv)
+static int report_command(void)
 {
-    struct report_options options = {.paths = calloc((size_t)argc + 1, sizeof(const char *)),
-                                     .against = calloc((size_t)argc + 1, sizeof(const char *)),
-                                     .query = {.fresh_s = 1}};
-    int code = CLI_EXIT_BROKEN;
-    if (options.paths == NULL || options.against == NULL) {
-        cli_error("replisim report: out of memory");
-    } else {
-        struct progress progress = {.began_s = cli_watch_now()};
-        const struct sim_traces_progress watch = {&progress, tell_progress};
-        options.query.progress = cli_has_terminal() ? &watch : NULL;
-        code = read_options(&options, argc, argv) ? report(&options, &progress) : CLI_EXIT_WRONG;
+    static struct progress progress;
+    static const struct sim_traces_progress watch = {&progress, tell_progress};
+    progress.began_s = cli_watch_now();
+    given.query.progress = cli_has_terminal() ? &watch : NULL;
+    if (given.query.window != NULL && given.query.window[0] == '\0') {
+        given.query.window = NULL;
     }
-    free(options.paths);
-    free(options.against);
-    return code;
+    return check_options(&given) ? report(&given, &progress) : CLI_EXIT_WRONG;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_HEADING("what is told:"),
+    {"--window", "NAME", .text = &given.query.window,
+     .help = "only what was committed in that part of the story (c:window)"},
+    {"--by", "NAME", .text = &given.query.by,
+     .help = "one column a value of that parameter or configuration key; --by label has\n"
+             "one a sweep, by its --label or version"},
+    {"--fresh", "TIME", .seconds = &given.query.fresh_s,
+     .help = "a node may be so stale and still counts as complete; default 1s"},
+    CLI_HEADING("did it change, and may it:"),
+    {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
+     .help = "compares with these results, seed by seed; may be given again"},
+    {"--gate", "WHAT=LIMIT", .take = take_gate, .complete = cli_complete_limits,
+     .help = "fails when WHAT got worse by more than LIMIT, as in lag.p99=5%,\n"
+             "stale.max=200ms, missing=0; may be given again"},
+    {"--at-most", "WHAT=LIMIT", .take = take_limit, .complete = cli_complete_limits,
+     .help = "fails when WHAT is above LIMIT in any run, as in lag.p99=10s; needs no\n"
+             "other results; may be given again"},
+    {"--unpaired", .flag = &given.is_unpaired, .help = "the two sides have other seeds on purpose"},
+    {.prose =
+         "\nWHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost;\n"
+         "`replisim describe stale.max` explains one.\n\n"
+         "Runs are compared by scenario and seed. Whatever else differs between the two sides (program,\n"
+         "release, configuration, parameters) is the question, and is named first. The verdict is\n"
+         "\"slower\", \"faster\" or \"same\" when the seeds prove it, else \"cannot tell\", with the number of\n"
+         "seeds that would probably do. Only \"slower\" closes a gate, and more missing copies than before\n"
+         "close any.\n\n"
+         "results:\n"},
+    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+     .help = "pages, plots and tables; DIR/index.html opens offline. The worst run of each\n"
+             "scenario is repeated for its curves, so call it where the sweep ran"},
+    CLI_HEADING("on standard output, instead of the summary:"),
+    {"--markdown", .take = take_form, .help = "for a pull request; fits into a comment"},
+    {"--csv", .take = take_form, .help = "a row a scenario, node and statistic"},
+    {"--openmetrics", .take = take_form, .help = "for Prometheus and its dashboards"},
+    {"--json", .take = take_form, .help = "everything"},
+    {.prose = "\n"},
+    {0},
+};
+
+const struct cli_command cli_report_command = {
+    .name = "report",
+    .summary = "sums up the replication lag of many runs, and says whether it changed",
+    .usage = "FILE... [OPTION...]",
+    .prose =
+        "Sums up replication lag of many runs, simulated or real. FILE is\n\n"
+        "  a database           of `replisim sweep --db`\n"
+        "  a folder             of `replisim run --out`\n"
+        "  a folder of traces   of a real cluster: a file a node, by `replisim node --trace`. A folder with\n"
+        "                       such folders has a run in each\n"
+        "  a trace              of `replisim run --trace FILE.jsonl`\n\n"
+        "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
+        "  replisim report new.db\n\n"
+        "It says first whether a node was behind while it said that it was ready, then how late data was, and\n"
+        "why. \"p99 9.1 s (8.8..9.5)\": 99 % of all copies arrived within 9.1 s, and with other seeds that\n"
+        "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 reported; 1 a gate closed, or a limit was exceeded; 2 the command or a file is\n"
+        "wrong; 3 the report could not be written\n\n"
+        "examples:\n"
+        "  replisim report results.db\n"
+        "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
+        "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
+        "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
+        "  replisim report traces/ new.db --out out/both\n",
+    .words = &given.paths,
+    .complete = cli_complete_files,
+    .run = report_command,
+};

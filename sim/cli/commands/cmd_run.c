@@ -1,4 +1,4 @@
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -17,82 +17,14 @@
 #include "sim/script/script.h"
 #include "sim/store/body.h"
 
-const char cli_help_run[] =
-    "usage: replisim run FILE.lua|NAME [OPTION...]\n"
-    "\n"
-    "Runs one scenario and checks every property (rule) that a cluster has to keep:\n"
-    "\n"
-    "  replisim run pod-rotation\n"
-    "\n"
-    "It ends with PASS or FAIL. Below FAIL are the reason, the violations, the command that "
-    "repeats\n"
-    "the run, and those that explain it and make it smaller. The same program, scenario, "
-    "parameters\n"
-    "and seed give the same run on every machine.\n"
-    "\n"
-    "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
-    "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. Your own file with\n"
-    "that path takes precedence.\n"
-    "\n"
-    "what is run:\n"
-    "  --seed N             seed of all random choices, 0 to 2^64-1; default 1\n"
-    "  --set KEY=VALUE      sets a parameter of the scenario; may be given again. Each scenario "
-    "takes\n"
-    "                       release=arc, which runs all its nodes as that older release, and keys "
-    "of its\n"
-    "                       cluster, network and storage such as storage.write=300MiB/s\n"
-    "  --set FILE           sets all that a file of TOML assigns, such as machine.toml\n"
-    "  --config KEY=VALUE   sets a configuration key of every node over what the scenario sets; "
-    "may be\n"
-    "                       given again. `replisim list config` lists them\n"
-    "  --config FILE        the same with the keys of a configuration file of Arc, such as "
-    "arc.toml; "
-    "of\n"
-    "                       --config that name one key, the last counts\n"
-    "  --decisions FILE     repeats the random faults that FILE lists (a result.json, or its\n"
-    "                       `decisions`) instead of drawing new ones\n"
-    "  --without PROPERTY   does not check this property; may be given again\n"
-    "  --no-loss            fails when a file is lost: when no disk has it any more\n"
-    "  --at-most WHAT=LIMIT fails when WHAT is above LIMIT, as in stale.max=10s; may be given "
-    "again.\n"
-    "                       WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes,\n"
-    "                       missing or lost; `replisim describe stale.max` explains one\n"
-    "  --check-determinism  runs twice and names the first event that differs\n"
-    "  --check-hashes       computes the SHA-256 of every copy from its bytes, and compares it "
-    "with\n"
-    "                       the one that the simulator has remembered; slower, and the same run\n"
-    "  --timeout TIME       stops after so much real time, such as 10m; default: no limit\n"
-    "\n"
-    "results:\n"
-    "  --out DIR, -o DIR    writes result.json, lag.csv and a report, DIR/index.html\n"
-    "  --json               prints the result as one JSON object instead of the summary\n"
-    "  --trace FILE         records the run: FILE.json opens in ui.perfetto.dev, FILE.jsonl has "
-    "one\n"
-    "                       event on each line\n"
-    "  -q, --quiet          prints only warnings, one line for each violation, and one for lost "
-    "files\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n2 the "
-    "command, an option or "
-    "the\n"
-    "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that "
-    "differ,\n"
-    "a wrong hash)\n"
-    "\n"
-    "examples:\n"
-    "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
-    "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n";
-
 struct run_options {
     const char *path;
     char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     uint64_t seed;
     struct cli_sets sets;
-    enum sim_property withouts[SIM_PROPERTY_COUNT]; /* checkers that are off */
-    size_t without_count;
-    const char *out, *trace; /* NULL: not asked for */
-    bool is_out_made;        /* before the run; of its path, so much was there: */
+    struct cli_properties withouts; /* checkers that are off */
+    const char *out, *trace;        /* NULL: not asked for */
+    bool is_out_made;               /* before the run; of its path, so much was there: */
     size_t out_there;
     const char *decisions_path;     /* NULL: random trouble draws */
     struct cli_decisions decisions; /* owned; of that file */
@@ -119,115 +51,29 @@ struct run {
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
-enum {
-    OPTION_SEED,
-    OPTION_SET,
-    OPTION_CONFIG,
-    OPTION_JSON,
-    OPTION_OUT,
-    OPTION_TRACE,
-    OPTION_CHECK,
-    OPTION_CHECK_HASHES,
-    OPTION_TIMEOUT,
-    OPTION_WITHOUT,
-    OPTION_DECISIONS,
-    OPTION_NO_LOSS,
-    OPTION_AT_MOST,
-    OPTION_QUIET
-};
+static struct run_options given = {.seed = 1};
 
-static const struct cli_option options_known[] = {
-    [OPTION_SEED] = {"--seed", NULL, true},
-    [OPTION_SET] = {"--set", NULL, true},
-    [OPTION_CONFIG] = {"--config", NULL, true},
-    [OPTION_JSON] = {"--json", NULL, false},
-    [OPTION_OUT] = {"--out", "-o", true},
-    [OPTION_TRACE] = {"--trace", NULL, true},
-    [OPTION_CHECK] = {"--check-determinism", NULL, false},
-    [OPTION_CHECK_HASHES] = {"--check-hashes", NULL, false},
-    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
-    [OPTION_WITHOUT] = {"--without", NULL, true},
-    [OPTION_DECISIONS] = {"--decisions", NULL, true},
-    [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
-    [OPTION_AT_MOST] = {"--at-most", NULL, true},
-    [OPTION_QUIET] = {"--quiet", "-q", false},
-};
-
-static bool take_trace(struct run_options *options, const char *value)
+static bool take_trace(const char *value)
 {
-    options->trace = value;
-    if (cli_has_ending(value, ".json")) {
-        options->trace_format = SIM_TRACE_CHROME;
-        return true;
+    bool is_chrome = cli_has_ending(value, ".json");
+    given.trace_format = is_chrome ? SIM_TRACE_CHROME : SIM_TRACE_LINES;
+    return is_chrome || cli_has_ending(value, ".jsonl") ||
+           cli_refuse("--trace %s: the name ends neither in .json nor in .jsonl; "
+                      "ui.perfetto.dev opens .json, and .jsonl has one event a line",
+                      value);
+}
+
+static bool take_scenario(const char *word)
+{
+    if (given.path != NULL && strchr(word, '=') != NULL) {
+        return cli_refuse("%s: did you mean --set %s?", word, word);
     }
-    options->trace_format = SIM_TRACE_LINES;
-    if (!cli_has_ending(value, ".jsonl")) {
-        cli_error("replisim run: --trace %s: the name ends neither in .json nor in .jsonl; "
-                  "ui.perfetto.dev opens .json, and .jsonl has one event a line",
-                  value);
-        return false;
+    if (given.path != NULL) {
+        return cli_refuse("one scenario at a time, not %s and %s; replisim sweep runs several",
+                          given.path, word);
     }
+    given.path = cli_scenario_locate(word, given.located);
     return true;
-}
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct run_options *options = context;
-    switch (option) {
-    case OPTION_SEED: return cli_take_number("run", "--seed", value, 0, UINT64_MAX, &options->seed);
-    case OPTION_SET: return cli_take_set("run", value, &options->sets);
-    case OPTION_CONFIG: return cli_take_config("run", value, &options->sets);
-    case OPTION_AT_MOST: return cli_take_limit("run", value, &options->sets);
-    case OPTION_TIMEOUT: return cli_take_seconds("run", "--timeout", value, &options->timeout_s);
-    case OPTION_WITHOUT:
-        return cli_take_without("run", value, options->withouts, &options->without_count);
-    case OPTION_TRACE: return take_trace(options, value);
-    case OPTION_DECISIONS: options->decisions_path = value; return true;
-    case OPTION_OUT: options->out = value; return true;
-    case OPTION_NO_LOSS: options->is_no_loss = true; return true;
-    case OPTION_JSON: options->is_json = true; return true;
-    case OPTION_CHECK: options->is_determinism_checked = true; return true;
-    case OPTION_CHECK_HASHES: options->are_hashes_checked = true; return true;
-    case OPTION_QUIET: options->is_quiet = true; return true;
-    default: return false;
-    }
-}
-
-static bool take_word(void *context, const char *word)
-{
-    struct run_options *options = context;
-    if (options->path != NULL && strchr(word, '=') != NULL) {
-        cli_error("replisim run: %s: did you mean --set %s?", word, word);
-        return false;
-    }
-    if (options->path != NULL) {
-        cli_error(
-            "replisim run: one scenario at a time, not %s and %s; replisim sweep runs several",
-            options->path, word);
-        return false;
-    }
-    options->path = cli_scenario_locate(word, options->located);
-    return true;
-}
-
-static bool read_options(struct run_options *options, int argc, char **argv)
-{
-    const struct cli_reader reader = {
-        .command = "run",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv)) {
-        return false;
-    }
-    if (options->path == NULL) {
-        cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; replisim list "
-                  "scenarios lists those that come with the program");
-    }
-    return options->path != NULL;
 }
 
 /* ---- One run --------------------------------------------------------------------------------- */
@@ -283,8 +129,8 @@ static bool run_once(const struct run_options *options, struct run *run, FILE *l
         .sets = options->sets.list,
         .set_count = options->sets.count,
         .seed = options->seed,
-        .withouts = options->withouts,
-        .without_count = options->without_count,
+        .withouts = options->withouts.items,
+        .without_count = options->withouts.count,
         .is_no_loss = options->is_no_loss,
         .decisions_path = options->decisions_path,
         .log = log != NULL && run->progress.is_shown ? run->progress.log : log,
@@ -588,32 +434,104 @@ static void close_outputs(const struct run_options *options, struct cli_file *tr
     }
 }
 
-int cli_run(int argc, char **argv)
+static int run_command(void)
 {
-    struct run_options options = {.seed = 1};
+    if (given.path == NULL) {
+        return cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; "
+                         "replisim list scenarios lists those that come with the program");
+    }
     struct cli_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
     int code = CLI_EXIT_WRONG;
-    bool is_ready = read_options(&options, argc, argv) &&
-                    cli_sets_resolve("run", &options.sets, &options.path, 1) &&
-                    (options.decisions_path == NULL ||
-                     cli_decisions_read(&options.decisions, options.decisions_path)) &&
-                    open_outputs(&options, &trace);
-    if (is_ready && options.is_determinism_checked) {
+    bool is_ready = cli_sets_resolve(&given.sets, &given.path, 1) &&
+                    (given.decisions_path == NULL ||
+                     cli_decisions_read(&given.decisions, given.decisions_path)) &&
+                    open_outputs(&given, &trace);
+    if (is_ready && given.is_determinism_checked) {
         run.recording = cli_parting_new();
         is_ready = run.recording != NULL;
         code = is_ready ? code : CLI_EXIT_BROKEN;
     }
     if (is_ready) {
-        cli_watch_begin(options.timeout_s);
-        code = run_and_tell(&options, &run, &trace);
+        cli_watch_begin(given.timeout_s);
+        code = run_and_tell(&given, &run, &trace);
         cli_watch_end();
         script_outcome_clear(&run.outcome);
         cli_run_progress_end(&run.progress);
     }
     cli_parting_free(run.recording);
-    close_outputs(&options, &trace);
-    cli_decisions_clear(&options.decisions);
-    cli_sets_end(&options.sets);
+    close_outputs(&given, &trace);
+    cli_decisions_clear(&given.decisions);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_HEADING("what is run:"),
+    CLI_SEED_OPTION(.number = &given.seed),
+    {"--set", "KEY=VALUE", .parameters = &given.sets,
+     .help = "sets a parameter of the scenario; may be given again. Each scenario takes\n"
+             "release=arc, which runs all its nodes as that older release, and keys of its\n"
+             "cluster, network and storage such as storage.write=300MiB/s"},
+    {"--set", "FILE", .help = "sets all that a file of TOML assigns, such as machine.toml"},
+    {"--config", "KEY=VALUE", .config = &given.sets,
+     .help = "sets a configuration key of every node over what the scenario sets; may be\n"
+             "given again. `replisim list config` lists them"},
+    {"--config", "FILE",
+     .help = "the same with the keys of a configuration file of Arc, such as arc.toml; of\n"
+             "--config that name one key, the last counts"},
+    {"--decisions", "FILE", .file = &given.decisions_path,
+     .help = "repeats the random faults that FILE lists (a result.json, or its\n"
+             "`decisions`) instead of drawing new ones"},
+    CLI_WITHOUT_OPTION(.properties = &given.withouts),
+    {"--no-loss", .flag = &given.is_no_loss,
+     .help = "fails when a file is lost: when no disk has it any more"},
+    {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
+     .help = "fails when WHAT is above LIMIT, as in stale.max=10s; may be given again.\n"
+             "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes,\n"
+             "missing or lost; `replisim describe stale.max` explains one"},
+    {"--check-determinism", .flag = &given.is_determinism_checked,
+     .help = "runs twice and names the first event that differs"},
+    {"--check-hashes", .flag = &given.are_hashes_checked,
+     .help = "computes the SHA-256 of every copy from its bytes, and compares it with\n"
+             "the one that the simulator has remembered; slower, and the same run"},
+    CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    CLI_HEADING("results:"),
+    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+     .help = "writes result.json, lag.csv and a report, DIR/index.html"},
+    {"--json", .flag = &given.is_json,
+     .help = "prints the result as one JSON object instead of the summary"},
+    {"--trace", "FILE", .file = &given.trace, .take = take_trace,
+     .help = "records the run: FILE.json opens in ui.perfetto.dev, FILE.jsonl has one\n"
+             "event on each line"},
+    {"-q", .alias = "--quiet", .flag = &given.is_quiet,
+     .help = "prints only warnings, one line for each violation, and one for lost files"},
+    {0},
+};
+
+const struct cli_command cli_run_command = {
+    .name = "run",
+    .summary = "runs one scenario with one seed and checks every property",
+    .usage = "FILE.lua|NAME [OPTION...]",
+    .prose =
+        "Runs one scenario and checks every property (rule) that a cluster has to keep:\n\n"
+        "  replisim run pod-rotation\n\n"
+        "It ends with PASS or FAIL. Below FAIL are the reason, the violations, the command that repeats\n"
+        "the run, and those that explain it and make it smaller. The same program, scenario, parameters\n"
+        "and seed give the same run on every machine.\n\n"
+        "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
+        "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. Your own file with\n"
+        "that path takes precedence.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n"
+        "2 the command, an option or the\n"
+        "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that differ,\n"
+        "a wrong hash)\n\n"
+        "examples:\n"
+        "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
+        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n",
+    .take_word = take_scenario,
+    .complete = cli_complete_scenarios,
+    .is_simulation = true,
+    .run = run_command,
+};

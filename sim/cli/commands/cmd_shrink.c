@@ -13,40 +13,6 @@
 #include "sim/result/failure_message.h"
 #include "sim/search/shrink/text.h"
 
-const char cli_help_shrink[] =
-    "usage: replisim shrink FILE.lua --seed N [OPTION...]\n"
-    "\n"
-    "Makes a failing scenario small. The run is repeated with fewer faults, nodes, files and\n"
-    "parameters, and with shorter times, as long as the same property fails at the same place.\n"
-    "What is left is written as a scenario that needs no other file: keep it as a test, or read\n"
-    "it to see the cause. This takes some 150 runs. Ctrl-C ends the search and writes the\n"
-    "smallest so far.\n"
-    "\n"
-    "options:\n"
-    "  --seed N             the seed of the failing run, 0 to 2^64-1; default 1\n"
-    "  --set KEY=VALUE      a parameter of the failing run; may be given again\n"
-    "  --config KEY=VALUE   a configuration key of the failing run; may be given again\n"
-    "  --at-most WHAT=LIMIT a limit of the failing run; may be given again\n"
-    "  --no-loss            keep a loss of files, also when the run passes\n"
-    "  --property NAME      keep the first violation of this property; default: the first of the "
-    "run\n"
-    "  --out FILE, -o FILE  where to write the small scenario; default: standard output\n"
-    "  --jobs N, -j N       runs at the same time; default: as many as processors. The result is\n"
-    "                       the same\n"
-    "  --tries N            at most N runs; default 3000\n"
-    "  --budget TIME        stop searching after so long, such as 10m; the result then depends on\n"
-    "                       the machine\n"
-    "  --timeout TIME       stop a single run after so long\n"
-    "  --json               a summary as one JSON object on standard output; needs --out\n"
-    "  -q, --quiet          no progress\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 written; 2 the run does not fail, or the command or the scenario is wrong;\n"
-    "3 the program itself failed; 130 interrupted\n"
-    "\n"
-    "example:\n"
-    "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out small.lua\n";
-
 /* ---- The text --------------------------------------------------------------------------------- */
 
 /* A comment goes to the end of its line. */
@@ -344,24 +310,71 @@ static int tell(struct cli_small *small, const struct shrink_small *found)
     return code == CLI_EXIT_PASS && is_cut ? CLI_EXIT_INTERRUPTED : code;
 }
 
-int cli_shrink(int argc, char **argv)
+static int shrink_command(void)
 {
     static const char plan[] = "Makes the failing run smaller: repeats it with less in it, as long "
                                "as it fails in the same way.";
-    struct cli_small small;
     struct shrink_small found;
     int code = CLI_EXIT_WRONG;
-    if (cli_small_read(&small, "shrink", plan, argc, argv)) {
-        if (small.is_json && small.out == NULL) {
+    if (cli_small_begin(&cli_small, plan)) {
+        if (cli_small.is_json && cli_small.out == NULL) {
             code = cli_error("replisim shrink: --json goes with --out FILE");
         } else {
             cli_watch_begin(0);
-            shrink_make_small(&small.request, &found);
-            code = tell(&small, &found);
+            shrink_make_small(&cli_small.request, &found);
+            code = tell(&cli_small, &found);
             cli_watch_end();
             shrink_small_clear(&found);
         }
     }
-    cli_small_clear(&small);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_FAILING_RUN_OPTIONS,
+    {"--at-most", "WHAT=LIMIT", .limits = &cli_small.sets,
+     .help = "a limit of the failing run; may be given again"},
+    {"--no-loss", .flag = &cli_small.request.is_no_loss,
+     .help = "keep a loss of files, also when the run passes"},
+    {"--property", "NAME", .take = cli_small_take_property, .complete = cli_complete_properties,
+     .help = "keep the first violation of this property; default: the first of the run"},
+    {"--out", "FILE", .alias = "-o", .file = &cli_small.out,
+     .help = "where to write the small scenario; default: standard output"},
+    {"--jobs", "N", .alias = "-j", .count = &cli_small.request.jobs, .min = 1,
+     .max = SHRINK_JOBS_MAX,
+     .help = "runs at the same time; default: as many as processors. The result is\n"
+             "the same"},
+    {"--tries", "N", .number = &cli_small.request.tries_max, .min = 1,
+     .help = "at most N runs; default 3000"},
+    {"--budget", "TIME", .seconds = &cli_small.request.budget_s,
+     .help = "stop searching after so long, such as 10m; the result then depends on\n"
+             "the machine"},
+    {"--timeout", "TIME", .seconds = &cli_small.request.timeout_s,
+     .help = "stop a single run after so long"},
+    {"--json", .flag = &cli_small.is_json,
+     .help = "a summary as one JSON object on standard output; needs --out"},
+    {"-q", .alias = "--quiet", .flag = &cli_small.is_quiet, .help = "no progress"},
+    {0},
+};
+
+const struct cli_command cli_shrink_command = {
+    .name = "shrink",
+    .summary = "turns a failing run into the smallest scenario that still fails",
+    .usage = "FILE.lua --seed N [OPTION...]",
+    .prose =
+        "Makes a failing scenario small. The run is repeated with fewer faults, nodes, files and\n"
+        "parameters, and with shorter times, as long as the same property fails at the same place.\n"
+        "What is left is written as a scenario that needs no other file: keep it as a test, or read\n"
+        "it to see the cause. This takes some 150 runs. Ctrl-C ends the search and writes the\n"
+        "smallest so far.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 written; 2 the run does not fail, or the command or the scenario is wrong;\n"
+        "3 the program itself failed; 130 interrupted\n\n"
+        "example:\n"
+        "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out small.lua\n",
+    .take_word = cli_small_take_scenario,
+    .complete = cli_complete_scenarios,
+    .is_simulation = true,
+    .run = shrink_command,
+};

@@ -1,32 +1,8 @@
 #include <jansson.h>
 
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/cli/views/view.h"
 #include "sim/live/node/control_client.h"
-
-const char cli_help_status[] =
-    "usage: replisim status [OPTION...]\n"
-    "\n"
-    "Shows what a running node knows: its files and those that it still lacks, its peers, the "
-    "replication\n"
-    "lag of its copies, and how far catch-up is.\n"
-    "\n"
-    "options:\n"
-    "  --node HOST:PORT     control address of the node; default: " CLI_CONTROL_ADDRESS "\n"
-    "  --json               prints all that the node tells, as one JSON object\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 the node is ready; 1 it answers, and is not ready; 2 an option is wrong; 3 it "
-    "does "
-    "not\n"
-    "answer\n";
-
-enum { OPTION_NODE, OPTION_JSON };
-
-static const struct cli_option options_known[] = {
-    [OPTION_NODE] = {"--node", NULL, true},
-    [OPTION_JSON] = {"--json", NULL, false},
-};
 
 struct status_options {
     const char *node;
@@ -50,47 +26,40 @@ static int show(const struct status_options *options, const char *body)
     return is_ready ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
 }
 
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct status_options *options = context;
-    options->node = option == OPTION_NODE ? value : options->node;
-    options->is_json = options->is_json || option == OPTION_JSON;
-    return true;
-}
+static struct status_options given = {.node = LIVE_CONTROL_ADDRESS};
 
-static bool take_word(void *context, const char *word)
+static int status_command(void)
 {
-    (void)context;
-    cli_error("replisim status: %s: takes options only; see replisim status --help", word);
-    return false;
-}
-
-int cli_status(int argc, char **argv)
-{
-    struct status_options options = {.node = CLI_CONTROL_ADDRESS};
     char note[256];
     struct cli_response response;
-    const struct cli_reader reader = {
-        .command = "status",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = &options,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv)) {
-        return CLI_EXIT_WRONG;
-    }
-    const struct cli_request request = {.node = options.node,
-                                        .method = "GET",
-                                        .target = "/status",
-                                        .body_fd = -1,
-                                        .patience_s = 10};
+    const struct cli_request request = {
+        .node = given.node, .method = "GET", .target = "/status", .body_fd = -1, .patience_s = 10};
     if (!cli_control_ask(&request, &response, note)) {
         cli_error("replisim status: %s", note);
         return CLI_EXIT_BROKEN;
     }
-    int code = show(&options, response.body);
+    int code = show(&given, response.body);
     cli_response_clear(&response);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_NODE_OPTION(.text = &given.node),
+    {"--json", .flag = &given.is_json,
+     .help = "prints all that the node tells, as one JSON object"},
+    {0},
+};
+
+const struct cli_command cli_status_command = {
+    .name = "status",
+    .summary = "shows what a running node knows: files, peers, lag",
+    .usage = "[OPTION...]",
+    .prose =
+        "Shows what a running node knows: its files and those that it still lacks, its peers, the replication\n"
+        "lag of its copies, and how far catch-up is.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 the node is ready; 1 it answers, and is not ready; 2 an option is wrong; 3 it does not\n"
+        "answer\n",
+    .run = status_command,
+};

@@ -1,6 +1,6 @@
 /* replisim sweep: scenarios x seeds. Reads the command line and the files, opens what is to be written,
  * and leaves the runs to sim/search/sweep. */
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -19,90 +19,6 @@
 #include "sim/base/csv.h"
 #include "sim/base/process/pool.h"
 
-const char cli_help_sweep[] =
-    "usage: replisim sweep PATH... [OPTION...]\n"
-    "\n"
-    "Runs scenarios with many seeds, several runs at a time, and groups what fails by cause. For "
-    "each\n"
-    "cause it names the commands that repeat the shortest such run, explain it and make it "
-    "smaller.\n"
-    "Each run has a process of its own: one that crashes, hangs or uses up its memory fails "
-    "alone.\n"
-    "PATH is a scenario file, or a folder that is searched for *.lua files (names that begin with "
-    "\"_\"\n"
-    "are left out: those are helpers of other files).\n"
-    "\n"
-    "which runs:\n"
-    "  --seeds A..B         every seed from A to B, up to 2^64-1; default 1..100. `--seeds 10` is "
-    "seed\n"
-    "                       10 alone. All scenarios run with one seed before any runs with the "
-    "next\n"
-    "  --set KEY=VALUE      sets a parameter of every scenario; may be given again\n"
-    "  --set FILE           sets all that a file of TOML assigns, such as machine.toml\n"
-    "  --config KEY=VALUE   sets a configuration key of every node over what scenarios set; may "
-    "be\n"
-    "                       given again. `replisim list config` lists them\n"
-    "  --config FILE        the same with the keys of a configuration file of Arc, such as "
-    "arc.toml\n"
-    "  --weight NAME=W      runs the scenario NAME with W times as many seeds; 0 leaves it out\n"
-    "  --shard I/N          runs part I of N, where I is 0 to N-1; `replisim merge` joins the "
-    "results.\n"
-    "                       Default: JOB_COMPLETION_INDEX of REPLISIM_SHARDS when both are set, "
-    "else all\n"
-    "  --without PROPERTY   does not check this property; may be given again\n"
-    "  --no-loss            a run fails when a file is lost: when no disk has it any more\n"
-    "  --at-most WHAT=LIMIT a run fails when WHAT is above LIMIT, as in stale.max=10s; may be "
-    "given\n"
-    "                       again. `replisim run --help` lists the names\n"
-    "  --explore            prefers scenarios and random faults that lately led to new states\n"
-    "                       (docs/running.md); needs --budget or --seeds\n"
-    "\n"
-    "when to stop:\n"
-    "  --budget TIME        after so long, such as 10m (a plain number counts seconds); the "
-    "summary\n"
-    "                       lists the runs that were not reached. With 0 nothing is run: the "
-    "summary\n"
-    "                       tells what --db holds\n"
-    "  --timeout TIME       stops a single run after so long; default 10m\n"
-    "  --memory SIZE        stops a run that needs more address space, such as 2Gi (a plain "
-    "number\n"
-    "                       counts MiB)\n"
-    "  --fail-fast          at the first run that does not pass\n"
-    "  --jobs N, -j N       runs N at a time; default: one for each processor\n"
-    "\n"
-    "results:\n"
-    "  --db FILE            writes each run to an SQLite database as soon as it has ended\n"
-    "  --label TEXT         what the database calls this sweep, such as a version: replisim "
-    "report\n"
-    "                       --by label compares several\n"
-    "  --resume             leaves out the runs that the database already has\n"
-    "  --force              does so even if the program, the scenarios or the parameters have "
-    "changed\n"
-    "  --junit FILE         writes a JUnit report with one test case for each scenario\n"
-    "  --json               prints a JSON object for each run, then one with \"summary\": true\n"
-    "  --no-verdict         exit code 0 whatever the runs found: for a shard, whose results are "
-    "judged\n"
-    "                       after `replisim merge`; needs --db\n"
-    "  --reach              also lists what the runs never or too seldom came to: checks, faults, "
-    "states,\n"
-    "                       ack codes (`replisim describe reach-floors`); exit code 1 if there are "
-    "any\n"
-    "  --curve FILE         writes a CSV row after each run: seconds, runs, states and cells seen "
-    "so far\n"
-    "  -q, --quiet          prints no progress, and only warnings and what failed or was not "
-    "reached\n"
-    "  --help\n"
-    "\n"
-    "exit codes: 0 every run passed; 1 a property failed; 2 the command or a scenario file is "
-    "wrong;\n"
-    "3 a run crashed, took too long or ran out of memory, or no run has ended; 130 interrupted.\n"
-    "Where several apply: 3 before 1 before 2.\n"
-    "\n"
-    "examples:\n"
-    "  replisim sweep scenarios --seeds 1..20\n"
-    "  replisim sweep scenarios/nemesis --seeds 1..1000000 --budget 1h --db results.db\n"
-    "  replisim sweep scenarios/nemesis --seeds 1..1000000 --db results.db --resume\n";
-
 #define SEED_LAST_DEFAULT  100
 #define SEED_LAST_EXPLORED 1000000
 #define TIMEOUT_DEFAULT_S  600
@@ -117,10 +33,8 @@ struct sweep {
     size_t source_count;
     struct sweep_plan plan;
     struct cli_sets sets;
-    const char **weights; /* owned array of borrowed texts */
-    size_t weight_count;
-    enum sim_property withouts[SIM_PROPERTY_COUNT];
-    size_t without_count;
+    struct cli_words weights;
+    struct cli_properties withouts;
     uint32_t jobs;
     double timeout_s, budget_s;
     uint64_t memory_mib;
@@ -141,136 +55,58 @@ struct sweep {
 
 /* ---- Options ------------------------------------------------------------------------------------------- */
 
-enum {
-    OPTION_SEEDS,
-    OPTION_SET,
-    OPTION_CONFIG,
-    OPTION_JOBS,
-    OPTION_SHARD,
-    OPTION_DB,
-    OPTION_LABEL,
-    OPTION_JUNIT,
-    OPTION_TIMEOUT,
-    OPTION_BUDGET,
-    OPTION_MEMORY,
-    OPTION_WEIGHT,
-    OPTION_WITHOUT,
-    OPTION_FAIL_FAST,
-    OPTION_RESUME,
-    OPTION_FORCE,
-    OPTION_REACH,
-    OPTION_EXPLORE,
-    OPTION_CURVE,
-    OPTION_NO_VERDICT,
-    OPTION_NO_LOSS,
-    OPTION_AT_MOST,
-    OPTION_JSON,
-    OPTION_QUIET
+static struct sweep given = {
+    .plan = {.seed_first = 1, .seed_last = SEED_LAST_DEFAULT, .shard_count = 1},
+    .timeout_s = TIMEOUT_DEFAULT_S,
+    .budget_s = INFINITY,
 };
 
-static const struct cli_option options_known[] = {
-    [OPTION_SEEDS] = {"--seeds", NULL, true},
-    [OPTION_SET] = {"--set", NULL, true},
-    [OPTION_CONFIG] = {"--config", NULL, true},
-    [OPTION_JOBS] = {"--jobs", "-j", true},
-    [OPTION_SHARD] = {"--shard", NULL, true},
-    [OPTION_DB] = {"--db", NULL, true},
-    [OPTION_LABEL] = {"--label", NULL, true},
-    [OPTION_JUNIT] = {"--junit", NULL, true},
-    [OPTION_TIMEOUT] = {"--timeout", NULL, true},
-    [OPTION_BUDGET] = {"--budget", NULL, true},
-    [OPTION_MEMORY] = {"--memory", NULL, true},
-    [OPTION_WEIGHT] = {"--weight", NULL, true},
-    [OPTION_WITHOUT] = {"--without", NULL, true},
-    [OPTION_FAIL_FAST] = {"--fail-fast", NULL, false},
-    [OPTION_RESUME] = {"--resume", NULL, false},
-    [OPTION_FORCE] = {"--force", NULL, false},
-    [OPTION_EXPLORE] = {"--explore", NULL, false},
-    [OPTION_CURVE] = {"--curve", NULL, true},
-    [OPTION_REACH] = {"--reach", NULL, false},
-    [OPTION_NO_VERDICT] = {"--no-verdict", NULL, false},
-    [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
-    [OPTION_AT_MOST] = {"--at-most", NULL, true},
-    [OPTION_JSON] = {"--json", NULL, false},
-    [OPTION_QUIET] = {"--quiet", "-q", false},
-};
-
-static bool refuse(const char *note)
+static bool take_seeds(const char *value)
 {
-    cli_error("replisim sweep: %s", note);
-    return false;
+    char note[SWEEP_NOTE_BYTES];
+    given.is_seed_alone = strstr(value, "..") == NULL;
+    return sweep_parse_seeds(value, &given.plan.seed_first, &given.plan.seed_last, note) ||
+           cli_refuse("%s", note);
 }
 
-static bool take_jobs(struct sweep *sweep, const char *value)
+static bool take_shard(const char *value)
 {
-    uint64_t jobs = 0;
-    bool is_taken = cli_take_number("sweep", "--jobs", value, 1, PROCESS_JOBS_MAX, &jobs);
-    sweep->jobs = (uint32_t)jobs;
-    return is_taken;
+    char note[SWEEP_NOTE_BYTES];
+    return sweep_parse_shard(value, &given.plan.shard_index, &given.plan.shard_count, note) ||
+           cli_refuse("%s", note);
 }
 
-static bool take_memory(struct sweep *sweep, const char *value)
+static bool take_weight(const char *value)
+{
+    return (strchr(value, '=') != NULL && value[0] != '=') ||
+           cli_refuse("--weight %s: is no KEY=VALUE, as in --weight release=arc", value);
+}
+
+static bool take_memory(const char *value)
 {
 #ifdef __SANITIZE_ADDRESS__
-    (void)sweep, (void)value;
-    cli_error("replisim sweep: --memory: AddressSanitizer needs all of the address space");
-    return false;
+    (void)value;
+    return cli_refuse("--memory: AddressSanitizer needs all of the address space");
 #else
-    return cli_take_mebibytes("sweep", "--memory", value, MEMORY_MIB_MIN, &sweep->memory_mib);
+    uint64_t bytes = 0;
+    int error = rp_quantity_size(rp_view_text(value), UINT64_C(1) << 20, &bytes);
+    given.memory_mib = bytes >> 20;
+    return (error == 0 && given.memory_mib >= MEMORY_MIB_MIN) ||
+           cli_refuse("--memory %s: not " RP_QUANTITY_SIZE_FORMS
+                      ", %d MiB or more; a plain number counts MiB",
+                      value, MEMORY_MIB_MIN);
 #endif
 }
 
 /* Other than a time-out, a budget may be 0: then nothing is run. */
-static bool take_budget(struct sweep *sweep, const char *value)
+static bool take_budget(const char *value)
 {
     int64_t budget_ns = 0;
     if (rp_quantity_duration(rp_view_text(value), RP_NS_PER_S, &budget_ns) == 0 && budget_ns == 0) {
-        sweep->budget_s = 0;
+        given.budget_s = 0;
         return true;
     }
-    return cli_take_seconds("sweep", "--budget", value, &sweep->budget_s);
-}
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct sweep *sweep = context;
-    char note[SWEEP_NOTE_BYTES];
-    struct sweep_plan *plan = &sweep->plan;
-    switch (option) {
-    case OPTION_SEEDS:
-        sweep->has_seeds = true;
-        sweep->is_seed_alone = strstr(value, "..") == NULL;
-        return sweep_parse_seeds(value, &plan->seed_first, &plan->seed_last, note) || refuse(note);
-    case OPTION_SHARD:
-        sweep->is_sharded = true;
-        return sweep_parse_shard(value, &plan->shard_index, &plan->shard_count, note) ||
-               refuse(note);
-    case OPTION_SET: return cli_take_set("sweep", value, &sweep->sets);
-    case OPTION_CONFIG: return cli_take_config("sweep", value, &sweep->sets);
-    case OPTION_AT_MOST: return cli_take_limit("sweep", value, &sweep->sets);
-    case OPTION_WEIGHT:
-        return cli_take_pair("sweep", "--weight", value, sweep->weights, &sweep->weight_count);
-    case OPTION_JOBS: return take_jobs(sweep, value);
-    case OPTION_MEMORY: return take_memory(sweep, value);
-    case OPTION_WITHOUT:
-        return cli_take_without("sweep", value, sweep->withouts, &sweep->without_count);
-    case OPTION_TIMEOUT: return cli_take_seconds("sweep", "--timeout", value, &sweep->timeout_s);
-    case OPTION_BUDGET: return take_budget(sweep, value);
-    case OPTION_DB: sweep->db_path = value; return true;
-    case OPTION_LABEL: sweep->label = value; return true;
-    case OPTION_JUNIT: sweep->junit_path = value; return true;
-    case OPTION_CURVE: sweep->curve_path = value; return true;
-    case OPTION_EXPLORE: sweep->is_explored = true; return true;
-    case OPTION_FAIL_FAST: sweep->is_fail_fast = true; return true;
-    case OPTION_RESUME: sweep->is_resumed = true; return true;
-    case OPTION_FORCE: sweep->is_resumed = sweep->is_forced = true; return true;
-    case OPTION_REACH: sweep->is_reach_demanded = true; return true;
-    case OPTION_NO_VERDICT: sweep->is_unjudged = true; return true;
-    case OPTION_NO_LOSS: sweep->is_no_loss = true; return true;
-    case OPTION_JSON: sweep->is_json = true; return true;
-    case OPTION_QUIET: sweep->is_quiet = true; return true;
-    default: return false;
-    }
+    return cli_take_seconds("--budget", value, &given.budget_s);
 }
 
 /* A job of Kubernetes with an index, as part of so many. */
@@ -283,8 +119,7 @@ static bool take_environment(struct sweep *sweep)
     }
     (void)snprintf(text, sizeof text, "%.50s/%.50s", index, count);
     if (!sweep_parse_shard(text, &sweep->plan.shard_index, &sweep->plan.shard_count, note)) {
-        cli_error("replisim sweep: JOB_COMPLETION_INDEX and REPLISIM_SHARDS: %s", note);
-        return false;
+        return cli_refuse("JOB_COMPLETION_INDEX and REPLISIM_SHARDS: %s", note);
     }
     return true;
 }
@@ -292,43 +127,23 @@ static bool take_environment(struct sweep *sweep)
 static bool check_options(const struct sweep *sweep)
 {
     if (sweep->files.count == 0) {
-        return refuse("no scenario named; see replisim sweep --help");
+        return cli_refuse("no scenario named; see replisim sweep --help");
     }
     if (sweep->is_resumed && sweep->db_path == NULL) {
-        return refuse("--resume needs --db FILE: the database of the sweep to go on with");
+        return cli_refuse("--resume needs --db FILE: the database of the sweep to go on with");
     }
     if (sweep->is_unjudged && sweep->db_path == NULL) {
-        return refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
+        return cli_refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
     }
     if (sweep->is_explored && sweep->budget_s == INFINITY && !sweep->has_seeds) {
-        return refuse("--explore goes on until --budget S is over; or say how many --seeds");
+        return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
     }
     return true;
 }
 
-static bool take_word(void *context, const char *word)
+static bool take_path(const char *word)
 {
-    struct sweep *sweep = context;
-    return cli_scenarios_find(&sweep->files, word);
-}
-
-static bool read_options(struct sweep *sweep, int argc, char **argv)
-{
-    const struct cli_reader reader = {
-        .command = "sweep",
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = sweep,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    if (!cli_read(&reader, argc, argv)) {
-        return false;
-    }
-    if (sweep->is_explored && !sweep->has_seeds) {
-        sweep->plan.seed_last = SEED_LAST_EXPLORED;
-    }
-    return take_environment(sweep) && check_options(sweep);
+    return cli_scenarios_find(&given.files, word);
 }
 
 /* ---- Scenarios ------------------------------------------------------------------------------------------ */
@@ -380,7 +195,7 @@ static bool add_source(struct sweep *sweep, const char *path, bool *is_sound_out
         return true;
     }
     if (sweep_source_read(path, source) != SWEEP_OK) {
-        return refuse("out of memory");
+        return cli_refuse("out of memory");
     }
     bool is_read = script_read_about(path, &about) == 0;
     if (!is_read) {
@@ -392,7 +207,7 @@ static bool add_source(struct sweep *sweep, const char *path, bool *is_sound_out
     *scenario = (struct sweep_scenario){source->path, name, source->digest, 1};
     sweep->source_count += 1;
     *is_sound_out = is_read && check_spec(sweep, source);
-    return name != NULL || refuse("out of memory");
+    return name != NULL || cli_refuse("out of memory");
 }
 
 static bool check_names(const struct sweep *sweep)
@@ -400,9 +215,8 @@ static bool check_names(const struct sweep *sweep)
     for (size_t i = 0; i < sweep->source_count; i++) {
         for (size_t k = 0; k < i; k++) {
             if (strcmp(sweep->names[i], sweep->names[k]) == 0) {
-                cli_error("replisim sweep: two scenarios are named %s: %s and %s", sweep->names[i],
-                          sweep->sources[k].path, sweep->sources[i].path);
-                return false;
+                return cli_refuse("two scenarios are named %s: %s and %s", sweep->names[i],
+                                  sweep->sources[k].path, sweep->sources[i].path);
             }
         }
     }
@@ -416,7 +230,7 @@ static bool read_scenarios(struct sweep *sweep)
     sweep->scenarios = calloc(count, sizeof *sweep->scenarios);
     sweep->names = calloc(count, sizeof *sweep->names);
     if (sweep->sources == NULL || sweep->scenarios == NULL || sweep->names == NULL) {
-        return refuse("out of memory");
+        return cli_refuse("out of memory");
     }
     for (size_t i = 0; i < sweep->files.count; i++) {
         bool is_sound = false;
@@ -439,9 +253,7 @@ static bool apply_weight(struct sweep *sweep, const char *pair)
     size_t length = strcspn(pair, "=");
     uint64_t weight = 0;
     if (!cli_parse_u64(pair + length + 1, &weight) || weight > SWEEP_WEIGHT_MAX) {
-        cli_error("replisim sweep: --weight %s: not a whole number from 0 to %u", pair,
-                  SWEEP_WEIGHT_MAX);
-        return false;
+        return cli_refuse("--weight %s: not a whole number from 0 to %u", pair, SWEEP_WEIGHT_MAX);
     }
     for (size_t i = 0; i < sweep->source_count; i++) {
         if (strlen(sweep->names[i]) == length && memcmp(sweep->names[i], pair, length) == 0) {
@@ -449,19 +261,18 @@ static bool apply_weight(struct sweep *sweep, const char *pair)
             return true;
         }
     }
-    cli_error("replisim sweep: --weight %s: no scenario of that name is in this sweep", pair);
-    return false;
+    return cli_refuse("--weight %s: no scenario of that name is in this sweep", pair);
 }
 
 static bool make_plan(struct sweep *sweep)
 {
     char note[SWEEP_NOTE_BYTES];
-    for (size_t i = 0; i < sweep->weight_count; i++) {
-        if (!apply_weight(sweep, sweep->weights[i])) {
+    for (size_t i = 0; i < sweep->weights.count; i++) {
+        if (!apply_weight(sweep, sweep->weights.items[i])) {
             return false;
         }
     }
-    return sweep_plan_check(&sweep->plan, note) == SWEEP_OK || refuse(note);
+    return sweep_plan_check(&sweep->plan, note) == SWEEP_OK || cli_refuse("%s", note);
 }
 
 /* ---- The database ---------------------------------------------------------------------------------------- */
@@ -488,8 +299,9 @@ static char *make_params_json(const struct sweep *sweep)
     for (size_t i = 0; i < sweep->sets.count; i++) {
         json_array_append_new(list, json_string(sweep->sets.list[i]));
     }
-    for (size_t i = 0; i < sweep->without_count; i++) {
-        (void)snprintf(text, sizeof text, "--without %s", sim_property_name(sweep->withouts[i]));
+    for (size_t i = 0; i < sweep->withouts.count; i++) {
+        (void)snprintf(text, sizeof text, "--without %s",
+                       sim_property_name(sweep->withouts.items[i]));
         json_array_append_new(list, json_string(text));
     }
     if (sweep->is_no_loss) {
@@ -587,10 +399,10 @@ static bool read_list(const char *path, struct sim_decision **rows_out, size_t *
 static bool begin_exploring(struct sweep *sweep, const char *folder)
 {
     if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-        cli_error("replisim sweep: %s: %s", folder, strerror(errno));
-        return false;
+        return cli_refuse("%s: %s", folder, strerror(errno));
     }
-    return sweep_explore_new(&sweep->plan, &sweep->explore) == SWEEP_OK || refuse("out of memory");
+    return sweep_explore_new(&sweep->plan, &sweep->explore) == SWEEP_OK ||
+           cli_refuse("out of memory");
 }
 
 static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven *driven)
@@ -607,8 +419,8 @@ static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven 
         .sources = sweep->sources,
         .script = {.sets = sweep->sets.list,
                    .set_count = sweep->sets.count,
-                   .withouts = sweep->withouts,
-                   .without_count = sweep->without_count,
+                   .withouts = sweep->withouts.items,
+                   .without_count = sweep->withouts.count,
                    .is_no_loss = sweep->is_no_loss},
         .jobs = sweep->jobs,
         .timeout_s = sweep->timeout_s,
@@ -784,32 +596,113 @@ static void clear(struct sweep *sweep)
     free(sweep->sources);
     free(sweep->scenarios);
     free(sweep->names);
-    cli_sets_end(&sweep->sets);
-    free(sweep->weights);
     cli_scenarios_clear(&sweep->files);
 }
 
-int cli_sweep(int argc, char **argv)
+static int sweep_command(void)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    struct sweep sweep = {
-        .plan = {.seed_first = 1, .seed_last = SEED_LAST_DEFAULT, .shard_count = 1},
-        .timeout_s = TIMEOUT_DEFAULT_S,
-        .budget_s = INFINITY,
-    };
-    sweep.jobs = processors < 1                  ? 1
-                 : processors > PROCESS_JOBS_MAX ? PROCESS_JOBS_MAX
-                                                 : (uint32_t)processors;
-    sweep.weights = calloc((size_t)argc + 1, sizeof *sweep.weights);
-    int code = CLI_EXIT_WRONG;
-    if (sweep.weights == NULL) {
-        code = CLI_EXIT_BROKEN;
-    } else if (read_options(&sweep, argc, argv) &&
-               cli_sets_resolve("sweep", &sweep.sets, (const char *const *)sweep.files.paths,
-                                sweep.files.count) &&
-               read_scenarios(&sweep) && make_plan(&sweep)) {
-        code = sweep_all(&sweep);
+    struct sweep *sweep = &given;
+    sweep->jobs = sweep->jobs != 0 ? sweep->jobs : cli_default_jobs(PROCESS_JOBS_MAX);
+    sweep->is_resumed |= sweep->is_forced;
+    if (sweep->is_explored && !sweep->has_seeds) {
+        sweep->plan.seed_last = SEED_LAST_EXPLORED;
     }
-    clear(&sweep);
+    bool is_ready = take_environment(sweep) && check_options(sweep) &&
+                    cli_sets_resolve(&sweep->sets, (const char *const *)sweep->files.paths,
+                                     sweep->files.count) &&
+                    read_scenarios(sweep) && make_plan(sweep);
+    int code = is_ready ? sweep_all(sweep) : CLI_EXIT_WRONG;
+    clear(sweep);
     return code;
 }
+
+static const struct cli_option option_rows[] = {
+    CLI_HEADING("which runs:"),
+    {"--seeds", "A..B", .flag = &given.has_seeds, .take = take_seeds,
+     .help = "every seed from A to B, up to 2^64-1; default 1..100. `--seeds 10` is seed\n"
+             "10 alone. All scenarios run with one seed before any runs with the next"},
+    {"--set", "KEY=VALUE", .parameters = &given.sets,
+     .help = "sets a parameter of every scenario; may be given again"},
+    {"--set", "FILE", .help = "sets all that a file of TOML assigns, such as machine.toml"},
+    {"--config", "KEY=VALUE", .config = &given.sets,
+     .help = "sets a configuration key of every node over what scenarios set; may be\n"
+             "given again. `replisim list config` lists them"},
+    {"--config", "FILE",
+     .help = "the same with the keys of a configuration file of Arc, such as arc.toml"},
+    {"--weight", "NAME=W", .list = &given.weights, .take = take_weight,
+     .help = "runs the scenario NAME with W times as many seeds; 0 leaves it out"},
+    {"--shard", "I/N", .flag = &given.is_sharded, .take = take_shard,
+     .help = "runs part I of N, where I is 0 to N-1; `replisim merge` joins the results.\n"
+             "Default: JOB_COMPLETION_INDEX of REPLISIM_SHARDS when both are set, else all"},
+    CLI_WITHOUT_OPTION(.properties = &given.withouts),
+    {"--no-loss", .flag = &given.is_no_loss,
+     .help = "a run fails when a file is lost: when no disk has it any more"},
+    {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
+     .help = "a run fails when WHAT is above LIMIT, as in stale.max=10s; may be given\n"
+             "again. `replisim run --help` lists the names"},
+    {"--explore", .flag = &given.is_explored,
+     .help = "prefers scenarios and random faults that lately led to new states\n"
+             "(docs/running.md); needs --budget or --seeds"},
+    CLI_HEADING("when to stop:"),
+    {"--budget", "TIME", .take = take_budget,
+     .help = "after so long, such as 10m (a plain number counts seconds); the summary\n"
+             "lists the runs that were not reached. With 0 nothing is run: the summary\n"
+             "tells what --db holds"},
+    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    {"--memory", "SIZE", .take = take_memory,
+     .help = "stops a run that needs more address space, such as 2Gi (a plain number\n"
+             "counts MiB)"},
+    {"--fail-fast", .flag = &given.is_fail_fast, .help = "at the first run that does not pass"},
+    {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
+     .help = "runs N at a time; default: one for each processor"},
+    CLI_HEADING("results:"),
+    {"--db", "FILE", .file = &given.db_path,
+     .help = "writes each run to an SQLite database as soon as it has ended"},
+    {"--label", "TEXT", .text = &given.label,
+     .help = "what the database calls this sweep, such as a version: replisim report\n"
+             "--by label compares several"},
+    {"--resume", .flag = &given.is_resumed,
+     .help = "leaves out the runs that the database already has"},
+    {"--force", .flag = &given.is_forced,
+     .help = "does so even if the program, the scenarios or the parameters have changed"},
+    {"--junit", "FILE", .file = &given.junit_path,
+     .help = "writes a JUnit report with one test case for each scenario"},
+    {"--json", .flag = &given.is_json,
+     .help = "prints a JSON object for each run, then one with \"summary\": true"},
+    {"--no-verdict", .flag = &given.is_unjudged,
+     .help = "exit code 0 whatever the runs found: for a shard, whose results are judged\n"
+             "after `replisim merge`; needs --db"},
+    {"--reach", .flag = &given.is_reach_demanded,
+     .help = "also lists what the runs never or too seldom came to: checks, faults, states,\n"
+             "ack codes (`replisim describe reach-floors`); exit code 1 if there are any"},
+    {"--curve", "FILE", .file = &given.curve_path,
+     .help = "writes a CSV row after each run: seconds, runs, states and cells seen so far"},
+    {"-q", .alias = "--quiet", .flag = &given.is_quiet,
+     .help = "prints no progress, and only warnings and what failed or was not reached"},
+    {0},
+};
+
+const struct cli_command cli_sweep_command = {
+    .name = "sweep",
+    .summary = "runs scenarios with many seeds and groups the failures by cause",
+    .usage = "PATH... [OPTION...]",
+    .prose =
+        "Runs scenarios with many seeds, several runs at a time, and groups what fails by cause. For each\n"
+        "cause it names the commands that repeat the shortest such run, explain it and make it smaller.\n"
+        "Each run has a process of its own: one that crashes, hangs or uses up its memory fails alone.\n"
+        "PATH is a scenario file, or a folder that is searched for *.lua files (names that begin with \"_\"\n"
+        "are left out: those are helpers of other files).\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 every run passed; 1 a property failed; 2 the command or a scenario file is wrong;\n"
+        "3 a run crashed, took too long or ran out of memory, or no run has ended; 130 interrupted.\n"
+        "Where several apply: 3 before 1 before 2.\n\n"
+        "examples:\n"
+        "  replisim sweep scenarios --seeds 1..20\n"
+        "  replisim sweep scenarios/nemesis --seeds 1..1000000 --budget 1h --db results.db\n"
+        "  replisim sweep scenarios/nemesis --seeds 1..1000000 --db results.db --resume\n",
+    .take_word = take_path,
+    .complete = cli_complete_files,
+    .is_simulation = true,
+    .run = sweep_command,
+};

@@ -32,6 +32,7 @@ bool cli_describe_figure(const char *name);
 
 /* The bound of `converges`: its formula, and for a scenario file its terms. Gives the exit code. */
 void cli_describe_bound(void);
-int cli_describe_converges(int argc, char **argv);
+struct cli_sets;
+int cli_describe_converges(const char *path, const struct cli_sets *sets);
 
 #endif

@@ -65,60 +65,20 @@ static void print_figures(const struct sim_world_spec *spec)
     printf("  The result of a run has the time for its own files: `t_conv_s`.\n");
 }
 
-struct request {
-    const char *path;
-    char located[CLI_PATH_MAX];
-    struct cli_sets sets;
-};
-
-static bool take_option(void *context, size_t option, const char *value)
-{
-    struct request *request = context;
-    return option == 0 ? cli_take_set("describe", value, &request->sets)
-                       : cli_take_config("describe", value, &request->sets);
-}
-
-static bool take_word(void *context, const char *word)
-{
-    struct request *request = context;
-    if (request->path != NULL) {
-        cli_error("replisim describe converges: takes one scenario file");
-        return false;
-    }
-    request->path = cli_scenario_locate(word, request->located);
-    return cli_scenario_check(request->path);
-}
-
-static int describe_file(const struct request *request)
+int cli_describe_converges(const char *path, const struct cli_sets *sets)
 {
     char error[SCRIPT_TEXT_MAX];
     struct sim_world_spec spec;
-    const struct script_options script = {.path = request->path,
-                                          .sets = request->sets.list,
-                                          .set_count = request->sets.count,
-                                          .seed = 1};
-    if (request->path == NULL) {
+    const struct script_options script = {
+        .path = path, .sets = sets->list, .set_count = sets->count, .seed = 1};
+    if (path == NULL) {
         return cli_error("replisim describe converges: --set and --config need a scenario file");
     }
     if (script_read_spec(&script, &spec, error) != 0) {
         return cli_error("%s", error);
     }
-    cli_describe_heading("converges", request->path);
+    cli_describe_heading("converges", path);
     print_figures(&spec);
     sim_world_spec_clear(&spec);
     return CLI_EXIT_PASS;
-}
-
-int cli_describe_converges(int argc, char **argv)
-{
-    static const struct cli_option options[] = {{"--set", NULL, true}, {"--config", NULL, true}};
-    struct request request = {.path = NULL};
-    const struct cli_reader reader = {"describe", options, 2, &request, take_option, take_word};
-    int code = CLI_EXIT_WRONG;
-    if (cli_read(&reader, argc - 1, argv + 1) && /* behind the name */
-        cli_sets_resolve("describe", &request.sets, &request.path, request.path == NULL ? 0 : 1)) {
-        code = describe_file(&request);
-    }
-    cli_sets_end(&request.sets);
-    return code;
 }

@@ -11,7 +11,7 @@
 #include "reports/lag/traces.h"
 #include "reports/lag/words.h"
 #include "reports/run/read.h"
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/base/process/pool.h"
 
 /* One run that is repeated. */
@@ -101,7 +101,7 @@ static int work(void *context, void *pointer, int result_file)
     words[count++] = out;
     words[count++] = job->again->folder;
     words[count] = NULL;
-    return cli_run((int)count, words);
+    return cli_execute(cli_command_find("run"), (int)count, words);
 }
 
 /* Another program may make another run of it. */

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "sim/result/property.h"
 #include "sim/script/script.h"
@@ -13,106 +12,27 @@
 
 /* ---- Options ---------------------------------------------------------------------------------- */
 
-enum {
-    OPTION_SEED,
-    OPTION_SET,
-    OPTION_CONFIG,
-    OPTION_PROPERTY,
-    OPTION_JOBS,
-    OPTION_TRIES,
-    OPTION_BUDGET,
-    OPTION_TIMEOUT,
-    OPTION_NO_LOSS,
-    OPTION_AT_MOST,
-    OPTION_JSON,
-    OPTION_QUIET,
-    OPTION_OUT
-};
+struct cli_small cli_small = {.request = {.seed = 1, .tries_max = TRIES_DEFAULT}};
 
-static const struct cli_option options_known[] = {
-    [OPTION_SEED] = {"--seed", NULL, true},         [OPTION_SET] = {"--set", NULL, true},
-    [OPTION_CONFIG] = {"--config", NULL, true},     [OPTION_JOBS] = {"--jobs", "-j", true},
-    [OPTION_TRIES] = {"--tries", NULL, true},       [OPTION_BUDGET] = {"--budget", NULL, true},
-    [OPTION_TIMEOUT] = {"--timeout", NULL, true},   [OPTION_JSON] = {"--json", NULL, false},
-    [OPTION_QUIET] = {"--quiet", "-q", false},      [OPTION_OUT] = {"--out", "-o", true},
-    [OPTION_PROPERTY] = {"--property", NULL, true}, [OPTION_NO_LOSS] = {"--no-loss", NULL, false},
-    [OPTION_AT_MOST] = {"--at-most", NULL, true},
-};
-
-static bool take_property(struct cli_small *small, const char *value)
+bool cli_small_take_property(const char *value)
 {
     enum sim_property property;
     if (!sim_property_parse(rp_view_text(value), &property)) {
-        cli_error("replisim %s: --property %s: no property of that name; see replisim list "
-                  "properties",
-                  small->command, value);
-        return false;
+        return cli_refuse("--property %s: no property of that name; see replisim list properties",
+                          value);
     }
-    small->request.property = sim_property_name(property);
+    cli_small.request.property = sim_property_name(property);
     return true;
 }
 
-static bool take_option(void *context, size_t option, const char *value)
+bool cli_small_take_scenario(const char *word)
 {
-    struct cli_small *small = context;
-    struct shrink_request *request = &small->request;
-    uint64_t number = 0;
-    switch (option) {
-    case OPTION_SEED:
-        return cli_take_number(small->command, "--seed", value, 0, UINT64_MAX, &request->seed);
-    case OPTION_SET: return cli_take_set(small->command, value, &small->sets);
-    case OPTION_CONFIG: return cli_take_config(small->command, value, &small->sets);
-    case OPTION_AT_MOST: return cli_take_limit(small->command, value, &small->sets);
-    case OPTION_PROPERTY: return take_property(small, value);
-    case OPTION_JOBS:
-        if (!cli_take_number(small->command, "--jobs", value, 1, SHRINK_JOBS_MAX, &number)) {
-            return false;
-        }
-        request->jobs = (unsigned)number;
-        return true;
-    case OPTION_TRIES:
-        return cli_take_number(small->command, "--tries", value, 1, UINT64_MAX,
-                               &request->tries_max);
-    case OPTION_BUDGET:
-        return cli_take_seconds(small->command, "--budget", value, &request->budget_s);
-    case OPTION_TIMEOUT:
-        return cli_take_seconds(small->command, "--timeout", value, &request->timeout_s);
-    case OPTION_OUT: small->out = value; return true;
-    case OPTION_NO_LOSS: request->is_no_loss = true; return true;
-    case OPTION_JSON: small->is_json = true; return true;
-    default: small->is_quiet = true; return true;
+    struct shrink_request *request = &cli_small.request;
+    if (request->path != NULL) {
+        return cli_refuse("one scenario at a time: %s or %s?", request->path, word);
     }
-}
-
-static bool take_word(void *context, const char *path)
-{
-    struct cli_small *small = context;
-    if (small->request.path != NULL) {
-        cli_error("replisim %s: one scenario at a time: %s or %s?", small->command,
-                  small->request.path, path);
-        return false;
-    }
-    small->request.path = cli_scenario_locate(path, small->located);
-    return cli_scenario_check(small->request.path);
-}
-
-static bool read_all(struct cli_small *small, int argc, char **argv)
-{
-    const struct cli_reader reader = {
-        .command = small->command,
-        .options = options_known,
-        .option_count = sizeof options_known / sizeof options_known[0],
-        .context = small,
-        .take_option = take_option,
-        .take_word = take_word,
-    };
-    return cli_read(&reader, argc, argv);
-}
-
-static unsigned processor_count(void)
-{
-    long count = sysconf(_SC_NPROCESSORS_ONLN);
-    return count < 1 ? 1 : count > SHRINK_JOBS_MAX ? SHRINK_JOBS_MAX : (unsigned)count;
+    request->path = cli_scenario_locate(word, cli_small.located);
+    return cli_scenario_check(request->path);
 }
 
 /* ---- Progress --------------------------------------------------------------------------------- */
@@ -166,27 +86,19 @@ static void on_progress(void *context, const char *what, const struct shrink_tri
 
 /* ---- All -------------------------------------------------------------------------------------- */
 
-bool cli_small_read(struct cli_small *small, const char *command, const char *plan, int argc,
-                    char **argv)
+bool cli_small_begin(struct cli_small *small, const char *plan)
 {
-    memset(small, 0, sizeof *small);
-    small->command = command;
-    small->plan = plan;
-    small->request.seed = 1;
-    small->request.jobs = processor_count();
-    small->request.tries_max = TRIES_DEFAULT;
+    small->command = cli_command_name();
+    small->request.jobs =
+        small->request.jobs != 0 ? small->request.jobs : cli_default_jobs(SHRINK_JOBS_MAX);
     small->request.now = cli_watch_now;
     small->request.is_interrupted = cli_watch_is_interrupted;
     small->request.context = small;
     small->request.tell = on_progress;
-    if (!read_all(small, argc, argv)) {
-        return false;
-    }
     if (small->request.path == NULL) {
-        cli_error("replisim %s: no scenario named; see replisim %s --help", command, command);
-        return false;
+        return cli_refuse("no scenario named; see replisim %s --help", small->command);
     }
-    if (!cli_sets_resolve(command, &small->sets, &small->request.path, 1)) {
+    if (!cli_sets_resolve(&small->sets, &small->request.path, 1)) {
         return false;
     }
     small->request.sets = small->sets.list;
@@ -195,12 +107,6 @@ bool cli_small_read(struct cli_small *small, const char *command, const char *pl
         (void)fprintf(stderr, "%s\n", plan);
     }
     return true;
-}
-
-void cli_small_clear(struct cli_small *small)
-{
-    cli_sets_end(&small->sets);
-    memset(small, 0, sizeof *small);
 }
 
 int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)

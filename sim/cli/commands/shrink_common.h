@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
 
 #include "reports/run/remarks.h"
-#include "sim/cli/common/cli.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/search/shrink/shrink.h"
 
 struct cli_small {
@@ -11,17 +11,29 @@ struct cli_small {
     struct shrink_request request;
     char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     struct cli_sets sets;
-    const char *plan;
     const char *out; /* NULL: standard output */
     bool is_json, is_quiet;
     bool is_line_open;   /* of the progress */
     bool is_length_told; /* how long it may take */
 };
 
-/* False: told, or out of memory. `plan`: what the command is about to do, in a sentence. */
-bool cli_small_read(struct cli_small *small, const char *command, const char *plan, int argc,
-                    char **argv);
-void cli_small_clear(struct cli_small *small);
+/* The options of either command are stored here. */
+extern struct cli_small cli_small;
+bool cli_small_take_scenario(const char *word);
+bool cli_small_take_property(const char *value);
+
+/* clang-format off */
+#define CLI_FAILING_RUN_OPTIONS \
+    {"--seed", "N", .number = &cli_small.request.seed, \
+     .help = "the seed of the failing run, 0 to 2^64-1; default 1"}, \
+    {"--set", "KEY=VALUE", .parameters = &cli_small.sets, \
+     .help = "a parameter of the failing run; may be given again"}, \
+    {"--config", "KEY=VALUE", .config = &cli_small.sets, \
+     .help = "a configuration key of the failing run; may be given again"}
+/* clang-format on */
+
+/* Completes the request after parsing, and announces `plan` on a terminal. Returns false after printing an error. */
+bool cli_small_begin(struct cli_small *small, const char *plan);
 /* Tells why there is nothing small. Gives the exit code. */
 int cli_small_refuse(struct cli_small *small, const struct shrink_small *found);
 /* Ends the line of the progress, if one is open. */

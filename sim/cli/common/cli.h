@@ -11,6 +11,7 @@
 #include <stdio.h>
 
 #include "protocol/release.h"
+#include "sim/base/builder.h"
 #include "sim/result/property.h"
 
 enum cli_exit {
@@ -21,66 +22,17 @@ enum cli_exit {
     CLI_EXIT_INTERRUPTED = 130
 };
 
-/* ---- Commands: argv[0] is the command's name ------------------------------------------------- */
-
-struct cli_command {
-    const char *name;
-    const char *about; /* one line, beginning with a verb: "runs ..." */
-    const char *help;  /* all of `COMMAND --help` */
-    int (*run)(int argc, char **argv);
-    bool is_simulation; /* it makes runs, and no real node */
-};
-size_t cli_command_count(void);
-const struct cli_command *cli_command_at(size_t index);
-
-int cli_run(int argc, char **argv);
-int cli_list(int argc, char **argv);
-int cli_describe(int argc, char **argv);
-int cli_diff(int argc, char **argv);
-int cli_merge(int argc, char **argv);
-int cli_report(int argc, char **argv);
-int cli_matrix(int argc, char **argv);
-int cli_fuzz(int argc, char **argv);
-int cli_sweep(int argc, char **argv);
-
-int cli_shrink(int argc, char **argv);
-int cli_explain(int argc, char **argv);
-int cli_node(int argc, char **argv);
-int cli_flush(int argc, char **argv);
-int cli_delete(int argc, char **argv);
-int cli_status(int argc, char **argv);
-int cli_conform(int argc, char **argv);
-int cli_calibrate(int argc, char **argv);
-int cli_import_k8s(int argc, char **argv);
-
-extern const char cli_help_run[];
-extern const char cli_help_list[];
-extern const char cli_help_describe[];
-extern const char cli_help_diff[];
-extern const char cli_help_merge[];
-extern const char cli_help_report[];
-extern const char cli_help_matrix[];
-extern const char cli_help_fuzz[];
-extern const char cli_help_sweep[];
-
-extern const char cli_help_shrink[];
-extern const char cli_help_explain[];
-extern const char cli_help_node[];
-extern const char cli_help_flush[];
-extern const char cli_help_delete[];
-extern const char cli_help_status[];
-extern const char cli_help_conform[];
-extern const char cli_help_calibrate[];
-extern const char cli_help_import_k8s[];
-
-/* For shells: what may follow on the command line (complete.c). */
-int cli_complete(int argc, char **argv);
-void cli_fuzz_targets(void); /* its part of that */
-
 /* ---- Errors and words ------------------------------------------------------------------------ */
 
 /* Prints one message to standard error; gives CLI_EXIT_WRONG. */
 int cli_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* Names the running command for cli_refuse. */
+void cli_set_command(const char *name);
+const char *cli_command_name(void);
+/* Prints "replisim COMMAND: " and a message to standard error. Returns false. */
+bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* Prints the message in `error` likewise, and clears it. Returns false. */
+bool cli_refuse_with(struct sim_builder *error);
 /* The name nearest to `word` by edits, or NULL when none is near enough to be meant. */
 const char *cli_nearest(const char *word, const char *const *names, size_t count);
 /* "0.1.0", with the revision of the checkout when there is one: "0.1.0 (gabc1234)". */
@@ -91,81 +43,33 @@ const char *cli_colour(FILE *file, enum cli_colour colour);
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
-struct cli_option {
-    const char *name;  /* "--seed" */
-    const char *alias; /* "-s", or NULL */
-    bool has_value;
-};
+struct live_settings;
+struct rp_config;
 
-/* Reads one argument after another: options in any order, `--name value`, `--name=value`, `-n value` and `-nvalue`. */
-struct cli_arguments {
-    const char *command; /* for messages */
-    const struct cli_option *options;
-    size_t option_count;
-    int argc;
-    char **argv;
-    int next;
-    bool is_rest; /* after "--" */
-};
-
-enum cli_argument { CLI_ARGUMENT_OPTION, CLI_ARGUMENT_WORD, CLI_ARGUMENT_END, CLI_ARGUMENT_WRONG };
-/* WRONG was told to the user. `option_out` is an index, `value_out` its value or the word. */
-enum cli_argument cli_arguments_next(struct cli_arguments *arguments, size_t *option_out,
-                                     const char **value_out);
-/* What a command makes of its arguments. Its functions return false when one is wrong, and have told the
- * user. */
-struct cli_reader {
-    const char *command;
-    const struct cli_option *options;
-    size_t option_count;
-    void *context;
-    bool (*take_option)(void *context, size_t option, const char *value);
-    bool (*take_word)(void *context, const char *word);
-};
-/* All arguments after the command's name. False: told to the user. */
-bool cli_read(const struct cli_reader *reader, int argc, char **argv);
-
-/* Values that several commands take; `name` is the option's. False: told to the user. */
-bool cli_take_number(const char *command, const char *name, const char *value, uint64_t low,
-                     uint64_t high, uint64_t *number_out);
-bool cli_take_seconds(const char *command, const char *name, const char *value,
-                      double *seconds_out);
-/* A size; a plain number counts MiB. Rounded down to whole ones, `low` or more. */
-bool cli_take_mebibytes(const char *command, const char *name, const char *value, uint64_t low,
-                        uint64_t *mebibytes_out);
-bool cli_take_release(const char *command, const char *value, enum rp_release *release_out);
-/* KEY=VALUE, at the end of an array that has room. */
-bool cli_take_pair(const char *command, const char *name, const char *value, const char **pairs,
-                   size_t *count);
 /* What --set and --config gave, in their order, as a run takes them (sim/script/script.h). Zeroed: none. */
 struct cli_sets {
-    const char **list; /* owned; the texts are those of `entries` */
-    size_t count;
-    struct cli_set *entries; /* owned */
-    size_t entry_count, room;
+    const char **list; /* the texts are those of `entries` */
+    size_t count, capacity;
+    struct cli_set *entries;
+    size_t entry_count, entry_capacity;
 };
-void cli_sets_end(struct cli_sets *sets);
-/* KEY=VALUE, or the name of a file of TOML: then each of its keys. */
-bool cli_take_set(const char *command, const char *value, struct cli_sets *sets);
-/* KEY=VALUE, or the name of a file such as arc.toml: then each of its keys, but those that say who one node is. */
-bool cli_take_config(const char *command, const char *value, struct cli_sets *sets);
-/* Takes the value of --at-most, which reaches the run as a set. Returns false after printing an error. */
-bool cli_take_limit(const char *command, const char *value, struct cli_sets *sets);
+/* The functions that take a value return false after printing an error. */
+/* Takes KEY=VALUE, or each key of a TOML file. */
+bool cli_take_set(const char *value, struct cli_sets *sets);
+/* Takes KEY=VALUE, or each key of a file such as arc.toml except those that identify one node. */
+bool cli_take_config(const char *value, struct cli_sets *sets);
+/* Takes the value of --at-most, which reaches the run as a set. */
+bool cli_take_limit(const char *value, struct cli_sets *sets);
 /* Call once, after the options are read and before the list is used. If a scenario runs an Arc release, the keys of
  * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
  * error. */
-bool cli_sets_resolve(const char *command, struct cli_sets *sets, const char *const *paths,
-                      size_t path_count);
-/* --without; a property named twice is listed once. The array has room for all of them. */
-bool cli_take_without(const char *command, const char *value, enum sim_property *withouts,
-                      size_t *count);
+bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t path_count);
+/* Applies the settings of a real process to `config`, and reads its secrets. Returns false after printing an error. */
+bool cli_settings_apply(const struct live_settings *settings, struct rp_config *config);
+/* Returns true for KEY=VALUE. No key has a slash, so "./a=b.toml" is a file. */
+bool cli_is_pair(const char *value);
 /* Something before it is needed, too. */
 bool cli_has_ending(const char *path, const char *ending);
-
-/* Decimal digits only, 0 to 2^64-1. */
-bool cli_parse_u64(const char *text, uint64_t *value_out);
-/* "90", "1.5" or "1m30s", above 0. */
-bool cli_parse_seconds(const char *text, double *seconds_out);
 
 /* ---- Output that appears whole or not at all ------------------------------------------------- */
 

@@ -1,99 +1,18 @@
-#include "sim/cli/common/cli.h"
+#include "sim/cli/common/options.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "protocol/base/nearest.h"
+#include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
 
-#define OPTION_COUNT_MAX 32
-#define SECONDS_MAX      1000000000
-#define BYTES_PER_MIB    (UINT64_C(1) << 20)
+#define ROW_COUNT_MAX 64
+#define SECONDS_MAX   1000000000
 
-static bool is_same_option(const struct cli_option *option, const char *text, size_t length)
-{
-    bool is_name = strlen(option->name) == length && memcmp(option->name, text, length) == 0;
-    bool is_alias = option->alias != NULL && strlen(option->alias) == length &&
-                    memcmp(option->alias, text, length) == 0;
-    return is_name || is_alias;
-}
-
-static enum cli_argument unknown_option(const struct cli_arguments *arguments, const char *text)
-{
-    const char *names[OPTION_COUNT_MAX];
-    size_t count = 0;
-    for (; count < arguments->option_count && count < OPTION_COUNT_MAX; count++) {
-        names[count] = arguments->options[count].name;
-    }
-    const char *meant = cli_nearest(text, names, count);
-    if (meant != NULL) {
-        cli_error("replisim %s: unknown option %s; did you mean %s?", arguments->command, text,
-                  meant);
-    } else {
-        cli_error("replisim %s: unknown option %s; see replisim %s --help", arguments->command,
-                  text, arguments->command);
-    }
-    return CLI_ARGUMENT_WRONG;
-}
-
-static enum cli_argument take_value(struct cli_arguments *arguments,
-                                    const struct cli_option *option, const char *attached,
-                                    const char **value_out)
-{
-    if (!option->has_value) {
-        if (attached != NULL) {
-            cli_error("replisim %s: %s takes no value", arguments->command, option->name);
-            return CLI_ARGUMENT_WRONG;
-        }
-        return CLI_ARGUMENT_OPTION;
-    }
-    if (attached == NULL && arguments->next >= arguments->argc) {
-        cli_error("replisim %s: %s needs a value", arguments->command, option->name);
-        return CLI_ARGUMENT_WRONG;
-    }
-    *value_out = attached != NULL ? attached : arguments->argv[arguments->next++];
-    return CLI_ARGUMENT_OPTION;
-}
-
-/* Of an option, whose value may be attached: `--jobs=2`, `-j2`. */
-static size_t name_length(const char *text, const char **attached_out)
-{
-    bool is_short = text[1] != '-';
-    const char *equals = is_short ? NULL : strchr(text, '=');
-    if (is_short && text[2] != '\0') {
-        *attached_out = text + 2;
-        return 2;
-    }
-    *attached_out = equals != NULL ? equals + 1 : NULL;
-    return equals != NULL ? (size_t)(equals - text) : strlen(text);
-}
-
-enum cli_argument cli_arguments_next(struct cli_arguments *arguments, size_t *option_out,
-                                     const char **value_out)
-{
-    if (arguments->next >= arguments->argc) {
-        return CLI_ARGUMENT_END;
-    }
-    const char *text = arguments->argv[arguments->next++];
-    if (!arguments->is_rest && strcmp(text, "--") == 0) {
-        arguments->is_rest = true;
-        return cli_arguments_next(arguments, option_out, value_out);
-    }
-    if (arguments->is_rest || text[0] != '-' || text[1] == '\0') {
-        *value_out = text;
-        return CLI_ARGUMENT_WORD;
-    }
-    const char *attached = NULL;
-    size_t length = name_length(text, &attached);
-    for (size_t i = 0; i < arguments->option_count; i++) {
-        if (is_same_option(&arguments->options[i], text, length)) {
-            *option_out = i;
-            return take_value(arguments, &arguments->options[i], attached, value_out);
-        }
-    }
-    return unknown_option(arguments, text);
-}
+/* ---- Values ---------------------------------------------------------------------------------- */
 
 bool cli_parse_u64(const char *text, uint64_t *value_out)
 {
@@ -126,140 +45,250 @@ bool cli_parse_seconds(const char *text, double *seconds_out)
     return true;
 }
 
-bool cli_read(const struct cli_reader *reader, int argc, char **argv)
-{
-    struct cli_arguments arguments = {
-        .command = reader->command,
-        .options = reader->options,
-        .option_count = reader->option_count,
-        .argc = argc,
-        .argv = argv,
-        .next = 1,
-    };
-    for (;;) {
-        size_t option = 0;
-        const char *value = NULL;
-        switch (cli_arguments_next(&arguments, &option, &value)) {
-        case CLI_ARGUMENT_WRONG: return false;
-        case CLI_ARGUMENT_OPTION:
-            if (!reader->take_option(reader->context, option, value)) {
-                return false;
-            }
-            break;
-        case CLI_ARGUMENT_WORD:
-            if (!reader->take_word(reader->context, value)) {
-                return false;
-            }
-            break;
-        case CLI_ARGUMENT_END: return true;
-        }
-    }
-}
-
-/* ---- Values ---------------------------------------------------------------------------------- */
-
-bool cli_take_number(const char *command, const char *name, const char *value, uint64_t low,
-                     uint64_t high, uint64_t *number_out)
+bool cli_take_number(const char *name, const char *value, uint64_t min, uint64_t max,
+                     uint64_t *number_out)
 {
     char bound[24] = "2^64-1";
-    if (cli_parse_u64(value, number_out) && *number_out >= low && *number_out <= high) {
-        return true;
+    if (max < UINT64_MAX) {
+        (void)snprintf(bound, sizeof bound, "%" PRIu64, max);
     }
-    if (high < UINT64_MAX) {
-        (void)snprintf(bound, sizeof bound, "%" PRIu64, high);
-    }
-    cli_error("replisim %s: %s %s: not a whole number from %" PRIu64 " to %s", command, name, value,
-              low, bound);
-    return false;
+    return (cli_parse_u64(value, number_out) && *number_out >= min && *number_out <= max) ||
+           cli_refuse("%s %s: not a whole number from %" PRIu64 " to %s", name, value, min, bound);
 }
 
-bool cli_take_seconds(const char *command, const char *name, const char *value, double *seconds_out)
+bool cli_take_seconds(const char *name, const char *value, double *seconds_out)
 {
-    if (!cli_parse_seconds(value, seconds_out)) {
-        cli_error("replisim %s: %s %s: not " RP_QUANTITY_DURATION_FORMS
-                  ", above 0; a plain number counts seconds",
-                  command, name, value);
-        return false;
-    }
-    return true;
+    return cli_parse_seconds(value, seconds_out) ||
+           cli_refuse("%s %s: not " RP_QUANTITY_DURATION_FORMS
+                      ", above 0; a plain number counts seconds",
+                      name, value);
 }
 
-bool cli_take_mebibytes(const char *command, const char *name, const char *value, uint64_t low,
-                        uint64_t *mebibytes_out)
+bool cli_take_release(const char *value, enum rp_release *release_out)
 {
-    uint64_t bytes = 0;
-    if (rp_quantity_size(rp_view_text(value), BYTES_PER_MIB, &bytes) != 0 ||
-        bytes / BYTES_PER_MIB < low) {
-        cli_error("replisim %s: %s %s: not " RP_QUANTITY_SIZE_FORMS ", %" PRIu64
-                  " MiB or more; a plain number counts MiB",
-                  command, name, value, low);
-        return false;
-    }
-    *mebibytes_out = bytes / BYTES_PER_MIB;
-    return true;
-}
-
-bool cli_take_pair(const char *command, const char *name, const char *value, const char **pairs,
-                   size_t *count)
-{
-    if (strchr(value, '=') == NULL || value[0] == '=') {
-        cli_error("replisim %s: %s %s: is no KEY=VALUE, as in %s release=arc", command, name, value,
-                  name);
-        return false;
-    }
-    pairs[(*count)++] = value;
-    return true;
-}
-
-bool cli_take_release(const char *command, const char *value, enum rp_release *release_out)
-{
-    const char *names[RP_RELEASE_COUNT];
+    struct rp_nearest nearest;
     char note[RP_RELEASE_NOTE_BYTES];
     const bool is_known = rp_release_resolve(rp_view_text(value), release_out, note);
     if (note[0] != '\0') {
-        cli_error("replisim %s: %s--release %s: %s", command, is_known ? "warning: " : "", value,
-                  note);
+        cli_refuse("%s--release %s: %s", is_known ? "warning: " : "", value, note);
     }
     if (is_known || note[0] != '\0') {
         return is_known;
     }
+    rp_nearest_init(&nearest, value);
     for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        names[i] = rp_release_name((enum rp_release)i);
+        rp_nearest_try(&nearest, rp_release_name((enum rp_release)i));
     }
-    const char *meant = cli_nearest(value, names, RP_RELEASE_COUNT);
-    cli_error("replisim %s: --release %s: no release of that name%s%s", command, value,
-              meant == NULL ? "; see replisim list releases" : "; did you mean ",
-              meant == NULL ? "" : meant);
-    return false;
+    return cli_refuse("--release %s: no release of that name; %s%s", value,
+                      nearest.best == NULL ? "see replisim list releases" : "did you mean ",
+                      nearest.best == NULL ? "" : nearest.best);
 }
 
-bool cli_take_without(const char *command, const char *value, enum sim_property *withouts,
-                      size_t *count)
+static bool take_property(const char *name, const char *value, struct cli_properties *properties)
 {
     enum sim_property property;
     if (!sim_property_parse(rp_view_text(value), &property)) {
-        const char *names[SIM_PROPERTY_COUNT];
+        struct rp_nearest nearest;
+        rp_nearest_init(&nearest, value);
         for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
-            names[row] = sim_property_name((enum sim_property)row);
+            rp_nearest_try(&nearest, sim_property_name((enum sim_property)row));
         }
-        const char *meant = cli_nearest(value, names, SIM_PROPERTY_COUNT);
-        cli_error("replisim %s: --without %s: no property of that name%s%s; see replisim list "
-                  "properties",
-                  command, value, meant == NULL ? "" : "; did you mean ",
-                  meant == NULL ? "" : meant);
-        return false;
+        return cli_refuse("%s %s: no property of that name%s%s; see replisim list properties", name,
+                          value, nearest.best == NULL ? "" : "; did you mean ",
+                          nearest.best == NULL ? "" : nearest.best);
     }
-    for (size_t i = 0; i < *count; i++) {
-        if (withouts[i] == property) {
+    for (size_t i = 0; i < properties->count; i++) {
+        if (properties->items[i] == property) {
             return true;
         }
     }
-    withouts[(*count)++] = property;
+    properties->items[properties->count++] = property;
     return true;
+}
+
+bool cli_take_setting(struct live_settings *settings, const char *key, const char *value)
+{
+    if (key == NULL && !cli_is_pair(value)) {
+        if (settings->file_count == LIVE_SETTINGS_MAX) {
+            return cli_refuse("more than %d files", LIVE_SETTINGS_MAX);
+        }
+        settings->files[settings->file_count++] = value;
+        return true;
+    }
+    if (settings->key_count == LIVE_SETTINGS_MAX) {
+        return cli_refuse("more than %d settings; write them into a file", LIVE_SETTINGS_MAX);
+    }
+    settings->keys[settings->key_count] = key != NULL ? key : value;
+    settings->values[settings->key_count++] = key != NULL ? value : strchr(value, '=') + 1;
+    return true;
+}
+
+uint32_t cli_default_jobs(uint32_t max)
+{
+    long count = sysconf(_SC_NPROCESSORS_ONLN);
+    return count < 1 ? 1 : count > (long)max ? max : (uint32_t)count;
 }
 
 bool cli_has_ending(const char *path, const char *ending)
 {
     size_t length = strlen(path), ending_length = strlen(ending);
     return length > ending_length && strcmp(path + length - ending_length, ending) == 0;
+}
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+/* Returns the spelling with two dashes, which messages use. */
+static const char *long_name(const struct cli_option *row)
+{
+    return row->name[1] == '-' ? row->name : row->alias;
+}
+
+static bool is_option(const struct cli_option *row)
+{
+    return row->name != NULL && row->name[0] == '-';
+}
+
+const struct cli_option *cli_option_find(const struct cli_command *command, struct rp_view name)
+{
+    for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
+        if (is_option(row) &&
+            (rp_view_equal(name, rp_view_text(row->name)) ||
+             (row->alias != NULL && rp_view_equal(name, rp_view_text(row->alias))))) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+static void record(const struct cli_option *row, const char *value)
+{
+    const char **text = row->text != NULL ? row->text : row->file != NULL ? row->file : row->folder;
+    if (text != NULL) {
+        *text = value;
+    }
+    if (row->flag != NULL) {
+        *row->flag = true;
+    }
+    if (row->list != NULL) {
+        *SIM_APPEND(*row->list) = value;
+    }
+}
+
+/* `value` is NULL for a flag. */
+static bool convert(const struct cli_option *row, const char *value)
+{
+    const char *name = long_name(row);
+    if (row->take != NULL) {
+        return row->take(value != NULL ? value : name);
+    }
+    if (row->settings != NULL) {
+        return cli_take_setting(row->settings, row->key, value != NULL ? value : "true");
+    }
+    if (value == NULL) {
+        RP_ASSERT(row->flag != NULL);
+        return true;
+    }
+    if (row->count != NULL) {
+        uint64_t number = 0;
+        RP_ASSERT(row->max > 0 && row->max <= UINT32_MAX);
+        bool is_valid = cli_take_number(name, value, row->min, row->max, &number);
+        *row->count = (uint32_t)number;
+        return is_valid;
+    }
+    uint64_t max = row->max != 0 ? row->max : UINT64_MAX;
+    return row->number != NULL       ? cli_take_number(name, value, row->min, max, row->number)
+           : row->seconds != NULL    ? cli_take_seconds(name, value, row->seconds)
+           : row->release != NULL    ? cli_take_release(value, row->release)
+           : row->properties != NULL ? take_property(name, value, row->properties)
+           : row->parameters != NULL ? cli_take_set(value, row->parameters)
+           : row->config != NULL     ? cli_take_config(value, row->config)
+           : row->limits != NULL     ? cli_take_limit(value, row->limits)
+                                     : true;
+}
+
+/* ---- Arguments ------------------------------------------------------------------------------- */
+
+struct parser {
+    const struct cli_command *command;
+    char **next, **end;
+    bool has_value[ROW_COUNT_MAX]; /* by row */
+};
+
+static bool refuse_unknown(const struct cli_command *command, const char *argument)
+{
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, argument);
+    for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
+        if (is_option(row)) {
+            rp_nearest_try(&nearest, long_name(row));
+        }
+    }
+    return nearest.best != NULL
+               ? cli_refuse("unknown option %s; did you mean %s?", argument, nearest.best)
+               : cli_refuse("unknown option %s; see replisim %s --help", argument, command->name);
+}
+
+static bool parse_option(struct parser *parser, const char *argument)
+{
+    const struct cli_command *command = parser->command;
+    bool is_short = argument[1] != '-';
+    size_t length = is_short ? 2 : strcspn(argument, "=");
+    const char *value = argument[length] == '\0' ? NULL : argument + length + !is_short;
+    const struct cli_option *row = cli_option_find(command, rp_view_make(argument, length));
+    if (row == NULL) {
+        return refuse_unknown(command, argument);
+    }
+    if (row->value_name == NULL && value != NULL) {
+        return cli_refuse("%s takes no value", long_name(row));
+    }
+    if (row->value_name != NULL && value == NULL) {
+        if (parser->next == parser->end) {
+            return cli_refuse("%s needs a value", long_name(row));
+        }
+        value = *parser->next++;
+    }
+    ptrdiff_t index = row - command->options;
+    RP_ASSERT(index < ROW_COUNT_MAX);
+    if (command->refuses_repeats && parser->has_value[index] && row->list == NULL) {
+        return cli_refuse("%s is given twice", long_name(row));
+    }
+    parser->has_value[index] = value != NULL;
+    record(row, value);
+    return convert(row, value);
+}
+
+static bool parse_word(const struct cli_command *command, const char *word)
+{
+    if (command->words != NULL) {
+        *SIM_APPEND(*command->words) = word;
+        return true;
+    }
+    return command->take_word != NULL
+               ? command->take_word(word)
+               : cli_refuse("%s: takes options only; see replisim %s --help", word, command->name);
+}
+
+bool cli_parse(const struct cli_command *command, int argc, char **argv)
+{
+    RP_ASSERT(argc >= 1);
+    struct parser parser = {.command = command, .next = argv + 1, .end = argv + argc};
+    bool is_valid = true, has_options_ended = false;
+    while (is_valid && parser.next < parser.end) {
+        const char *argument = *parser.next++;
+        if (has_options_ended || argument[0] != '-' || argument[1] == '\0') {
+            is_valid = parse_word(command, argument);
+        } else if (strcmp(argument, "--") == 0) {
+            has_options_ended = true;
+        } else {
+            is_valid = parse_option(&parser, argument);
+        }
+    }
+    return is_valid;
+}
+
+int cli_execute(const struct cli_command *command, int argc, char **argv)
+{
+    cli_set_command(command->name);
+    bool is_parsed = (command->parse != NULL ? command->parse : cli_parse)(command, argc, argv);
+    return is_parsed ? command->run() : CLI_EXIT_WRONG;
 }

@@ -1,5 +1,5 @@
 # Completion of replisim in bash, which loads it by itself from share/bash-completion/completions. The program says what may
-# follow (complete.c beside it).
+# follow (sim/cli/commands/complete.c).
 _replisim()
 {
     local line=${COMP_LINE:0:COMP_POINT} word rest typed

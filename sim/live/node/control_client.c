@@ -69,7 +69,7 @@ static int dial(const struct cli_request *request, char note[256])
     char host[256], port[16];
     int fd = -1;
     if (!split(request->node, host, port)) {
-        (void)fail(note, request->node, "is no address as in " CLI_CONTROL_ADDRESS);
+        (void)fail(note, request->node, "is no address as in " LIVE_CONTROL_ADDRESS);
         return -1;
     }
     int status = getaddrinfo(host[0] == '\0' ? NULL : host, port, &hints, &list);

@@ -9,7 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define CLI_CONTROL_ADDRESS "127.0.0.1:9300"
+#define LIVE_CONTROL_ADDRESS "127.0.0.1:9300"
+#define LIVE_REASON_BYTES    256
 
 struct cli_request {
     const char *node; /* "host:port" */

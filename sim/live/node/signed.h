@@ -1,55 +1,32 @@
-/* The common part of `flush` and `delete`: their options, and signed requests with retries
- * (protocol/uv/control/control_auth.h). */
+/* Signed requests to the control address of a node, with retries (protocol/uv/control/control_auth.h). */
 #ifndef REPLISIM_SIM_LIVE_NODE_SIGNED_H
 #define REPLISIM_SIM_LIVE_NODE_SIGNED_H
 
+#include "protocol/config.h"
 #include "sim/live/node/control_client.h"
-#include "sim/live/node/real_config.h"
 
-#define CLI_SIGNED_HELP                                                                            \
-    "Requests are signed with the secret of the cluster: from ARC_CLUSTER_SHARED_SECRET, or "      \
-    "from\n"                                                                                       \
-    "the node's own configuration file.\n"                                                         \
-    "\n"                                                                                           \
-    "options:\n"                                                                                   \
-    "  --node HOST:PORT     control address of the node; default: " CLI_CONTROL_ADDRESS "\n"       \
-    "  --config FILE        the configuration file of the cluster, for its secret and name\n"
-
-struct cli_signed_options {
-    struct cli_settings settings;
-    const char *node, *database, *measurement;
-    const char **words; /* owned; the arguments that are not options */
-    size_t word_count;
-    struct rp_config config;
-};
-
-struct cli_signed_command {
-    const char *name; /* also the first part of its route */
-    const char *noun; /* for one of its arguments */
-    bool has_partition_options;
-    int (*run)(const struct cli_signed_options *options); /* returns the exit code */
-};
-/* Reads and checks the options, then runs the command. Returns the exit code. */
-int cli_signed_main(const struct cli_signed_command *command, int argc, char **argv);
-
-struct cli_signed_request {
-    const char *subject; /* names the request in messages */
-    const char *path;
-    int body_fd; /* -1: none */
+struct live_signed_request {
+    const char *node;               /* "host:port" */
+    const struct rp_config *config; /* has the secret and the name of the cluster */
+    const char *route, *path;       /* The request goes to /ROUTE/PATH. */
+    const char *subject;            /* names the request in the caller's messages */
+    int body_fd;                    /* -1 if there is no body */
     uint64_t body_bytes;
-    const char *sha256; /* of the body */
+    const char *body_sha256;
     bool skips_barrier; /* protocol/uv/control/request.h */
     unsigned retry_s;   /* how long to repeat the request while the node answers 503 */
+    /* Called before the first retry. */
+    void (*on_retry)(const struct live_signed_request *request, const char *reason);
 };
 
-enum cli_signed_result {
-    CLI_SIGNED_DONE,
-    CLI_SIGNED_REPLACED, /* done, and the path held a file before */
-    CLI_SIGNED_NOT_FOUND,
-    CLI_SIGNED_FAILED
+enum live_signed_result {
+    LIVE_SIGNED_DONE,
+    LIVE_SIGNED_REPLACED, /* done, and the path held a file before */
+    LIVE_SIGNED_NOT_FOUND,
+    LIVE_SIGNED_FAILED
 };
-/* Prints an error for the last two results. */
-enum cli_signed_result cli_signed_send(const struct cli_signed_options *options,
-                                       const struct cli_signed_request *request);
+/* `reason_out` explains the last two results. */
+enum live_signed_result live_signed_send(const struct live_signed_request *request,
+                                         char reason_out[LIVE_REASON_BYTES]);
 
 #endif

@@ -1,0 +1,81 @@
+#include "sim/cli/commands/commands.h"
+
+#include <string.h>
+
+#include "sim/cli/views/view.h"
+
+/* Each cmd_NAME.c defines its record. */
+extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_command,
+    cli_explain_command, cli_shrink_command, cli_import_k8s_command, cli_list_command,
+    cli_describe_command, cli_matrix_command, cli_diff_command, cli_merge_command, cli_fuzz_command,
+    cli_node_command, cli_flush_command, cli_delete_command, cli_status_command,
+    cli_conform_command, cli_calibrate_command;
+
+const struct cli_command *const cli_commands[] = {&cli_run_command,
+                                                  &cli_sweep_command,
+                                                  &cli_report_command,
+                                                  &cli_explain_command,
+                                                  &cli_shrink_command,
+                                                  &cli_import_k8s_command,
+                                                  &cli_list_command,
+                                                  &cli_describe_command,
+                                                  &cli_matrix_command,
+                                                  &cli_diff_command,
+                                                  &cli_merge_command,
+                                                  &cli_fuzz_command,
+                                                  &cli_node_command,
+                                                  &cli_flush_command,
+                                                  &cli_delete_command,
+                                                  &cli_status_command,
+                                                  &cli_conform_command,
+                                                  &cli_calibrate_command,
+                                                  NULL};
+
+const struct cli_command *cli_command_find(const char *name)
+{
+    size_t i = 0;
+    while (cli_commands[i] != NULL && strcmp(cli_commands[i]->name, name) != 0) {
+        i++;
+    }
+    return cli_commands[i];
+}
+
+/* Returns the record in the form that help.lua describes. */
+static json_t *command_json(const struct cli_command *command)
+{
+    json_t *rows = json_array();
+    for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
+        json_array_append_new(rows, json_pack("{ss? ss? ss? ss? ss?}", "name", row->name,
+                                              "value_name", row->value_name, "alias", row->alias,
+                                              "help", row->help, "prose", row->prose));
+    }
+    return json_pack("{ss ss ss ss so ss si}", "name", command->name, "summary", command->summary,
+                     "usage", command->usage, "prose", command->prose, "options", rows, "epilogue",
+                     command->epilogue, "help_column", command->help_column);
+}
+
+static json_t *program_json(void)
+{
+    char version[128];
+    json_t *commands = json_array();
+    for (size_t i = 0; cli_commands[i] != NULL; i++) {
+        json_array_append_new(commands, command_json(cli_commands[i]));
+    }
+    cli_version(version);
+    return json_pack("{ss so}", "version", version, "commands", commands);
+}
+
+void cli_print_overview(FILE *file)
+{
+    cli_view(file, "help.overview", program_json());
+}
+
+void cli_print_help(const struct cli_command *command)
+{
+    cli_view(stdout, "help.command", command_json(command));
+}
+
+void cli_print_manual(void)
+{
+    cli_view(stdout, "help.manual", program_json());
+}

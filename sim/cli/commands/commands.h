@@ -1,0 +1,52 @@
+/* The commands of the program, and what follows from their tables: help, the manual page and completion. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_COMMANDS_H
+#define REPLISIM_SIM_CLI_COMMANDS_COMMANDS_H
+
+#include "sim/cli/common/options.h"
+
+/* The list ends with NULL. */
+extern const struct cli_command *const cli_commands[];
+/* Returns NULL for an unknown name. */
+const struct cli_command *cli_command_find(const char *name);
+
+void cli_print_overview(FILE *file);
+void cli_print_help(const struct cli_command *command);
+/* Prints docs/replisim.1. */
+void cli_print_manual(void);
+
+/* Prints what may follow the words of a command line (complete.c). */
+void cli_complete(int word_count, char **words);
+/* These functions print candidates, for use in the tables. */
+void cli_complete_files(void);
+void cli_complete_folders(void);
+void cli_complete_lua_files(void);
+void cli_complete_scenarios(void);
+void cli_complete_releases(void);
+void cli_complete_properties(void);
+void cli_complete_limits(void);
+void cli_complete_described(void);
+
+/* ---- Options that several commands share; each macro takes the target ---------------------------- */
+
+/* clang-format off */
+#define CLI_SEED_OPTION(...) \
+    {"--seed", "N", __VA_ARGS__, .help = "seed of all random choices, 0 to 2^64-1; default 1"}
+#define CLI_TIMEOUT_OPTION(...) \
+    {"--timeout", "TIME", __VA_ARGS__, \
+     .help = "stops after so much real time, such as 10m; default: no limit"}
+#define CLI_RUN_TIMEOUT_OPTION(...) \
+    {"--timeout", "TIME", __VA_ARGS__, .help = "stops a single run after so long; default 10m"}
+#define CLI_WITHOUT_OPTION(...) \
+    {"--without", "PROPERTY", __VA_ARGS__, \
+     .help = "does not check this property; may be given again"}
+#define CLI_NODE_OPTION(...) \
+    {"--node", "HOST:PORT", __VA_ARGS__, \
+     .help = "control address of the node; default: " LIVE_CONTROL_ADDRESS}
+#define CLI_SET_AND_CONFIG_OPTIONS(sets) \
+    {"--set", "KEY=VALUE", .parameters = (sets), \
+     .help = "sets a parameter of the scenario; may be given again"}, \
+    {"--config", "KEY=VALUE", .config = (sets), \
+     .help = "sets a configuration key of every node; may be given again"}
+/* clang-format on */
+
+#endif

@@ -1,0 +1,233 @@
+/* Shell completion. The scripts in sim/cli/completion call `replisim --complete WORD...` with the words typed so far.
+ * The last word is the unfinished one, and may be empty.
+ *
+ * Each line of output is a candidate, a tab and a description. The shell filters the candidates by what is typed.
+ * The lines ":files", ":folders" and ":lua" (Lua files and folders) ask the shell to complete paths itself. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "fault/catalog.h"
+#include "protocol/config.h"
+#include "protocol/release.h"
+#include "reports/lag/many.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/describe.h"
+#include "sim/result/property.h"
+#include "sim/script/script.h"
+
+/* Prints a candidate with the first line of its description, which may be NULL. */
+static void put(const char *word, const char *about)
+{
+    about = about == NULL ? "" : about;
+    printf("%s\t%.*s\n", word, (int)strcspn(about, "\n"), about);
+}
+
+/* ---- Names that the program knows -------------------------------------------------------------------------- */
+
+static void put_commands(void)
+{
+    for (size_t i = 0; cli_commands[i] != NULL; i++) {
+        put(cli_commands[i]->name, cli_commands[i]->summary);
+    }
+}
+
+void cli_complete_files(void)
+{
+    puts(":files");
+}
+
+void cli_complete_folders(void)
+{
+    puts(":folders");
+}
+
+void cli_complete_lua_files(void)
+{
+    puts(":lua");
+}
+
+static void put_releases(const char *prefix)
+{
+    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
+        enum rp_release release = (enum rp_release)i;
+        printf("%s%s\t%s\n", prefix, rp_release_name(release), rp_release_about(release));
+    }
+}
+
+void cli_complete_releases(void)
+{
+    put_releases("");
+}
+
+void cli_complete_properties(void)
+{
+    for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
+        put(sim_property_name((enum sim_property)i), sim_property_about((enum sim_property)i));
+    }
+}
+
+static void put_config(const char *suffix)
+{
+    for (size_t i = 0; i < rp_config_key_count(); i++) {
+        printf("%s%s\t%s\n", rp_config_key_at(i)->name, suffix, rp_config_key_at(i)->about);
+    }
+}
+
+static void put_metrics(const char *suffix)
+{
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        printf("%s%s\t%s\n", sim_measure_name((enum sim_measure)i), suffix,
+               sim_measure_about((enum sim_measure)i));
+    }
+}
+
+void cli_complete_limits(void)
+{
+    put_metrics("=");
+}
+
+static void put_scenarios(void)
+{
+    struct cli_scenarios scenarios = {NULL, 0};
+    char folder[CLI_PATH_MAX];
+    cli_find_folder("scenarios", folder);
+    bool is_found = cli_scenarios_find(&scenarios, folder);
+    for (size_t i = 0; is_found && i < scenarios.count; i++) {
+        struct script_about about;
+        if (script_read_about(scenarios.paths[i], &about) == 0) {
+            put(about.name, about.about);
+        }
+        script_about_clear(&about);
+    }
+    cli_scenarios_clear(&scenarios);
+}
+
+void cli_complete_scenarios(void)
+{
+    put_scenarios();
+    cli_complete_lua_files();
+}
+
+void cli_complete_described(void)
+{
+    cli_complete_properties();
+    put_releases("");
+    put_config("");
+    put_metrics("");
+    for (size_t i = 0; i < fault_catalog_count(); i++) {
+        put(fault_catalog_at(i)->name, fault_catalog_at(i)->about);
+    }
+    for (size_t i = 0; i < cli_code_count(); i++) {
+        put(cli_code_name(i), cli_code_about(i));
+    }
+    for (size_t i = 0; i < cli_group_count(); i++) {
+        put(cli_group_name(i), NULL);
+    }
+    put_scenarios();
+}
+
+/* Prints the parameters of the scenario on the command line, with their defaults. */
+static void put_parameters(int word_count, char **words)
+{
+    for (int i = 1; i < word_count; i++) {
+        struct script_about about;
+        char located[CLI_PATH_MAX];
+        /* Names are slow to look up, so the value of an option is not tried as one. */
+        const char *path = words[i - 1][0] == '-' || words[i][0] == '-'
+                               ? words[i]
+                               : cli_scenario_locate(words[i], located);
+        if (!cli_has_ending(path, ".lua")) {
+            continue;
+        }
+        if (script_read_about(path, &about) == 0 && about.params_json != NULL) {
+            for (const char *at = about.params_json; (at = strchr(at, '"')) != NULL;) {
+                int length = (int)strcspn(at + 1, "\"");
+                const char *value = at + length + 2;
+                if (*value == ':') {
+                    int value_length = (int)strcspn(value + 1, ",}");
+                    printf("%.*s=\tdefault: %.*s\n", length, at + 1, value_length, value + 1);
+                    value += value_length + 1;
+                }
+                at = value;
+            }
+        }
+        script_about_clear(&about);
+        return;
+    }
+}
+
+/* ---- Candidates from the tables ---------------------------------------------------------------------- */
+
+static void put_values(const struct cli_option *row, int word_count, char **words)
+{
+    bool is_config = row->config != NULL || (row->settings != NULL && row->key == NULL);
+    if (row->parameters != NULL) {
+        put_releases("release=");
+        put_parameters(word_count, words);
+    } else if (is_config) {
+        put_config("=");
+    } else if (row->release != NULL) {
+        cli_complete_releases();
+    } else if (row->properties != NULL) {
+        cli_complete_properties();
+    } else if (row->limits != NULL) {
+        cli_complete_limits();
+    } else if (row->folder != NULL) {
+        cli_complete_folders();
+    } else if (row->complete != NULL) {
+        row->complete();
+    }
+    if (row->parameters != NULL || is_config || row->file != NULL) {
+        cli_complete_files();
+    }
+    for (const char *word = row->suggestions; word != NULL && *word != '\0';) {
+        size_t length = strcspn(word, " ");
+        printf("%.*s\t\n", (int)length, word);
+        word += length + (word[length] == ' ');
+    }
+}
+
+/* Prints the rows that are options, or else those that are first arguments. Returns false if there are none. */
+static bool put_rows(const struct cli_command *command, bool are_options)
+{
+    bool has_rows = false;
+    for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
+        if (row->name != NULL &&
+            cli_option_find(command, rp_view_text(row->name)) == (are_options ? row : NULL)) {
+            put(row->name, row->help);
+            has_rows = true;
+            if (row->alias != NULL) {
+                put(row->alias, row->help);
+            }
+        }
+    }
+    return has_rows;
+}
+
+static void put_arguments(const struct cli_command *command, int word_count, char **words)
+{
+    const struct cli_option *row = cli_option_find(command, rp_view_text(words[word_count - 2]));
+    bool is_first = word_count == 2;
+    if (row != NULL && row->value_name != NULL) {
+        put_values(row, word_count, words);
+    } else if (words[word_count - 1][0] == '-') {
+        put_rows(command, true);
+        put("--help", NULL);
+    } else if (is_first && command->complete_first != NULL) {
+        command->complete_first();
+    } else if (!(is_first && put_rows(command, false)) && command->complete != NULL) {
+        command->complete();
+    }
+}
+
+void cli_complete(int word_count, char **words)
+{
+    if (word_count <= 1) {
+        put_commands();
+        puts("--help\t\n--version\t");
+    } else if (strcmp(words[0], "help") == 0) {
+        put_commands();
+    } else if (cli_command_find(words[0]) != NULL) {
+        put_arguments(cli_command_find(words[0]), word_count, words);
+    }
+}

@@ -1,0 +1,112 @@
+/* Commands and their options, as tables. Parsing, --help, the manual page and shell completion all follow from them.
+ *
+ * A process runs one command, so the rows point to static variables, whose initial values are the defaults. What the
+ * rows collect is kept until the process ends. Options and other arguments may come in any order. A value is written
+ * as `--name value`, `--name=value`, `-n value` or `-nvalue`, and `--` ends the options. */
+#ifndef REPLISIM_SIM_CLI_COMMON_OPTIONS_H
+#define REPLISIM_SIM_CLI_COMMON_OPTIONS_H
+
+#include "sim/base/memory.h"
+#include "sim/cli/common/cli.h"
+#include "sim/live/node/settings.h"
+
+struct cli_words {
+    const char **items; /* The strings belong to argv. */
+    size_t count, capacity;
+};
+
+struct cli_properties {
+    enum sim_property items[SIM_PROPERTY_COUNT]; /* without duplicates */
+    size_t count;
+};
+
+/* One option, or one line of help. A row {0} ends a table. A row that repeats a name only adds help for another form
+ * of the value, and a name without a dash describes a first argument. */
+struct cli_option {
+    const char *name;       /* "--out" */
+    const char *value_name; /* "DIR"; NULL if the option takes no value */
+    const char *alias;      /* "-o"; help lists it after the name */
+    /* Lines of at most 77 columns. A leading line break puts them below the name. A row without help shares that of
+     * the next row. */
+    const char *help;
+    const char *prose; /* A row with prose is not an option: help prints the text unchanged. */
+
+    /* These targets record the option, and may accompany one of the targets below. */
+    bool *flag;
+    const char **text, **file, **folder; /* The last two also complete paths. */
+    struct cli_words *list;
+
+    /* These targets check and convert the value. */
+    uint64_t *number;
+    uint32_t *count;
+    uint64_t min, max; /* The limits of a number or count. A `max` of zero means 2^64-1. */
+    double *seconds;
+    enum rp_release *release;
+    struct cli_properties *properties;
+    struct cli_sets *parameters, *config, *limits;
+    struct live_settings *settings; /* Receives the value of `key`, or else a file or KEY=VALUE. */
+    const char *key;
+    /* Converts any other value. A flag passes its name. Returns false after printing an error. */
+    bool (*take)(const char *value);
+
+    /* These members add to the completions that follow from the target. */
+    const char *suggestions; /* words, separated by spaces */
+    void (*complete)(void);
+};
+
+#define CLI_HEADING(text)                                                                          \
+    {                                                                                              \
+        .prose = "\n" text "\n"                                                                    \
+    }
+
+struct cli_command {
+    const char *name;
+    const char *summary; /* one line that starts with a verb */
+    const char *usage;   /* what follows "replisim NAME", one line for each form */
+    const char *prose;   /* printed above the options */
+    const struct cli_option *options;
+    const char *epilogue; /* exit codes and examples */
+    int help_column;      /* where the help of options starts; zero means 23 */
+
+    /* Arguments other than options go to one of these. With neither, they are an error. */
+    struct cli_words *words;
+    bool (*take_word)(const char *word); /* Returns false after printing an error. */
+    void (*complete_first)(void);        /* If set, completes the first such argument. */
+    void (*complete)(void);
+
+    /* If set, replaces cli_parse, which it may call. */
+    bool (*parse)(const struct cli_command *command, int argc, char **argv);
+    bool refuses_repeats; /* Only options with a list may be given two values. */
+    bool is_simulation;   /* The process is prepared for simulated runs. */
+    int (*run)(void);     /* Returns the exit code. */
+};
+
+/* Parses the arguments after argv[0] and runs the command. Returns the exit code. */
+int cli_execute(const struct cli_command *command, int argc, char **argv);
+/* Stores the arguments after argv[0] in their targets. Returns false after printing an error. */
+bool cli_parse(const struct cli_command *command, int argc, char **argv);
+
+/* Returns the first row with this name or alias, or NULL. */
+const struct cli_option *cli_option_find(const struct cli_command *command, struct rp_view name);
+
+static inline bool cli_option_is_end(const struct cli_option *row)
+{
+    return row->name == NULL && row->prose == NULL;
+}
+
+/* These functions serve `take` callbacks. Each returns false after printing an error. */
+bool cli_take_number(const char *name, const char *value, uint64_t min, uint64_t max,
+                     uint64_t *number_out);
+bool cli_take_seconds(const char *name, const char *value, double *seconds_out);
+bool cli_take_release(const char *value, enum rp_release *release_out);
+bool cli_take_setting(struct live_settings *settings, const char *key, const char *value);
+
+/* Accepts decimal digits only, 0 to 2^64-1. */
+bool cli_parse_u64(const char *text, uint64_t *value_out);
+/* Accepts "90", "1.5" or "1m30s", above 0. */
+bool cli_parse_seconds(const char *text, double *seconds_out);
+
+/* Returns the number of processors, within 1 and `max`. */
+uint32_t cli_default_jobs(uint32_t max);
+
+#endif

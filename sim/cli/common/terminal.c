@@ -1,0 +1,83 @@
+/* Error messages, colours and the version. */
+#include "sim/cli/common/cli.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "protocol/base/nearest.h"
+#include "sim/base/printable.h"
+#include "sim/cli/common/version.h"
+
+static const char *command_name = "";
+
+void cli_set_command(const char *name)
+{
+    command_name = name;
+}
+
+const char *cli_command_name(void)
+{
+    return command_name;
+}
+
+int cli_error(const char *format, ...)
+{
+    struct sim_builder message = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    sim_builder_vformat(&message, format, arguments);
+    va_end(arguments);
+    char *text = sim_builder_take(&message);
+    /* The message may quote the user's text, which must not become a command to a CI system. */
+    sim_lines_write("", text, stderr);
+    free(text);
+    return CLI_EXIT_WRONG;
+}
+
+bool cli_refuse_with(struct sim_builder *error)
+{
+    char *text = sim_builder_take(error);
+    cli_error("replisim %s: %s", command_name, text);
+    free(text);
+    return false;
+}
+
+bool cli_refuse(const char *format, ...)
+{
+    struct sim_builder message = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    sim_builder_vformat(&message, format, arguments);
+    va_end(arguments);
+    return cli_refuse_with(&message);
+}
+
+void cli_version(char text_out[128])
+{
+    if (CLI_REVISION[0] == '\0') {
+        snprintf(text_out, 128, "%s", CLI_VERSION);
+    } else {
+        snprintf(text_out, 128, "%s (%.80s)", CLI_VERSION, CLI_REVISION);
+    }
+}
+
+const char *cli_colour(FILE *file, enum cli_colour colour)
+{
+    static const char *const codes[] = {"\x1b[0m",  "\x1b[1m",  "\x1b[2m",
+                                        "\x1b[31m", "\x1b[32m", "\x1b[33m"};
+    const char *no_color = getenv("NO_COLOR");
+    if ((no_color != NULL && no_color[0] != '\0') || !isatty(fileno(file))) {
+        return "";
+    }
+    return codes[colour];
+}
+
+const char *cli_nearest(const char *word, const char *const *names, size_t count)
+{
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, word);
+    for (size_t i = 0; i < count; i++) {
+        rp_nearest_try(&nearest, names[i]);
+    }
+    return nearest.best;
+}

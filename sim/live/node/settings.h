@@ -1,0 +1,26 @@
+/* The configuration of a real node, or of a client of one. */
+#ifndef REPLISIM_SIM_LIVE_NODE_SETTINGS_H
+#define REPLISIM_SIM_LIVE_NODE_SETTINGS_H
+
+#include "protocol/config.h"
+#include "sim/base/builder.h"
+
+#define LIVE_SETTINGS_MAX 64
+
+/* All strings are borrowed. A key ends at its first "=", if it has one. */
+struct live_settings {
+    const char *files[LIVE_SETTINGS_MAX];
+    size_t file_count;
+    const char *keys[LIVE_SETTINGS_MAX], *values[LIVE_SETTINGS_MAX];
+    size_t key_count;
+};
+
+/* Applies the files, then the environment, then the single keys. A later value overrides an earlier one. A single key
+ * must not be a secret, because every user of a host can read a command line. */
+bool live_settings_apply(const struct live_settings *settings, struct rp_config *config,
+                         struct sim_builder *error_out);
+
+/* Sets each secret that is still empty to the first line of its file, if the configuration names one. */
+bool live_secrets_read(struct rp_config *config, struct sim_builder *error_out);
+
+#endif
