@@ -42,3 +42,15 @@ json_t *sim_json_real(double value)
 {
     return isfinite(value) ? json_real(value) : json_null();
 }
+
+const char *sim_json_get_text(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL ? text : "";
+}
+
+uint64_t sim_json_get_count(const json_t *object, const char *key)
+{
+    const json_int_t count = json_integer_value(json_object_get(object, key));
+    return count < 0 ? 0 : (uint64_t)count;
+}

@@ -18,4 +18,8 @@ json_t *sim_json_seed(uint64_t seed);
 /* Infinity and NaN become null. */
 json_t *sim_json_real(double value);
 
+/* These functions read a member of an object. They return "" or 0 if it is missing, of another type or negative. */
+const char *sim_json_get_text(const json_t *object, const char *key);
+uint64_t sim_json_get_count(const json_t *object, const char *key);
+
 #endif

@@ -173,7 +173,8 @@ int main(void)
     double overheads[ROUNDS], speed_ups[ROUNDS], bare_s[ROUNDS], rates[ROUNDS];
     cpu_set_t all;
     RP_ASSERT(sched_getaffinity(0, sizeof all, &all) == 0);
-    RP_ASSERT(sweep_source_read(path, &source) == SWEEP_OK && source.text != NULL);
+    sweep_source_read(path, &source);
+    RP_ASSERT(source.text != NULL);
     for (int round = 0; round < ROUNDS; round++) {
         keep_to_one_processor(&all);
         struct times loop = bare(&source), isolated = swept(&source, 1);

@@ -194,9 +194,7 @@ static bool add_source(struct sweep *sweep, const char *path, bool *is_sound_out
         *is_sound_out = false;
         return true;
     }
-    if (sweep_source_read(path, source) != SWEEP_OK) {
-        return cli_refuse("out of memory");
-    }
+    sweep_source_read(path, source);
     bool is_read = script_read_about(path, &about) == 0;
     if (!is_read) {
         cli_error("%s", about.error);
@@ -350,14 +348,13 @@ static struct sweep_db *open_db(const struct sweep *sweep)
 /* elapsed_s,runs,states,cells,scenario,seed */
 static void draw_curve(struct sweep *sweep, const struct sweep_run *run)
 {
-    if (sweep_seen_add(sweep->seen, run, NULL) == SWEEP_OK) {
-        sweep->curve_runs += 1;
-        FILE *file = sweep->curve_file.file;
-        fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - sweep->began_s,
-                sweep->curve_runs, sweep_seen_states(sweep->seen), sweep_seen_cells(sweep->seen));
-        sim_csv_text(run->scenario, file);
-        fprintf(file, ",%" PRIu64 "\n", run->seed);
-    }
+    sweep_seen_add(sweep->seen, run, NULL);
+    sweep->curve_runs += 1;
+    FILE *file = sweep->curve_file.file;
+    fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - sweep->began_s,
+            sweep->curve_runs, sweep_seen_states(sweep->seen), sweep_seen_cells(sweep->seen));
+    sim_csv_text(run->scenario, file);
+    fprintf(file, ",%" PRIu64 "\n", run->seed);
 }
 
 static void ran(void *context, const struct sweep_run *run)
@@ -401,8 +398,8 @@ static bool begin_exploring(struct sweep *sweep, const char *folder)
     if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
         return cli_refuse("%s: %s", folder, strerror(errno));
     }
-    return sweep_explore_new(&sweep->plan, &sweep->explore) == SWEEP_OK ||
-           cli_refuse("out of memory");
+    sweep->explore = sweep_explore_new(&sweep->plan);
+    return true;
 }
 
 static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven *driven)
@@ -560,7 +557,7 @@ static int sweep_all(struct sweep *sweep)
     }
     if (sweep->curve_path != NULL) {
         sweep->seen = sweep_seen_new();
-        if (sweep->seen == NULL || !cli_file_open(&sweep->curve_file, sweep->curve_path)) {
+        if (!cli_file_open(&sweep->curve_file, sweep->curve_path)) {
             return CLI_EXIT_WRONG;
         }
         fputs("elapsed_s,runs,states,cells,scenario,seed\n", sweep->curve_file.file);

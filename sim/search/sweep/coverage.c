@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define SLOTS_FIRST 65536u
 
 struct sweep_seen {
@@ -14,16 +16,9 @@ struct sweep_seen {
 
 struct sweep_seen *sweep_seen_new(void)
 {
-    struct sweep_seen *seen = calloc(1, sizeof *seen);
-    if (seen == NULL) {
-        return NULL;
-    }
+    struct sweep_seen *seen = sim_calloc(1, sizeof *seen);
     seen->slot_count = SLOTS_FIRST;
-    seen->slots = calloc(seen->slot_count, sizeof *seen->slots);
-    if (seen->slots == NULL) {
-        free(seen);
-        return NULL;
-    }
+    seen->slots = sim_calloc(seen->slot_count, sizeof *seen->slots);
     return seen;
 }
 
@@ -47,13 +42,10 @@ static size_t slot_of(const uint64_t *slots, size_t slot_count, uint64_t state)
     return slot;
 }
 
-static int grow(struct sweep_seen *seen)
+static void grow(struct sweep_seen *seen)
 {
     size_t slot_count = seen->slot_count * 2;
-    uint64_t *slots = calloc(slot_count, sizeof *slots);
-    if (slots == NULL) {
-        return SWEEP_ERR_NOMEM;
-    }
+    uint64_t *slots = sim_calloc(slot_count, sizeof *slots);
     for (size_t slot = 0; slot < seen->slot_count; slot += 1) {
         if (seen->slots[slot] != 0) {
             slots[slot_of(slots, slot_count, seen->slots[slot])] = seen->slots[slot];
@@ -62,7 +54,6 @@ static int grow(struct sweep_seen *seen)
     free(seen->slots);
     seen->slots = slots;
     seen->slot_count = slot_count;
-    return SWEEP_OK;
 }
 
 /* 0 marks an empty slot. */
@@ -76,17 +67,23 @@ bool sweep_seen_has(const struct sweep_seen *seen, uint64_t state)
     return seen->slots[slot_of(seen->slots, seen->slot_count, key_of(state))] != 0;
 }
 
-static int add_state(struct sweep_seen *seen, uint64_t state, uint64_t *new_states)
+/* Adds a state that is given as a hexadecimal string. Returns true if it is new. */
+static bool add_state(struct sweep_seen *seen, const json_t *text)
 {
-    state = key_of(state);
+    if (!json_is_string(text)) {
+        return false;
+    }
+    const uint64_t state = key_of(strtoull(json_string_value(text), NULL, 16));
     size_t slot = slot_of(seen->slots, seen->slot_count, state);
     if (seen->slots[slot] != 0) {
-        return SWEEP_OK;
+        return false;
     }
     seen->slots[slot] = state;
     seen->state_count += 1;
-    *new_states += 1;
-    return seen->state_count > seen->slot_count / 2 ? grow(seen) : SWEEP_OK;
+    if (seen->state_count > seen->slot_count / 2) {
+        grow(seen);
+    }
+    return true;
 }
 
 /* ---- Cells ------------------------------------------------------------------------------------ */
@@ -116,17 +113,13 @@ static void add_cell(struct sweep_seen *seen, const json_t *cell)
     }
 }
 
-int sweep_seen_add(struct sweep_seen *seen, const struct sweep_run *run, uint64_t *new_states_out)
+void sweep_seen_add(struct sweep_seen *seen, const struct sweep_run *run, uint64_t *new_states_out)
 {
     const json_t *states = json_object_get(run->extra, "states");
     const json_t *cells = json_object_get(run->extra, "cells");
     uint64_t new_states = 0;
-    int status = SWEEP_OK;
-    for (size_t row = 0; row < json_array_size(states) && status == SWEEP_OK; row += 1) {
-        const char *text = json_string_value(json_array_get(states, row));
-        if (text != NULL) {
-            status = add_state(seen, strtoull(text, NULL, 16), &new_states);
-        }
+    for (size_t row = 0; row < json_array_size(states); row += 1) {
+        new_states += add_state(seen, json_array_get(states, row));
     }
     for (size_t row = 0; row < json_array_size(cells); row += 1) {
         add_cell(seen, json_array_get(cells, row));
@@ -134,35 +127,24 @@ int sweep_seen_add(struct sweep_seen *seen, const struct sweep_run *run, uint64_
     if (new_states_out != NULL) {
         *new_states_out = new_states;
     }
-    return status;
 }
 
-int sweep_seen_take(struct sweep_seen *seen, json_t *extra, bool *is_changed_out)
+bool sweep_seen_take(struct sweep_seen *seen, json_t *extra)
 {
-    *is_changed_out = false;
     const json_t *states = json_object_get(extra, "states");
-    if (states == NULL) {
-        return SWEEP_OK;
-    }
     json_t *fresh = json_array();
-    int status = fresh == NULL ? SWEEP_ERR_NOMEM : SWEEP_OK;
-    for (size_t row = 0; row < json_array_size(states) && status == SWEEP_OK; row += 1) {
+    for (size_t row = 0; row < json_array_size(states); row += 1) {
         json_t *state = json_array_get(states, row);
-        const char *text = json_string_value(state);
-        uint64_t new_states = 0;
-        if (text != NULL) {
-            status = add_state(seen, strtoull(text, NULL, 16), &new_states);
-        }
-        if (new_states > 0 && json_array_append(fresh, state) != 0) {
-            status = SWEEP_ERR_NOMEM;
+        if (add_state(seen, state)) {
+            json_array_append(fresh, state);
         }
     }
-    if (status != SWEEP_OK || json_array_size(fresh) == json_array_size(states)) {
-        json_decref(fresh);
-        return status;
+    const bool is_changed = json_array_size(fresh) != json_array_size(states);
+    if (is_changed) {
+        json_object_set(extra, "states", fresh);
     }
-    *is_changed_out = true;
-    return json_object_set_new(extra, "states", fresh) == 0 ? SWEEP_OK : SWEEP_ERR_NOMEM;
+    json_decref(fresh);
+    return is_changed;
 }
 
 /* ---- Sums ------------------------------------------------------------------------------------- */

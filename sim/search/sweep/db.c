@@ -7,37 +7,22 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/search/sweep/db_internal.h"
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
-/* ":memory:" and "file:..." mean something else to SQLite; with a folder before them they do not. */
-static char *make_file(const char *path)
-{
-    const char *folder = path[0] == '/' ? "" : "./";
-    size_t size_bytes = strlen(folder) + strlen(path) + 1;
-    char *file = malloc(size_bytes);
-    if (file != NULL) {
-        snprintf(file, size_bytes, "%s%s", folder, path);
-    }
-    return file;
-}
-
 struct sweep_db *sweep_db_make(const char *path)
 {
-    struct sweep_db *db = calloc(1, sizeof *db);
-    if (db == NULL) {
-        return NULL;
-    }
+    struct sweep_db *db = sim_calloc(1, sizeof *db);
     db->lock_handle = -1;
     /* An empty name is a database of SQLite's own, which vanishes when it is closed. */
     db->is_temporary = path == NULL;
-    db->path = strdup(path == NULL ? "the temporary database" : path);
-    db->file = path == NULL ? strdup("") : make_file(path);
-    if (db->path == NULL || db->file == NULL) {
-        sweep_db_drop(db);
-        return NULL;
-    }
+    db->path = sim_copy_text(path == NULL ? "the temporary database" : path);
+    /* ":memory:" and "file:..." mean something else to SQLite; with a folder before them they do not. */
+    db->file =
+        path == NULL ? sim_copy_text("") : sim_format("%s%s", path[0] == '/' ? "" : "./", path);
     return db;
 }
 
@@ -257,11 +242,6 @@ int sweep_db_open(const char *path, const struct sweep_identity *identity, enum 
     struct sweep_db *db = sweep_db_make(path);
     *db_out = NULL;
     note_out[0] = '\0';
-    if (db == NULL) {
-        snprintf(note_out, SWEEP_NOTE_BYTES, "%.200s: out of memory",
-                 path == NULL ? "the temporary database" : path);
-        return SWEEP_ERR_NOMEM;
-    }
     int status = open_writer(db, identity, mode, note_out);
     if (status != SWEEP_OK) {
         sweep_db_drop(db);
@@ -283,22 +263,16 @@ static bool has_log(const struct sweep_db *db)
     return stat(path, &about) == 0 && about.st_size > 0;
 }
 
-/* "file:..." with every byte escaped that means something there. NULL: no memory. */
+/* "file:..." with every byte escaped that means something there. */
 static char *make_uri(const char *file, const char *query)
 {
-    size_t size_bytes = strlen("file:") + 3 * strlen(file) + strlen(query) + 1;
-    char *uri = malloc(size_bytes);
-    if (uri == NULL) {
-        return NULL;
-    }
-    size_t used = (size_t)snprintf(uri, size_bytes, "file:");
+    struct sim_builder uri = {0};
+    sim_builder_text(&uri, "file:");
     for (const char *at = file; *at != '\0'; at++) {
-        bool is_plain = strchr("%?#", *at) == NULL;
-        used += (size_t)snprintf(uri + used, size_bytes - used, is_plain ? "%c" : "%%%02X",
-                                 (unsigned char)*at);
+        sim_builder_format(&uri, strchr("%?#", *at) == NULL ? "%c" : "%%%02X", (unsigned char)*at);
     }
-    snprintf(uri + used, size_bytes - used, "%s", query);
-    return uri;
+    sim_builder_text(&uri, query);
+    return sim_builder_take(&uri);
 }
 
 /* One way to read a file: opens it, and looks whether it is one of ours. */
@@ -308,9 +282,6 @@ static int try_reading(struct sweep_db *db, const char *query, int flags,
     bool is_empty = false;
     close_handle(db);
     char *uri = make_uri(db->file, query);
-    if (uri == NULL) {
-        return sweep_db_say(db, SWEEP_ERR_NOMEM, note_out, "out of memory");
-    }
     int code = open_handle(db, uri, flags | SQLITE_OPEN_URI);
     free(db->uri);
     db->uri = uri;
@@ -370,10 +341,6 @@ static int read_only(const char *path, bool is_skimmed, struct sweep_db **db_out
     struct sweep_db *db = sweep_db_make(path);
     *db_out = NULL;
     note_out[0] = '\0';
-    if (db == NULL) {
-        snprintf(note_out, SWEEP_NOTE_BYTES, "%.200s: out of memory", path);
-        return SWEEP_ERR_NOMEM;
-    }
     db->is_skimmed = is_skimmed;
     int status = open_reader(db, note_out);
     if (status != SWEEP_OK) {

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
 #include "sim/search/sweep/db_internal.h"
 
 struct stored {
@@ -44,19 +46,13 @@ static int load(struct sweep_db *db, struct stored *stored_out)
 
 /* ---- Which part differs ------------------------------------------------------------------------ */
 
-static const char *member(const json_t *row, const char *key)
-{
-    const char *text = json_string_value(json_object_get(row, key));
-    return text != NULL ? text : "";
-}
-
 static const json_t *find_scenario(const json_t *list, const char *path)
 {
     size_t index;
     const json_t *row;
     json_array_foreach(list, index, row)
     {
-        if (strcmp(member(row, "path"), path) == 0) {
+        if (strcmp(sim_json_get_text(row, "path"), path) == 0) {
             return row;
         }
     }
@@ -71,9 +67,10 @@ char *sweep_db_changed_scenario(const char *left_json, const char *right_json)
     json_t *row;
     json_array_foreach(left, index, row)
     {
-        const json_t *other = find_scenario(right, member(row, "path"));
-        if (other != NULL && strcmp(member(row, "digest"), member(other, "digest")) != 0) {
-            changed = strdup(member(row, "path"));
+        const json_t *other = find_scenario(right, sim_json_get_text(row, "path"));
+        if (other != NULL &&
+            strcmp(sim_json_get_text(row, "digest"), sim_json_get_text(other, "digest")) != 0) {
+            changed = sim_copy_text(sim_json_get_text(row, "path"));
             break;
         }
     }
@@ -91,8 +88,8 @@ static char *missing_scenario(const char *left_json, const char *right_json)
     json_t *row;
     json_array_foreach(left, index, row)
     {
-        if (find_scenario(right, member(row, "path")) == NULL) {
-            missing = strdup(member(row, "path"));
+        if (find_scenario(right, sim_json_get_text(row, "path")) == NULL) {
+            missing = sim_copy_text(sim_json_get_text(row, "path"));
             break;
         }
     }

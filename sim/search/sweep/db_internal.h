@@ -88,7 +88,7 @@ void sweep_db_unlock(struct sweep_db *db);
 
 /* ---- db.c, db_write.c -------------------------------------------------------------------------- */
 
-/* With paths set and nothing open. NULL: no memory. */
+/* With paths set and nothing open. */
 struct sweep_db *sweep_db_make(const char *path);
 void sweep_db_drop(struct sweep_db *db);
 /* The prepared statement, reset; NULL: see the handle. */

@@ -14,18 +14,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/builder.h"
 #include "sim/search/sweep/db_internal.h"
 
-/* Two names of one file are one lock: links are followed. NULL: no memory. */
+/* Two names of one file are one lock: links are followed. */
 static char *make_lock_path(const char *file)
 {
     char *real = realpath(file, NULL);
-    const char *base = real != NULL ? real : file;
-    char *path = malloc(strlen(base) + sizeof "-lock");
-    if (path != NULL) {
-        memcpy(path, base, strlen(base));
-        memcpy(path + strlen(base), "-lock", sizeof "-lock");
-    }
+    char *path = sim_format("%s-lock", real != NULL ? real : file);
     free(real);
     return path;
 }
@@ -58,9 +54,6 @@ static bool is_current(const struct sweep_db *db)
 int sweep_db_lock(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
 {
     db->lock_path = make_lock_path(db->file);
-    if (db->lock_path == NULL) {
-        return sweep_db_say(db, SWEEP_ERR_NOMEM, note_out, "out of memory");
-    }
     for (int attempt = 0; attempt < 100; attempt++) {
         db->lock_handle = open(db->lock_path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666);
         if (db->lock_handle < 0) {

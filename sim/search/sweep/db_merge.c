@@ -11,6 +11,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
+#include "sim/base/process/temporary.h"
 #include "sim/search/sweep/db_internal.h"
 
 struct merge {
@@ -336,11 +339,8 @@ static int make_target(struct merge *merge, char *temporary)
     }
     (void)fchmod(handle, 0666 & ~mask);
     close(handle);
+    process_temporary_add(temporary);
     merge->target = sweep_db_make(temporary);
-    if (merge->target == NULL) {
-        unlink(temporary);
-        return SWEEP_ERR_NOMEM;
-    }
     merge->target->is_new = true;
     int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI;
     bool is_made =
@@ -378,10 +378,7 @@ static bool publish(const char *temporary, const char *target)
 
 static int finish(struct merge *merge, const char *target)
 {
-    char *temporary = strdup(merge->target->file);
-    if (temporary == NULL) {
-        return fail(target, SWEEP_ERR_NOMEM, merge->note, "out of memory");
-    }
+    char *temporary = sim_copy_text(merge->target->file);
     merge->target->is_new = false;
     sweep_db_drop(merge->target);
     merge->target = NULL;
@@ -405,12 +402,7 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
         return fail(target, SWEEP_ERR_OTHER, note_out,
                     "exists already; remove it, or name another file");
     }
-    size_t size_bytes = strlen(target) + sizeof ".XXXXXX";
-    char *temporary = malloc(size_bytes);
-    if (temporary == NULL) {
-        return fail(target, SWEEP_ERR_NOMEM, note_out, "out of memory");
-    }
-    snprintf(temporary, size_bytes, "%s.XXXXXX", target);
+    char *temporary = sim_format("%s.XXXXXX", target);
     int status = make_target(&merge, temporary);
     if (status != SWEEP_OK) {
         (void)fail(target, status, note_out, strerror(errno));
@@ -420,6 +412,7 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     }
     status = status == SWEEP_OK ? join_shards(&merge) : status;
     status = status == SWEEP_OK ? finish(&merge, target) : status;
+    process_temporary_forget(temporary);
     sweep_db_drop(merge.target);
     free(temporary);
     *counts_out = merge.counts;

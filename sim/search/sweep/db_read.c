@@ -1,26 +1,12 @@
 #include <stdlib.h>
 
+#include "sim/base/memory.h"
 #include "sim/search/sweep/db_internal.h"
 
 struct ids {
     sqlite3_int64 *list; /* owned */
     size_t count, capacity;
 };
-
-static bool push(struct ids *ids, sqlite3_int64 id)
-{
-    if (ids->count == ids->capacity) {
-        size_t capacity = ids->capacity == 0 ? 256 : ids->capacity * 2;
-        sqlite3_int64 *list = realloc(ids->list, capacity * sizeof *list);
-        if (list == NULL) {
-            return false;
-        }
-        ids->list = list;
-        ids->capacity = capacity;
-    }
-    ids->list[ids->count++] = id;
-    return true;
-}
 
 /* All runs in order: numbers before the decimal texts of seeds beyond them, and short texts first. */
 static int list_runs(struct sweep_db *db, struct ids *ids, char note_out[SWEEP_NOTE_BYTES])
@@ -32,12 +18,10 @@ static int list_runs(struct sweep_db *db, struct ids *ids, char note_out[SWEEP_N
                                   " seed",
                                   -1, &statement, NULL);
     int status = SWEEP_OK;
-    while (code == SQLITE_OK && status == SWEEP_OK &&
-           (code = sqlite3_step(statement)) == SQLITE_ROW) {
+    while (code == SQLITE_OK && (code = sqlite3_step(statement)) == SQLITE_ROW) {
         code = SQLITE_OK;
-        if (!push(ids, sqlite3_column_int64(statement, 0))) {
-            status = sweep_db_say(db, SWEEP_ERR_NOMEM, note_out, "out of memory");
-        }
+        *SIM_APPEND_IN(sim_libc_alloc(), ids->list, ids->count, ids->capacity) =
+            sqlite3_column_int64(statement, 0);
     }
     if (code != SQLITE_OK && code != SQLITE_DONE) {
         status = sweep_db_explain(db, SWEEP_ERR_READ, note_out);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
 #include "sim/search/sweep/db_internal.h"
 #include "sim/search/sweep/group.h"
 
@@ -98,12 +99,6 @@ static void bind_members(sqlite3_stmt *statement, int at, const json_t *object,
     }
 }
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text != NULL ? text : "";
-}
-
 #define KEYS(list) (list), sizeof(list) / sizeof(list)[0]
 
 /* ---- The rows of one run ----------------------------------------------------------------------- */
@@ -150,14 +145,14 @@ static int add_violations(struct sweep_db *db, sqlite3_int64 id, const json_t *r
         sqlite3_stmt *row = sweep_db_statement(db, SWEEP_DB_ADD_VIOLATION);
         sqlite3_bind_int64(row, 1, id);
         sqlite3_bind_int64(row, 2, (sqlite3_int64)index);
-        bind_text(row, 3, text_of(violation, "property"));
-        bind_text(row, 4, text_of(violation, "place"));
-        bind_text(row, 5, text_of(violation, "node"));
+        bind_text(row, 3, sim_json_get_text(violation, "property"));
+        bind_text(row, 4, sim_json_get_text(violation, "place"));
+        bind_text(row, 5, sim_json_get_text(violation, "node"));
         sweep_db_bind_value(row, 6, json_object_get(violation, "time_s"));
-        bind_text(row, 7, text_of(violation, "detail"));
+        bind_text(row, 7, sim_json_get_text(violation, "detail"));
         sqlite3_bind_int(row, 8, json_is_true(json_object_get(violation, "tolerated")));
-        sweep_judgement_kind(result, text_of(violation, "place"), text_of(violation, "detail"),
-                             message);
+        sweep_judgement_kind(result, sim_json_get_text(violation, "place"),
+                             sim_json_get_text(violation, "detail"), message);
         bind_text(row, 9, message);
         code = step(row);
         if (code != SQLITE_OK) {
@@ -177,7 +172,7 @@ static int add_lags(struct sweep_db *db, sqlite3_int64 id, const json_t *extra)
     {
         sqlite3_stmt *row = sweep_db_statement(db, SWEEP_DB_ADD_LAG);
         sqlite3_bind_int64(row, 1, id);
-        bind_text(row, 2, text_of(lag, "node"));
+        bind_text(row, 2, sim_json_get_text(lag, "node"));
         bind_members(row, 3, lag, KEYS(keys));
         code = step(row);
         if (code != SQLITE_OK) {
@@ -237,9 +232,6 @@ static int add_document(struct sweep_db *db, sqlite3_int64 id, const struct swee
     const char *extra = run->extra_line;
     if (extra == NULL && run->extra != NULL) {
         extra = made = json_dumps(run->extra, JSON_COMPACT | JSON_REAL_PRECISION(15));
-        if (made == NULL) {
-            return SQLITE_NOMEM;
-        }
     }
     sqlite3_bind_int64(row, 1, id);
     bind_text(row, 2, run->line);
@@ -288,8 +280,7 @@ int sweep_db_add(struct sweep_db *db, const struct sweep_run *run, char note_out
     if (code == SQLITE_OK) {
         return SWEEP_OK;
     }
-    int status =
-        code == SQLITE_NOMEM ? SWEEP_ERR_NOMEM : sweep_db_explain(db, SWEEP_ERR_WRITE, note_out);
+    int status = sweep_db_explain(db, SWEEP_ERR_WRITE, note_out);
     if (sqlite3_get_autocommit(db->handle) == 0) {
         (void)do_simply(db, SWEEP_DB_ROLLBACK);
     }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
 #include "sim/search/sweep/mutate.h"
 
 #define KEPT_MAX     64     /* lists of a scenario */
@@ -42,26 +43,18 @@ struct sweep_explore {
     struct sweep_explore_sum sum;
 };
 
-int sweep_explore_new(const struct sweep_plan *plan, struct sweep_explore **explore_out)
+struct sweep_explore *sweep_explore_new(const struct sweep_plan *plan)
 {
-    struct sweep_explore *explore = calloc(1, sizeof *explore);
-    if (explore == NULL) {
-        return SWEEP_ERR_NOMEM;
-    }
+    struct sweep_explore *explore = sim_calloc(1, sizeof *explore);
     explore->plan = plan;
     explore->random.state = plan->seed_first ^ (uint64_t)plan->shard_index << 32;
-    explore->scenarios = calloc(plan->scenario_count + 1, sizeof *explore->scenarios);
+    explore->scenarios = sim_calloc(plan->scenario_count, sizeof *explore->scenarios);
     explore->seen = sweep_seen_new();
-    if (explore->scenarios == NULL || explore->seen == NULL) {
-        sweep_explore_free(explore);
-        return SWEEP_ERR_NOMEM;
-    }
     for (size_t index = 0; index < plan->scenario_count; index += 1) {
         explore->scenarios[index].next_seed = plan->seed_first;
         explore->scenarios[index].is_over = plan->scenarios[index].weight == 0;
     }
-    *explore_out = explore;
-    return SWEEP_OK;
+    return explore;
 }
 
 void sweep_explore_free(struct sweep_explore *explore)
@@ -245,12 +238,12 @@ static void learn(struct arm *arm, double worth, double events)
 }
 
 /* Takes the place of the one that is worth least, when there is no other. */
-static int keep(struct scenario *scenario, const json_t *decisions, uint64_t worth)
+static void keep(struct scenario *scenario, const json_t *decisions, uint64_t worth)
 {
     json_t *list = sweep_mutate_applied(decisions);
-    if (list == NULL || json_array_size(list) == 0) {
+    if (json_array_size(list) == 0) {
         json_decref(list);
-        return list == NULL ? SWEEP_ERR_NOMEM : SWEEP_OK;
+        return;
     }
     struct kept *place = &scenario->kept[0];
     if (scenario->kept_count < KEPT_MAX) {
@@ -262,18 +255,17 @@ static int keep(struct scenario *scenario, const json_t *decisions, uint64_t wor
         json_decref(place->decisions);
     }
     *place = (struct kept){list, worth};
-    return SWEEP_OK;
 }
 
-int sweep_explore_ran(struct sweep_explore *explore, const struct sweep_pick *pick,
-                      const struct sweep_run *run)
+void sweep_explore_ran(struct sweep_explore *explore, const struct sweep_pick *pick,
+                       const struct sweep_run *run)
 {
     size_t index = 0;
     uint64_t new_states = 0, cells_before = sweep_seen_cells(explore->seen);
-    int status = sweep_seen_add(explore->seen, run, &new_states);
+    sweep_seen_add(explore->seen, run, &new_states);
     uint64_t worth = new_states + CELL_WORTH * (sweep_seen_cells(explore->seen) - cells_before);
-    if (status != SWEEP_OK || !sweep_plan_has(explore->plan, run->path, run->seed, &index)) {
-        return status;
+    if (!sweep_plan_has(explore->plan, run->path, run->seed, &index)) {
+        return;
     }
     struct scenario *scenario = &explore->scenarios[index];
     bool is_changed = pick != NULL && pick->decisions != NULL;
@@ -286,9 +278,9 @@ int sweep_explore_ran(struct sweep_explore *explore, const struct sweep_pick *pi
     explore->sum.runs += 1;
     explore->sum.changed_runs += is_changed;
     explore->sum.changed_states += is_changed ? new_states : 0;
-    const json_t *decisions = json_object_get(run->result, "decisions");
-    return worth > 0 && json_array_size(decisions) > 0 ? keep(scenario, decisions, worth)
-                                                       : SWEEP_OK;
+    if (worth > 0) {
+        keep(scenario, json_object_get(run->result, "decisions"), worth);
+    }
 }
 
 const struct sweep_seen *sweep_explore_seen(const struct sweep_explore *explore)

@@ -17,9 +17,8 @@
 
 struct sweep_explore;
 
-/* The plan is borrowed. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_explore_new(const struct sweep_plan *plan,
-                                     struct sweep_explore **explore_out);
+/* The plan is borrowed. */
+struct sweep_explore *sweep_explore_new(const struct sweep_plan *plan);
 void sweep_explore_free(struct sweep_explore *explore); /* NULL is fine */
 
 /* One run; `decisions` is a list as in a result, to be replayed, or NULL: it draws. Cleared by the caller. */
@@ -30,15 +29,14 @@ struct sweep_pick {
 void sweep_pick_clear(struct sweep_pick *pick);
 
 /* `is_done` (may be NULL) knows runs of an earlier sitting: they are passed over. False: the plan has no run
- * any more. Errors of memory show as a pick without decisions. */
+ * any more. */
 bool sweep_explore_next(struct sweep_explore *explore,
                         bool (*is_done)(void *context, const char *path, uint64_t seed),
                         void *context, struct sweep_pick *pick_out);
 
-/* What a run was worth. Also of runs of an earlier sitting, before the first pick: then without a pick (NULL).
- * Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_explore_ran(struct sweep_explore *explore, const struct sweep_pick *pick,
-                                     const struct sweep_run *run);
+/* What a run was worth. Also of runs of an earlier sitting, before the first pick: then without a pick (NULL). */
+void sweep_explore_ran(struct sweep_explore *explore, const struct sweep_pick *pick,
+                       const struct sweep_run *run);
 
 const struct sweep_seen *sweep_explore_seen(const struct sweep_explore *explore);
 /* Of the runs so far: how many had changed decisions, and how many new states those found. */

@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
 #include "sim/result/failure_message.h"
 
 /* ---- Errors without their numbers -------------------------------------------------------------- */
@@ -137,7 +139,7 @@ struct sweep_groups {
 
 struct sweep_groups *sweep_groups_new(void)
 {
-    return calloc(1, sizeof(struct sweep_groups));
+    return sim_calloc(1, sizeof(struct sweep_groups));
 }
 
 void sweep_groups_free(struct sweep_groups *groups)
@@ -208,71 +210,45 @@ static size_t find(const struct sweep_groups *groups, const struct sighting *see
     return low;
 }
 
-static int set_text(struct row *row, int which, const char **field, const char *text)
+static void set_text(struct row *row, int which, const char **field, const char *text)
 {
-    char *copy = strdup(text);
-    if (copy == NULL) {
-        return SWEEP_ERR_NOMEM;
-    }
+    char *copy = sim_copy_text(text);
     free(row->texts[which]);
-    row->texts[which] = copy;
-    *field = copy;
-    return SWEEP_OK;
+    *field = row->texts[which] = copy;
 }
 
 /* A new row at `at`. */
-static int insert(struct sweep_groups *groups, size_t at, const struct sighting *seen)
+static void insert(struct sweep_groups *groups, size_t at, const struct sighting *seen)
 {
-    if (groups->count == groups->capacity) {
-        size_t capacity = groups->capacity == 0 ? 16 : groups->capacity * 2;
-        struct row *rows = realloc(groups->rows, capacity * sizeof *rows);
-        if (rows == NULL) {
-            return SWEEP_ERR_NOMEM;
-        }
-        groups->rows = rows;
-        groups->capacity = capacity;
-    }
+    groups->rows = sim_dense_reserve(sim_libc_alloc(), groups->rows, &groups->capacity,
+                                     groups->count + 1, sizeof *groups->rows);
     struct row fresh = {
         .group = {
             .end = seen->end, .path = "", .scenario = "", .repeat = "", .node = "", .detail = ""}};
-    if (set_text(&fresh, PROPERTY, &fresh.group.property, seen->what.property) != SWEEP_OK ||
-        set_text(&fresh, PLACE, &fresh.group.place, seen->what.place) != SWEEP_OK ||
-        set_text(&fresh, MESSAGE, &fresh.group.message, seen->message) != SWEEP_OK ||
-        set_text(&fresh, OWNER, &fresh.owner, seen->owner) != SWEEP_OK) {
-        for (int which = PROPERTY; which <= OWNER; which++) {
-            free(fresh.texts[which]);
-        }
-        return SWEEP_ERR_NOMEM;
-    }
+    set_text(&fresh, PROPERTY, &fresh.group.property, seen->what.property);
+    set_text(&fresh, PLACE, &fresh.group.place, seen->what.place);
+    set_text(&fresh, MESSAGE, &fresh.group.message, seen->message);
+    set_text(&fresh, OWNER, &fresh.owner, seen->owner);
     memmove(groups->rows + at + 1, groups->rows + at, (groups->count - at) * sizeof *groups->rows);
     groups->rows[at] = fresh;
     groups->count += 1;
-    return SWEEP_OK;
 }
 
-static int add_scenario(struct row *row, const char *scenario)
+static void add_scenario(struct row *row, const char *scenario)
 {
     size_t at = 0;
     while (at < row->group.scenario_count && strcmp(row->scenarios[at], scenario) < 0) {
         at += 1;
     }
     if (at < row->group.scenario_count && strcmp(row->scenarios[at], scenario) == 0) {
-        return SWEEP_OK;
+        return;
     }
-    char *copy = strdup(scenario);
-    char **list = realloc(row->scenarios, (row->group.scenario_count + 1) * sizeof *row->scenarios);
-    if (list != NULL) {
-        row->scenarios = list;
-        row->group.scenarios = (const char *const *)list;
-    }
-    if (copy == NULL || list == NULL) {
-        free(copy);
-        return SWEEP_ERR_NOMEM;
-    }
+    char **list = sim_must(realloc(row->scenarios, (row->group.scenario_count + 1) * sizeof *list));
+    row->scenarios = list;
+    row->group.scenarios = (const char *const *)list;
     memmove(list + at + 1, list + at, (row->group.scenario_count - at) * sizeof *list);
-    list[at] = copy;
+    list[at] = sim_copy_text(scenario);
     row->group.scenario_count += 1;
-    return SWEEP_OK;
 }
 
 /* ---- Examples ---------------------------------------------------------------------------------- */
@@ -308,50 +284,43 @@ static struct example make_example(const struct sweep_run *run, bool is_first)
         .seed = run->seed};
 }
 
-static int take_example(struct row *row, const struct sweep_run *run, const struct sighting *seen,
-                        const struct example *rank)
+static void take_example(struct row *row, const struct sweep_run *run, const struct sighting *seen,
+                         const struct example *rank)
 {
-    const char *repeat = json_string_value(json_object_get(run->result, "repeat"));
     struct sweep_group *group = &row->group;
     row->rank = *rank;
     group->seed = run->seed;
     json_decref(group->arguments);
     group->arguments = sim_arguments_of(run->result);
     group->time_s = seen->what.time_s;
-    if (set_text(row, PATH, &group->path, run->path) != SWEEP_OK ||
-        set_text(row, SCENARIO, &group->scenario, run->scenario) != SWEEP_OK ||
-        set_text(row, REPEAT, &group->repeat, repeat != NULL ? repeat : "") != SWEEP_OK ||
-        set_text(row, NODE, &group->node, seen->what.node) != SWEEP_OK ||
-        set_text(row, DETAIL, &group->detail, seen->what.detail) != SWEEP_OK) {
-        row->rank.path = group->path;
-        return SWEEP_ERR_NOMEM;
-    }
+    set_text(row, PATH, &group->path, run->path);
+    set_text(row, SCENARIO, &group->scenario, run->scenario);
+    set_text(row, REPEAT, &group->repeat, sim_json_get_text(run->result, "repeat"));
+    set_text(row, NODE, &group->node, seen->what.node);
+    set_text(row, DETAIL, &group->detail, seen->what.detail);
     row->rank.path = group->path;
-    return SWEEP_OK;
 }
 
-static int add_sighting(struct sweep_groups *groups, const struct sweep_run *run,
-                        const struct sighting *seen)
+static void add_sighting(struct sweep_groups *groups, const struct sweep_run *run,
+                         const struct sighting *seen)
 {
     bool is_there;
     size_t at = find(groups, seen, &is_there);
-    int status = is_there ? SWEEP_OK : insert(groups, at, seen);
-    if (status != SWEEP_OK) {
-        return status;
+    if (!is_there) {
+        insert(groups, at, seen);
     }
     struct row *row = &groups->rows[at];
     if (is_there && row->run_number == groups->run_number) {
-        return SWEEP_OK; /* once a run is enough */
+        return; /* once a run is enough */
     }
     row->run_number = groups->run_number;
     struct example rank = make_example(run, seen->is_first);
     row->group.run_count += 1;
     row->group.first_count += seen->is_first;
-    status = add_scenario(row, run->scenario);
-    if (status == SWEEP_OK && (!is_there || is_better(&rank, &row->rank))) {
-        status = take_example(row, run, seen, &rank);
+    add_scenario(row, run->scenario);
+    if (!is_there || is_better(&rank, &row->rank)) {
+        take_example(row, run, seen, &rank);
     }
-    return status;
 }
 
 /* ---- Runs -------------------------------------------------------------------------------------- */
@@ -362,32 +331,31 @@ static const char *error_of(const struct sweep_run *run)
     return error != NULL ? error : "";
 }
 
-static int add_violations(struct sweep_groups *groups, const struct sweep_run *run)
+static void add_violations(struct sweep_groups *groups, const struct sweep_run *run)
 {
     struct sighting seen = {.end = run->end, .is_first = true};
     size_t at = 0;
-    int status = SWEEP_OK;
-    while (status == SWEEP_OK && sweep_run_violation(run, &at, &seen.what)) {
+    while (sweep_run_violation(run, &at, &seen.what)) {
         set_judgement(&seen, run);
-        status = add_sighting(groups, run, &seen);
+        add_sighting(groups, run, &seen);
         seen.is_first = false;
     }
-    return status;
 }
 
-int sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run)
+void sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run)
 {
     struct sweep_violation first;
     size_t at = 0;
     char kind[SWEEP_CAUSE_BYTES];
     if (run->end == SWEEP_END_PASS) {
-        return SWEEP_OK;
+        return;
     }
     free(groups->order);
     groups->order = NULL;
     groups->run_number += 1;
     if (run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &first)) {
-        return add_violations(groups, run);
+        add_violations(groups, run);
+        return;
     }
     sweep_error_kind(error_of(run), kind);
     struct sighting seen = {
@@ -395,7 +363,7 @@ int sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run)
         .is_first = true,
         .owner = "",
         .what = {.property = "", .place = kind, .node = "", .detail = error_of(run)}};
-    return add_sighting(groups, run, &seen);
+    add_sighting(groups, run, &seen);
 }
 
 size_t sweep_groups_count(const struct sweep_groups *groups)
@@ -433,10 +401,7 @@ static int order_of_rows(const void *left_pointer, const void *right_pointer)
 const struct sweep_group *sweep_groups_at(struct sweep_groups *groups, size_t index)
 {
     if (groups->order == NULL && groups->count > 0) {
-        groups->order = malloc(groups->count * sizeof(struct row *));
-        if (groups->order == NULL) {
-            return NULL;
-        }
+        groups->order = sim_calloc(groups->count, sizeof(struct row *));
         for (size_t i = 0; i < groups->count; i++) {
             groups->order[i] = &groups->rows[i];
         }

@@ -41,14 +41,13 @@ void sweep_error_kind(const char *error, char kind_out[SWEEP_CAUSE_BYTES]);
 void sweep_judgement_kind(const json_t *result, const char *place, const char *detail,
                           char kind_out[SWEEP_CAUSE_BYTES]);
 
-/* NULL: no memory. */
 struct sweep_groups *sweep_groups_new(void);
 void sweep_groups_free(struct sweep_groups *groups); /* NULL is fine */
-/* Copies what it needs. A run that passed is left out. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run);
+/* Copies what it needs. A run that passed is left out. */
+void sweep_groups_add(struct sweep_groups *groups, const struct sweep_run *run);
 size_t sweep_groups_count(const struct sweep_groups *groups);
 /* The gravest first (exit code 3, 1, 2), then those that most runs begin with, then that most runs show, then by
- * name. Borrowed, and good until the next add. Errors of memory show as NULL. */
+ * name. Borrowed, and good until the next add. */
 const struct sweep_group *sweep_groups_at(struct sweep_groups *groups, size_t index);
 
 /* How a run that did not pass is explained in one line: "property at place: detail (node)", or how it ended

@@ -18,17 +18,17 @@ struct sweep_lag {
 /* Start with zeros. */
 struct sweep_lags {
     struct sweep_lag *list; /* owned; in the order in which they were added */
-    size_t count;
+    size_t count, capacity;
     double *quantiles[2]; /* owned: p50 and p99 of the runs of the last scenario */
-    size_t quantile_max;
+    size_t quantile_max[2];
 };
 
-/* Runs of one scenario come one after another. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_lags_add(struct sweep_lags *lags, const struct sweep_run *run);
+/* Runs of one scenario come one after another. */
+void sweep_lags_add(struct sweep_lags *lags, const struct sweep_run *run);
 /* After the last run. */
 void sweep_lags_end(struct sweep_lags *lags);
 void sweep_lags_clear(struct sweep_lags *lags);
-/* The member `lag` of the summary. NULL: no memory. */
+/* The member `lag` of the summary. */
 json_t *sweep_lags_json(const struct sweep_lags *lags);
 
 #endif

@@ -19,7 +19,7 @@ struct sweep_loss {
 /* Start with zeros. */
 struct sweep_losses {
     struct sweep_loss *list; /* owned; in the order in which they were added */
-    size_t count;
+    size_t count, capacity;
     uint64_t run_count, file_count, byte_count;
 };
 
@@ -31,10 +31,10 @@ struct sweep_run_loss {
 };
 bool sweep_run_loss(const struct sweep_run *run, struct sweep_run_loss *loss_out);
 
-/* A run that lost nothing is left out. Runs of one scenario come one after another. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_losses_add(struct sweep_losses *losses, const struct sweep_run *run);
+/* A run that lost nothing is left out. Runs of one scenario come one after another. */
+void sweep_losses_add(struct sweep_losses *losses, const struct sweep_run *run);
 void sweep_losses_clear(struct sweep_losses *losses);
-/* The member `lost` of the summary. NULL: no memory. */
+/* The member `lost` of the summary. */
 json_t *sweep_losses_json(const struct sweep_losses *losses);
 
 #endif

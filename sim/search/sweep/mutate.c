@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 #define STEP_NS    INT64_C(1000000) /* decisions lie on whole milliseconds */
 #define SHIFT_NS   INT64_C(20000000000)
 #define FOR_MAX_NS INT64_C(120000000000)
@@ -85,9 +87,7 @@ static void move(json_t *decision, const json_t *other, struct sweep_random *ran
 static json_t *replaced(const json_t *decision, const json_t *other)
 {
     json_t *copy = json_deep_copy(other);
-    if (copy != NULL) {
-        set_number(copy, "at_ns", number_of(decision, "at_ns"));
-    }
+    set_number(copy, "at_ns", number_of(decision, "at_ns"));
     return copy;
 }
 
@@ -108,10 +108,7 @@ json_t *sweep_mutate_applied(const json_t *decisions)
         if (json_is_true(json_object_get(decision, "applied"))) {
             json_t *copy = json_deep_copy(decision);
             (void)json_object_del(copy, "lua");
-            if (json_array_append_new(list, copy) != 0) {
-                json_decref(list);
-                return NULL;
-            }
+            json_array_append_new(list, copy);
         }
     }
     return list;
@@ -200,14 +197,8 @@ static int order_of_rows(const void *left_pointer, const void *right_pointer)
 static json_t *put_in_order(json_t *list)
 {
     size_t count = json_array_size(list);
-    struct row *rows = calloc(count + 1, sizeof *rows);
+    struct row *rows = sim_calloc(count, sizeof *rows);
     json_t *ordered = json_array();
-    if (rows == NULL || ordered == NULL) {
-        free(rows);
-        json_decref(ordered);
-        json_decref(list);
-        return NULL;
-    }
     for (size_t index = 0; index < count; index += 1) {
         json_t *decision = json_array_get(list, index);
         rows[index] = (struct row){decision, number_of(decision, "at_ns"), index};
@@ -225,9 +216,6 @@ static json_t *put_in_order(json_t *list)
 json_t *sweep_mutate(const json_t *decisions, const json_t *other, struct sweep_random *random)
 {
     json_t *list = json_deep_copy(decisions);
-    if (list == NULL) {
-        return NULL;
-    }
     if (sweep_random_below(random, 4) > 0) {
         join(list, other, random);
     }

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/memory.h"
+
 /* ---- Rounds and slots ---------------------------------------------------------------------------- */
 
 static uint64_t rounds_last(const struct sweep_plan *plan)
@@ -167,7 +169,7 @@ struct walk {
     size_t *open; /* by scenario: the range that its next missing run lengthens, or NO_RANGE */
 };
 
-static bool add_missing(struct walk *walk, size_t scenario, const struct sweep_rest *rest)
+static void add_missing(struct walk *walk, size_t scenario, const struct sweep_rest *rest)
 {
     struct sweep_ranges *ranges = walk->ranges;
     if (walk->open[scenario] != NO_RANGE) {
@@ -175,21 +177,11 @@ static bool add_missing(struct walk *walk, size_t scenario, const struct sweep_r
         range->seed_last = rest->seed_last;
         range->count =
             rest->count > UINT64_MAX - range->count ? UINT64_MAX : range->count + rest->count;
-        return true;
-    }
-    if (ranges->count == walk->capacity) {
-        size_t capacity = walk->capacity == 0 ? 64 : walk->capacity * 2;
-        struct sweep_range *grown = realloc(ranges->ranges, capacity * sizeof *grown);
-        if (grown == NULL) {
-            return false;
-        }
-        ranges->ranges = grown;
-        walk->capacity = capacity;
+        return;
     }
     walk->open[scenario] = ranges->count;
-    ranges->ranges[ranges->count++] =
+    *SIM_APPEND_IN(sim_libc_alloc(), ranges->ranges, ranges->count, walk->capacity) =
         (struct sweep_range){scenario, rest->seed_first, rest->seed_last, rest->count};
-    return true;
 }
 
 static int order_of_ranges(const void *left_pointer, const void *right_pointer)
@@ -201,52 +193,37 @@ static int order_of_ranges(const void *left_pointer, const void *right_pointer)
     return (left->seed_first > right->seed_first) - (left->seed_first < right->seed_first);
 }
 
-static bool add_rest(const struct sweep_plan *plan, struct walk *walk, struct sweep_cursor cursor)
-{
-    for (size_t i = 0; i < plan->scenario_count; i++) {
-        struct sweep_rest rest = sweep_plan_rest(plan, cursor, i);
-        if (rest.count > 0 && !add_missing(walk, i, &rest)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-int sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
-                       bool (*is_done)(void *context, const char *path, uint64_t seed),
-                       void *context, struct sweep_ranges *ranges_out)
+void sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
+                        bool (*is_done)(void *context, const char *path, uint64_t seed),
+                        void *context, struct sweep_ranges *ranges_out)
 {
     struct walk walk = {.ranges = ranges_out};
     struct sweep_cursor cursor = {0, 0, false};
     struct sweep_item item;
-    bool is_good = true;
     memset(ranges_out, 0, sizeof *ranges_out);
-    walk.open = malloc((plan->scenario_count + 1) * sizeof *walk.open);
-    if (walk.open == NULL) {
-        return SWEEP_ERR_NOMEM;
-    }
+    walk.open = sim_calloc(plan->scenario_count, sizeof *walk.open);
     for (size_t i = 0; i < plan->scenario_count; i++) {
         walk.open[i] = NO_RANGE;
     }
-    while (is_good && done_count > 0 && sweep_plan_next(plan, &cursor, &item)) {
+    while (done_count > 0 && sweep_plan_next(plan, &cursor, &item)) {
         if (is_done(context, plan->scenarios[item.scenario].path, item.seed)) {
             done_count -= 1;
             walk.open[item.scenario] = NO_RANGE;
         } else {
             struct sweep_rest one = {1, item.seed, item.seed};
-            is_good = add_missing(&walk, item.scenario, &one);
+            add_missing(&walk, item.scenario, &one);
         }
     }
-    is_good = is_good && add_rest(plan, &walk, cursor);
-    free(walk.open);
-    if (!is_good) {
-        sweep_ranges_clear(ranges_out);
-        return SWEEP_ERR_NOMEM;
+    for (size_t i = 0; i < plan->scenario_count; i++) {
+        struct sweep_rest rest = sweep_plan_rest(plan, cursor, i);
+        if (rest.count > 0) {
+            add_missing(&walk, i, &rest);
+        }
     }
+    free(walk.open);
     if (ranges_out->count > 1) {
         qsort(ranges_out->ranges, ranges_out->count, sizeof *ranges_out->ranges, order_of_ranges);
     }
-    return SWEEP_OK;
 }
 
 void sweep_ranges_clear(struct sweep_ranges *ranges)

@@ -80,11 +80,10 @@ struct sweep_ranges {
     size_t count;
 };
 /* `done_count` runs of this shard are done, and `is_done` knows which: the walk ends with the last of
- * them. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
-                                      bool (*is_done)(void *context, const char *path,
-                                                      uint64_t seed),
-                                      void *context, struct sweep_ranges *ranges_out);
+ * them. */
+void sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
+                        bool (*is_done)(void *context, const char *path, uint64_t seed),
+                        void *context, struct sweep_ranges *ranges_out);
 void sweep_ranges_clear(struct sweep_ranges *ranges);
 
 /* "A..B" or "A": 0 to 2^64-1, A not above B. False: the note tells. */

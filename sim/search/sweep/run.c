@@ -5,6 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
+
 struct end_row {
     const char *name;
     int code;
@@ -35,12 +38,6 @@ int sweep_end_code(enum sweep_end end)
     return ends[end].code;
 }
 
-static const char *text_of(const json_t *row, const char *key)
-{
-    const char *text = json_string_value(json_object_get(row, key));
-    return text != NULL ? text : "";
-}
-
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out)
 {
     const json_t *list = json_object_get(run->result, "violations");
@@ -50,10 +47,10 @@ bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_v
             continue;
         }
         *out =
-            (struct sweep_violation){.property = text_of(row, "property"),
-                                     .place = text_of(row, "place"),
-                                     .node = text_of(row, "node"),
-                                     .detail = text_of(row, "detail"),
+            (struct sweep_violation){.property = sim_json_get_text(row, "property"),
+                                     .place = sim_json_get_text(row, "place"),
+                                     .node = sim_json_get_text(row, "node"),
+                                     .detail = sim_json_get_text(row, "detail"),
                                      .time_s = json_number_value(json_object_get(row, "time_s"))};
         return true;
     }
@@ -65,12 +62,12 @@ static const char *reason_of(const struct sweep_run *run)
 {
     struct sweep_violation first;
     size_t at = 0;
-    const char *reason = text_of(run->result, "reason");
+    const char *reason = sim_json_get_text(run->result, "reason");
     if (reason[0] != '\0') {
         return reason;
     }
     bool is_violated = run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &first);
-    return is_violated ? first.detail : text_of(run->result, "error");
+    return is_violated ? first.detail : sim_json_get_text(run->result, "error");
 }
 
 void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
@@ -95,8 +92,8 @@ json_t *sweep_run_parse(const char *line, size_t length_bytes)
     if (value != NULL) {
         return value;
     }
-    char *copy = strndup(line, length_bytes);
-    char *digits = copy != NULL ? strstr(copy, "\"seed\":") : NULL;
+    char *copy = sim_must(strndup(line, length_bytes));
+    char *digits = strstr(copy, "\"seed\":");
     if (digits != NULL) {
         digits += strlen("\"seed\":");
         size_t count = strspn(digits, "0123456789");

@@ -74,7 +74,7 @@ struct sweep_reason {
 void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run);
 
 /* The object of a line of `run --json`, with or without its end. A seed beyond 2^63-1, which Jansson has
- * no number for, is 0 in it. NULL: no JSON, or no memory. */
+ * no number for, is 0 in it. NULL: no JSON. */
 json_t *sweep_run_parse(const char *line, size_t length_bytes);
 
 #endif

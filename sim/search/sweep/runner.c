@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/process/pool.h"
 #include "sim/search/sweep/worker_result.h"
 
@@ -189,20 +190,14 @@ static bool ended(void *context, const struct process_ended *ended)
     struct sweep_gathered gathered;
     struct extra *extra = &drive->extras[task - drive->tasks];
     drive->is_task_taken[task - drive->tasks] = false;
-    drive->status = sweep_gather(ended, task, &gathered);
-    if (drive->status == SWEEP_OK) {
-        bool is_changed;
-        drive->status = sweep_seen_take(drive->seen, gathered.extra, &is_changed);
-        if (is_changed) {
-            gathered.run.extra_line = NULL;
-        }
+    sweep_gather(ended, task, &gathered);
+    if (sweep_seen_take(drive->seen, gathered.extra)) {
+        gathered.run.extra_line = NULL;
     }
-    if (drive->status == SWEEP_OK && spec->explore != NULL) {
-        drive->status = sweep_explore_ran(spec->explore, &extra->pick, &gathered.run);
+    if (spec->explore != NULL) {
+        sweep_explore_ran(spec->explore, &extra->pick, &gathered.run);
     }
-    if (drive->status == SWEEP_OK) {
-        drive->status = sweep_db_add(spec->db, &gathered.run, drive->note);
-    }
+    drive->status = sweep_db_add(spec->db, &gathered.run, drive->note);
     if (drive->status != SWEEP_OK) {
         drive->driven->stop = SWEEP_STOP_BROKEN;
     } else {
@@ -256,22 +251,14 @@ static void drive_on(struct drive *drive)
     }
 }
 
+/* What earlier sittings learnt, the explorer learns from their results. */
 static bool remember(void *context, const struct sweep_run *run)
 {
     struct drive *drive = context;
     drive->driven->state.found += 1;
-    drive->status = sweep_explore_ran(drive->spec->explore, NULL, run);
-    if (drive->status == SWEEP_OK) {
-        drive->status = sweep_seen_add(drive->seen, run, NULL);
-    }
-    return drive->status == SWEEP_OK;
-}
-
-/* What earlier sittings learnt, the explorer learns from their results. */
-static int remember_all(struct drive *drive)
-{
-    int status = sweep_db_each(drive->spec->db, remember, drive, drive->note);
-    return status == SWEEP_OK ? drive->status : status;
+    sweep_explore_ran(drive->spec->explore, NULL, run);
+    sweep_seen_add(drive->seen, run, NULL);
+    return true;
 }
 
 int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven_out,
@@ -291,13 +278,13 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
     note_out[0] = '\0';
     drive.began_s = spec->clockwork->now();
     driven_out->state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
-    drive.tasks = calloc(spec->jobs, sizeof *drive.tasks);
-    drive.is_task_taken = calloc(spec->jobs, sizeof *drive.is_task_taken);
-    drive.extras = calloc(spec->jobs, sizeof *drive.extras);
+    drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
+    drive.is_task_taken = sim_calloc(spec->jobs, sizeof *drive.is_task_taken);
+    drive.extras = sim_calloc(spec->jobs, sizeof *drive.extras);
     drive.seen = sweep_seen_new();
     drive.pool = process_pool_new(&pool);
-    if (drive.status == SWEEP_OK && spec->explore != NULL && spec->is_resumed) {
-        drive.status = remember_all(&drive);
+    if (spec->explore != NULL && spec->is_resumed) {
+        drive.status = sweep_db_each(spec->db, remember, &drive, note_out);
     }
     if (drive.status == SWEEP_OK) {
         drive_on(&drive);
@@ -307,7 +294,7 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
     driven_out->state.elapsed_s = spec->clockwork->now() - drive.began_s;
     process_pool_free(drive.pool);
     sweep_pick_clear(&drive.pick);
-    for (uint32_t index = 0; drive.extras != NULL && index < spec->jobs; index += 1) {
+    for (uint32_t index = 0; index < spec->jobs; index += 1) {
         clear_extra(&drive.extras[index], false);
     }
     free(drive.extras);

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <xxhash.h>
 
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 
 /* Of files that one scenario requires, itself included. */
@@ -15,11 +16,11 @@
 
 struct reader {
     struct sweep_source *source; /* borrowed */
-    XXH3_state_t *state;         /* borrowed */
+    XXH3_state_t *state;         /* owned */
     char *folder;                /* owned; with a slash at its end, or "" */
     char modules[FILES_MAX][MODULE_BYTES_MAX];
     size_t module_count;
-    bool is_out_of_memory;
+    size_t name_capacity;
 };
 
 /* NULL: cannot be read. */
@@ -82,18 +83,6 @@ static void note_modules(struct reader *reader, const char *text)
     }
 }
 
-static void add_name(struct reader *reader, const char *name)
-{
-    struct sweep_source *source = reader->source;
-    char **grown = realloc(source->names, (source->name_count + 1) * sizeof *grown);
-    char *copy = grown == NULL ? NULL : strdup(name);
-    source->names = grown != NULL ? grown : source->names;
-    reader->is_out_of_memory = reader->is_out_of_memory || copy == NULL;
-    if (copy != NULL) {
-        grown[source->name_count++] = copy;
-    }
-}
-
 /* A name that goes on behind its quotes is made at run time. */
 static void note_names(struct reader *reader, const char *text)
 {
@@ -102,7 +91,8 @@ static void note_names(struct reader *reader, const char *text)
         char name[SWEEP_NOTE_BYTES];
         const char *behind = read_word(at + strlen(call), name, sizeof name);
         if (behind != NULL && *skip_blanks(behind) == ',') {
-            add_name(reader, name);
+            *SIM_APPEND_IN(sim_libc_alloc(), reader->source->names, reader->source->name_count,
+                           reader->name_capacity) = sim_copy_text(name);
         }
     }
 }
@@ -163,25 +153,20 @@ static void sort_names(struct sweep_source *source)
     source->name_count = kept;
 }
 
-static bool read_all(struct reader *reader, const char *path)
+static void read_all(struct reader *reader, const char *path)
 {
     size_t length = 0;
     const char *slash = strrchr(path, '/');
-    reader->folder = strndup(path, slash == NULL ? 0 : (size_t)(slash - path) + 1);
-    reader->source->path = strdup(path);
+    reader->folder =
+        sim_copy_view(rp_view_make(path, slash == NULL ? 0 : (size_t)(slash - path) + 1));
+    reader->source->path = sim_copy_text(path);
     reader->source->text = read_text(path, &length);
-    char *copy = reader->source->text == NULL ? NULL : malloc(length + 1);
-    if (reader->folder == NULL || reader->source->path == NULL ||
-        (reader->source->text != NULL && copy == NULL)) {
-        free(copy);
-        return false;
-    }
     XXH3_128bits_reset(reader->state);
-    if (copy == NULL) {
+    if (reader->source->text == NULL) {
         digest(reader, "unreadable", path, strlen(path));
-        return true;
+        return;
     }
-    memcpy(copy, reader->source->text, length + 1);
+    char *copy = sim_copy_view(rp_view_make(reader->source->text, length));
     read_through(reader, "", copy, length);
     free(copy);
     for (size_t i = 0; i < reader->module_count; i++) {
@@ -191,34 +176,22 @@ static bool read_all(struct reader *reader, const char *path)
         free(reader->source->text);
         reader->source->text = NULL;
     }
-    return !reader->is_out_of_memory;
 }
 
-int sweep_source_read(const char *path, struct sweep_source *source_out)
+void sweep_source_read(const char *path, struct sweep_source *source_out)
 {
     memset(source_out, 0, sizeof *source_out);
-    struct reader *reader = calloc(1, sizeof *reader);
-    XXH3_state_t *state = XXH3_createState();
-    bool is_read = false;
-    if (reader != NULL && state != NULL) {
-        reader->source = source_out;
-        reader->state = state;
-        is_read = read_all(reader, path);
-        XXH128_hash_t hash = XXH3_128bits_digest(state);
-        (void)snprintf(source_out->digest, sizeof source_out->digest, "%016llx%016llx",
-                       (unsigned long long)hash.high64, (unsigned long long)hash.low64);
-        sort_names(source_out);
-    }
-    if (reader != NULL) {
-        free(reader->folder);
-    }
+    struct reader *reader = sim_calloc(1, sizeof *reader);
+    reader->source = source_out;
+    reader->state = sim_must(XXH3_createState());
+    read_all(reader, path);
+    XXH128_hash_t hash = XXH3_128bits_digest(reader->state);
+    (void)snprintf(source_out->digest, sizeof source_out->digest, "%016llx%016llx",
+                   (unsigned long long)hash.high64, (unsigned long long)hash.low64);
+    sort_names(source_out);
+    XXH3_freeState(reader->state);
+    free(reader->folder);
     free(reader);
-    XXH3_freeState(state);
-    if (!is_read) {
-        sweep_source_clear(source_out);
-        return SWEEP_ERR_NOMEM;
-    }
-    return SWEEP_OK;
 }
 
 void sweep_source_clear(struct sweep_source *source)

@@ -19,8 +19,8 @@ struct sweep_source {
     size_t name_count;
 };
 
-/* A file that cannot be read has no text and a digest of its path. Errors: NOMEM. */
-SWEEP_MUST_USE int sweep_source_read(const char *path, struct sweep_source *source_out);
+/* A file that cannot be read has no text and a digest of its path. */
+void sweep_source_read(const char *path, struct sweep_source *source_out);
 void sweep_source_clear(struct sweep_source *source);
 
 #endif

@@ -3,16 +3,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
+
 struct build {
     struct sweep_summary *summary; /* borrowed */
     struct sweep_junit *junit;     /* borrowed, or NULL */
-    int status;
 };
 
 /* ---- Names of c:sometimes ---------------------------------------------------------------------------- */
 
-static void note_name(struct sweep_summary *summary, struct sweep_scenario_sum *sum,
-                      const char *name, bool is_reached)
+static void note_name(struct sweep_scenario_sum *sum, const char *name, bool is_reached)
 {
     size_t low = 0, high = sum->name_count;
     while (low < high) {
@@ -30,36 +31,24 @@ static void note_name(struct sweep_summary *summary, struct sweep_scenario_sum *
     if (sum->name_count == SWEEP_NAMES_MAX) {
         return;
     }
-    struct sweep_name *grown = realloc(sum->names, (sum->name_count + 1) * sizeof *grown);
-    char *copy = grown == NULL ? NULL : strdup(name);
-    sum->names = grown != NULL ? grown : sum->names;
-    if (copy == NULL) {
-        summary->is_out_of_memory = true;
-        return;
-    }
+    struct sweep_name *grown = sim_must(realloc(sum->names, (sum->name_count + 1) * sizeof *grown));
+    sum->names = grown;
     memmove(grown + low + 1, grown + low, (sum->name_count - low) * sizeof *grown);
-    grown[low] = (struct sweep_name){copy, is_reached};
+    grown[low] = (struct sweep_name){sim_copy_text(name), is_reached};
     sum->name_count += 1;
 }
 
-static void note_names(struct sweep_summary *summary, struct sweep_scenario_sum *sum,
-                       const json_t *list, bool is_reached)
+static void note_names(struct sweep_scenario_sum *sum, const json_t *list, bool is_reached)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const char *name = json_string_value(json_array_get(list, i));
         if (name != NULL) {
-            note_name(summary, sum, name, is_reached);
+            note_name(sum, name, is_reached);
         }
     }
 }
 
 /* ---- Runs -------------------------------------------------------------------------------------------- */
-
-static uint64_t count_in(const json_t *object, const char *key)
-{
-    json_int_t count = json_integer_value(json_object_get(object, key));
-    return count < 0 ? 0 : (uint64_t)count;
-}
 
 static void add_reach(struct sweep_summary *summary, const json_t *result)
 {
@@ -69,7 +58,7 @@ static void add_reach(struct sweep_summary *summary, const json_t *result)
         const json_t *rows = json_object_get(groups, sim_reach_group_name(group));
         for (size_t row = 0; row < sim_reach_row_count(group) && json_object_size(rows) > 0;
              row++) {
-            summary->reach[index][row] += count_in(rows, sim_reach_row_name(group, row));
+            summary->reach[index][row] += sim_json_get_count(rows, sim_reach_row_name(group, row));
         }
     }
 }
@@ -80,8 +69,8 @@ static void add_numbers(struct sweep_summary *summary, const struct sweep_run *r
     summary->runs += 1;
     summary->ends[run->end] += 1;
     summary->vacuous += json_is_true(json_object_get(result, "vacuous"));
-    summary->events += count_in(result, "events");
-    summary->bytes_replicated += count_in(result, "bytes_replicated");
+    summary->events += sim_json_get_count(result, "events");
+    summary->bytes_replicated += sim_json_get_count(result, "bytes_replicated");
     summary->virtual_s += json_number_value(json_object_get(result, "virtual_seconds"));
     summary->run_wall_s += run->wall_s;
     add_reach(summary, result);
@@ -101,41 +90,31 @@ static bool add_run(void *context, const struct sweep_run *run)
     add_numbers(summary, run);
     report_remarks_add(&summary->remarks, run->scenario, run->result);
     sweep_reason_add(&summary->reason, run);
-    note_names(summary, sum, json_object_get(run->result, "reached"), true);
-    note_names(summary, sum, json_object_get(run->result, "missed"), false);
-    build->status = sweep_groups_add(summary->groups, run);
-    if (build->status == SWEEP_OK) {
-        build->status = sweep_lags_add(&summary->lags, run);
-    }
-    if (build->status == SWEEP_OK) {
-        build->status = sweep_losses_add(&summary->losses, run);
-    }
-    if (build->status == SWEEP_OK) {
-        build->status = sweep_seen_add(summary->seen, run, NULL);
-    }
-    if (build->status == SWEEP_OK && build->junit != NULL) {
+    note_names(sum, json_object_get(run->result, "reached"), true);
+    note_names(sum, json_object_get(run->result, "missed"), false);
+    sweep_groups_add(summary->groups, run);
+    sweep_lags_add(&summary->lags, run);
+    sweep_losses_add(&summary->losses, run);
+    sweep_seen_add(summary->seen, run, NULL);
+    if (build->junit != NULL) {
         sweep_junit_add(build->junit, run);
     }
-    return build->status == SWEEP_OK && !summary->is_out_of_memory;
+    return true;
 }
 
 /* ---- The whole --------------------------------------------------------------------------------------- */
 
-static bool prepare(const struct sweep_plan *plan, struct sweep_summary *summary)
+static void prepare(const struct sweep_plan *plan, struct sweep_summary *summary)
 {
-    bool is_good = true;
     memset(summary, 0, sizeof *summary);
     summary->plan = plan;
-    summary->scenarios = calloc(plan->scenario_count + 1, sizeof *summary->scenarios);
+    summary->scenarios = sim_calloc(plan->scenario_count, sizeof *summary->scenarios);
     summary->groups = sweep_groups_new();
     summary->seen = sweep_seen_new();
     for (int group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
-        summary->reach[group] = calloc(sim_reach_row_count((enum sim_reach_group)group) + 1,
-                                       sizeof *summary->reach[group]);
-        is_good = is_good && summary->reach[group] != NULL;
+        summary->reach[group] = sim_calloc(sim_reach_row_count((enum sim_reach_group)group),
+                                           sizeof *summary->reach[group]);
     }
-    return is_good && summary->scenarios != NULL && summary->groups != NULL &&
-           summary->seen != NULL;
 }
 
 static bool has_run(void *context, const char *path, uint64_t seed)
@@ -149,7 +128,7 @@ static void note_written_names(struct sweep_summary *summary, const struct sweep
 {
     for (size_t i = 0; i < summary->plan->scenario_count; i++) {
         for (size_t k = 0; k < sources[i].name_count && summary->scenarios[i].runs > 0; k++) {
-            note_name(summary, &summary->scenarios[i], sources[i].names[k], false);
+            note_name(&summary->scenarios[i], sources[i].names[k], false);
         }
     }
 }
@@ -158,23 +137,20 @@ int sweep_summary_build(const struct sweep_plan *plan, const struct sweep_source
                         struct sweep_db *db, struct sweep_junit *junit,
                         struct sweep_summary *summary, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct build build = {summary, junit, SWEEP_OK};
-    if (!prepare(plan, summary)) {
-        return SWEEP_ERR_NOMEM;
-    }
+    struct build build = {summary, junit};
+    prepare(plan, summary);
     int status = sweep_db_each(db, add_run, &build, note_out);
-    status = status == SWEEP_OK ? build.status : status;
     sweep_lags_end(&summary->lags);
     note_written_names(summary, sources);
     if (status == SWEEP_OK) {
-        status = sweep_plan_missing(plan, summary->runs, has_run, db, &summary->missing);
+        sweep_plan_missing(plan, summary->runs, has_run, db, &summary->missing);
     }
     for (size_t i = 0; junit != NULL && i < summary->missing.count; i++) {
         const struct sweep_range *range = &summary->missing.ranges[i];
         const struct sweep_scenario *scenario = &plan->scenarios[range->scenario];
         sweep_junit_unreached(junit, scenario->path, scenario->name, range->count);
     }
-    return status == SWEEP_OK && summary->is_out_of_memory ? SWEEP_ERR_NOMEM : status;
+    return status;
 }
 
 void sweep_summary_clear(struct sweep_summary *summary)

@@ -44,7 +44,6 @@ struct sweep_summary {
     struct sweep_ranges missing;            /* runs that were not reached */
     struct report_remarks remarks;          /* releases and warnings */
     struct sweep_reason reason;
-    bool is_out_of_memory;
 };
 
 /* Reads every run of the plan from the database, and gives it to `junit` too (or NULL). Errors: NOMEM, READ.
@@ -67,7 +66,7 @@ size_t sweep_summary_short_count(const struct sweep_summary *summary);
 bool sweep_summary_next_short(const struct sweep_summary *summary, size_t *at,
                               struct sweep_short *short_out);
 
-/* The last line of `sweep --json`, without the keys that `driven` and the command line know. NULL: no memory. */
+/* The last line of `sweep --json`, without the keys that `driven` and the command line know. */
 json_t *sweep_summary_json(const struct sweep_summary *summary);
 
 #endif

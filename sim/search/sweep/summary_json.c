@@ -32,11 +32,7 @@ static json_t *make_groups(const struct sweep_summary *summary)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < sweep_groups_count(summary->groups); i++) {
-        const struct sweep_group *group = sweep_groups_at(summary->groups, i);
-        if (group == NULL || json_array_append_new(list, make_group(group)) != 0) {
-            json_decref(list);
-            return NULL;
-        }
+        json_array_append_new(list, make_group(sweep_groups_at(summary->groups, i)));
     }
     return list;
 }

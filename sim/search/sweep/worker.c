@@ -11,8 +11,8 @@
 #endif
 
 #include "protocol/base/error.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/world.h"
-#include "sim/base/alloc.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/novelty.h"
 #include "sim/search/sweep/worker_report.h"
@@ -38,8 +38,7 @@ static void prepare_heap(void)
 struct hooks {
     const struct sweep_task *task;           /* borrowed */
     const struct sweep_clockwork *clockwork; /* borrowed */
-    struct sim_novelty *novelty;             /* owned; NULL: no world, or no memory */
-    int status;
+    struct sim_novelty *novelty;             /* owned; NULL: no world */
 };
 
 static void world_begins(void *context, struct sim_world *world)
@@ -126,11 +125,8 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     struct hooks hooks = {.task = task, .clockwork = clockwork};
     struct script_options script = task->script;
     struct script_outcome outcome;
-    FILE *file = fdopen(result_file, "w");
+    FILE *file = sim_must(fdopen(result_file, "w"));
     prepare_heap();
-    if (file == NULL) {
-        return SWEEP_EXIT_BASE + SWEEP_END_MEMORY;
-    }
     script.log = NULL;
     script.watch_context = &hooks;
     script.world_begins = world_begins;
@@ -138,13 +134,9 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     double began_s = clockwork->now();
     clockwork->begin(task->timeout_s);
     int status = script_run_file(&script, &outcome);
-    status = status == 0 ? hooks.status : status;
     double wall_s = clockwork->now() - began_s;
     enum sweep_end end = end_of(task, &outcome, status, clockwork->is_timed_out());
     status = write_result(task, &outcome, wall_s, file);
-    if (status == RP_ERR_NOMEM) {
-        return SWEEP_EXIT_BASE + SWEEP_END_MEMORY;
-    }
     /* A second line that is not whole is no line, and the run is what it is without it. */
     if (status != 0 ||
         (!task->is_reduced &&

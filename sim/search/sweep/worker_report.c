@@ -48,17 +48,14 @@ int sweep_extra_write(const struct script_outcome *outcome, const struct sim_nov
     json_t *extra = json_object();
     json_t *lag = outcome->world == NULL ? json_array()
                                          : sim_lag_by_node_json(sim_world_copies(outcome->world));
-    int status = json_object_set_new(extra, "lag", lag) == 0 ? SWEEP_OK : SWEEP_ERR_NOMEM;
-    if (status == SWEEP_OK && novelty != NULL &&
-        (json_object_set_new(extra, "states", make_states(novelty, seen)) != 0 ||
-         json_object_set_new(extra, "cells", make_cells(novelty)) != 0)) {
-        status = SWEEP_ERR_NOMEM;
+    json_object_set_new(extra, "lag", lag);
+    if (novelty != NULL) {
+        json_object_set_new(extra, "states", make_states(novelty, seen));
+        json_object_set_new(extra, "cells", make_cells(novelty));
     }
-    if (status == SWEEP_OK &&
-        (json_dumpf(extra, file, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) != 0 ||
-         fputc('\n', file) == EOF)) {
-        status = SWEEP_ERR_WRITE;
-    }
+    const bool is_written =
+        json_dumpf(extra, file, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) == 0 &&
+        fputc('\n', file) != EOF;
     json_decref(extra);
-    return status;
+    return is_written ? SWEEP_OK : SWEEP_ERR_WRITE;
 }

@@ -10,7 +10,7 @@
 #include "sim/search/sweep/sweep.h"
 
 /* One line, ended; `novelty` NULL: nothing is known of its states. States that `seen` (may be NULL) has are
- * left out: whoever reads the line knows them. Errors: NOMEM, WRITE. */
+ * left out: whoever reads the line knows them. Errors: WRITE. */
 SWEEP_MUST_USE int sweep_extra_write(const struct script_outcome *outcome,
                                      const struct sim_novelty *novelty,
                                      const struct sweep_seen *seen, FILE *file);

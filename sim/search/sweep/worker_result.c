@@ -33,24 +33,13 @@ static bool is_sanitizer_report(const char *noise, char line_out[SWEEP_NOTE_BYTE
            find_line(noise, "Sanitizer:", line_out);
 }
 
-/* Under a memory limit, a failed assertion after a refused allocation is due to that limit. */
-static bool is_refused_memory(const struct process_ended *ended, const struct sweep_task *task)
-{
-    return task->memory_bytes > 0 && ended->signal == SIGABRT &&
-           strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL;
-}
-
 static enum sweep_end explain_signal(const struct process_ended *ended,
-                                     const struct sweep_task *task, char why_out[SWEEP_NOTE_BYTES])
+                                     char why_out[SWEEP_NOTE_BYTES])
 {
     char line[SWEEP_NOTE_BYTES];
     if (is_sanitizer_report(ended->noise, line)) {
         (void)snprintf(why_out, SWEEP_NOTE_BYTES, "%s", line);
         return SWEEP_END_SANITIZER;
-    }
-    if (is_refused_memory(ended, task)) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "out of memory");
-        return SWEEP_END_MEMORY;
     }
     if (ended->signal == SIGKILL) {
         (void)snprintf(why_out, SWEEP_NOTE_BYTES,
@@ -79,13 +68,7 @@ static enum sweep_end explain(const struct process_ended *ended, const struct sw
         return SWEEP_END_TIMEOUT;
     }
     if (ended->is_signalled) {
-        return explain_signal(ended, task, why_out);
-    }
-    if (ended->code == SWEEP_EXIT_BASE + SWEEP_END_MEMORY ||
-        (ended->code == SIM_OUT_OF_MEMORY_EXIT_CODE &&
-         strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL)) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "out of memory");
-        return SWEEP_END_MEMORY;
+        return explain_signal(ended, why_out);
     }
     if (is_sanitizer_report(ended->noise, why_out)) {
         return SWEEP_END_SANITIZER;
@@ -97,7 +80,7 @@ static enum sweep_end explain(const struct process_ended *ended, const struct sw
 
 /* ---- A result, whatever happened -------------------------------------------------------------------- */
 
-/* The object that `run --json` would have printed had it come to that. NULL: no memory. */
+/* The object that `run --json` would have printed had it come to that. */
 static char *make_line(const struct process_ended *ended, const struct sweep_task *task,
                        char *error)
 {
@@ -113,34 +96,30 @@ static char *make_line(const struct process_ended *ended, const struct sweep_tas
         .wall_seconds = (double)(uint64_t)(ended->wall_s * 1e6) / 1e6,
         .repeat = script_repeat(&task->script),
     };
-    FILE *file = open_memstream(&text, &length);
-    int status = file == NULL ? -1 : sim_result_write_json(&result, file);
-    if (file != NULL && fclose(file) != 0) {
-        status = -1;
+    FILE *file = sim_must(open_memstream(&text, &length));
+    if (sim_result_write_json(&result, file) != 0 || fclose(file) != 0) {
+        sim_out_of_memory();
     }
     free(result.repeat);
-    if (status != 0) {
-        free(text);
-        return NULL;
-    }
     text[strcspn(text, "\n")] = '\0';
     return text;
 }
 
-static int make_up(const struct process_ended *ended, const struct sweep_task *task,
-                   struct sweep_gathered *gathered)
+static void make_up(const struct process_ended *ended, const struct sweep_task *task,
+                    struct sweep_gathered *gathered)
 {
     char why[SWEEP_NOTE_BYTES];
-    char error[ERROR_BYTES];
-    gathered->run.end = explain(ended, task, why);
-    (void)snprintf(error, sizeof error, "%s%s%s", why, ended->noise[0] == '\0' ? "" : "\n",
-                   ended->noise);
-    gathered->line = make_line(ended, task, error);
-    if (gathered->line == NULL) {
-        return SWEEP_ERR_NOMEM;
+    char error[ERROR_BYTES] = "out of memory";
+    if (ended->code == SIM_OUT_OF_MEMORY_EXIT_CODE &&
+        strstr(ended->noise, RP_PANIC_NO_MEMORY) != NULL) {
+        gathered->run.end = SWEEP_END_MEMORY;
+    } else {
+        gathered->run.end = explain(ended, task, why);
+        (void)snprintf(error, sizeof error, "%s%s%s", why, ended->noise[0] == '\0' ? "" : "\n",
+                       ended->noise);
     }
-    gathered->result = sweep_run_parse(gathered->line, strlen(gathered->line));
-    return gathered->result == NULL ? SWEEP_ERR_NOMEM : SWEEP_OK;
+    gathered->line = make_line(ended, task, error);
+    gathered->result = sim_must(sweep_run_parse(gathered->line, strlen(gathered->line)));
 }
 
 /* What the worker itself said. False: it did not say it all. */
@@ -160,31 +139,27 @@ static bool take(const struct process_ended *ended, struct sweep_gathered *gathe
     }
     gathered->extra = json_loads(end + 1, JSON_DISABLE_EOF_CHECK, NULL);
     size_t extra_length = gathered->extra != NULL ? strcspn(end + 1, "\n") : 0;
-    gathered->line = strndup(ended->output, length + 1 + extra_length);
-    if (gathered->line != NULL) {
-        gathered->line[length] = '\0';
-        gathered->run.extra_line = gathered->extra != NULL ? gathered->line + length + 1 : NULL;
-    }
+    gathered->line = sim_copy_view(rp_view_make(ended->output, length + 1 + extra_length));
+    gathered->line[length] = '\0';
+    gathered->run.extra_line = gathered->extra != NULL ? gathered->line + length + 1 : NULL;
     gathered->run.end = (enum sweep_end)(ended->code - SWEEP_EXIT_BASE);
     return true;
 }
 
-int sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
-                 struct sweep_gathered *gathered)
+void sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
+                  struct sweep_gathered *gathered)
 {
     memset(gathered, 0, sizeof *gathered);
     gathered->run.path = task->script.path;
     gathered->run.scenario = task->scenario;
     gathered->run.seed = task->script.seed;
     gathered->run.wall_s = ended->wall_s;
-    int status = take(ended, gathered) ? SWEEP_OK : make_up(ended, task, gathered);
-    if (status == SWEEP_OK && gathered->line == NULL) {
-        status = SWEEP_ERR_NOMEM;
+    if (!take(ended, gathered)) {
+        make_up(ended, task, gathered);
     }
     gathered->run.result = gathered->result;
     gathered->run.line = gathered->line;
     gathered->run.extra = gathered->extra;
-    return status;
 }
 
 void sweep_gathered_clear(struct sweep_gathered *gathered)

@@ -11,9 +11,9 @@ struct sweep_gathered {
     char *line;             /* owned; both objects, each ended by a zero */
 };
 
-/* Errors: NOMEM. Cleared by the caller whatever is returned. */
-SWEEP_MUST_USE int sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
-                                struct sweep_gathered *gathered_out);
+/* Cleared by the caller whatever is returned. */
+void sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
+                  struct sweep_gathered *gathered_out);
 void sweep_gathered_clear(struct sweep_gathered *gathered);
 
 #endif

@@ -108,7 +108,7 @@ static void feed(struct story *story, const struct sweep_pick *pick)
                                   .result = result,
                                   .line = "",
                                   .extra = extra};
-    ck_assert_int_eq(sweep_explore_ran(story->explore, pick, &run), SWEEP_OK);
+    sweep_explore_ran(story->explore, pick, &run);
     story->rich += is_rich;
     story->dull += !is_rich;
     story->changed += pick->decisions != NULL;
@@ -122,7 +122,7 @@ static size_t tell(struct story *story, const struct sweep_plan *plan, size_t co
     size_t picked = 0;
     struct sweep_pick pick;
     memset(story, 0, sizeof *story);
-    ck_assert_int_eq(sweep_explore_new(plan, &story->explore), SWEEP_OK);
+    story->explore = sweep_explore_new(plan);
     while (picked < count && sweep_explore_next(story->explore, NULL, NULL, &pick)) {
         ck_assert_uint_ne(pick.item.scenario, 2);
         feed(story, &pick);
@@ -180,7 +180,7 @@ TEST(what_is_done_is_not_picked)
     struct sweep_explore *explore;
     struct sweep_pick pick;
     size_t picked = 0;
-    ck_assert_int_eq(sweep_explore_new(&plan, &explore), SWEEP_OK);
+    explore = sweep_explore_new(&plan);
     while (sweep_explore_next(explore, is_low, NULL, &pick)) {
         ck_assert_uint_gt(pick.item.seed, 10);
         sweep_pick_clear(&pick);
@@ -201,9 +201,9 @@ TEST(empty_cells_are_listed)
     const struct sweep_run run = {.extra = extra};
     const struct sweep_run bare = {.extra = NULL};
     uint64_t new_states = 7;
-    ck_assert_int_eq(sweep_seen_add(seen, &run, &new_states), SWEEP_OK);
+    sweep_seen_add(seen, &run, &new_states);
     ck_assert_uint_eq(new_states, 2);
-    ck_assert_int_eq(sweep_seen_add(seen, &bare, &new_states), SWEEP_OK);
+    sweep_seen_add(seen, &bare, &new_states);
     ck_assert_uint_eq(new_states, 0);
     char *text = render_view("coverage.cells", sweep_seen_json(seen));
     ck_assert_ptr_nonnull(strstr(text, "  kill        1 of "));
@@ -229,11 +229,11 @@ TEST(known_states_are_taken_out)
     json_t *second = json_pack("{s:[s,s,s]}", "states", "b", "c", "a");
     bool is_changed = true;
     ck_assert(!sweep_seen_has(seen, 0xa));
-    ck_assert_int_eq(sweep_seen_take(seen, first, &is_changed), SWEEP_OK);
+    is_changed = sweep_seen_take(seen, first);
     ck_assert(!is_changed && sweep_seen_has(seen, 0xa) && !sweep_seen_has(seen, 0xc));
-    ck_assert_int_eq(sweep_seen_take(seen, second, &is_changed), SWEEP_OK);
+    is_changed = sweep_seen_take(seen, second);
     ck_assert(is_changed);
-    ck_assert_int_eq(sweep_seen_take(seen, NULL, &is_changed), SWEEP_OK);
+    is_changed = sweep_seen_take(seen, NULL);
     ck_assert(!is_changed);
     ck_assert_uint_eq(json_array_size(json_object_get(first, "states")), 2);
     const json_t *left = json_object_get(second, "states");

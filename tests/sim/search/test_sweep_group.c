@@ -23,7 +23,7 @@ static void group_run(struct sweep_groups *groups, const char *name, uint64_t se
     } else if (text != NULL) {
         run_set_error(&made, text);
     }
-    ck_assert_int_eq(sweep_groups_add(groups, &made.run), SWEEP_OK);
+    sweep_groups_add(groups, &made.run);
     run_clear(&made);
 }
 
@@ -108,7 +108,7 @@ TEST(a_run_belongs_to_each_of_its_causes)
     run_set_violation(&made, "spared", "reader/idle", "accepted");
     json_t *list = json_object_get(made.result, "violations");
     json_object_set_new(json_array_get(list, 4), "tolerated", json_true());
-    ck_assert_int_eq(sweep_groups_add(groups, &made.run), SWEEP_OK);
+    sweep_groups_add(groups, &made.run);
     ck_assert_uint_eq(sweep_groups_count(groups), 2);
     ck_assert_str_eq(sweep_groups_at(groups, 0)->property, "query-complete");
     ck_assert_uint_eq(sweep_groups_at(groups, 0)->run_count, 1);
@@ -153,7 +153,7 @@ TEST(judgements_are_parted_by_scenario_and_message)
         run_make(&made, judged[i].name, (uint64_t)i, SWEEP_END_FAIL);
         json_array_clear(json_object_get(made.result, "violations"));
         run_set_violation(&made, "scenario-check", judged[i].place, judged[i].detail);
-        ck_assert_int_eq(sweep_groups_add(groups, &made.run), SWEEP_OK);
+        sweep_groups_add(groups, &made.run);
         run_clear(&made);
     }
     size_t count = sweep_groups_count(groups);

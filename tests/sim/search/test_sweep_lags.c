@@ -13,7 +13,7 @@ static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const 
     struct made_run made;
     run_make(&made, name, seed, SWEEP_END_PASS);
     json_object_set_new(made.result, "lag_seconds", json_loads(lag, JSON_DECODE_ANY, NULL));
-    ck_assert_int_eq(sweep_lags_add(lags, &made.run), SWEEP_OK);
+    sweep_lags_add(lags, &made.run);
     run_clear(&made);
 }
 
