@@ -8,18 +8,18 @@
 /* A name and the addresses that it has here. */
 static const struct name {
     const char *host, *first, *second;
-    enum cli_found found;
+    enum conform_peer_result found;
 } NAMES[] = {
-    {"own.test", "127.0.0.1", NULL, CLI_PEER_FOUND},
-    {"far-end.test", "127.255.0.9", "::1", CLI_PEER_FOUND},
-    {"mapped.test", "::ffff:127.0.0.1", NULL, CLI_PEER_FOUND},
-    {"foreign.test", "192.0.2.1", NULL, CLI_PEER_FOREIGN},
-    {"foreign-ipv6.test", "2001:db8::1", NULL, CLI_PEER_FOREIGN},
-    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, CLI_PEER_FOREIGN},
-    {"mixed.test", "127.0.0.1", "198.51.100.1", CLI_PEER_FOREIGN},
-    {"mixed-ipv6.test", "::1", "2001:db8::1", CLI_PEER_FOREIGN},
-    {"any.test", "0.0.0.0", NULL, CLI_PEER_UNKNOWN},
-    {"any-ipv6.test", "::", NULL, CLI_PEER_UNKNOWN},
+    {"own.test", "127.0.0.1", NULL, CONFORM_PEER_FOUND},
+    {"far-end.test", "127.255.0.9", "::1", CONFORM_PEER_FOUND},
+    {"mapped.test", "::ffff:127.0.0.1", NULL, CONFORM_PEER_FOUND},
+    {"foreign.test", "192.0.2.1", NULL, CONFORM_PEER_FOREIGN},
+    {"foreign-ipv6.test", "2001:db8::1", NULL, CONFORM_PEER_FOREIGN},
+    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, CONFORM_PEER_FOREIGN},
+    {"mixed.test", "127.0.0.1", "198.51.100.1", CONFORM_PEER_FOREIGN},
+    {"mixed-ipv6.test", "::1", "2001:db8::1", CONFORM_PEER_FOREIGN},
+    {"any.test", "0.0.0.0", NULL, CONFORM_PEER_UNKNOWN},
+    {"any-ipv6.test", "::", NULL, CONFORM_PEER_UNKNOWN},
 };
 #define NAME_COUNT ((int)(sizeof NAMES / sizeof NAMES[0]))
 
@@ -49,14 +49,15 @@ static int resolve(const char *host, const char *port, const struct addrinfo *hi
 TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
     const struct name *name = &NAMES[_i];
-    struct cli_peer peer;
+    struct conform_peer peer;
     char address[64], note[CONFORM_NOTE_BYTES] = "";
     (void)snprintf(address, sizeof address, "%s:9100", name->host);
-    ck_assert_msg(cli_peer_find(address, false, resolve, &peer, note) == name->found, "%s",
+    ck_assert_msg(conform_peer_find(address, false, resolve, &peer, note) == name->found, "%s",
                   name->host);
-    ck_assert_int_eq(peer.addresses != NULL, name->found == CLI_PEER_FOUND);
-    ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL, name->found == CLI_PEER_FOREIGN);
-    cli_peer_clear(&peer);
+    ck_assert_int_eq(peer.addresses != NULL, name->found == CONFORM_PEER_FOUND);
+    ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL,
+                     name->found == CONFORM_PEER_FOREIGN);
+    conform_peer_clear(&peer);
 }
 
 TEST(what_is_no_address_is_told)
@@ -64,10 +65,11 @@ TEST(what_is_no_address_is_told)
     static const char *const WRONG[] = {"",          ":9100",          "own.test",
                                         "own.test:", "own.test:99999", "unheard-of.test:9100"};
     for (size_t i = 0; i < sizeof WRONG / sizeof WRONG[0]; i++) {
-        struct cli_peer peer;
+        struct conform_peer peer;
         char note[CONFORM_NOTE_BYTES] = "";
-        ck_assert_msg(cli_peer_find(WRONG[i], true, resolve, &peer, note) == CLI_PEER_UNKNOWN, "%s",
-                      WRONG[i]);
+        ck_assert_msg(conform_peer_find(WRONG[i], true, resolve, &peer, note) ==
+                          CONFORM_PEER_UNKNOWN,
+                      "%s", WRONG[i]);
         ck_assert_ptr_null(peer.addresses);
         ck_assert_str_ne(note, "");
     }

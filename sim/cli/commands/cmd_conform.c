@@ -3,6 +3,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/live/conform/listen.h"
 #include "sim/live/conform/sockets/listener.h"
 #include "sim/live/conform/sockets/peer.h"
 #include "sim/cli/views/conform_report.h"
@@ -11,7 +12,7 @@
 struct conform_options {
     struct live_settings settings;
     struct rp_config config;
-    struct cli_peer peer;
+    struct conform_peer peer;
     struct conform_port port;
     struct conform_spec spec;
     const char *address, *secret_file, *junit, *listen, *voters;
@@ -24,12 +25,16 @@ static const struct conform_suite SERVER_SUITE = {conform_count, conform_at,
                                                   "The node does not answer even a heartbeat: are "
                                                   "secret, cluster name, release and clock right?"};
 
+static const struct conform_suite PULLER_SUITE = {
+    conform_listen_count, conform_listen_at,
+    "The node must lead its cluster: are secret, cluster name, release and clock right, too?"};
+
 static const struct conform_suite *suite_of(const struct conform_options *options)
 {
-    return options->listen != NULL ? &CLI_PULLER_SUITE : &SERVER_SUITE;
+    return options->listen != NULL ? &PULLER_SUITE : &SERVER_SUITE;
 }
 
-/* All items, one after the other. Errors: RP_ERR_NOMEM. */
+/* Checks all items in order. Errors: RP_ERR_NOMEM. */
 static int check_all(struct conform_session *session, struct conform_report *report)
 {
     int error = 0;
@@ -54,8 +59,8 @@ static int check_server(const struct conform_options *options, struct conform_re
     return error;
 }
 
-/* What would make all of the items fail, though the node is right. Gives the exit code. */
-static int look(struct conform_options *options)
+/* Detects mistakes that would fail every item even on a correct node. Returns the exit code. */
+static int check_preconditions(struct conform_options *options)
 {
     struct conform_session *session = NULL;
     enum conform_outlook outlook = CONFORM_GOOD;
@@ -79,13 +84,18 @@ static int look(struct conform_options *options)
                          options->spec.file.path);
     case CONFORM_MUTE:
         return cli_error("replisim conform: %s %s; no item was checked", options->address,
-                         cli_peer_speaks_tls(&options->peer, options->spec.alloc)
+                         conform_peer_speaks_tls(&options->peer, options->spec.alloc)
                              ? "wants TLS, which the suite does not speak: run the node with "
                                "tls_enabled = false"
                              : "answers neither a heartbeat nor a fetch: name the node's port for "
                                "peers (coordinator_addr)");
     default: return CLI_EXIT_PASS;
     }
+}
+
+static void add_result(void *report, size_t index, const struct conform_result *result)
+{
+    conform_report_add(report, index, result);
 }
 
 static int check_node(const struct conform_options *options, const char *peer_address)
@@ -96,15 +106,21 @@ static int check_node(const struct conform_options *options, const char *peer_ad
                                     .release = options->spec.release,
                                     .is_json = options->is_json,
                                     .items = json_array()};
-    const struct cli_listen_options listen = {options->listen, peer_address, options->voters,
-                                              options->is_own};
+    const struct conform_socket_options listen = {.own_address = options->listen,
+                                                  .peer_address = peer_address,
+                                                  .peer_name = options->address,
+                                                  .voters = options->voters,
+                                                  .is_own = options->is_own,
+                                                  .on_result = add_result,
+                                                  .context = &report,
+                                                  .on_message = cli_refuse};
     int code = CLI_EXIT_BROKEN;
-    int error = is_listener ? cli_conform_listen(&options->spec, &listen, &report)
+    int error = is_listener ? conform_listen_on_socket(&options->spec, &listen)
                             : check_server(options, &report);
     if (error == 0) {
         code = conform_report_end(&report, options->junit);
     } else if (error == RP_ERR_IO) {
-        code = CLI_EXIT_WRONG; /* it has told why */
+        code = CLI_EXIT_WRONG; /* The reason has been printed. */
     } else if (error == RP_ERR_CANCELLED) {
         code = CLI_EXIT_INTERRUPTED;
     } else if (error == RP_ERR_NO_LEADER) {
@@ -118,45 +134,45 @@ static int check_node(const struct conform_options *options, const char *peer_ad
     return code;
 }
 
-/* Only addresses of this machine, unless the user owns the others. */
+/* Accepts only loopback addresses, unless the user owns the peer. */
 static bool may_listen(const struct conform_options *options)
 {
-    struct cli_peer own;
+    struct conform_peer own;
     char note[CONFORM_NOTE_BYTES];
     if (options->listen == NULL) {
         return true;
     }
-    if (cli_peer_find(options->listen, options->is_own, getaddrinfo, &own, note) !=
-        CLI_PEER_FOUND) {
+    if (conform_peer_find(options->listen, options->is_own, getaddrinfo, &own, note) !=
+        CONFORM_PEER_FOUND) {
         return cli_refuse("--listen %s: %s", options->listen, note);
     }
-    cli_peer_clear(&own);
+    conform_peer_clear(&own);
     return true;
 }
 
 static int find_and_check(struct conform_options *options)
 {
-    char note[CONFORM_NOTE_BYTES], reached[CLI_PEER_ADDRESS_BYTES];
+    char note[CONFORM_NOTE_BYTES], reached[CONFORM_PEER_ADDRESS_BYTES];
     if (!may_listen(options)) {
         return CLI_EXIT_WRONG;
     }
-    if (cli_peer_find(options->address, options->is_own, getaddrinfo, &options->peer, note) !=
-        CLI_PEER_FOUND) {
+    if (conform_peer_find(options->address, options->is_own, getaddrinfo, &options->peer, note) !=
+        CONFORM_PEER_FOUND) {
         return cli_error("replisim conform: %s: %s", options->address, note);
     }
     const struct conform_port *port = &options->port;
-    options->port = cli_peer_port(&options->peer);
+    options->port = conform_peer_port(&options->peer);
     options->spec.port = port;
     int connection = port->dial(port->state);
     int code = CLI_EXIT_BROKEN;
-    if (connection < 0 || !cli_peer_reached(connection, reached)) {
+    if (connection < 0 || !conform_peer_connected_address(connection, reached)) {
         cli_error("replisim conform: %s: %s", options->address, strerror(errno));
     } else {
         port->hang_up(port->state, connection);
-        code = look(options);
+        code = check_preconditions(options);
         code = code == CLI_EXIT_PASS ? check_node(options, reached) : code;
     }
-    cli_peer_clear(&options->peer);
+    conform_peer_clear(&options->peer);
     return code;
 }
 
@@ -186,7 +202,7 @@ static bool take_peer(const char *word)
     return is_first || cli_refuse("%s: one peer at a time", word);
 }
 
-/* A file that is named here stands above the environment. */
+/* A secret from --secret-file overrides the environment. */
 static bool find_secret(struct conform_options *options)
 {
     struct rp_config *config = &options->config;
@@ -248,9 +264,7 @@ static int conform(struct conform_options *options)
 static int conform_command(void)
 {
     given.spec.alloc = sim_libc_alloc();
-    if (rp_config_init(&given.config, given.spec.alloc) != 0) {
-        sim_out_of_memory();
-    }
+    sim_must_succeed(rp_config_init(&given.config, given.spec.alloc));
     return conform(&given);
 }
 

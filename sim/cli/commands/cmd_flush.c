@@ -11,7 +11,6 @@
 #include "protocol/uv/control/request.h"
 #include "protocol/wire/auth.h"
 #include "sim/cli/commands/signed_common.h"
-#include "sim/base/alloc.h"
 
 #define RETRY_S    30
 #define PATH_BYTES 4096
@@ -20,7 +19,7 @@ static const char *database = "default", *measurement = "files";
 
 struct file {
     const char *name;
-    bool is_first; /* of the command */
+    bool is_first; /* the first file of the command */
     int fd;
     uint64_t size_bytes;
     char path[PATH_BYTES]; /* in the cluster */
@@ -32,17 +31,14 @@ struct file {
 /* Prints the error and returns false. */
 static bool fail(const struct file *file, const char *why)
 {
-    cli_error("replisim flush: %s: %s", file->name, why);
-    return false;
+    return cli_refuse("%s: %s", file->name, why);
 }
 
 static bool hash(struct file *file)
 {
     static char piece[262144];
     struct rp_sha256 *sha256 = NULL;
-    if (rp_sha256_new(sim_libc_alloc(), &sha256) != 0) {
-        return fail(file, "out of memory");
-    }
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &sha256));
     rp_sha256_begin(sha256);
     ssize_t length = read(file->fd, piece, sizeof piece);
     for (; length > 0; length = read(file->fd, piece, sizeof piece)) {
@@ -80,7 +76,7 @@ static const char *base_of(const char *name)
 }
 
 /* Sets the path to database/measurement/year/month/day/hour/name, with the current hour, as a database would. */
-static bool place(struct file *file)
+static bool choose_path(struct file *file)
 {
     char hour[32];
     struct tm parts;
@@ -90,8 +86,8 @@ static bool place(struct file *file)
     }
     (void)snprintf(file->path, sizeof file->path, "%s/%s/%s/%s", database, measurement, hour,
                    base_of(file->name));
-    const char *defect = real_request_check_path(rp_view_text(file->path));
-    return defect == NULL || fail(file, defect);
+    const char *problem = real_request_check_path(rp_view_text(file->path));
+    return problem == NULL || fail(file, problem);
 }
 
 /* After the barrier of the first file, the node knows all files of earlier commands. */
@@ -118,7 +114,7 @@ static int send_file(const struct file *file)
 static int flush_file(size_t index)
 {
     struct file file = {.name = cli_signed.words.items[index], .is_first = index == 0, .fd = -1};
-    bool is_ready = open_file(&file) && hash(&file) && place(&file);
+    bool is_ready = open_file(&file) && hash(&file) && choose_path(&file);
     int code = is_ready ? send_file(&file) : CLI_EXIT_WRONG;
     close_file(&file);
     return code;
@@ -131,38 +127,34 @@ static bool is_folder_name(const char *option, const char *name)
 {
     char path[PATH_BYTES];
     (void)snprintf(path, sizeof path, "%s/cpu/2026/04/11/16/a.parquet", name);
-    const char *defect = name[0] == '\0'             ? "the name is empty"
-                         : strchr(name, '/') != NULL ? "a name must not contain a slash"
-                                                     : real_request_check_path(rp_view_text(path));
-    if (defect != NULL) {
-        cli_error("replisim flush: %s: %s", option, defect);
-    }
-    return defect == NULL;
+    const char *problem = name[0] == '\0'             ? "the name is empty"
+                          : strchr(name, '/') != NULL ? "a name must not contain a slash"
+                                                      : real_request_check_path(rp_view_text(path));
+    return problem == NULL || cli_refuse("%s: %s", option, problem);
 }
 
 /* Two files with one name would get one path, where the second replaces the first. One file may be named twice. */
-static bool has_own_name(json_t *owners, const struct file *file)
+static bool has_unique_name(json_t *owners, const struct file *file)
 {
     const char *name = base_of(file->name);
     const char *owner = json_string_value(json_object_get(owners, name));
     if (owner != NULL && strcmp(owner, file->name) != 0) {
-        cli_error("replisim flush: %s and %s would get the same path in the cluster: rename one, "
-                  "or flush it with another --measurement",
-                  owner, file->name);
-        return false;
+        return cli_refuse("%s and %s would get the same path in the cluster: rename one, "
+                          "or flush it with another --measurement",
+                          owner, file->name);
     }
-    return json_object_set_new_nocheck(owners, name, json_string_nocheck(file->name)) == 0 ||
-           fail(file, "out of memory");
+    json_object_set_new_nocheck(owners, name, json_string_nocheck(file->name));
+    return true;
 }
 
 /* Reports every file that is wrong. */
 static bool check_files(void)
 {
-    json_t *owners = json_object(); /* by name: the file that has it */
+    json_t *owners = json_object(); /* maps a base name to the first file that has it */
     bool is_valid = true;
     for (size_t i = 0; i < cli_signed.words.count; i++) {
         struct file file = {.name = cli_signed.words.items[i], .fd = -1};
-        if (!open_file(&file) || !place(&file) || !has_own_name(owners, &file)) {
+        if (!open_file(&file) || !choose_path(&file) || !has_unique_name(owners, &file)) {
             is_valid = false;
         }
         close_file(&file);

@@ -3,12 +3,9 @@
 
 #include "protocol/base/error.h"
 #include "protocol/raft/generation.h"
-#include "protocol/uv/host.h"
 #include "protocol/uv/ports/random.h"
 #include "sim/cli/commands/commands.h"
-#include "sim/live/node/node_drill.h"
-#include "sim/live/node/node_trace.h"
-#include "sim/base/alloc.h"
+#include "sim/live/node/node.h"
 
 #define TEXT_BYTES 4200
 
@@ -18,21 +15,11 @@ struct node_options {
     enum rp_log_level log_least;
     char files[TEXT_BYTES], raft[TEXT_BYTES]; /* folders */
     char raft_address[300], control_address[32];
-    const char *trace_path, *faults_path; /* borrowed; NULL: none */
+    const char *trace_path, *faults_path; /* NULL if not given */
     uint64_t faults_seed;
     bool has_faults_seed;
     bool is_forced;
-    uint64_t generation; /* 0: not given */
-};
-
-/* What is put around the node. */
-struct surroundings {
-    const struct node_options *options;
-    struct script_drill script; /* owned */
-    uint64_t seed;              /* of the drill */
-    struct node_drill *drill;   /* owned; NULL: none */
-    struct node_trace *trace;   /* owned; NULL: none */
-    bool is_told;               /* why the run could not begin */
+    uint64_t generation; /* zero if not given */
 };
 
 /* ---- Options ----------------------------------------------------------------------------------- */
@@ -49,7 +36,7 @@ static bool take_data(const char *folder)
            cli_take_setting(&given.settings, "raft_data_dir", given.raft);
 }
 
-/* Three ports from one. Port 0 is any, for all of them. */
+/* Derives the consensus and control ports from the peer port. Port 0 selects any free port for all three. */
 static bool take_listen(const char *address)
 {
     const char *colon = strrchr(address, ':');
@@ -83,7 +70,7 @@ static bool take_log(const char *name)
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-/* Who starts a node wants it in a cluster; a configuration may still say no. */
+/* Enables clustering and replication, which a configuration may still disable. */
 static bool set_defaults(struct rp_config *config)
 {
     char note[160];
@@ -92,64 +79,12 @@ static bool set_defaults(struct rp_config *config)
                               note) == 0;
 }
 
-static int on_opened(void *context, const struct rp_config *config, struct rp_ports *ports)
+static uint32_t random_seed(void)
 {
-    struct surroundings *around = context;
-    const struct node_options *options = around->options;
-    if (options->trace_path != NULL) {
-        around->trace = node_trace_open(options->trace_path, config, ports);
-        around->is_told = around->trace == NULL;
-    }
-    if (around->trace != NULL) {
-        node_trace_mark(around->trace, "release", rp_view_text(rp_release_name(options->release)));
-    }
-    if (around->is_told || options->faults_path == NULL) {
-        return around->is_told ? RP_ERR_INVALID : 0;
-    }
-    const struct node_drill_spec spec = {&around->script, around->seed, config, options->release,
-                                         around->trace};
-    return node_drill_begin(&spec, ports, &around->drill);
-}
-
-static const struct rp_net_events *net_events_of(void *context,
-                                                 const struct rp_net_events *node_events)
-{
-    const struct surroundings *around = context;
-    return around->drill == NULL ? node_events : node_drill_net_events(around->drill, node_events);
-}
-
-static void on_seen(void *context, const struct rp_observation *seen)
-{
-    const struct surroundings *around = context;
-    if (around->trace != NULL) {
-        node_trace_see(around->trace, seen);
-    }
-}
-
-static void on_closed(void *context)
-{
-    struct surroundings *around = context;
-    node_drill_end(around->drill);
-    node_trace_close(around->trace);
-}
-
-/* Before there is a node, so that a mistake in the file costs nothing. */
-static bool read_drill(struct surroundings *around)
-{
-    const struct node_options *options = around->options;
-    char text[SCRIPT_TEXT_MAX] = "out of memory";
-    uint32_t any = 0;
-    if (options->faults_path == NULL) {
-        return true;
-    }
+    uint32_t seed = 0;
     struct rp_random_port random = real_random_port();
-    random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&any, sizeof any);
-    around->seed = options->has_faults_seed ? options->faults_seed : any;
-    if (script_drill_read(options->faults_path, around->seed, stderr, &around->script, text) != 0) {
-        cli_error("%s", text);
-        return false;
-    }
-    return true;
+    random.fill(random.state, RP_RANDOM_NONCE, (uint8_t *)&seed, sizeof seed);
+    return seed;
 }
 
 static uint32_t forced_generation(const struct node_options *options)
@@ -162,31 +97,31 @@ static uint32_t forced_generation(const struct node_options *options)
 
 static int run(const struct node_options *options, struct rp_config *config)
 {
-    char note[REAL_HOST_NOTE_BYTES] = "";
-    struct surroundings around = {.options = options};
-    const struct real_host_spec spec = {
-        .alloc = sim_libc_alloc(),
-        .config = config,
-        .release = options->release,
-        .forced_generation = forced_generation(options),
-        .log_fd = 2,
-        .log_least = options->log_least,
-        .around = {&around, on_opened, net_events_of, on_seen, on_closed},
+    struct script_drill drill = {0};
+    struct live_node_spec spec = {
+        .host = {.alloc = sim_libc_alloc(),
+                 .config = config,
+                 .release = options->release,
+                 .forced_generation = forced_generation(options),
+                 .log_fd = 2,
+                 .log_least = options->log_least},
+        .trace_path = options->trace_path,
+        .drill = options->faults_path != NULL ? &drill : NULL,
+        .drill_seed = options->has_faults_seed ? options->faults_seed : random_seed(),
     };
-    if (!read_drill(&around)) {
-        return CLI_EXIT_WRONG;
+    /* The drill is read first, so that an error in it does not start a node. */
+    char text[SCRIPT_TEXT_MAX] = "out of memory";
+    if (spec.drill != NULL &&
+        script_drill_read(options->faults_path, spec.drill_seed, stderr, &drill, text) != 0) {
+        return cli_error("%s", text);
     }
-    int error = real_host_run(&spec, note);
-    script_drill_clear(&around.script);
-    if (error == 0) {
-        return CLI_EXIT_PASS;
+    struct sim_builder message = {0};
+    int error = live_node_run(&spec, &message);
+    script_drill_clear(&drill);
+    if (error != 0) {
+        cli_refuse_with(&message);
     }
-    if (around.is_told) {
-        return CLI_EXIT_WRONG;
-    }
-    cli_error("replisim node: %s%s", note[0] == '\0' ? rp_strerror(error) : note,
-              note[0] == '\0' ? "; the log says more" : "");
-    return error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+    return error == 0 ? CLI_EXIT_PASS : error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
 
 static int node_command(void)
@@ -197,9 +132,7 @@ static int node_command(void)
     if (given.generation != 0 && !given.is_forced) {
         return cli_error("replisim node: --generation goes with --force-new-cluster");
     }
-    if (rp_config_init(&config, sim_libc_alloc()) != 0) {
-        sim_out_of_memory();
-    }
+    sim_must_succeed(rp_config_init(&config, sim_libc_alloc()));
     bool is_ready = set_defaults(&config) && cli_settings_apply(&given.settings, &config);
     int code = is_ready ? run(&given, &config) : CLI_EXIT_WRONG;
     rp_config_clear(&config);

@@ -31,15 +31,15 @@ static struct status_options given = {.node = LIVE_CONTROL_ADDRESS};
 static int status_command(void)
 {
     char note[256];
-    struct cli_response response;
-    const struct cli_request request = {
-        .node = given.node, .method = "GET", .target = "/status", .body_fd = -1, .patience_s = 10};
-    if (!cli_control_ask(&request, &response, note)) {
+    struct live_response response;
+    const struct live_request request = {
+        .node = given.node, .method = "GET", .target = "/status", .body_fd = -1, .timeout_s = 10};
+    if (!live_control_ask(&request, &response, note)) {
         cli_error("replisim status: %s", note);
         return CLI_EXIT_BROKEN;
     }
     int code = show(&given, response.body);
-    cli_response_clear(&response);
+    live_response_clear(&response);
     return code;
 }
 

@@ -7,13 +7,11 @@ bool cli_signed_begin(const char *noun)
     if (cli_signed.words.count == 0) {
         return cli_refuse("name at least one %s; see replisim %s --help", noun, cli_command_name());
     }
-    if (!cli_control_is_address(cli_signed.node)) {
+    if (!live_control_is_address(cli_signed.node)) {
         return cli_refuse("--node: %s is not an address such as " LIVE_CONTROL_ADDRESS,
                           cli_signed.node);
     }
-    if (rp_config_init(&cli_signed.config, sim_libc_alloc()) != 0) {
-        sim_out_of_memory();
-    }
+    sim_must_succeed(rp_config_init(&cli_signed.config, sim_libc_alloc()));
     return cli_settings_apply(&cli_signed.settings, &cli_signed.config) &&
            (cli_signed.config.shared_secret[0] != '\0' ||
             cli_refuse("the secret of the cluster is needed: set ARC_CLUSTER_SHARED_SECRET, "

@@ -9,10 +9,10 @@
 
 #include "sim/cli/common/version.h"
 
-/* The program lies in PREFIX/bin; this is PREFIX/folder/name. */
+/* Writes PREFIX/folder/name, given that the program is in PREFIX/bin. */
 static void path_below_prefix(const char *folder, const char *name, char path_out[CLI_PATH_MAX])
 {
-    /* As it was called: /proc is not mounted everywhere. */
+    /* AT_EXECFN works even where /proc is not mounted. */
     char *program = realpath((const char *)getauxval(AT_EXECFN), NULL);
     for (int i = 0; i < 2 && program != NULL; i++) {
         char *slash = strrchr(program, '/');
@@ -30,7 +30,7 @@ static void path_below_prefix(const char *folder, const char *name, char path_ou
     free(full);
 }
 
-/* A build has a link in the data's place that leads to the checkout, whose folders have the same names. */
+/* In a build, the data folder is a link to the checkout, which has the same layout. */
 void cli_data_path(const char *name, char path_out[CLI_PATH_MAX])
 {
     path_below_prefix(CLI_DATA, name, path_out);

@@ -189,9 +189,7 @@ static bool take_text(const char *path, struct rp_view text, struct cli_sets *se
 {
     struct reading reading = {.path = path, .sets = sets};
     char note[RP_CONFIG_FILE_NOTE_BYTES];
-    if (rp_config_init(&reading.scratch, sim_libc_alloc()) != 0) {
-        sim_out_of_memory();
-    }
+    sim_must_succeed(rp_config_init(&reading.scratch, sim_libc_alloc()));
     int error = rp_config_file_read(text, sim_libc_alloc(), take_key, &reading, note);
     rp_config_clear(&reading.scratch);
     if (error == 0) {

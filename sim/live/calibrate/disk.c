@@ -1,13 +1,13 @@
-/* The disk below a folder, through the store of a real node: small files tell what a call takes and what a sync does,
- * a large one how fast bytes pass. */
+/* Measures a disk through the store of a real node. Small files give the time of a call and of a sync, and a large
+ * file gives the throughput. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/store.h"
+#include "sim/base/memory.h"
 #include "sim/live/calibrate/measure.h"
-#include "sim/base/alloc.h"
 
 #define SMALL_BYTES     16384u
 #define SMALL_COUNT_MAX 40u
@@ -15,31 +15,31 @@
 #define PIECE_BYTES     262144u
 #define LARGE_BYTES     (UINT64_C(16) << 20)
 
-struct cli_disk {
+struct calibrate_disk {
     const char *folder; /* borrowed */
     uv_loop_t loop;
     struct real_store *store;
     struct rp_store_port port;
-    struct rp_store_request request; /* the one call that is under way */
+    struct rp_store_request request; /* the call in progress */
     bool is_done;
     int error;
     uint64_t called_ns, done_ns;
-    struct rp_block *block; /* owned; of PIECE_BYTES */
+    struct rp_block *block; /* owned; has PIECE_BYTES */
     unsigned file_count;
-    char log[CLI_NOTE_BYTES]; /* why the disk failed */
+    char log[256]; /* why the disk failed */
 };
 
-/* ---- One call after another ------------------------------------------------------------------------ */
+/* ---- Blocking calls -------------------------------------------------------------------------- */
 
 static void on_done(struct rp_store_request *request, int error)
 {
-    struct cli_disk *disk = request->context;
+    struct calibrate_disk *disk = request->context;
     disk->done_ns = uv_hrtime();
     disk->error = error;
     disk->is_done = true;
 }
 
-static struct rp_store_request *call(struct cli_disk *disk)
+static struct rp_store_request *call(struct calibrate_disk *disk)
 {
     disk->request = (struct rp_store_request){.done = on_done, .context = disk};
     disk->is_done = false;
@@ -47,8 +47,8 @@ static struct rp_store_request *call(struct cli_disk *disk)
     return &disk->request;
 }
 
-/* Gives the seconds that it took; below 0: it failed, as disk->error says. */
-static double finish(struct cli_disk *disk)
+/* Waits for the call and returns its duration in seconds, or -1 with disk->error set. */
+static double finish(struct calibrate_disk *disk)
 {
     while (!disk->is_done) {
         (void)uv_run(&disk->loop, UV_RUN_ONCE);
@@ -56,39 +56,39 @@ static double finish(struct cli_disk *disk)
     return disk->error != 0 ? -1 : (double)(disk->done_ns - disk->called_ns) / 1e9;
 }
 
-static double stage(struct cli_disk *disk, struct rp_view path)
+static double stage(struct calibrate_disk *disk, struct rp_view path)
 {
     disk->port.stage_open(disk->port.state, call(disk), path, rp_view_text("00"),
                           RP_STAGE_TRUNCATE);
     return finish(disk);
 }
 
-static double write_piece(struct cli_disk *disk, rp_store_handle writer, size_t length_bytes)
+static double write_piece(struct calibrate_disk *disk, rp_store_handle writer, size_t length_bytes)
 {
     struct rp_chunk chunk = rp_chunk_slice(rp_chunk_of(disk->block), 0, length_bytes);
     disk->port.stage_write(disk->port.state, call(disk), writer, chunk);
     return finish(disk);
 }
 
-static double publish(struct cli_disk *disk, rp_store_handle writer)
+static double publish(struct calibrate_disk *disk, rp_store_handle writer)
 {
     disk->port.stage_publish(disk->port.state, call(disk), writer);
     return finish(disk);
 }
 
-static double look(struct cli_disk *disk, struct rp_view path)
+static double stat_file(struct calibrate_disk *disk, struct rp_view path)
 {
     disk->port.stat(disk->port.state, call(disk), path);
     return finish(disk);
 }
 
-static double open_reader(struct cli_disk *disk, struct rp_view path)
+static double open_reader(struct calibrate_disk *disk, struct rp_view path)
 {
     disk->port.read_open(disk->port.state, call(disk), path);
     return finish(disk);
 }
 
-static double read_piece(struct cli_disk *disk, rp_store_handle reader, uint64_t offset_bytes,
+static double read_piece(struct calibrate_disk *disk, rp_store_handle reader, uint64_t offset_bytes,
                          size_t length_bytes)
 {
     disk->port.read(disk->port.state, call(disk), reader, offset_bytes, length_bytes);
@@ -97,8 +97,8 @@ static double read_piece(struct cli_disk *disk, rp_store_handle reader, uint64_t
 
 /* ---- Files ------------------------------------------------------------------------------------------- */
 
-/* The calls with which a file is written by one node and read for another. Publishing alone waits for the disk. */
-static bool time_small(struct cli_disk *disk, struct cli_samples all[CLI_QUANTITY_COUNT])
+/* Times the calls that write a file and serve it to a peer. Only publishing waits for the disk. */
+static bool time_small(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "db/cpu/small/%u.parquet", disk->file_count++);
@@ -112,7 +112,7 @@ static bool time_small(struct cli_disk *disk, struct cli_samples all[CLI_QUANTIT
         return false;
     }
     double publish_s = publish(disk, writer);
-    if (publish_s < 0 || (taken_s[2] = look(disk, path)) < 0 ||
+    if (publish_s < 0 || (taken_s[2] = stat_file(disk, path)) < 0 ||
         (taken_s[3] = open_reader(disk, path)) < 0) {
         return false;
     }
@@ -126,12 +126,12 @@ static bool time_small(struct cli_disk *disk, struct cli_samples all[CLI_QUANTIT
     for (size_t i = 0; i < 5; i += 1) {
         latency_s += taken_s[i] / 5;
     }
-    cli_sample(&all[CLI_DISK_LATENCY], latency_s);
-    cli_sample(&all[CLI_DISK_SYNC], publish_s > latency_s ? publish_s - latency_s : 0);
+    calibrate_sample(&all[CALIBRATE_DISK_LATENCY], latency_s);
+    calibrate_sample(&all[CALIBRATE_DISK_SYNC], publish_s > latency_s ? publish_s - latency_s : 0);
     return true;
 }
 
-static bool write_large(struct cli_disk *disk, struct rp_view path)
+static bool write_large(struct calibrate_disk *disk, struct rp_view path)
 {
     if (stage(disk, path) < 0) {
         return false;
@@ -145,7 +145,7 @@ static bool write_large(struct cli_disk *disk, struct rp_view path)
     return publish(disk, writer) >= 0;
 }
 
-static bool read_large(struct cli_disk *disk, struct rp_view path)
+static bool read_large(struct calibrate_disk *disk, struct rp_view path)
 {
     bool is_read = open_reader(disk, path) >= 0;
     rp_store_handle reader = disk->request.handle;
@@ -158,9 +158,8 @@ static bool read_large(struct cli_disk *disk, struct rp_view path)
     return is_read;
 }
 
-/* `sync_s`: what publishing takes whatever the size; it is no part of the rate. */
-static bool time_large(struct cli_disk *disk, double sync_s,
-                       struct cli_samples all[CLI_QUANTITY_COUNT])
+/* `sync_s` is the fixed cost of publishing, which the write rate excludes. */
+static bool time_large(struct calibrate_disk *disk, double sync_s, struct calibrate_samples *all)
 {
     struct rp_view path = rp_view_text("db/cpu/large.parquet");
     uint64_t began_ns = uv_hrtime();
@@ -174,95 +173,87 @@ static bool time_large(struct cli_disk *disk, double sync_s,
     }
     double read_s = (double)(uv_hrtime() - began_ns) / 1e9;
     write_s = write_s > 2 * sync_s ? write_s - sync_s : write_s / 2;
-    cli_sample(&all[CLI_DISK_WRITE], (double)LARGE_BYTES / write_s);
-    cli_sample(&all[CLI_DISK_READ], (double)LARGE_BYTES / read_s);
+    calibrate_sample(&all[CALIBRATE_DISK_WRITE], (double)LARGE_BYTES / write_s);
+    calibrate_sample(&all[CALIBRATE_DISK_READ], (double)LARGE_BYTES / read_s);
     disk->port.remove(disk->port.state, call(disk), path);
     return finish(disk) >= 0;
 }
 
-static bool fail(const struct cli_disk *disk, char note_out[CLI_NOTE_BYTES])
+static bool fail(const struct calibrate_disk *disk, struct sim_builder *error_out)
 {
     const char *why = disk->log[0] != '\0' ? disk->log : rp_strerror(disk->error);
-    (void)snprintf(note_out, CLI_NOTE_BYTES, "%.100s: %.140s", disk->folder, why);
-    return false;
+    return sim_fail(error_out, "%.100s: %.140s", disk->folder, why);
 }
 
-bool cli_measure_disk(struct cli_disk *disk, struct cli_samples all[CLI_QUANTITY_COUNT],
-                      char note_out[CLI_NOTE_BYTES])
+bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
+                    struct sim_builder *error_out)
 {
-    static const enum cli_quantity measured[] = {CLI_DISK_READ, CLI_DISK_WRITE, CLI_DISK_LATENCY,
-                                                 CLI_DISK_SYNC};
+    static const enum calibrate_quantity measured[] = {CALIBRATE_DISK_READ, CALIBRATE_DISK_WRITE,
+                                                       CALIBRATE_DISK_LATENCY, CALIBRATE_DISK_SYNC};
     uint64_t began_ns = uv_hrtime();
     for (unsigned i = 0; i < SMALL_COUNT_MAX && uv_hrtime() - began_ns < SMALL_ROUND_NS; i += 1) {
-        if (cli_calibrate_is_interrupted()) {
+        if (calibrate_is_interrupted()) {
             return false;
         }
         if (!time_small(disk, all)) {
-            return fail(disk, note_out);
+            return fail(disk, error_out);
         }
     }
-    if (!time_large(disk, cli_spread_of(&all[CLI_DISK_SYNC]).median, all)) {
-        return fail(disk, note_out);
+    if (!time_large(disk, calibrate_spread_of(&all[CALIBRATE_DISK_SYNC]).median, all)) {
+        return fail(disk, error_out);
     }
     for (size_t i = 0; i < sizeof measured / sizeof measured[0]; i += 1) {
-        cli_round_end(&all[measured[i]]);
+        calibrate_round_end(&all[measured[i]]);
     }
     return true;
 }
 
-/* ---- Life --------------------------------------------------------------------------------------------- */
+/* ---- Opening and closing --------------------------------------------------------------------- */
 
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
-    struct cli_disk *disk = state;
+    struct calibrate_disk *disk = state;
     (void)level;
     (void)snprintf(disk->log, sizeof disk->log, "%.*s", (int)text.length_bytes,
                    (const char *)text.bytes);
 }
 
-static int fill_block(struct cli_disk *disk)
+static void fill_block(struct calibrate_disk *disk)
 {
     uint8_t *bytes = NULL;
-    int error = rp_block_new(sim_libc_alloc(), PIECE_BYTES, &disk->block, &bytes);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), PIECE_BYTES, &disk->block, &bytes));
     uint64_t state = 1;
-    for (size_t i = 0; error == 0 && i < PIECE_BYTES; i += 1) {
+    for (size_t i = 0; i < PIECE_BYTES; i += 1) {
         state = state * UINT64_C(6364136223846793005) + 1;
-        bytes[i] = (uint8_t)(state >> 56); /* a disk may compress */
+        bytes[i] = (uint8_t)(state >> 56); /* Random bytes defeat compression. */
     }
-    return error;
 }
 
-bool cli_disk_open(const char *folder, struct cli_disk **disk_out, char note_out[CLI_NOTE_BYTES])
+bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
+                         struct sim_builder *error_out)
 {
     char note[160] = "out of memory";
-    struct cli_disk *disk = calloc(1, sizeof *disk);
-    *disk_out = disk;
-    if (disk == NULL || uv_loop_init(&disk->loop) != 0) {
+    struct calibrate_disk *disk = sim_calloc(1, sizeof *disk);
+    if (uv_loop_init(&disk->loop) != 0) {
         free(disk);
-        *disk_out = NULL;
-        (void)snprintf(note_out, CLI_NOTE_BYTES, "%s", note);
-        return false;
+        return sim_fail(error_out, "%s", note);
     }
+    *disk_out = disk;
     disk->folder = folder;
     const struct real_store_spec spec = {
         .folder = folder,
         .traits = rp_release_traits(RP_RELEASE_CURRENT),
         .log = {disk, on_log},
     };
-    int error = fill_block(disk);
-    error = error != 0 ? error
-                       : real_store_new(sim_libc_alloc(), &disk->loop, &spec, &disk->store, note);
-    if (error != 0) {
-        (void)snprintf(note_out, CLI_NOTE_BYTES, "%s", note);
-        cli_disk_close(disk);
-        *disk_out = NULL;
-        return false;
+    fill_block(disk);
+    if (real_store_new(sim_libc_alloc(), &disk->loop, &spec, &disk->store, note) != 0) {
+        return sim_fail(error_out, "%s", note);
     }
     disk->port = real_store_port(disk->store);
     return true;
 }
 
-void cli_disk_close(struct cli_disk *disk)
+void calibrate_disk_close(struct calibrate_disk *disk)
 {
     if (disk == NULL) {
         return;

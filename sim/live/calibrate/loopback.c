@@ -1,5 +1,5 @@
-/* Loopback, between two processes, through the network port of a real node. The other process answers each question
- * with as many bytes as it asks for. */
+/* Measures loopback between two processes, through the network port of a real node. A forked server responds to
+ * each request with as many bytes as the request asks for. */
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -13,43 +13,43 @@
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/net.h"
+#include "sim/base/memory.h"
 #include "sim/live/calibrate/measure.h"
-#include "sim/base/alloc.h"
 
-#define QUESTION_BYTES                                                                             \
-    256u /* as long as a request for a file; it begins with the length of its answer */
-#define PIECE_BYTES 65536u
-#define RATE_BYTES  (UINT64_C(64) << 20)
-#define TURN_COUNT  200u
-#define ROUND_NS    UINT64_C(100000000)
-#define PATIENCE_MS 5000u
+/* A request is as long as one for a file, and starts with the length of the response. */
+#define REQUEST_BYTES  256u
+#define PIECE_BYTES    65536u
+#define RATE_BYTES     (UINT64_C(64) << 20)
+#define EXCHANGE_COUNT 200u
+#define ROUND_NS       UINT64_C(100000000)
+#define TIMEOUT_MS     5000u
 
-/* One process's end. */
+/* The client's or the server's end of the connection. */
 struct end {
     uv_loop_t loop;
     struct real_net *net;
     struct rp_net_port port;
-    struct rp_block *block; /* owned; of PIECE_BYTES */
-    rp_conn conn;           /* that is in use; 0: none */
-    /* Who asks: */
+    struct rp_block *block; /* owned; has PIECE_BYTES */
+    rp_conn conn;           /* the current connection, or 0 */
+    /* The client uses these members. */
     bool is_connected;
     uint64_t received_bytes;
-    int error; /* RP_ERR_*: the connection is lost */
-    /* Who answers: */
-    uint8_t question[QUESTION_BYTES];
-    size_t question_bytes;
-    uint64_t owed_bytes;
+    int error; /* not zero once the connection is lost */
+    /* The server uses these members. */
+    uint8_t request[REQUEST_BYTES];
+    size_t request_bytes;
+    uint64_t unsent_bytes;
 };
 
-struct cli_line {
+struct calibrate_loopback {
     struct end end;
-    uv_timer_t guard;
-    bool is_late;
-    pid_t other;
+    uv_timer_t timeout;
+    bool is_timed_out;
+    pid_t server;
     char address[32];
 };
 
-/* ---- Both ------------------------------------------------------------------------------------------- */
+/* ---- Both ends ------------------------------------------------------------------------------- */
 
 static bool end_open(struct end *end, const char *address, const struct rp_net_events *events)
 {
@@ -66,17 +66,17 @@ static bool end_open(struct end *end, const char *address, const struct rp_net_e
     return end->port.listen(end->port.state) == 0;
 }
 
-/* ---- Who answers ------------------------------------------------------------------------------------- */
+/* ---- Server ---------------------------------------------------------------------------------- */
 
-static void answer(struct end *end)
+static void respond(struct end *end)
 {
-    while (end->owed_bytes > 0) {
-        size_t offered = end->owed_bytes < PIECE_BYTES ? (size_t)end->owed_bytes : PIECE_BYTES;
+    while (end->unsent_bytes > 0) {
+        size_t offered = end->unsent_bytes < PIECE_BYTES ? (size_t)end->unsent_bytes : PIECE_BYTES;
         struct rp_chunk chunk = rp_chunk_slice(rp_chunk_of(end->block), 0, offered);
         size_t taken = end->port.send(end->port.state, end->conn, chunk);
-        end->owed_bytes -= taken;
+        end->unsent_bytes -= taken;
         if (taken < offered) {
-            return; /* `writable` follows */
+            return; /* on_writable continues. */
         }
     }
 }
@@ -85,24 +85,24 @@ static void on_accepted(void *context, rp_conn conn)
 {
     struct end *end = context;
     end->conn = conn;
-    end->question_bytes = 0;
-    end->owed_bytes = 0;
+    end->request_bytes = 0;
+    end->unsent_bytes = 0;
 }
 
-static void on_question(void *context, rp_conn conn, struct rp_chunk chunk)
+static void on_request(void *context, rp_conn conn, struct rp_chunk chunk)
 {
     struct end *end = context;
-    size_t room = QUESTION_BYTES - end->question_bytes;
+    size_t room = REQUEST_BYTES - end->request_bytes;
     size_t taken = chunk.length_bytes < room ? chunk.length_bytes : room;
     if (conn != end->conn) {
         return;
     }
-    memcpy(end->question + end->question_bytes, rp_chunk_view(chunk).bytes, taken);
-    end->question_bytes += taken;
-    if (end->question_bytes == QUESTION_BYTES) {
-        end->question_bytes = 0;
-        memcpy(&end->owed_bytes, end->question, sizeof end->owed_bytes);
-        answer(end);
+    memcpy(end->request + end->request_bytes, rp_chunk_view(chunk).bytes, taken);
+    end->request_bytes += taken;
+    if (end->request_bytes == REQUEST_BYTES) {
+        end->request_bytes = 0;
+        memcpy(&end->unsent_bytes, end->request, sizeof end->unsent_bytes);
+        respond(end);
     }
 }
 
@@ -110,11 +110,11 @@ static void on_writable(void *context, rp_conn conn)
 {
     struct end *end = context;
     if (conn == end->conn) {
-        answer(end);
+        respond(end);
     }
 }
 
-static void on_asker_ended(void *context, rp_conn conn, int error)
+static void on_client_ended(void *context, rp_conn conn, int error)
 {
     struct end *end = context;
     if (error == 0) {
@@ -122,12 +122,12 @@ static void on_asker_ended(void *context, rp_conn conn, int error)
     }
 }
 
-/* Until it is killed. Says its port through the pipe. */
+/* Writes the port to the pipe, and serves until the process is killed. */
 static void serve(int pipe_fd)
 {
     struct end end = {.conn = 0};
-    const struct rp_net_events events = {&end,        on_accepted, NULL,
-                                         on_question, on_writable, on_asker_ended};
+    const struct rp_net_events events = {&end,       on_accepted, NULL,
+                                         on_request, on_writable, on_client_ended};
     unsigned port = end_open(&end, "127.0.0.1:0", &events) ? real_net_listen_port(end.net) : 0;
     ssize_t written = write(pipe_fd, &port, sizeof port);
     (void)close(pipe_fd);
@@ -136,7 +136,7 @@ static void serve(int pipe_fd)
     }
 }
 
-/* ---- Who asks ---------------------------------------------------------------------------------------- */
+/* ---- Client ---------------------------------------------------------------------------------- */
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
@@ -146,14 +146,14 @@ static void on_connected(void *context, rp_conn conn, int error)
     end->error = error;
 }
 
-static void on_answer(void *context, rp_conn conn, struct rp_chunk chunk)
+static void on_response(void *context, rp_conn conn, struct rp_chunk chunk)
 {
     struct end *end = context;
     (void)conn;
     end->received_bytes += chunk.length_bytes;
 }
 
-static void on_nothing(void *context, rp_conn conn)
+static void ignore_event(void *context, rp_conn conn)
 {
     (void)context;
     (void)conn;
@@ -166,102 +166,100 @@ static void on_ended(void *context, rp_conn conn, int error)
     end->error = error != 0 ? error : RP_ERR_RESET;
 }
 
-static void on_guard(uv_timer_t *guard)
+static void on_timeout(uv_timer_t *timeout)
 {
-    struct cli_line *line = guard->data;
-    line->is_late = true;
+    struct calibrate_loopback *loopback = timeout->data;
+    loopback->is_timed_out = true;
 }
 
-static bool is_going(const struct cli_line *line)
+static bool is_healthy(const struct calibrate_loopback *loopback)
 {
-    return line->end.error == 0 && !line->is_late;
+    return loopback->end.error == 0 && !loopback->is_timed_out;
 }
 
-static bool dial(struct cli_line *line)
+static bool dial(struct calibrate_loopback *loopback)
 {
-    struct end *end = &line->end;
+    struct end *end = &loopback->end;
     end->is_connected = false;
-    end->error = end->port.dial(end->port.state, rp_view_text(line->address), &end->conn);
-    while (is_going(line) && !end->is_connected) {
+    end->error = end->port.dial(end->port.state, rp_view_text(loopback->address), &end->conn);
+    while (is_healthy(loopback) && !end->is_connected) {
         (void)uv_run(&end->loop, UV_RUN_ONCE);
     }
-    return is_going(line);
+    return is_healthy(loopback);
 }
 
-static bool ask(struct cli_line *line, uint64_t answer_bytes)
+static bool ask(struct calibrate_loopback *loopback, uint64_t response_bytes)
 {
-    struct end *end = &line->end;
+    struct end *end = &loopback->end;
     struct rp_block *block = NULL;
-    uint8_t *question = NULL;
-    if (rp_block_new(sim_libc_alloc(), QUESTION_BYTES, &block, &question) != 0) {
-        end->error = RP_ERR_NOMEM;
-        return false;
-    }
-    memset(question, 0, QUESTION_BYTES);
-    memcpy(question, &answer_bytes, sizeof answer_bytes);
+    uint8_t *request = NULL;
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), REQUEST_BYTES, &block, &request));
+    memset(request, 0, REQUEST_BYTES);
+    memcpy(request, &response_bytes, sizeof response_bytes);
     end->received_bytes = 0;
     (void)end->port.send(end->port.state, end->conn, rp_chunk_of(block));
     rp_block_release(block);
-    while (is_going(line) && end->received_bytes < answer_bytes) {
+    while (is_healthy(loopback) && end->received_bytes < response_bytes) {
         (void)uv_run(&end->loop, UV_RUN_ONCE);
     }
-    return is_going(line);
+    return is_healthy(loopback);
 }
 
-/* As for a file: a connection of its own, a request, an answer. These are four ways. */
-static bool time_turn(struct cli_line *line, struct cli_samples *latency)
+/* Times a new connection, a request and a response, as for a fetch. Together they take four one-way trips. */
+static bool time_exchange(struct calibrate_loopback *loopback, struct calibrate_samples *latency)
 {
-    struct end *end = &line->end;
+    struct end *end = &loopback->end;
     uint64_t began_ns = uv_hrtime();
-    bool is_answered = dial(line) && ask(line, QUESTION_BYTES);
+    bool is_answered = dial(loopback) && ask(loopback, REQUEST_BYTES);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     end->port.close(end->port.state, end->conn);
     if (is_answered) {
-        cli_sample(latency, taken_s / 4);
+        calibrate_sample(latency, taken_s / 4);
     }
     return is_answered;
 }
 
-static bool time_rate(struct cli_line *line, struct cli_samples *rate)
+static bool time_rate(struct calibrate_loopback *loopback, struct calibrate_samples *rate)
 {
-    struct end *end = &line->end;
-    if (!dial(line)) {
+    struct end *end = &loopback->end;
+    if (!dial(loopback)) {
         return false;
     }
     uint64_t began_ns = uv_hrtime();
-    bool is_answered = ask(line, RATE_BYTES);
+    bool is_answered = ask(loopback, RATE_BYTES);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     end->port.close(end->port.state, end->conn);
     if (is_answered) {
-        cli_sample(rate, (double)RATE_BYTES / taken_s);
+        calibrate_sample(rate, (double)RATE_BYTES / taken_s);
     }
     return is_answered;
 }
 
-bool cli_measure_line(struct cli_line *line, struct cli_samples all[CLI_QUANTITY_COUNT],
-                      char note_out[CLI_NOTE_BYTES])
+bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
+                        struct sim_builder *error_out)
 {
     uint64_t began_ns = uv_hrtime();
-    (void)uv_timer_start(&line->guard, on_guard, PATIENCE_MS, 0);
+    (void)uv_timer_start(&loopback->timeout, on_timeout, TIMEOUT_MS, 0);
     bool is_good = true;
-    for (unsigned i = 0; is_good && i < TURN_COUNT && uv_hrtime() - began_ns < ROUND_NS; i += 1) {
-        is_good = time_turn(line, &all[CLI_NET_LATENCY]);
+    for (unsigned i = 0; is_good && i < EXCHANGE_COUNT && uv_hrtime() - began_ns < ROUND_NS;
+         i += 1) {
+        is_good = time_exchange(loopback, &all[CALIBRATE_NET_LATENCY]);
     }
-    is_good = is_good && time_rate(line, &all[CLI_NET_RATE]);
-    (void)uv_timer_stop(&line->guard);
+    is_good = is_good && time_rate(loopback, &all[CALIBRATE_NET_RATE]);
+    (void)uv_timer_stop(&loopback->timeout);
     if (!is_good) {
-        (void)snprintf(note_out, CLI_NOTE_BYTES, "loopback (%s): %s", line->address,
-                       line->is_late ? "no answer" : rp_strerror(line->end.error));
+        sim_fail(error_out, "loopback (%s): %s", loopback->address,
+                 loopback->is_timed_out ? "no answer" : rp_strerror(loopback->end.error));
     }
-    cli_round_end(&all[CLI_NET_LATENCY]);
-    cli_round_end(&all[CLI_NET_RATE]);
+    calibrate_round_end(&all[CALIBRATE_NET_LATENCY]);
+    calibrate_round_end(&all[CALIBRATE_NET_RATE]);
     return is_good;
 }
 
-/* ---- Life --------------------------------------------------------------------------------------------- */
+/* ---- Opening and closing --------------------------------------------------------------------- */
 
-/* In the child: never returns. */
-static void become_other(int pipe_fd, pid_t parent)
+/* Runs in the child, and never returns. */
+static void run_server(int pipe_fd, pid_t parent)
 {
 #ifdef __linux__
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -272,8 +270,8 @@ static void become_other(int pipe_fd, pid_t parent)
     _exit(EXIT_FAILURE);
 }
 
-/* Gives the port at which the other process listens; 0: there is none. */
-static unsigned start_other(struct cli_line *line)
+/* Returns the port of the server, or 0 if it did not start. */
+static unsigned start_server(struct calibrate_loopback *loopback)
 {
     int fds[2];
     unsigned port = 0;
@@ -281,56 +279,55 @@ static unsigned start_other(struct cli_line *line)
     if (pipe(fds) != 0) {
         return 0;
     }
-    line->other = fork();
-    if (line->other == 0) {
+    loopback->server = fork();
+    if (loopback->server == 0) {
         (void)close(fds[0]);
-        become_other(fds[1], parent);
+        run_server(fds[1], parent);
     }
     (void)close(fds[1]);
-    if (line->other < 0 || read(fds[0], &port, sizeof port) != (ssize_t)sizeof port) {
+    if (loopback->server < 0 || read(fds[0], &port, sizeof port) != (ssize_t)sizeof port) {
         port = 0;
     }
     (void)close(fds[0]);
     return port;
 }
 
-bool cli_line_open(struct cli_line **line_out, char note_out[CLI_NOTE_BYTES])
+bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
+                             struct sim_builder *error_out)
 {
-    struct cli_line *line = calloc(1, sizeof *line);
-    *line_out = line;
-    unsigned port = line == NULL ? 0 : start_other(line);
+    struct calibrate_loopback *loopback = sim_calloc(1, sizeof *loopback);
+    *loopback_out = loopback;
+    unsigned port = start_server(loopback);
     if (port != 0) {
-        const struct rp_net_events events = {&line->end, NULL,       on_connected,
-                                             on_answer,  on_nothing, on_ended};
-        (void)snprintf(line->address, sizeof line->address, "127.0.0.1:%u", port);
-        if (end_open(&line->end, "", &events) &&
-            uv_timer_init(&line->end.loop, &line->guard) == 0) {
-            line->guard.data = line;
+        const struct rp_net_events events = {&loopback->end, NULL,         on_connected,
+                                             on_response,    ignore_event, on_ended};
+        (void)snprintf(loopback->address, sizeof loopback->address, "127.0.0.1:%u", port);
+        if (end_open(&loopback->end, "", &events) &&
+            uv_timer_init(&loopback->end.loop, &loopback->timeout) == 0) {
+            loopback->timeout.data = loopback;
             return true;
         }
     }
-    (void)snprintf(note_out, CLI_NOTE_BYTES, "loopback: no process listens at 127.0.0.1: %s",
-                   strerror(errno));
-    return false;
+    return sim_fail(error_out, "loopback: no process listens at 127.0.0.1: %s", strerror(errno));
 }
 
-void cli_line_close(struct cli_line *line)
+void calibrate_loopback_close(struct calibrate_loopback *loopback)
 {
-    if (line == NULL) {
+    if (loopback == NULL) {
         return;
     }
-    if (line->other > 0) {
-        (void)kill(line->other, SIGKILL);
-        (void)waitpid(line->other, NULL, 0);
+    if (loopback->server > 0) {
+        (void)kill(loopback->server, SIGKILL);
+        (void)waitpid(loopback->server, NULL, 0);
     }
-    if (line->end.net != NULL) {
-        real_net_close(line->end.net);
+    if (loopback->end.net != NULL) {
+        real_net_close(loopback->end.net);
     }
-    if (line->guard.data != NULL) {
-        uv_close((uv_handle_t *)&line->guard, NULL);
-        (void)uv_run(&line->end.loop, UV_RUN_DEFAULT);
-        (void)uv_loop_close(&line->end.loop);
+    if (loopback->timeout.data != NULL) {
+        uv_close((uv_handle_t *)&loopback->timeout, NULL);
+        (void)uv_run(&loopback->end.loop, UV_RUN_DEFAULT);
+        (void)uv_loop_close(&loopback->end.loop);
     }
-    rp_block_release(line->end.block);
-    free(line);
+    rp_block_release(loopback->end.block);
+    free(loopback);
 }

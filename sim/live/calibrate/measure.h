@@ -1,72 +1,89 @@
-/* What `replisim calibrate` measures: the parts of a machine on which the time of replication depends, through the
- * ports that real nodes use. Each part is measured in short rounds, so that a disturbance shows as a difference
- * between them. */
+/* Measures the parts of a host that determine how long replication takes, through the ports that real nodes use.
+ * Each part is measured in short rounds, so that interference shows as a difference between rounds. */
 #ifndef REPLISIM_SIM_LIVE_CALIBRATE_MEASURE_H
 #define REPLISIM_SIM_LIVE_CALIBRATE_MEASURE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "sim/base/failure.h"
 
-#define CLI_ROUND_MAX  32
-#define CLI_SAMPLE_MAX 8192
-#define CLI_NOTE_BYTES 256
+#define CALIBRATE_ROUND_MAX  32
+#define CALIBRATE_SAMPLE_MAX 8192
 
-enum cli_quantity {
-    CLI_HASH_RATE,    /* bytes a second, of SHA-256 as nodes compute it */
-    CLI_DISK_READ,    /* bytes a second, of a file that was just written */
-    CLI_DISK_WRITE,   /* bytes a second, until they are durable */
-    CLI_DISK_LATENCY, /* seconds of a call that need not wait for the disk */
-    CLI_DISK_SYNC,    /* seconds that publishing takes beyond that */
-    CLI_NET_RATE,     /* bytes a second, between two processes */
-    CLI_NET_LATENCY,  /* seconds of one way: half of a question with its answer */
-    CLI_NET_REDIAL,   /* seconds, by the program's own constant */
-    CLI_NODE_RESTART, /* seconds that a process takes to start, and to end when told so */
-    CLI_QUANTITY_COUNT
+enum calibrate_quantity {
+    CALIBRATE_HASH_RATE,    /* bytes per second of SHA-256 */
+    CALIBRATE_DISK_READ,    /* bytes per second, for a file that was just written */
+    CALIBRATE_DISK_WRITE,   /* bytes per second, including the sync */
+    CALIBRATE_DISK_LATENCY, /* seconds for a call that does not wait for the disk */
+    CALIBRATE_DISK_SYNC,    /* additional seconds to make a file durable */
+    CALIBRATE_NET_RATE,     /* bytes per second between two processes */
+    CALIBRATE_NET_LATENCY,  /* seconds, one way */
+    CALIBRATE_NET_REDIAL,   /* seconds; a constant of the program */
+    CALIBRATE_NODE_RESTART, /* seconds for a node to start and to stop gracefully */
+    CALIBRATE_QUANTITY_COUNT
 };
 
-/* Of one quantity: its samples, and where each round ends. Rates have one sample a round. */
-struct cli_samples {
-    double values[CLI_SAMPLE_MAX];
+/* The samples of one quantity, and the index at which each round ends. A rate has one sample per round. */
+struct calibrate_samples {
+    double values[CALIBRATE_SAMPLE_MAX];
     size_t count;
-    size_t round_ends[CLI_ROUND_MAX];
+    size_t round_ends[CALIBRATE_ROUND_MAX];
     size_t round_count;
 };
-void cli_sample(struct cli_samples *samples, double value); /* beyond the last place: dropped */
-void cli_round_end(struct cli_samples *samples);
+void calibrate_sample(struct calibrate_samples *samples,
+                      double value); /* Drops the value if the array is full. */
+void calibrate_round_end(struct calibrate_samples *samples);
 
-/* Of all samples. */
-struct cli_spread {
-    double least;             /* but for one in twenty */
-    double low, median, high; /* the quartiles, and the median */
-    double
-        drift; /* how far the medians of the rounds lie apart, as a share of the median: half of them are nearer */
+/* Statistics over all samples of one quantity. */
+struct calibrate_spread {
+    double least;             /* the 5th percentile */
+    double low, median, high; /* the quartiles */
+    size_t round_count;
+    double drift; /* the interquartile range of the medians of the rounds, relative to the median */
 };
-struct cli_spread cli_spread_of(const struct cli_samples *samples);
+struct calibrate_spread calibrate_spread_of(const struct calibrate_samples *samples);
 
-/* The parts. Each call is a round, and adds to its samples. False: `note_out` says why, or the user interrupted it. */
+struct calibration {
+    struct calibrate_spread spreads[CALIBRATE_QUANTITY_COUNT];
+    double others_busy; /* the share of all CPU time that other processes used */
+};
 
-/* Signals that end the program are held back meanwhile, and asked for with this. */
-bool cli_calibrate_is_interrupted(void);
+enum calibrate_result {
+    CALIBRATE_DONE,
+    CALIBRATE_UNUSABLE,
+    CALIBRATE_FAILED,
+    CALIBRATE_INTERRUPTED
+};
 
-bool cli_measure_hash(struct cli_samples all[CLI_QUANTITY_COUNT], char note_out[CLI_NOTE_BYTES]);
+/* Measures everything in `folder`, which must be empty, and then removes the folder. The result is UNUSABLE if a
+ * measurement failed, and FAILED if the helper process did not start. */
+enum calibrate_result calibrate_all(const char *folder, struct calibration *calibration_out,
+                                    struct sim_builder *error_out);
 
-/* Its data goes to a folder below `folder`. */
-bool cli_measure_node(const char *folder, struct cli_samples all[CLI_QUANTITY_COUNT],
-                      char note_out[CLI_NOTE_BYTES]);
+/* Each function below that takes `all` measures one round, and adds samples to that array, which is indexed by
+ * quantity. It returns false after an error or an interrupt. */
 
-struct cli_disk; /* a store in a folder of its own */
-/* `folder` is made below a folder that exists. */
-bool cli_disk_open(const char *folder, struct cli_disk **disk_out, char note_out[CLI_NOTE_BYTES]);
-bool cli_measure_disk(struct cli_disk *disk, struct cli_samples all[CLI_QUANTITY_COUNT],
-                      char note_out[CLI_NOTE_BYTES]);
-void cli_disk_close(struct cli_disk *disk); /* NULL is fine; its folder stays */
+/* Returns true if SIGINT, SIGTERM or SIGHUP is pending. The caller of calibrate_all blocks these signals. */
+bool calibrate_is_interrupted(void);
 
-struct cli_line; /* to a process of its own, over loopback */
-/* Forks: before any thread is there. */
-bool cli_line_open(struct cli_line **line_out, char note_out[CLI_NOTE_BYTES]);
-bool cli_measure_line(struct cli_line *line, struct cli_samples all[CLI_QUANTITY_COUNT],
-                      char note_out[CLI_NOTE_BYTES]);
-void cli_line_close(struct cli_line *line); /* NULL is fine */
+void calibrate_hash(struct calibrate_samples *all);
+
+/* The node keeps its data below `folder`. */
+bool calibrate_node(const char *folder, struct calibrate_samples *all,
+                    struct sim_builder *error_out);
+
+struct calibrate_disk; /* a node's store */
+/* The parent of `folder` must exist. The caller closes the disk even after a failure. */
+bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
+                         struct sim_builder *error_out);
+bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
+                    struct sim_builder *error_out);
+void calibrate_disk_close(struct calibrate_disk *disk); /* Accepts NULL, and keeps the folder. */
+
+struct calibrate_loopback; /* a connection to a helper process */
+/* Forks, so it must be called before any thread starts. */
+bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
+                             struct sim_builder *error_out);
+bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
+                        struct sim_builder *error_out);
+void calibrate_loopback_close(struct calibrate_loopback *loopback); /* Accepts NULL. */
 
 #endif

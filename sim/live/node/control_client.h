@@ -12,28 +12,28 @@
 #define LIVE_CONTROL_ADDRESS "127.0.0.1:9300"
 #define LIVE_REASON_BYTES    256
 
-struct cli_request {
+struct live_request {
     const char *node; /* "host:port" */
     const char *method, *target;
-    const char *authorization; /* NULL: not signed */
+    const char *authorization; /* NULL if the request is not signed */
     bool skips_barrier;        /* protocol/uv/control/request.h */
-    int body_fd;               /* -1: none */
+    int body_fd;               /* -1 if there is no body */
     uint64_t body_bytes;
-    unsigned patience_s; /* for each step */
-    unsigned startup_s;  /* how long a refused connection is retried */
+    unsigned timeout_s; /* for connecting, and for each send or receive */
+    unsigned startup_s; /* how long a refused connection is retried */
 };
 
-struct cli_response {
+struct live_response {
     unsigned status;
-    char *text, *body; /* owned; the body is the end of the text, terminated */
+    char *text, *body; /* `text` is owned; `body` points into it */
 };
-void cli_response_clear(struct cli_response *response);
+void live_response_clear(struct live_response *response);
 
 /* Returns true if `node` has the form "host:port". */
-bool cli_control_is_address(const char *node);
+bool live_control_is_address(const char *node);
 
-/* False: `note_out` says why there is no answer. */
-bool cli_control_ask(const struct cli_request *request, struct cli_response *response_out,
-                     char note_out[256]);
+/* Returns false if there is no response, and writes why to `reason_out`. */
+bool live_control_ask(const struct live_request *request, struct live_response *response_out,
+                      char reason_out[LIVE_REASON_BYTES]);
 
 #endif

@@ -1,17 +1,18 @@
 #include "sim/live/node/node_drill.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
 
 #include "fault/clock.h"
-#include "protocol/base/error.h"
-#include "sim/base/alloc.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 #include "sim/engine/rng.h"
 
 struct node_drill {
     struct node_drill_spec spec;
-    struct rp_ports ports; /* borrowed: those of the process */
+    struct rp_ports ports; /* borrowed from the process */
     struct fault_disk *disk;
     struct fault_clock *clock;
     struct fault_hostile *hostile;
@@ -19,24 +20,25 @@ struct node_drill {
     struct rp_timer timer;
     rp_time_ns begin_ns;
     size_t next_step;
-    bool is_over, is_clock_wrong;
-    enum fault_hostile_kind misdeed;
-    rp_time_ns stuck_until_ns, hostile_until_ns; /* since the beginning; RP_TIME_NEVER: no limit */
+    bool is_over, has_clock_fault;
+    enum fault_hostile_kind hostile_kind;
+    rp_time_ns stuck_until_ns, hostile_until_ns; /* relative to begin_ns, or RP_TIME_NEVER */
 };
 
-/* ---- Telling ----------------------------------------------------------------------------------- */
+/* ---- Logging --------------------------------------------------------------------------------- */
 
-static void tell(const struct node_drill *drill, enum rp_log_level level, const char *text)
+static void write_log(const struct node_drill *drill, enum rp_log_level level, const char *text)
 {
     drill->ports.log.write(drill->ports.log.state, level, rp_view_text(text));
 }
 
-/* A fault begins or ends: in the log, and for readers of the trace. */
-static void note(const struct node_drill *drill, const char *mark, bool is_begin, const char *what)
+/* Records the start or end of a fault in the log and in the trace. */
+static void record_fault(const struct node_drill *drill, const char *mark, bool is_begin,
+                         const char *what)
 {
     char text[400];
     (void)snprintf(text, sizeof text, "fault %s: %.350s", is_begin ? "begins" : "ends", what);
-    tell(drill, RP_LOG_WARN, text);
+    write_log(drill, RP_LOG_WARN, text);
     if (drill->spec.trace != NULL) {
         node_trace_mark(drill->spec.trace, mark, rp_view_text(what));
     }
@@ -61,16 +63,16 @@ static void change_disk(struct node_drill *drill, enum fault_disk_kind kind, boo
     if (spec.has_free_bytes) {
         spec.free_bytes = fault_disk_left(drill->disk, free_bytes);
     }
-    if (kind ==
-        FAULT_DISK_STUCK) { /* it counts from now, also when it is as long as the last one */
+    /* A new stall starts now, even if its duration equals that of the previous one. */
+    if (kind == FAULT_DISK_STUCK) {
         spec.stuck_ns = 0;
         fault_disk_set(drill->disk, &spec, free_bytes);
     }
     fault_disk_change(&spec, kind, is_set, value);
     fault_disk_set(drill->disk, &spec, free_bytes);
     if (fault_disk_has(&spec, kind) || was_set) {
-        note(drill, fault_disk_is_healthy(&spec) ? "disk-right" : "disk",
-             fault_disk_has(&spec, kind), what);
+        record_fault(drill, fault_disk_is_healthy(&spec) ? "disk-right" : "disk",
+                     fault_disk_has(&spec, kind), what);
     }
 }
 
@@ -81,7 +83,7 @@ static void end_disk_fault(struct node_drill *drill, enum fault_disk_kind kind)
     change_disk(drill, kind, false, 0, what);
 }
 
-static void set_disk_right(struct node_drill *drill)
+static void repair_disk(struct node_drill *drill)
 {
     for (int kind = 0; kind < FAULT_DISK_COUNT; kind += 1) {
         if (fault_disk_has(fault_disk_spec(drill->disk), (enum fault_disk_kind)kind)) {
@@ -94,7 +96,7 @@ static void set_disk_right(struct node_drill *drill)
 static void step_disk(struct node_drill *drill, const struct script_drill_step *step)
 {
     if (step->is_right) {
-        set_disk_right(drill);
+        repair_disk(drill);
         return;
     }
     if (step->disk.kind == FAULT_DISK_STUCK) {
@@ -106,24 +108,25 @@ static void step_disk(struct node_drill *drill, const struct script_drill_step *
 
 /* ---- Clock ------------------------------------------------------------------------------------- */
 
-/* What drift has left stays in the monotonic clock, which never steps, and goes out of the wall clock. */
-static void set_clock_right(struct node_drill *drill)
+/* Resets the wall clock. The monotonic clock keeps its accumulated drift, because it must not jump. */
+static void repair_clock(struct node_drill *drill)
 {
-    const struct rp_clock_port *own = fault_clock_port(drill->clock), *sound = &drill->ports.clock;
-    if (drill->is_clock_wrong) {
+    const struct rp_clock_port *faulty = fault_clock_port(drill->clock),
+                               *real = &drill->ports.clock;
+    if (drill->has_clock_fault) {
         fault_clock_set_drift(drill->clock, 0);
         fault_clock_set_skew(drill->clock, 0);
         fault_clock_jump(drill->clock,
-                         sound->wall_unix_ns(sound->state) - own->wall_unix_ns(own->state));
-        note(drill, "clock-right", false, "clock");
+                         real->wall_unix_ns(real->state) - faulty->wall_unix_ns(faulty->state));
+        record_fault(drill, "clock-right", false, "clock");
     }
-    drill->is_clock_wrong = false;
+    drill->has_clock_fault = false;
 }
 
 static void step_clock(struct node_drill *drill, const struct script_drill_step *step)
 {
     if (step->is_right) {
-        set_clock_right(drill);
+        repair_clock(drill);
         return;
     }
     if (step->clock.has_skew) {
@@ -133,25 +136,25 @@ static void step_clock(struct node_drill *drill, const struct script_drill_step 
         fault_clock_set_drift(drill->clock, step->clock.drift_ppm);
     }
     fault_clock_jump(drill->clock, step->clock.jump_ns);
-    drill->is_clock_wrong = true;
-    note(drill, "clock", true, step->text);
+    drill->has_clock_fault = true;
+    record_fault(drill, "clock", true, step->text);
 }
 
-/* ---- Answers ----------------------------------------------------------------------------------- */
+/* ---- Hostile responses ----------------------------------------------------------------------- */
 
-static void set_honest(struct node_drill *drill)
+static void end_hostile(struct node_drill *drill)
 {
-    if (drill->misdeed != FAULT_HOSTILE_NONE) {
+    if (drill->hostile_kind != FAULT_HOSTILE_NONE) {
         char what[80];
-        (void)snprintf(what, sizeof what, "hostile %s", fault_hostile_name(drill->misdeed));
+        (void)snprintf(what, sizeof what, "hostile %s", fault_hostile_name(drill->hostile_kind));
         fault_hostile_set(drill->hostile, NULL);
-        note(drill, "hostile-right", false, what);
+        record_fault(drill, "hostile-right", false, what);
     }
-    drill->misdeed = FAULT_HOSTILE_NONE;
+    drill->hostile_kind = FAULT_HOSTILE_NONE;
     drill->hostile_until_ns = RP_TIME_NEVER;
 }
 
-static bool is_meant(void *context, struct rp_view path)
+static bool is_target_path(void *context, struct rp_view path)
 {
     const struct script_drill_step *step = context;
     for (size_t row = 0; row < step->path_count; row += 1) {
@@ -164,26 +167,26 @@ static bool is_meant(void *context, struct rp_view path)
 
 static void step_hostile(struct node_drill *drill, const struct script_drill_step *step)
 {
-    set_honest(drill);
+    end_hostile(drill);
     if (step->is_right) {
         return;
     }
     struct fault_hostile_spec spec = step->hostile;
     if (step->paths != NULL) {
         spec.context = (void *)(uintptr_t)step;
-        spec.matches = is_meant;
+        spec.matches = is_target_path;
     }
     fault_hostile_set(drill->hostile, &spec);
-    drill->misdeed = spec.kind;
+    drill->hostile_kind = spec.kind;
     if (step->hostile_ns != 0) {
         drill->hostile_until_ns = step->at_ns + step->hostile_ns;
     }
-    note(drill, "hostile", true, step->text);
+    record_fault(drill, "hostile", true, step->text);
 }
 
 /* ---- Time -------------------------------------------------------------------------------------- */
 
-static bool is_for(const struct node_drill *drill, const struct script_drill_step *step)
+static bool applies_here(const struct node_drill *drill, const struct script_drill_step *step)
 {
     return step->node == NULL || strcmp(step->node, drill->spec.config->node_id) == 0;
 }
@@ -211,8 +214,8 @@ static rp_time_ns next_due(const struct node_drill *drill)
     return drill->hostile_until_ns < due_ns ? drill->hostile_until_ns : due_ns;
 }
 
-/* The earliest that is due: what ends by itself does so before the next step. */
-static void go_on(struct node_drill *drill)
+/* Performs the earliest due action. A fault that expires ends before a step of the same time. */
+static void advance(struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     rp_time_ns due_ns = next_due(drill);
@@ -220,19 +223,19 @@ static void go_on(struct node_drill *drill)
         drill->stuck_until_ns = RP_TIME_NEVER;
         end_disk_fault(drill, FAULT_DISK_STUCK);
     } else if (drill->hostile_until_ns == due_ns) {
-        set_honest(drill);
+        end_hostile(drill);
     } else if (drill->next_step < script->step_count) {
         const struct script_drill_step *step = &script->steps[drill->next_step];
         drill->next_step += 1;
-        if (is_for(drill, step)) {
+        if (applies_here(drill, step)) {
             do_step(drill, step);
         }
     } else {
         drill->is_over = true;
-        set_disk_right(drill);
-        set_clock_right(drill);
-        set_honest(drill);
-        tell(drill, RP_LOG_INFO, "the drill is over");
+        repair_disk(drill);
+        repair_clock(drill);
+        end_hostile(drill);
+        write_log(drill, RP_LOG_INFO, "the drill is over");
     }
 }
 
@@ -241,21 +244,21 @@ static void on_due(void *context)
     struct node_drill *drill = context;
     const struct rp_clock_port *clock = &drill->ports.clock;
     while (!drill->is_over && next_due(drill) <= clock->now_ns(clock->state) - drill->begin_ns) {
-        go_on(drill);
+        advance(drill);
     }
     if (!drill->is_over) {
         clock->arm(clock->state, &drill->timer, drill->begin_ns + next_due(drill));
     }
 }
 
-/* ---- Life -------------------------------------------------------------------------------------- */
+/* ---- Start and end --------------------------------------------------------------------------- */
 
 static uint64_t draw(void *state)
 {
     return sim_rng_next(state);
 }
 
-static int decorate(struct node_drill *drill, struct rp_ports *ports)
+static void decorate(struct node_drill *drill, struct rp_ports *ports)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     const struct fault_disk_params disk = {
@@ -271,26 +274,24 @@ static int decorate(struct node_drill *drill, struct rp_ports *ports)
         .random = {&drill->hostile_random, draw},
         .traits = rp_release_traits(drill->spec.release),
     };
-    int error = fault_disk_new(&disk, &drill->disk);
-    error = error != 0 ? error : fault_hostile_new(&hostile, &drill->hostile);
-    error = error != 0 ? error : fault_clock_new(alloc, &ports->clock, &drill->clock);
-    if (error == 0) {
-        ports->store = *fault_disk_port(drill->disk);
-        ports->net = *fault_hostile_port(drill->hostile);
-        ports->clock = *fault_clock_port(drill->clock);
-    }
-    return error;
+    sim_must_succeed(fault_disk_new(&disk, &drill->disk));
+    sim_must_succeed(fault_hostile_new(&hostile, &drill->hostile));
+    sim_must_succeed(fault_clock_new(alloc, &ports->clock, &drill->clock));
+    ports->store = *fault_disk_port(drill->disk);
+    ports->net = *fault_hostile_port(drill->hostile);
+    ports->clock = *fault_clock_port(drill->clock);
 }
 
-#define NAMES_MAX 8 /* of those that are told */
+#define NAMES_MAX 8 /* node names in one log line */
 
-/* A misspelt name looks like that of another node, so whoever wrote the file gets to see both. */
-static void tell_names(const struct node_drill *drill)
+/* Logs the nodes that the drill names, because a misspelt name looks like another node. */
+static void log_other_nodes(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     const char *names[NAMES_MAX];
-    char text[NAMES_MAX * 80], *end = text;
-    size_t count = 0, room = sizeof text;
+    struct sim_builder text = {0};
+    size_t count = 0;
+    sim_builder_text(&text, "the drill does nothing here: it is for ");
     for (size_t index = 0; index < script->step_count && count < NAMES_MAX; index += 1) {
         const char *node = script->steps[index].node;
         size_t at = 0;
@@ -298,44 +299,36 @@ static void tell_names(const struct node_drill *drill)
             at += 1;
         }
         if (at == count) {
-            names[count] = node;
-            count += 1;
-            int length = snprintf(end, room, "%s%.70s", at == 0 ? "" : ", ", node);
-            end += length;
-            room -= (size_t)length;
+            names[count++] = node;
+            sim_builder_format(&text, "%s%.70s", at == 0 ? "" : ", ", node);
         }
     }
-    char whole[sizeof text + 400];
-    (void)snprintf(whole, sizeof whole,
-                   "the drill does nothing here: it is for %s%s, and this node is %.300s", text,
-                   count == NAMES_MAX ? ", ..." : "", drill->spec.config->node_id);
-    tell(drill, RP_LOG_WARN, whole);
+    sim_builder_format(&text, "%s, and this node is %.300s", count == NAMES_MAX ? ", ..." : "",
+                       drill->spec.config->node_id);
+    write_log(drill, RP_LOG_WARN, text.bytes);
+    sim_builder_clear(&text);
 }
 
-static void tell_beginning(const struct node_drill *drill)
+static void log_start(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     char text[200];
     size_t count = 0;
     for (size_t index = 0; index < script->step_count; index += 1) {
-        count += is_for(drill, &script->steps[index]);
+        count += applies_here(drill, &script->steps[index]);
     }
     (void)snprintf(text, sizeof text,
                    "a drill begins: %zu changes for this node in %.6g s, --faults-seed %" PRIu64,
                    count, (double)script->end_ns / (double)RP_NS_PER_S, drill->spec.seed);
-    tell(drill, RP_LOG_WARN, text);
+    write_log(drill, RP_LOG_WARN, text);
     if (count == 0 && script->step_count > 0) {
-        tell_names(drill);
+        log_other_nodes(drill);
     }
 }
 
-int node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports,
-                     struct node_drill **drill_out)
+struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports)
 {
-    struct node_drill *drill = rp_allocate_zeroed(sim_libc_alloc(), sizeof *drill);
-    if (drill == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_drill *drill = sim_calloc(1, sizeof *drill);
     struct rp_view node_id = rp_view_text(spec->config->node_id);
     drill->spec = *spec;
     drill->ports = *ports;
@@ -344,15 +337,10 @@ int node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports,
     drill->begin_ns = ports->clock.now_ns(ports->clock.state);
     sim_rng_init(&drill->disk_random, spec->seed, "disk", node_id, 0);
     sim_rng_init(&drill->hostile_random, spec->seed, "hostile", node_id, 0);
-    int error = decorate(drill, ports);
-    if (error != 0) {
-        node_drill_end(drill);
-        return error;
-    }
-    tell_beginning(drill);
+    decorate(drill, ports);
+    log_start(drill);
     on_due(drill);
-    *drill_out = drill;
-    return 0;
+    return drill;
 }
 
 const struct rp_net_events *node_drill_net_events(struct node_drill *drill,
@@ -370,5 +358,5 @@ void node_drill_end(struct node_drill *drill)
     fault_disk_free(drill->disk);
     fault_hostile_free(drill->hostile);
     fault_clock_free(drill->clock);
-    rp_release(sim_libc_alloc(), drill);
+    free(drill);
 }

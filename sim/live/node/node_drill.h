@@ -1,7 +1,8 @@
-/* `replisim node --faults FILE.lua`: the steps of a drill, done to a real node (docs/node.md, Drills).
+/* `replisim node --faults FILE.lua` applies the steps of a drill to a real node (docs/node.md, Drills).
  *
- * The decorators of fault/ stand between the node and the ports of its process, and a timer changes them. They act on the
- * node's files and its peer channel. Consensus and the control address have ports of their own, which stay sound. */
+ * The decorators of fault/ sit between the node and the ports of its process, and a timer reconfigures them. They
+ * affect the node's files and its peer channel. Consensus and the control address have their own ports, without
+ * faults. */
 #ifndef REPLISIM_SIM_LIVE_NODE_NODE_DRILL_H
 #define REPLISIM_SIM_LIVE_NODE_NODE_DRILL_H
 
@@ -15,19 +16,18 @@ struct node_drill;
 
 struct node_drill_spec {
     const struct script_drill *drill; /* borrowed */
-    uint64_t seed;                    /* of what happens by chance */
-    const struct rp_config *config;   /* borrowed; of the node */
+    uint64_t seed;                    /* the random seed of the faults */
+    const struct rp_config *config;   /* borrowed from the node */
     enum rp_release release;
-    struct node_trace *trace; /* borrowed; NULL: none */
+    struct node_trace *trace; /* borrowed; may be NULL */
 };
 
-/* Puts the decorators into `ports`; time counts from here. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports,
-                                 struct node_drill **drill_out);
-/* What the network is to tell, in place of the node's events. */
+/* Replaces the store, network and clock in `ports` by fault decorators, and starts the time of the drill. */
+struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports);
+/* Returns the callbacks that the network must call instead of the node's. */
 const struct rp_net_events *node_drill_net_events(struct node_drill *drill,
                                                   const struct rp_net_events *node_events);
-/* After the node is freed. NULL is fine. */
+/* Call this after the node is freed. Accepts NULL. */
 void node_drill_end(struct node_drill *drill);
 
 #endif

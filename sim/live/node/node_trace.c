@@ -10,32 +10,32 @@
 #include <unistd.h>
 
 #include "protocol/base/buffer.h"
-#include "protocol/base/panic.h"
 #include "sim/base/builder.h"
-#include "sim/cli/common/cli.h"
-#include "sim/base/alloc.h"
+#include "sim/base/failure.h"
+#include "sim/base/memory.h"
 #include "sim/engine/trace.h"
 
-#define WAITING_BYTES_MAX (UINT32_C(1) << 20)
-#define WRITE_BYTES       (UINT32_C(1) << 16) /* so much is written without waiting for the second */
-#define WRITE_NS          RP_NS_PER_S
-#define ALIVE_NS          (10 * RP_NS_PER_S)
+#define PENDING_BYTES_MAX (UINT32_C(1) << 20)
+#define WRITE_BYTES                                                                                \
+    (UINT32_C(1) << 16) /* This many bytes are written without waiting for the timer. */
+#define WRITE_NS RP_NS_PER_S
+#define ALIVE_NS (10 * RP_NS_PER_S)
 
 struct node_trace {
     const char *path;      /* borrowed */
-    char *node_id, *role;  /* owned */
-    struct rp_ports ports; /* borrowed: those of the process */
+    char *node_id;         /* owned */
+    struct rp_ports ports; /* borrowed from the process */
     int file;
     uint64_t number;
     struct sim_builder line; /* scratch */
-    struct rp_buffer waiting;
-    uint64_t lost_count; /* lines since there was no more room */
-    bool is_failing;     /* the last write failed, and the log knows */
+    struct rp_buffer pending;
+    uint64_t lost_count; /* lines dropped since the buffer became full */
+    bool is_failing;     /* The last write failed, and that was logged. */
     struct rp_timer write_timer, alive_timer;
 };
 
-/* Many, or with nonces: nothing that anybody looks for later. */
-static bool is_left_out(enum rp_observation_kind kind)
+/* Ignores observations that are too frequent or that contain nonces. */
+static bool is_ignored(enum rp_observation_kind kind)
 {
     switch (kind) {
     case RP_SEE_SERVE_BYTES:
@@ -50,7 +50,7 @@ static bool is_left_out(enum rp_observation_kind kind)
 
 /* ---- Writing ----------------------------------------------------------------------------------- */
 
-static void tell(const struct node_trace *trace, enum rp_log_level level, const char *what)
+static void write_log(const struct node_trace *trace, enum rp_log_level level, const char *what)
 {
     char text[400];
     (void)snprintf(text, sizeof text, "trace %.250s: %s", trace->path, what);
@@ -63,27 +63,27 @@ static void arm(struct node_trace *trace, struct rp_timer *timer, rp_time_ns spa
     clock->arm(clock->state, timer, clock->now_ns(clock->state) + span_ns);
 }
 
-/* A line that is written in part goes on where it ended. */
-static void write_waiting(struct node_trace *trace)
+/* After a partial write, the next call continues in the middle of the line. */
+static void write_pending(struct node_trace *trace)
 {
-    struct rp_buffer *waiting = &trace->waiting;
+    struct rp_buffer *pending = &trace->pending;
     size_t done = 0;
     int error = 0;
-    while (done < waiting->length_bytes && error == 0) {
-        ssize_t written = write(trace->file, waiting->bytes + done, waiting->length_bytes - done);
+    while (done < pending->length_bytes && error == 0) {
+        ssize_t written = write(trace->file, pending->bytes + done, pending->length_bytes - done);
         done += written > 0 ? (size_t)written : 0;
         error = written < 0 && errno != EINTR ? errno : 0;
     }
     if (done > 0) {
-        memmove(waiting->bytes, waiting->bytes + done, waiting->length_bytes - done);
-        waiting->length_bytes -= done;
+        memmove(pending->bytes, pending->bytes + done, pending->length_bytes - done);
+        pending->length_bytes -= done;
     }
     if (error != 0 && !trace->is_failing) {
         char text[120];
         (void)snprintf(text, sizeof text, "%s; lines will be missing", strerror(error));
-        tell(trace, RP_LOG_WARN, text);
+        write_log(trace, RP_LOG_WARN, text);
     } else if (error == 0 && trace->is_failing) {
-        tell(trace, RP_LOG_INFO, "written again");
+        write_log(trace, RP_LOG_INFO, "written again");
     }
     trace->is_failing = error != 0;
 }
@@ -91,13 +91,13 @@ static void write_waiting(struct node_trace *trace)
 static void on_write(void *context)
 {
     struct node_trace *trace = context;
-    write_waiting(trace);
-    if (trace->waiting.length_bytes > 0) {
+    write_pending(trace);
+    if (trace->pending.length_bytes > 0) {
         arm(trace, &trace->write_timer, WRITE_NS);
     }
 }
 
-/* False: there is no room. */
+/* Returns false if the buffer is full. */
 static bool put(struct node_trace *trace, struct sim_trace_record *record)
 {
     const struct rp_clock_port *clock = &trace->ports.clock;
@@ -105,8 +105,8 @@ static bool put(struct node_trace *trace, struct sim_trace_record *record)
     record->number = trace->number;
     record->node_id = rp_view_text(trace->node_id);
     sim_trace_line_set(&trace->line, record);
-    trace->line.bytes[trace->line.length_bytes] = '\n'; /* in place of its end */
-    if (rp_buffer_append(&trace->waiting,
+    trace->line.bytes[trace->line.length_bytes] = '\n'; /* replaces the terminating zero */
+    if (rp_buffer_append(&trace->pending,
                          rp_view_make(trace->line.bytes, trace->line.length_bytes + 1)) != 0) {
         return false;
     }
@@ -137,19 +137,19 @@ static void add(struct node_trace *trace, struct sim_trace_record *record)
     if (trace->lost_count > 0 || !put(trace, record)) {
         trace->lost_count += 1;
     }
-    if (trace->waiting.length_bytes >= WRITE_BYTES && !trace->is_failing) {
-        write_waiting(trace);
+    if (trace->pending.length_bytes >= WRITE_BYTES && !trace->is_failing) {
+        write_pending(trace);
     }
-    if (trace->waiting.length_bytes > 0 && !rp_timer_is_armed(&trace->write_timer)) {
+    if (trace->pending.length_bytes > 0 && !rp_timer_is_armed(&trace->write_timer)) {
         arm(trace, &trace->write_timer, WRITE_NS);
     }
 }
 
-void node_trace_see(struct node_trace *trace, const struct rp_observation *seen)
+void node_trace_observe(struct node_trace *trace, const struct rp_observation *observation)
 {
-    if (!is_left_out(seen->kind)) {
+    if (!is_ignored(observation->kind)) {
         struct sim_trace_record record = {
-            .sort = SIM_TRACE_OBSERVATION, .is_observation = true, .observation = *seen};
+            .sort = SIM_TRACE_OBSERVATION, .is_observation = true, .observation = *observation};
         add(trace, &record);
     }
 }
@@ -160,7 +160,7 @@ void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view 
     add(trace, &record);
 }
 
-/* A node at rest observes nothing; so a reader knows until when a life that was killed lasted. */
+/* An idle node observes nothing. This mark shows a reader how long a killed process was alive. */
 static void on_alive(void *context)
 {
     struct node_trace *trace = context;
@@ -168,10 +168,10 @@ static void on_alive(void *context)
     arm(trace, &trace->alive_timer, ALIVE_NS);
 }
 
-/* ---- Life -------------------------------------------------------------------------------------- */
+/* ---- Opening and closing --------------------------------------------------------------------- */
 
-/* Was an earlier life killed within a line? */
-static bool ends_in_line(int file)
+/* Returns true if an earlier process was killed in the middle of a line. */
+static bool has_partial_line(int file)
 {
     struct stat status;
     char last = '\n';
@@ -179,18 +179,19 @@ static bool ends_in_line(int file)
            pread(file, &last, 1, status.st_size - 1) == 1 && last != '\n';
 }
 
-/* -1: told. What is no file may have a slow reader, for whom the node does not wait. */
-static int open_file(const char *path)
+/* Returns -1 on an error. The file is non-blocking, so that a pipe with a slow reader cannot stall the node. */
+static int open_file(const char *path, struct sim_builder *error_out)
 {
     int file = open(path, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC | O_NONBLOCK, 0644);
     if (file < 0) {
-        cli_error("replisim node: --trace %s: %s", path, strerror(errno));
+        sim_fail(error_out, "--trace %s: %s", path, strerror(errno));
         return -1;
     }
     if (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        cli_error("replisim node: --trace %s: another process writes it; each node needs a file of "
-                  "its own",
-                  path);
+        sim_fail(error_out,
+                 "--trace %s: another process writes it; each node needs a file of "
+                 "its own",
+                 path);
         (void)close(file);
         return -1;
     }
@@ -198,28 +199,24 @@ static int open_file(const char *path)
 }
 
 struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
-                                   const struct rp_ports *ports)
+                                   const struct rp_ports *ports, struct sim_builder *error_out)
 {
-    int file = open_file(path);
+    int file = open_file(path, error_out);
     if (file < 0) {
         return NULL;
     }
-    struct node_trace *trace = calloc(1, sizeof *trace);
-    RP_ASSERT(trace != NULL); /* as for the lines themselves: sim/engine/trace.h */
+    struct node_trace *trace = sim_calloc(1, sizeof *trace);
     trace->path = path;
-    trace->node_id = strdup(config->node_id);
-    trace->role = strdup(config->role);
+    trace->node_id = sim_copy_text(config->node_id);
     trace->ports = *ports;
     trace->file = file;
-    rp_buffer_init(&trace->waiting, sim_libc_alloc(), WAITING_BYTES_MAX);
+    rp_buffer_init(&trace->pending, sim_libc_alloc(), PENDING_BYTES_MAX);
     trace->write_timer = (struct rp_timer){.fire = on_write, .context = trace};
     trace->alive_timer = (struct rp_timer){.fire = on_alive, .context = trace};
-    if (ends_in_line(file) && rp_buffer_append_byte(&trace->waiting, '\n') != 0) {
-        cli_error("replisim node: out of memory");
-        node_trace_close(trace);
-        return NULL;
+    if (has_partial_line(file)) {
+        sim_must_succeed(rp_buffer_append_byte(&trace->pending, '\n'));
     }
-    node_trace_mark(trace, "process", rp_view_text(trace->role));
+    node_trace_mark(trace, "process", rp_view_text(config->role));
     arm(trace, &trace->alive_timer, ALIVE_NS);
     return trace;
 }
@@ -229,11 +226,10 @@ void node_trace_close(struct node_trace *trace)
     if (trace == NULL) {
         return;
     }
-    write_waiting(trace);
+    write_pending(trace);
     (void)close(trace->file);
     sim_builder_clear(&trace->line);
-    rp_buffer_clear(&trace->waiting);
+    rp_buffer_clear(&trace->pending);
     free(trace->node_id);
-    free(trace->role);
     free(trace);
 }

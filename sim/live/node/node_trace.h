@@ -1,23 +1,24 @@
-/* `replisim node --trace FILE`: what a real node observes, in the lines of a simulated run (docs/node.md, Traces).
+/* `replisim node --trace FILE` records what a real node observes, in the format of a simulated run (docs/node.md).
  *
- * Lines wait in memory and are written once a second, so a kill costs the last second. A file that cannot be written
- * costs lines, never the node: the log says so once, and the trace itself how many there were. */
+ * Lines are buffered and written once a second, so a kill loses the last second. A write error loses lines but
+ * never stops the node: the log reports the error once, and the trace records how many lines were lost. */
 #ifndef REPLISIM_SIM_LIVE_NODE_NODE_TRACE_H
 #define REPLISIM_SIM_LIVE_NODE_NODE_TRACE_H
 
 #include "protocol/config.h"
 #include "protocol/observe.h"
 #include "protocol/ports.h"
+#include "sim/base/builder.h"
 
 struct node_trace;
 
-/* Appends to the file. `config` is the node's; clock and log are those of the process. NULL: told on standard error. */
+/* Opens the file for appending. The trace uses the clock and the log of `ports`. Returns NULL on an error. */
 struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
-                                   const struct rp_ports *ports);
-void node_trace_see(struct node_trace *trace, const struct rp_observation *seen);
-/* A fault that begins or ends, named as in simulated runs. */
+                                   const struct rp_ports *ports, struct sim_builder *error_out);
+void node_trace_observe(struct node_trace *trace, const struct rp_observation *seen);
+/* Records the start or end of a fault, under the name that simulated runs use. */
 void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view text);
-/* Writes what waits. NULL is fine. */
+/* Writes the buffered lines and frees the trace. Accepts NULL. */
 void node_trace_close(struct node_trace *trace);
 
 #endif

@@ -7,10 +7,10 @@
 #include "protocol/uv/control/control_auth.h"
 #include "protocol/uv/control/http.h"
 #include "protocol/uv/ports/random.h"
-#include "sim/base/alloc.h"
+#include "sim/base/memory.h"
 
-#define PATIENCE_S 600 /* a node stores a large file before it answers */
-#define STARTUP_S  3   /* a node that was just started may not listen yet */
+#define TIMEOUT_S 600 /* a node stores a large file before it answers */
+#define STARTUP_S 3   /* a node that was just started may not listen yet */
 
 struct attempt {
     char nonce[REAL_CONTROL_NONCE_HEX + 1];
@@ -33,7 +33,7 @@ static void send_once(const struct live_signed_request *request, const char *tar
                       struct attempt *attempt)
 {
     char authorization[REAL_CONTROL_AUTH_BYTES];
-    struct cli_response response;
+    struct live_response response;
     const struct real_control_key key = {rp_view_text(request->config->shared_secret),
                                          rp_view_text(request->config->cluster_name)};
     const struct real_control_order order = {.method = rp_view_text("POST"),
@@ -42,19 +42,19 @@ static void send_once(const struct live_signed_request *request, const char *tar
                                              .sha256 = rp_view_text(request->body_sha256),
                                              .nonce = rp_view_text(attempt->nonce),
                                              .time_unix_s = (int64_t)time(NULL)};
-    const struct cli_request http = {.node = request->node,
-                                     .method = "POST",
-                                     .target = target,
-                                     .authorization = authorization,
-                                     .skips_barrier = request->skips_barrier,
-                                     .body_fd = request->body_fd,
-                                     .body_bytes = request->body_bytes,
-                                     .patience_s = PATIENCE_S,
-                                     .startup_s = STARTUP_S};
+    const struct live_request http = {.node = request->node,
+                                      .method = "POST",
+                                      .target = target,
+                                      .authorization = authorization,
+                                      .skips_barrier = request->skips_barrier,
+                                      .body_fd = request->body_fd,
+                                      .body_bytes = request->body_bytes,
+                                      .timeout_s = TIMEOUT_S,
+                                      .startup_s = STARTUP_S};
     attempt->status = 0;
     if (real_control_sign(&key, &order, authorization) != 0) {
         (void)snprintf(attempt->reason, sizeof attempt->reason, "the request cannot be signed");
-    } else if (cli_control_ask(&http, &response, attempt->reason)) {
+    } else if (live_control_ask(&http, &response, attempt->reason)) {
         json_t *body = json_loads(response.body, 0, NULL);
         const char *reason = json_string_value(json_object_get(body, "error"));
         attempt->status = response.status;
@@ -64,7 +64,7 @@ static void send_once(const struct live_signed_request *request, const char *tar
                        : reason == NULL       ? "the node refused it without a reason"
                                               : reason);
         json_decref(body);
-        cli_response_clear(&response);
+        live_response_clear(&response);
     }
 }
 

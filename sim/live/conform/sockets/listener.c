@@ -9,7 +9,7 @@
 #include "protocol/uv/ports/net.h"
 #include "protocol/uv/ports/random.h"
 #include "protocol/wire/hasher.h"
-#include "sim/cli/common/cli.h"
+#include "sim/base/builder.h"
 #include "sim/live/conform/sockets/peer.h"
 #include "sim/live/conform/listen.h"
 
@@ -19,21 +19,18 @@
 static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 #define SIGNAL_COUNT (sizeof SIGNALS / sizeof SIGNALS[0])
 
-const struct conform_suite CLI_PULLER_SUITE = {
-    conform_listen_count, conform_listen_at,
-    "The node must lead its cluster: are secret, cluster name, release and clock right, too?"};
-
 /* The node under test, or one of --voters. */
 struct member {
     char address[ADDRESS_BYTES];
-    struct cli_peer peer;
+    struct conform_peer peer;
     struct conform_port port;
     struct conform_spec spec;
     struct conform_session *session;  /* owned */
-    char node_id[CONFORM_NOTE_BYTES]; /* "": it is down */
+    char node_id[CONFORM_NOTE_BYTES]; /* empty if the member is down */
 };
 
 struct run {
+    const struct conform_socket_options *options;
     struct member members[1 + VOTER_COUNT_MAX]; /* the first is the node under test */
     size_t member_count;
     uv_loop_t loop;
@@ -42,8 +39,7 @@ struct run {
     struct real_net *net;
     struct rp_hasher *hasher;
     struct conform_listener *listener;
-    struct conform_report *report;
-    size_t told_count;
+    size_t reported_count;
     bool is_judged[CONFORM_LISTEN_MAX];
     bool is_interrupted, is_over;
     int error;
@@ -51,38 +47,38 @@ struct run {
 
 /* ---- The majority --------------------------------------------------------------------------------- */
 
-/* Errors: RP_ERR_NOMEM; RP_ERR_IO, after printing an error. */
+/* Errors: RP_ERR_NOMEM; RP_ERR_IO, after a message. */
 static int add_member(struct run *run, const struct conform_spec *spec, struct rp_view address,
                       bool is_own)
 {
     char note[CONFORM_NOTE_BYTES];
     if (run->member_count > VOTER_COUNT_MAX || address.length_bytes >= ADDRESS_BYTES) {
-        cli_error("replisim conform: --voters: takes at most %d addresses of %d characters",
-                  VOTER_COUNT_MAX, (int)ADDRESS_BYTES - 1);
+        run->options->on_message("--voters: takes at most %d addresses of %d characters",
+                                 VOTER_COUNT_MAX, (int)ADDRESS_BYTES - 1);
         return RP_ERR_IO;
     }
     struct member *member = &run->members[run->member_count++];
     (void)snprintf(member->address, sizeof member->address, "%.*s", (int)address.length_bytes,
                    (const char *)address.bytes);
-    if (cli_peer_find(member->address, is_own, getaddrinfo, &member->peer, note) !=
-        CLI_PEER_FOUND) {
-        cli_error("replisim conform: --voters \"%s\": %s", member->address, note);
+    if (conform_peer_find(member->address, is_own, getaddrinfo, &member->peer, note) !=
+        CONFORM_PEER_FOUND) {
+        run->options->on_message("--voters \"%s\": %s", member->address, note);
         return RP_ERR_IO;
     }
-    member->port = cli_peer_port(&member->peer);
+    member->port = conform_peer_port(&member->peer);
     member->spec = *spec;
     member->spec.port = &member->port;
     int error = conform_session_new(&member->spec, &member->session);
     return error != 0 ? error : conform_ask_name(member->session, member->node_id);
 }
 
-static bool says_no_vote(const struct cli_listen_options *options)
+static bool says_no_vote(const struct conform_socket_options *options)
 {
     return options->voters != NULL && strcmp(options->voters, "none") == 0;
 }
 
 static int add_members(struct run *run, const struct conform_spec *spec,
-                       const struct cli_listen_options *options)
+                       const struct conform_socket_options *options)
 {
     int error = add_member(run, spec, rp_view_text(options->peer_address), options->is_own);
     const char *rest = says_no_vote(options) ? NULL : options->voters;
@@ -108,7 +104,7 @@ static bool is_listed_before(const struct run *run, size_t index)
     return false;
 }
 
-/* Returns false after printing an error. */
+/* Returns false after a message. */
 static bool keeps_majority(const struct run *run)
 {
     size_t voter_count = 0, up_count = 0;
@@ -122,21 +118,26 @@ static bool keeps_majority(const struct run *run)
     if (up_count >= majority_count) {
         return true;
     }
-    cli_error("replisim conform: --listen: not joining, since the cluster would lose its majority: "
-              "with the suite it has %zu voters and needs %zu healthy ones, but has %zu",
-              voter_count + 1, majority_count, up_count);
+    struct sim_builder text = {0};
+    sim_builder_format(&text,
+                       "--listen: not joining, since the cluster would lose its majority: "
+                       "with the suite it has %zu voters and needs %zu healthy ones, but has %zu",
+                       voter_count + 1, majority_count, up_count);
     for (size_t i = 0; i < run->member_count; i++) {
         if (run->members[i].node_id[0] == '\0') {
-            cli_error("  %s does not answer a heartbeat; if it is up, check --release",
-                      run->members[i].address);
+            sim_builder_format(&text,
+                               "\n  %s does not answer a heartbeat; if it is up, check --release",
+                               run->members[i].address);
         }
     }
+    run->options->on_message("%s", text.bytes);
+    sim_builder_clear(&text);
     return false;
 }
 
 /* The peer channel reveals the members only to a node that has joined, so the user must name them.
- * Errors: RP_ERR_NOMEM; RP_ERR_IO, after printing an error. */
-static int check_join_is_safe(struct run *run, const struct cli_listen_options *options)
+ * Errors: RP_ERR_NOMEM; RP_ERR_IO, after a message. */
+static int check_join_is_safe(struct run *run, const struct conform_socket_options *options)
 {
     enum conform_vote vote = CONFORM_VOTE_UNKNOWN;
     int error = conform_ask_vote(run->members[0].session, &vote);
@@ -148,13 +149,13 @@ static int check_join_is_safe(struct run *run, const struct cli_listen_options *
         return keeps_majority(run) ? 0 : RP_ERR_IO;
     }
     bool is_arc = vote == CONFORM_VOTE_GIVEN;
-    cli_error("replisim conform: --listen: not joining, since the cluster could lose its majority: "
-              "%s %s the suite a vote, which it never casts. One of these is needed:\n"
-              "  - at least 2 healthy voters, and --voters with the addresses of all voters\n"
-              "  - Arc 26.09.2 or later, where only writers vote, and --release arc-26.09%s",
-              run->report->address,
-              is_arc ? "is an Arc before 26.09.2, and would give" : "may give",
-              is_arc ? "" : "\n  - a node that gives a compactor no vote, and --voters none");
+    run->options->on_message(
+        "--listen: not joining, since the cluster could lose its majority: "
+        "%s %s the suite a vote, which it never casts. One of these is needed:\n"
+        "  - at least 2 healthy voters, and --voters with the addresses of all voters\n"
+        "  - Arc 26.09.2 or later, where only writers vote, and --release arc-26.09%s",
+        options->peer_name, is_arc ? "is an Arc before 26.09.2, and would give" : "may give",
+        is_arc ? "" : "\n  - a node that gives a compactor no vote, and --voters none");
     return RP_ERR_IO;
 }
 
@@ -165,25 +166,25 @@ static void leave(const struct run *run)
         const struct member *member = &run->members[i];
         if (!is_listed_before(run, i) && !conform_leave(member->session) &&
             member->node_id[0] != '\0') {
-            cli_error("replisim conform: %s did not take the leave notice. If its cluster still "
-                      "lists " CONFORM_NODE_ID ", remove that member (Arc: DELETE "
-                      "/api/v1/cluster/nodes/" CONFORM_NODE_ID ")",
-                      member->address);
+            run->options->on_message("%s did not take the leave notice. If its cluster still "
+                                     "lists " CONFORM_NODE_ID ", remove that member (Arc: DELETE "
+                                     "/api/v1/cluster/nodes/" CONFORM_NODE_ID ")",
+                                     member->address);
         }
     }
 }
 
 /* ---- Events --------------------------------------------------------------------------------------- */
 
-/* Items end in any order, and are told in that of the catalogue. */
+/* Items finish in any order, and are reported in the order of the catalogue. */
 static void on_judged(void *context, size_t index)
 {
     struct run *run = context;
     run->is_judged[index] = true;
-    while (run->told_count < conform_listen_count() && run->is_judged[run->told_count]) {
-        conform_report_add(run->report, run->told_count,
-                           conform_listener_result(run->listener, run->told_count));
-        run->told_count += 1;
+    while (run->reported_count < conform_listen_count() && run->is_judged[run->reported_count]) {
+        run->options->on_result(run->options->context, run->reported_count,
+                                conform_listener_result(run->listener, run->reported_count));
+        run->reported_count += 1;
     }
 }
 
@@ -201,17 +202,17 @@ static void on_signal(uv_signal_t *handle, int number)
     (void)number;
     if (!run->is_interrupted && !run->is_over) {
         run->is_interrupted = true;
-        cli_error("replisim conform: interrupted; leaving the cluster");
+        run->options->on_message("interrupted; leaving the cluster");
         conform_listener_cancel(run->listener);
     }
 }
 
-/* Why it cannot listen. */
+/* The network port logs only why it cannot listen. */
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
-    (void)state;
+    const struct run *run = state;
     (void)level;
-    cli_error("replisim conform: --listen: %.*s", (int)text.length_bytes, (const char *)text.bytes);
+    run->options->on_message("--listen: %.*s", (int)text.length_bytes, (const char *)text.bytes);
 }
 
 /* ---- The run -------------------------------------------------------------------------------------- */
@@ -260,9 +261,8 @@ static int check(struct run *run, const struct conform_listen_spec *spec)
     }
     error = run->error;
     if (error == RP_ERR_NOT_LEADER) {
-        cli_error(
-            "replisim conform: --listen needs the node that leads the cluster: name %s instead",
-            conform_listener_leader(run->listener));
+        run->options->on_message("--listen needs the node that leads the cluster: name %s instead",
+                                 conform_listener_leader(run->listener));
         error = RP_ERR_IO;
     }
     conform_listener_free(run->listener);
@@ -270,7 +270,7 @@ static int check(struct run *run, const struct conform_listen_spec *spec)
     return error;
 }
 
-/* The address as it was given, with the port that it listens at. */
+/* Writes the given host with the port that was bound. */
 static void write_own_address(const struct run *run, const char *given,
                               char text_out[ADDRESS_BYTES])
 {
@@ -280,12 +280,12 @@ static void write_own_address(const struct run *run, const char *given,
 }
 
 static int open_and_check(struct run *run, const struct conform_spec *spec,
-                          const struct cli_listen_options *options)
+                          const struct conform_socket_options *options)
 {
     const char *own_address = options->own_address;
     char address[ADDRESS_BYTES];
     const struct real_net_spec net = {.listen_address = rp_view_text(own_address),
-                                      .log = {NULL, on_log}};
+                                      .log = {run, on_log}};
     int error = real_net_new(spec->alloc, &run->loop, &net, &run->net);
     if (error != 0) {
         return error;
@@ -319,7 +319,7 @@ static int open_and_check(struct run *run, const struct conform_spec *spec,
 }
 
 static int run_loop(struct run *run, const struct conform_spec *spec,
-                    const struct cli_listen_options *options)
+                    const struct conform_socket_options *options)
 {
     (void)signal(SIGPIPE, SIG_IGN);
     if (uv_loop_init(&run->loop) != 0) {
@@ -339,17 +339,17 @@ static int run_loop(struct run *run, const struct conform_spec *spec,
     return error;
 }
 
-int cli_conform_listen(const struct conform_spec *spec, const struct cli_listen_options *options,
-                       struct conform_report *report)
+int conform_listen_on_socket(const struct conform_spec *spec,
+                             const struct conform_socket_options *options)
 {
-    struct run run = {.report = report};
+    struct run run = {.options = options};
     int error = add_members(&run, spec, options);
     if (error == 0) {
         error = run_loop(&run, spec, options);
     }
     for (size_t i = 0; i < run.member_count; i++) {
         conform_session_free(run.members[i].session);
-        cli_peer_clear(&run.members[i].peer);
+        conform_peer_clear(&run.members[i].peer);
     }
     return error;
 }

@@ -5,22 +5,25 @@
 #ifndef REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 #define REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 
-#include "sim/cli/views/conform_report.h"
+#include "sim/live/conform/conform.h"
 
-extern const struct conform_suite CLI_PULLER_SUITE;
-
-struct cli_listen_options {
-    const char *own_address;  /* where the suite listens and the node dials it; port 0: any */
-    const char *peer_address; /* of the node, as it was reached */
-    const char *voters;       /* the value of --voters; NULL: not given */
+struct conform_socket_options {
+    const char *own_address; /* where the suite listens and the node dials it; port 0 selects any */
+    const char *peer_address; /* the numeric address of the node */
+    const char *peer_name;    /* the address as the user gave it */
+    const char *voters;       /* the value of --voters; NULL if not given */
     bool is_own;              /* the voters may be on other hosts */
+    /* Receives the results in the order of the catalogue. */
+    void (*on_result)(void *context, size_t index, const struct conform_result *result);
+    void *context;
+    /* Receives errors and notices at once, because leaving the cluster may still take seconds. */
+    bool (*on_message)(const char *format, ...) __attribute__((format(printf, 1, 2)));
 };
 
-/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the node is not the
+/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after a message: it cannot listen, must not join, or the node is not the
  * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal); RP_ERR_UNSUPPORTED (the release takes no registrations
  * from others). */
-RP_MUST_USE int cli_conform_listen(const struct conform_spec *spec,
-                                   const struct cli_listen_options *options,
-                                   struct conform_report *report);
+RP_MUST_USE int conform_listen_on_socket(const struct conform_spec *spec,
+                                         const struct conform_socket_options *options);
 
 #endif

@@ -2,21 +2,20 @@
 
 #include <errno.h>
 #include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
-#include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "protocol/uv/ports/address.h"
 #include "protocol/uv/ports/random.h"
 #include "protocol/uv/ports/tls.h"
+#include "sim/live/tcp.h"
 
-#define DIAL_PATIENCE_S 5
+#define DIAL_TIMEOUT_S 5
 
-/* ---- Where it is ------------------------------------------------------------------------------- */
+/* ---- Addresses ------------------------------------------------------------------------------- */
 
 static bool is_loopback(const struct sockaddr *address)
 {
@@ -34,10 +33,10 @@ static bool is_loopback(const struct sockaddr *address)
            (IN6_IS_ADDR_V4MAPPED(&ipv6.sin6_addr) && ipv6.sin6_addr.s6_addr[12] == 127);
 }
 
-/* "0.0.0.0" and "::" are where one listens, and nobody can dial them. */
-static bool is_any(const struct sockaddr *address)
+/* A process can listen at "0.0.0.0" or "::", but peers cannot dial these addresses. */
+static bool is_wildcard(const struct sockaddr *address)
 {
-    static const uint8_t NOTHING[16] = {0};
+    static const uint8_t ZEROS[16] = {0};
     struct sockaddr_in ipv4;
     struct sockaddr_in6 ipv6;
     if (address->sa_family == AF_INET) {
@@ -48,7 +47,7 @@ static bool is_any(const struct sockaddr *address)
         return false;
     }
     memcpy(&ipv6, address, sizeof ipv6);
-    return memcmp(&ipv6.sin6_addr, NOTHING, sizeof NOTHING) == 0;
+    return memcmp(&ipv6.sin6_addr, ZEROS, sizeof ZEROS) == 0;
 }
 
 static bool is_all_loopback(const struct addrinfo *list)
@@ -61,39 +60,40 @@ static bool is_all_loopback(const struct addrinfo *list)
     return true;
 }
 
-enum cli_found cli_peer_find(const char *address, bool is_own, cli_resolve resolve,
-                             struct cli_peer *peer_out, char note_out[CONFORM_NOTE_BYTES])
+enum conform_peer_result conform_peer_find(const char *address, bool is_own,
+                                           conform_resolver resolve, struct conform_peer *peer_out,
+                                           char note_out[CONFORM_NOTE_BYTES])
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct real_address parts;
-    *peer_out = (struct cli_peer){NULL};
+    *peer_out = (struct conform_peer){NULL};
     if (real_address_parse(rp_view_text(address), &parts) != 0 || parts.host[0] == '\0') {
         (void)snprintf(note_out, CONFORM_NOTE_BYTES, "is no address as in 127.0.0.1:9100");
-        return CLI_PEER_UNKNOWN;
+        return CONFORM_PEER_UNKNOWN;
     }
     int status = resolve(parts.host, parts.port, &hints, &peer_out->addresses);
     if (status != 0) {
         peer_out->addresses = NULL;
         (void)snprintf(note_out, CONFORM_NOTE_BYTES, "%s", gai_strerror(status));
-        return CLI_PEER_UNKNOWN;
+        return CONFORM_PEER_UNKNOWN;
     }
-    if (is_any(peer_out->addresses->ai_addr)) {
-        cli_peer_clear(peer_out);
+    if (is_wildcard(peer_out->addresses->ai_addr)) {
+        conform_peer_clear(peer_out);
         (void)snprintf(note_out, CONFORM_NOTE_BYTES, "is no address that others can dial");
-        return CLI_PEER_UNKNOWN;
+        return CONFORM_PEER_UNKNOWN;
     }
     if (!is_own && !is_all_loopback(peer_out->addresses)) {
-        cli_peer_clear(peer_out);
+        conform_peer_clear(peer_out);
         (void)snprintf(
             note_out, CONFORM_NOTE_BYTES,
             "is not on this machine's loopback; the suite says wrong things on purpose, so "
             "say --i-own-this-peer if it is yours");
-        return CLI_PEER_FOREIGN;
+        return CONFORM_PEER_FOREIGN;
     }
-    return CLI_PEER_FOUND;
+    return CONFORM_PEER_FOUND;
 }
 
-void cli_peer_clear(struct cli_peer *peer)
+void conform_peer_clear(struct conform_peer *peer)
 {
     if (peer->addresses != NULL) {
         freeaddrinfo(peer->addresses);
@@ -103,37 +103,13 @@ void cli_peer_clear(struct cli_peer *peer)
 
 /* ---- Connections ------------------------------------------------------------------------------- */
 
-static int connect_to(const struct addrinfo *address)
-{
-    const struct timeval patience = {.tv_sec = DIAL_PATIENCE_S};
-    const int is_at_once = 1;
-    int connection = socket(address->ai_family, address->ai_socktype, address->ai_protocol);
-    if (connection < 0) {
-        return -1;
-    }
-    (void)setsockopt(connection, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof patience);
-    (void)setsockopt(connection, IPPROTO_TCP, TCP_NODELAY, &is_at_once, sizeof is_at_once);
-    if (connect(connection, address->ai_addr, address->ai_addrlen) != 0) {
-        int reason = errno;
-        (void)close(connection);
-        errno = reason == EINPROGRESS ? ETIMEDOUT : reason;
-        return -1;
-    }
-    return connection;
-}
-
 static int dial(void *state)
 {
-    const struct cli_peer *peer = state;
-    int connection = -1;
-    for (const struct addrinfo *at = peer->addresses; at != NULL && connection < 0;
-         at = at->ai_next) {
-        connection = connect_to(at);
-    }
-    return connection;
+    const struct conform_peer *peer = state;
+    return live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
 }
 
-bool cli_peer_reached(int connection, char address_out[CLI_PEER_ADDRESS_BYTES])
+bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEER_ADDRESS_BYTES])
 {
     struct sockaddr_storage address;
     socklen_t address_bytes = sizeof address;
@@ -146,7 +122,7 @@ bool cli_peer_reached(int connection, char address_out[CLI_PEER_ADDRESS_BYTES])
         errno = EAFNOSUPPORT;
         return false;
     }
-    (void)snprintf(address_out, CLI_PEER_ADDRESS_BYTES,
+    (void)snprintf(address_out, CONFORM_PEER_ADDRESS_BYTES,
                    address.ss_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
     return true;
 }
@@ -162,42 +138,35 @@ static void hang_up(void *state, int connection)
 static bool send_all(void *state, int connection, struct rp_view bytes)
 {
     (void)state;
-    while (bytes.length_bytes > 0) {
-        ssize_t sent = send(connection, bytes.bytes, bytes.length_bytes, MSG_NOSIGNAL);
-        if (sent <= 0) {
-            return false;
-        }
-        bytes = rp_view_make(bytes.bytes + sent, bytes.length_bytes - (size_t)sent);
-    }
-    return true;
+    return live_tcp_send(connection, bytes);
 }
 
-static enum conform_received receive(void *state, int connection, rp_time_ns patience_ns,
-                                     uint8_t *room, size_t room_bytes, size_t *length_out)
+static enum conform_received receive(void *state, int connection, rp_time_ns timeout_ns,
+                                     uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
 {
     (void)state;
     struct pollfd wait = {.fd = connection, .events = POLLIN};
     *length_out = 0;
-    if (poll(&wait, 1, (int)(patience_ns / RP_NS_PER_MS)) <= 0) {
+    if (poll(&wait, 1, (int)(timeout_ns / RP_NS_PER_MS)) <= 0) {
         return CONFORM_SILENT;
     }
-    ssize_t length = recv(connection, room, room_bytes, 0);
+    ssize_t length = recv(connection, buffer, buffer_bytes, 0);
     if (length <= 0) {
-        return CONFORM_ENDED; /* a reset is an end, too: the peer left bytes of ours unread */
+        return CONFORM_ENDED; /* The peer resets the connection if it left our bytes unread. */
     }
     *length_out = (size_t)length;
     return CONFORM_RECEIVED;
 }
 
 /* Go's TLS server closes the connection on plain bytes without an alert, so only a real handshake reveals it. */
-bool cli_peer_speaks_tls(struct cli_peer *peer, const struct rp_alloc *alloc)
+bool conform_peer_speaks_tls(struct conform_peer *peer, const struct rp_alloc *alloc)
 {
     enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
     uint8_t hello[4096], record_type = 0;
     size_t hello_bytes = real_tls_client_hello(alloc, hello, sizeof hello), length = 0;
     int connection = hello_bytes == 0 ? -1 : dial(peer);
     if (connection >= 0 && send_all(peer, connection, rp_view_make(hello, hello_bytes))) {
-        (void)receive(peer, connection, DIAL_PATIENCE_S * RP_NS_PER_S, &record_type, 1, &length);
+        (void)receive(peer, connection, DIAL_TIMEOUT_S * RP_NS_PER_S, &record_type, 1, &length);
     }
     hang_up(peer, connection);
     return record_type == RECORD_ALERT || record_type == RECORD_HANDSHAKE;
@@ -227,7 +196,7 @@ static void pause_for(void *state, rp_time_ns span_ns)
     (void)nanosleep(&span, NULL);
 }
 
-struct conform_port cli_peer_port(struct cli_peer *peer)
+struct conform_port conform_peer_port(struct conform_peer *peer)
 {
     return (struct conform_port){
         .state = peer,

@@ -1,7 +1,7 @@
-/* The peer under test: where it is, and connections to it.
+/* The address of the node under test, and connections to it.
  *
- * The suite sends wrong requests on purpose, so it may only reach a peer of whoever runs it. A name is resolved once;
- * the addresses that it gave are judged, and no others are dialled. */
+ * The suite sends invalid requests on purpose, so it may only reach a node that its user owns. A name is resolved
+ * once. The resulting addresses are checked, and no others are dialled. */
 #ifndef REPLISIM_SIM_LIVE_CONFORM_SOCKETS_PEER_H
 #define REPLISIM_SIM_LIVE_CONFORM_SOCKETS_PEER_H
 
@@ -9,29 +9,30 @@
 
 #include "sim/live/conform/conform.h"
 
-/* As getaddrinfo, whose result freeaddrinfo takes. */
-typedef int (*cli_resolve)(const char *host, const char *port, const struct addrinfo *hints,
-                           struct addrinfo **list_out);
+/* Has the contract of getaddrinfo; the result is released with freeaddrinfo. */
+typedef int (*conform_resolver)(const char *host, const char *port, const struct addrinfo *hints,
+                                struct addrinfo **list_out);
 
-struct cli_peer {
+struct conform_peer {
     struct addrinfo *addresses; /* owned */
 };
 
-enum cli_found { CLI_PEER_FOUND, CLI_PEER_UNKNOWN, CLI_PEER_FOREIGN };
+enum conform_peer_result { CONFORM_PEER_FOUND, CONFORM_PEER_UNKNOWN, CONFORM_PEER_FOREIGN };
 
-/* "127.0.0.1:9100", "localhost:9100", "[::1]:9100". Dials nothing. FOREIGN: one of its addresses is not of this
- * machine's loopback, and the caller did not say that the peer is theirs. `note_out` says why none was found. */
-enum cli_found cli_peer_find(const char *address, bool is_own, cli_resolve resolve,
-                             struct cli_peer *peer_out, char note_out[CONFORM_NOTE_BYTES]);
-void cli_peer_clear(struct cli_peer *peer);
+/* Resolves an address such as "localhost:9100" or "[::1]:9100", without dialling it. The result is FOREIGN if any
+ * address is not loopback and `is_own` is false. `note_out` explains each result but FOUND. */
+enum conform_peer_result conform_peer_find(const char *address, bool is_own,
+                                           conform_resolver resolve, struct conform_peer *peer_out,
+                                           char note_out[CONFORM_NOTE_BYTES]);
+void conform_peer_clear(struct conform_peer *peer);
 
-#define CLI_PEER_ADDRESS_BYTES 80
-/* To which of the addresses a connection of the port leads: "127.0.0.1:9100". False: errno says why. */
-bool cli_peer_reached(int connection, char address_out[CLI_PEER_ADDRESS_BYTES]);
+#define CONFORM_PEER_ADDRESS_BYTES 80
+/* Writes the numeric remote address of a connection. Returns false with errno set. */
+bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEER_ADDRESS_BYTES]);
 
-/* What the suite asks of the world. The peer is borrowed. */
-struct conform_port cli_peer_port(struct cli_peer *peer);
-/* Does the peer answer the first message of a TLS handshake with a TLS record? */
-bool cli_peer_speaks_tls(struct cli_peer *peer, const struct rp_alloc *alloc);
+/* Returns the network, clock and randomness that the suite uses. The peer is borrowed. */
+struct conform_port conform_peer_port(struct conform_peer *peer);
+/* Returns true if the peer answers a TLS ClientHello with a TLS record. */
+bool conform_peer_speaks_tls(struct conform_peer *peer, const struct rp_alloc *alloc);
 
 #endif

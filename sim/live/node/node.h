@@ -1,0 +1,20 @@
+/* Runs a real node, with an optional trace and an optional drill of faults. */
+#ifndef REPLISIM_SIM_LIVE_NODE_NODE_H
+#define REPLISIM_SIM_LIVE_NODE_NODE_H
+
+#include "protocol/uv/host.h"
+#include "sim/base/builder.h"
+#include "sim/script/script_drill.h"
+
+struct live_node_spec {
+    struct real_host_spec host;       /* live_node_run sets its member `around`. */
+    const char *trace_path;           /* may be NULL */
+    const struct script_drill *drill; /* may be NULL */
+    uint64_t drill_seed;
+};
+
+/* Returns when the node has stopped.
+ * Errors: RP_ERR_INVALID for a wrong configuration or trace file, and those of real_host_run. */
+RP_MUST_USE int live_node_run(const struct live_node_spec *spec, struct sim_builder *error_out);
+
+#endif
