@@ -9,7 +9,8 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "sim/cli/common/cli.h"
+#include "sim/base/failure.h"
+#include "sim/base/memory.h"
 #include "sim/base/text.h"
 
 #define FILE_BYTES_MAX ((size_t)1 << 30)
@@ -23,18 +24,18 @@ struct reading {
     const char *path;
     size_t row;
     struct sim_decision *decision;
+    struct sim_builder *error;
 };
 
 __attribute__((format(printf, 3, 4))) static bool refuse(const struct reading *reading,
                                                          const char *key, const char *format, ...)
 {
-    char text[256];
     va_list arguments;
+    sim_builder_format(reading->error, "%s: decisions[%zu]%s%s: ", reading->path, reading->row,
+                       key[0] == '\0' ? "" : ".", key);
     va_start(arguments, format);
-    (void)vsnprintf(text, sizeof text, format, arguments);
+    sim_builder_vformat(reading->error, format, arguments);
     va_end(arguments);
-    cli_error("%s: decisions[%zu]%s%s: %s", reading->path, reading->row, key[0] == '\0' ? "" : ".",
-              key, text);
     return false;
 }
 
@@ -181,8 +182,8 @@ static bool take_path(struct reading *reading, const json_t *object)
     if (path == NULL && decision->is_applied) {
         return refuse(reading, "path", "is missing");
     }
-    decision->path = strdup(path == NULL ? "" : path);
-    return decision->path != NULL || refuse(reading, "path", "out of memory");
+    decision->path = sim_copy_text(path == NULL ? "" : path);
+    return true;
 }
 
 /* ---- Decisions -------------------------------------------------------------------------------- */
@@ -227,20 +228,17 @@ static int order_of_decisions(const void *left_pointer, const void *right_pointe
     return (left->index > right->index) - (left->index < right->index);
 }
 
-static bool take_all(struct cli_decisions *decisions, const char *path, const json_t *list)
+static bool take_all(struct search_decisions *decisions, const char *path, const json_t *list,
+                     struct sim_builder *error_out)
 {
     size_t count = json_array_size(list);
-    if (!json_is_array(list) || count > CLI_DECISIONS_MAX) {
-        cli_error("%s: holds no list of decisions (at most %d)", path, CLI_DECISIONS_MAX);
-        return false;
+    if (!json_is_array(list) || count > SEARCH_DECISIONS_MAX) {
+        return sim_fail(error_out, "%s: holds no list of decisions (at most %d)", path,
+                        SEARCH_DECISIONS_MAX);
     }
-    decisions->rows = calloc(count + 1, sizeof *decisions->rows);
-    if (decisions->rows == NULL) {
-        cli_error("%s: out of memory", path);
-        return false;
-    }
+    decisions->rows = sim_calloc(count + 1, sizeof *decisions->rows);
     for (size_t row = 0; row < count; row += 1) {
-        struct reading reading = {path, row, &decisions->rows[row]};
+        struct reading reading = {path, row, &decisions->rows[row], error_out};
         decisions->count = row + 1;
         if (!take_decision(&reading, json_array_get(list, row))) {
             return false;
@@ -250,35 +248,34 @@ static bool take_all(struct cli_decisions *decisions, const char *path, const js
     return true;
 }
 
-bool cli_decisions_read(struct cli_decisions *decisions, const char *path)
+bool search_decisions_read(struct search_decisions *decisions, const char *path,
+                           struct sim_builder *error_out)
 {
     json_error_t error;
     struct sim_text file;
     memset(decisions, 0, sizeof *decisions);
     int status = sim_text_read_any(path, FILE_BYTES_MAX, &file);
     if (status != 0) {
-        cli_error("%s: cannot be read: %s", path,
-                  status == RP_ERR_IO ? strerror(errno) : rp_strerror(status));
-        return false;
+        return sim_fail(error_out, "%s: cannot be read: %s", path,
+                        status == RP_ERR_IO ? strerror(errno) : rp_strerror(status));
     }
     /* A seed of a result may lie beyond the signed integers of this reader. Whole milliseconds stay
      * exact in a double for 285,000 years, whole nanoseconds for 104 days. */
     json_t *text = json_loadb(file.bytes, file.length_bytes, JSON_DECODE_INT_AS_REAL, &error);
     sim_text_clear(&file);
     if (text == NULL) {
-        cli_error("%s:%d:%d: %s", path, error.line, error.column, error.text);
-        return false;
+        return sim_fail(error_out, "%s:%d:%d: %s", path, error.line, error.column, error.text);
     }
     const json_t *list = json_is_object(text) ? json_object_get(text, "decisions") : text;
-    bool is_read = take_all(decisions, path, list);
+    bool is_read = take_all(decisions, path, list, error_out);
     json_decref(text);
     if (!is_read) {
-        cli_decisions_clear(decisions);
+        search_decisions_clear(decisions);
     }
     return is_read;
 }
 
-void cli_decisions_clear(struct cli_decisions *decisions)
+void search_decisions_clear(struct search_decisions *decisions)
 {
     for (size_t row = 0; row < decisions->count; row += 1) {
         sim_decision_clear(&decisions->rows[row]);

@@ -2,22 +2,21 @@
 #ifndef REPLISIM_SIM_SEARCH_DECISION_FILE_H
 #define REPLISIM_SIM_SEARCH_DECISION_FILE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-
+#include "sim/base/builder.h"
 #include "sim/result/decision.h"
 
-#define CLI_DECISIONS_MAX 100000
+#define SEARCH_DECISIONS_MAX 100000
 
-struct cli_decisions {
+struct search_decisions {
     struct sim_decision *rows; /* owned; in the order of their times */
     size_t count;
 };
 
 /* FILE holds a list of decisions, or an object with one under `decisions`, such as a result.json.
- * Keys that are not known are ignored, as of any result file. False: told to the user with the file
+ * Keys that are not known are ignored, as of any result file. An error names the file
  * and the place in it, and the list is empty. */
-bool cli_decisions_read(struct cli_decisions *decisions, const char *path);
-void cli_decisions_clear(struct cli_decisions *decisions);
+bool search_decisions_read(struct search_decisions *decisions, const char *path,
+                           struct sim_builder *error_out);
+void search_decisions_clear(struct search_decisions *decisions);
 
 #endif

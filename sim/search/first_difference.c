@@ -5,13 +5,14 @@
 #include <string.h>
 
 #include "sim/base/builder.h"
-#include "sim/cli/common/cli.h"
+#include "sim/base/failure.h"
+#include "sim/base/memory.h"
 #include "sim/engine/trace.h"
 #include "sim/run/run.h"
 
 #define CONTEXT_LINES 5
 
-struct cli_parting {
+struct search_parting {
     FILE *file; /* owned: the first side */
     struct sim_builder line;
     struct sim_world *world; /* borrowed: of the run that is heard */
@@ -25,31 +26,27 @@ struct cli_parting {
     char *sides[2]; /* owned */
 };
 
-struct cli_parting *cli_parting_of(FILE *trace)
+struct search_parting *search_parting_of(FILE *trace)
 {
-    struct cli_parting *parting = calloc(1, sizeof *parting);
-    if (parting == NULL) {
-        cli_error("replisim: out of memory");
-        fclose(trace);
-        return NULL;
-    }
+    struct search_parting *parting = sim_calloc(1, sizeof *parting);
     parting->file = trace;
     return parting;
 }
 
-struct cli_parting *cli_parting_new(void)
+struct search_parting *search_parting_new(struct sim_builder *error_out)
 {
     FILE *file = tmpfile();
     if (file == NULL) {
-        cli_error(
+        sim_fail(
+            error_out,
             "replisim: the temporary file that records the run cannot be made; is the folder for "
             "temporary files full?");
         return NULL;
     }
-    return cli_parting_of(file);
+    return search_parting_of(file);
 }
 
-void cli_parting_free(struct cli_parting *parting)
+void search_parting_free(struct search_parting *parting)
 {
     if (parting == NULL) {
         return;
@@ -65,7 +62,7 @@ void cli_parting_free(struct cli_parting *parting)
     free(parting);
 }
 
-void cli_parting_events_only(struct cli_parting *parting)
+void search_parting_events_only(struct search_parting *parting)
 {
     parting->is_events_only = true;
 }
@@ -74,25 +71,26 @@ void cli_parting_events_only(struct cli_parting *parting)
 
 static void record_line(void *context, const struct sim_trace_record *record)
 {
-    struct cli_parting *parting = context;
+    struct search_parting *parting = context;
     sim_trace_line_set(&parting->line, record);
     fwrite(parting->line.bytes, 1, parting->line.length_bytes, parting->file);
     fputc('\n', parting->file);
 }
 
-void cli_parting_record(struct cli_parting *parting, struct sim_world *world)
+void search_parting_record(struct search_parting *parting, struct sim_world *world)
 {
     const struct sim_trace_listener listener = {parting, record_line};
     sim_trace_listen(sim_world_trace(world), &listener);
 }
 
-bool cli_parting_record_end(struct cli_parting *parting, struct sim_world *world)
+bool search_parting_record_end(struct search_parting *parting, struct sim_world *world,
+                               struct sim_builder *error_out)
 {
     sim_trace_unlisten(sim_world_trace(world), parting);
     if (fflush(parting->file) != 0 || ferror(parting->file)) {
-        cli_error(
+        return sim_fail(
+            error_out,
             "replisim: the run could not be recorded: the folder for temporary files is full");
-        return false;
     }
     rewind(parting->file);
     return true;
@@ -148,22 +146,22 @@ static bool read_line(FILE *file, bool is_events_only, char **line, size_t *capa
     }
 }
 
-static void remember(struct cli_parting *parting, const char *line)
+static void remember(struct search_parting *parting, const char *line)
 {
     char **slot = &parting->context[parting->context_count++ % CONTEXT_LINES];
     free(*slot);
-    *slot = strdup(line);
+    *slot = sim_copy_text(line);
 }
 
-static void part(struct cli_parting *parting, const char *first, const char *second)
+static void part(struct search_parting *parting, const char *first, const char *second)
 {
     parting->is_found = true;
-    parting->sides[0] = first == NULL ? NULL : strdup(first);
-    parting->sides[1] = second == NULL ? NULL : strdup(second);
+    parting->sides[0] = first == NULL ? NULL : sim_copy_text(first);
+    parting->sides[1] = second == NULL ? NULL : sim_copy_text(second);
 }
 
 /* One line of the second side; NULL: it ended. */
-static void compare(struct cli_parting *parting, const char *second)
+static void compare(struct search_parting *parting, const char *second)
 {
     if (parting->is_found) {
         return;
@@ -184,7 +182,7 @@ static void compare(struct cli_parting *parting, const char *second)
 
 static void compare_record(void *context, const struct sim_trace_record *record)
 {
-    struct cli_parting *parting = context;
+    struct search_parting *parting = context;
     if (parting->is_found) {
         return;
     }
@@ -197,14 +195,15 @@ static void compare_record(void *context, const struct sim_trace_record *record)
     }
 }
 
-void cli_parting_compare(struct cli_parting *parting, struct sim_world *world)
+void search_parting_compare(struct search_parting *parting, struct sim_world *world)
 {
     const struct sim_trace_listener listener = {parting, compare_record};
     parting->world = world;
     sim_trace_listen(sim_world_trace(world), &listener);
 }
 
-void cli_parting_compare_end(struct cli_parting *parting, struct sim_world *world, bool is_complete)
+void search_parting_compare_end(struct search_parting *parting, struct sim_world *world,
+                                bool is_complete)
 {
     sim_trace_unlisten(sim_world_trace(world), parting);
     if (is_complete) {
@@ -212,16 +211,7 @@ void cli_parting_compare_end(struct cli_parting *parting, struct sim_world *worl
     }
 }
 
-static bool is_whole(FILE *file)
-{
-    if (ferror(file)) {
-        cli_error("replisim: a trace could not be read");
-        return false;
-    }
-    return true;
-}
-
-bool cli_parting_compare_file(struct cli_parting *parting, FILE *trace)
+bool search_parting_compare_file(struct search_parting *parting, FILE *trace)
 {
     char *line = NULL;
     size_t capacity = 0;
@@ -230,10 +220,10 @@ bool cli_parting_compare_file(struct cli_parting *parting, FILE *trace)
     }
     compare(parting, NULL);
     free(line);
-    return is_whole(trace) && is_whole(parting->file);
+    return !ferror(trace) && !ferror(parting->file);
 }
 
-bool cli_parting_is_found(const struct cli_parting *parting)
+bool search_parting_is_found(const struct search_parting *parting)
 {
     return parting->is_found;
 }
@@ -259,7 +249,7 @@ static void name_of(const char *line, char name_out[64])
 }
 
 /* Prints the time as the summary counts it, unless both traces are too old to have it. */
-static void print_time(const struct cli_parting *parting, const char *line, FILE *file)
+static void print_time(const struct search_parting *parting, const char *line, FILE *file)
 {
     uint64_t time_ns = number_of(line, "\"time_ns\":");
     for (size_t side = 0; side < 2; side++) {
@@ -277,13 +267,9 @@ static void print_time(const struct cli_parting *parting, const char *line, FILE
             time_ns / RP_NS_PER_S, time_ns % RP_NS_PER_S);
 }
 
-static void print_place(const struct cli_parting *parting, FILE *file, const char *what)
+static void print_place(const struct search_parting *parting, FILE *file, const char *what)
 {
     const char *line = parting->sides[0] == NULL ? parting->sides[1] : parting->sides[0];
-    if (line == NULL) { /* out of memory when it was found */
-        fprintf(file, "%s\n", what);
-        return;
-    }
     uint64_t number = number_of(line, "\"number\":");
     fprintf(file, "%s at ", what);
     if (is_event(line)) {
@@ -301,15 +287,14 @@ static void print_place(const struct cli_parting *parting, FILE *file, const cha
     print_time(parting, line, file);
 }
 
-void cli_parting_print(const struct cli_parting *parting, FILE *file, const char *what,
-                       const char *first_name, const char *second_name)
+void search_parting_print(const struct search_parting *parting, FILE *file, const char *what,
+                          const char *first_name, const char *second_name)
 {
     print_place(parting, file, what);
     uint64_t count = parting->context_count;
     uint64_t from = count > CONTEXT_LINES ? count - CONTEXT_LINES : 0;
     for (uint64_t k = from; k < count; k++) {
-        const char *line = parting->context[k % CONTEXT_LINES];
-        fprintf(file, "  both: %s\n", line == NULL ? "" : line);
+        fprintf(file, "  both: %s\n", parting->context[k % CONTEXT_LINES]);
     }
     const char *const names[] = {first_name, second_name};
     for (size_t side = 0; side < 2; side++) {

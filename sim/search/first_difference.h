@@ -9,34 +9,36 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-struct sim_world;
-struct cli_parting;
+#include "sim/base/builder.h"
 
-/* The first side will be recorded, in a temporary file. NULL: told. */
-struct cli_parting *cli_parting_new(void);
-/* The first side is there: a trace in lines, whose file is taken over. NULL: told, and the file is
- * closed. */
-struct cli_parting *cli_parting_of(FILE *trace);
-void cli_parting_free(struct cli_parting *parting); /* NULL is fine */
+struct sim_world;
+struct search_parting;
+
+/* The first side will be recorded, in a temporary file. Returns NULL on an error. */
+struct search_parting *search_parting_new(struct sim_builder *error_out);
+/* The first side is there: a trace in lines, whose file is taken over. */
+struct search_parting *search_parting_of(FILE *trace);
+void search_parting_free(struct search_parting *parting); /* NULL is fine */
 
 /* Leaves out what only some builds write, notes and marks, and compares events and observations. */
-void cli_parting_events_only(struct cli_parting *parting);
+void search_parting_events_only(struct search_parting *parting);
 
 /* From the beginning of a run to its end: the first side is written down. */
-void cli_parting_record(struct cli_parting *parting, struct sim_world *world);
-/* False: it could not be written whole; told. */
-bool cli_parting_record_end(struct cli_parting *parting, struct sim_world *world);
+void search_parting_record(struct search_parting *parting, struct sim_world *world);
+/* Returns false if the record is incomplete. */
+bool search_parting_record_end(struct search_parting *parting, struct sim_world *world,
+                               struct sim_builder *error_out);
 
 /* From the beginning of the second side's run to its end. A run that has parted is interrupted. */
-void cli_parting_compare(struct cli_parting *parting, struct sim_world *world);
-void cli_parting_compare_end(struct cli_parting *parting, struct sim_world *world,
-                             bool is_complete);
-/* Or the second side is a trace too. False: one could not be read; told. */
-bool cli_parting_compare_file(struct cli_parting *parting, FILE *trace);
+void search_parting_compare(struct search_parting *parting, struct sim_world *world);
+void search_parting_compare_end(struct search_parting *parting, struct sim_world *world,
+                                bool is_complete);
+/* Or the second side is a trace too. Returns false if either could not be read. */
+bool search_parting_compare_file(struct search_parting *parting, FILE *trace);
 
-bool cli_parting_is_found(const struct cli_parting *parting);
+bool search_parting_is_found(const struct search_parting *parting);
 /* What differs, where and when, the lines before it, and both sides under their names. */
-void cli_parting_print(const struct cli_parting *parting, FILE *file, const char *what,
-                       const char *first_name, const char *second_name);
+void search_parting_print(const struct search_parting *parting, FILE *file, const char *what,
+                          const char *first_name, const char *second_name);
 
 #endif

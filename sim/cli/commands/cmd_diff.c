@@ -1,12 +1,14 @@
 #include "sim/cli/commands/commands.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/process/spawn.h"
 #include "sim/search/first_difference.h"
 #include "sim/cluster/world.h"
 #include "sim/script/script.h"
@@ -114,15 +116,11 @@ static void other_close(const struct other *other)
     rmdir(other->folder);
 }
 
-/* In the child: never returns. Without a result that anyone reads, and with its errors in a file. */
-static void become_other(const struct diff_options *options, const struct other *other)
+/* Runs the other program with its errors in a file. Returns its status as waitpid does, or -1 with errno set. */
+static int spawn_other(const struct diff_options *options, const struct other *other)
 {
-    const char **words = calloc(2 * options->sets.count + 12, sizeof *words);
+    const char **words = sim_calloc(2 * options->sets.count + 12, sizeof *words);
     size_t count = 0;
-    if (words == NULL || freopen("/dev/null", "w", stdout) == NULL ||
-        freopen(other->errors, "w", stderr) == NULL) {
-        _exit(126);
-    }
     words[count++] = options->against;
     words[count++] = "run";
     words[count++] = options->words[0];
@@ -142,15 +140,18 @@ static void become_other(const struct diff_options *options, const struct other 
     words[count++] = "--quiet";
     words[count++] = "--trace";
     words[count++] = other->trace;
-    /* execvp takes them as they are, and changes none: an old signature. */
-    char **arguments = calloc(count + 1, sizeof *arguments);
-    if (arguments != NULL) {
-        memcpy(arguments, words, count * sizeof *arguments);
-        execvp(options->against, arguments);
+    const struct process_spec spec = {
+        .arguments = words,
+        .output = PROCESS_DISCARD,
+        .errors = open(other->errors, O_WRONLY | O_CREAT | O_CLOEXEC, 0600),
+        .prints_exec_error = true,
+    };
+    int status = spec.errors < 0 ? -1 : process_run(&spec);
+    if (spec.errors >= 0) {
+        close(spec.errors);
     }
-    fprintf(stderr, "%s\n", strerror(errno));
-    fflush(stderr);
-    _exit(127);
+    free((void *)words);
+    return status;
 }
 
 static void tell_failure(const struct diff_options *options, const struct other *other, int status)
@@ -167,7 +168,7 @@ static void tell_failure(const struct diff_options *options, const struct other 
     if (WIFSIGNALED(status)) {
         cli_error("%s: was ended by signal %d before it wrote a trace", options->against,
                   WTERMSIG(status));
-    } else if (WEXITSTATUS(status) == 127) {
+    } else if (WEXITSTATUS(status) == PROCESS_EXIT_EXEC_FAILED) {
         cli_error("%s: cannot be run: %s", options->against, line);
     } else {
         cli_error("%s run %s: ended with exit code %d and wrote no trace: %s", options->against,
@@ -178,21 +179,10 @@ static void tell_failure(const struct diff_options *options, const struct other 
 /* Its trace, or NULL: told. */
 static FILE *run_other(const struct diff_options *options, const struct other *other)
 {
-    int status = 0;
-    fflush(NULL);
-    pid_t child = fork();
-    if (child == 0) {
-        become_other(options, other);
-    }
-    if (child < 0) {
+    int status = spawn_other(options, other);
+    if (status < 0) {
         cli_error("%s: cannot be run: %s", options->against, strerror(errno));
         return NULL;
-    }
-    while (waitpid(child, &status, 0) < 0) {
-        if (errno != EINTR) {
-            cli_error("%s: %s", options->against, strerror(errno));
-            return NULL;
-        }
     }
     if (access(other->trace, R_OK) != 0) {
         tell_failure(options, other, status);
@@ -204,7 +194,7 @@ static FILE *run_other(const struct diff_options *options, const struct other *o
 /* ---- This program ---------------------------------------------------------------------------- */
 
 struct side {
-    struct cli_parting *parting; /* borrowed */
+    struct search_parting *parting; /* borrowed */
     bool is_first, is_broken;
     uint64_t events;
     char fingerprint[33];
@@ -219,9 +209,9 @@ static void world_begins(void *context, struct sim_world *world)
 {
     struct side *side = context;
     if (side->is_first) {
-        cli_parting_record(side->parting, world);
+        search_parting_record(side->parting, world);
     } else {
-        cli_parting_compare(side->parting, world);
+        search_parting_compare(side->parting, world);
     }
     cli_watch_world(world);
 }
@@ -231,9 +221,11 @@ static void world_ends(void *context, struct sim_world *world)
     struct side *side = context;
     cli_watch_world(NULL);
     if (side->is_first) {
-        side->is_broken = !cli_parting_record_end(side->parting, world);
+        struct sim_builder error = {0};
+        side->is_broken =
+            !(search_parting_record_end(side->parting, world, &error) || cli_fail_with(&error));
     } else {
-        cli_parting_compare_end(side->parting, world, !is_cut_short());
+        search_parting_compare_end(side->parting, world, !is_cut_short());
     }
 }
 
@@ -263,7 +255,7 @@ static int run_side(const struct diff_options *options, struct side *side)
         cli_error("%s: stopped after %g s of real time, as --timeout says", options->words[0],
                   options->timeout_s);
         code = CLI_EXIT_BROKEN;
-    } else if (cli_parting_is_found(side->parting)) {
+    } else if (search_parting_is_found(side->parting)) {
         code = CLI_EXIT_PASS; /* it was stopped there */
     } else if (status != 0 || code > CLI_EXIT_FAIL) {
         cli_error("%s", status != 0 ? rp_strerror(status) : outcome.error);
@@ -276,18 +268,59 @@ static int run_side(const struct diff_options *options, struct side *side)
 
 /* ---- Sides ----------------------------------------------------------------------------------- */
 
-static void print_same(const struct side *side)
-{
-    printf("both runs are the same: %llu events, fingerprint %s\n",
-           (unsigned long long)side->events, side->fingerprint);
-}
-
-static int tell(const struct diff_options *options, const struct cli_parting *parting,
-                const char *first_name, const char *second_name, int code)
+static void print_difference(const struct diff_options *options,
+                             const struct search_parting *parting, const char *first_name,
+                             const char *second_name)
 {
     char what[CLI_PATH_MAX + 64];
     snprintf(what, sizeof what, "%s: the runs differ", options->words[0]);
-    cli_parting_print(parting, stdout, what, first_name, second_name);
+    search_parting_print(parting, stdout, what, first_name, second_name);
+}
+
+/* Takes over the file. */
+static struct search_parting *begin_comparison(const struct diff_options *options, FILE *trace)
+{
+    struct search_parting *parting = search_parting_of(trace);
+    if (options->is_events_only) {
+        search_parting_events_only(parting);
+    }
+    return parting;
+}
+
+/* Runs the scenario against the first side. A difference between two runs of this program means that it is broken. */
+static int compare_run(const struct diff_options *options, struct search_parting *parting)
+{
+    struct side side = {.parting = parting};
+    bool is_own = options->against == NULL;
+    int code = run_side(options, &side);
+    if (code == CLI_EXIT_PASS && search_parting_is_found(parting)) {
+        print_difference(options, parting, is_own ? "first run" : options->against,
+                         is_own ? "second run" : "this program");
+        return is_own ? CLI_EXIT_BROKEN : CLI_EXIT_FAIL;
+    }
+    if (code == CLI_EXIT_PASS) {
+        printf("both runs are the same: %llu events, fingerprint %s\n",
+               (unsigned long long)side.events, side.fingerprint);
+    }
+    return code;
+}
+
+static int diff_runs(const struct diff_options *options)
+{
+    struct sim_builder error = {0};
+    struct side first = {.parting = search_parting_new(&error), .is_first = true};
+    int code = first.parting != NULL || cli_fail_with(&error) ? run_side(options, &first)
+                                                              : CLI_EXIT_BROKEN;
+    code = code == CLI_EXIT_PASS ? compare_run(options, first.parting) : code;
+    search_parting_free(first.parting);
+    return code;
+}
+
+static int diff_with(const struct diff_options *options, FILE *trace)
+{
+    struct search_parting *parting = begin_comparison(options, trace);
+    int code = compare_run(options, parting);
+    search_parting_free(parting);
     return code;
 }
 
@@ -301,62 +334,18 @@ static int diff_traces(const struct diff_options *options)
         }
         return CLI_EXIT_WRONG;
     }
-    struct cli_parting *parting = cli_parting_of(first);
-    int code = CLI_EXIT_BROKEN;
-    if (parting != NULL) {
-        if (options->is_events_only) {
-            cli_parting_events_only(parting);
-        }
-        bool is_read = cli_parting_compare_file(parting, second);
-        code = is_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
-        if (is_read && cli_parting_is_found(parting)) {
-            code = tell(options, parting, options->words[0], options->words[1], CLI_EXIT_FAIL);
-        } else if (is_read) {
-            printf("both traces are the same\n");
-        }
+    struct search_parting *parting = begin_comparison(options, first);
+    int code = CLI_EXIT_PASS;
+    if (!search_parting_compare_file(parting, second)) {
+        code = cli_error("replisim: a trace could not be read");
+    } else if (search_parting_is_found(parting)) {
+        print_difference(options, parting, options->words[0], options->words[1]);
+        code = CLI_EXIT_FAIL;
+    } else {
+        printf("both traces are the same\n");
     }
-    cli_parting_free(parting);
+    search_parting_free(parting);
     fclose(second);
-    return code;
-}
-
-/* Two runs of this program must be the same: else it is broken. */
-static int diff_runs(const struct diff_options *options)
-{
-    struct side first = {.parting = cli_parting_new(), .is_first = true};
-    if (first.parting == NULL) {
-        return CLI_EXIT_BROKEN;
-    }
-    struct side second = {.parting = first.parting};
-    int code = run_side(options, &first);
-    if (code == CLI_EXIT_PASS) {
-        code = run_side(options, &second);
-    }
-    if (code == CLI_EXIT_PASS && cli_parting_is_found(first.parting)) {
-        code = tell(options, first.parting, "first run", "second run", CLI_EXIT_BROKEN);
-    } else if (code == CLI_EXIT_PASS) {
-        print_same(&second);
-    }
-    cli_parting_free(first.parting);
-    return code;
-}
-
-static int diff_with(const struct diff_options *options, FILE *trace)
-{
-    struct side own = {.parting = cli_parting_of(trace)};
-    if (own.parting == NULL) {
-        return CLI_EXIT_BROKEN;
-    }
-    if (options->is_events_only) {
-        cli_parting_events_only(own.parting);
-    }
-    int code = run_side(options, &own);
-    if (code == CLI_EXIT_PASS && cli_parting_is_found(own.parting)) {
-        code = tell(options, own.parting, options->against, "this program", CLI_EXIT_FAIL);
-    } else if (code == CLI_EXIT_PASS) {
-        print_same(&own);
-    }
-    cli_parting_free(own.parting);
     return code;
 }
 

@@ -26,8 +26,8 @@ struct run_options {
     const char *out, *trace;        /* NULL: not asked for */
     bool is_out_made;               /* before the run; of its path, so much was there: */
     size_t out_there;
-    const char *decisions_path;     /* NULL: random trouble draws */
-    struct cli_decisions decisions; /* owned; of that file */
+    const char *decisions_path;        /* NULL: random trouble draws */
+    struct search_decisions decisions; /* owned; of that file */
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
@@ -40,11 +40,12 @@ struct run {
     const struct run_options *options; /* borrowed */
     enum sim_trace_format sink_format;
     bool is_sink_failed, is_record_failed;
-    bool is_repeated;              /* a second run was the same */
-    int sink_errno;                /* why */
-    struct cli_parting *recording; /* borrowed: this run is the first side; NULL: not asked for */
-    struct cli_parting *parting;   /* borrowed: it is the second one; NULL likewise */
-    struct sim_hash_check hashes;  /* as it was when the world ended */
+    bool is_repeated; /* a second run was the same */
+    int sink_errno;   /* why */
+    struct search_parting
+        *recording;                 /* borrowed: this run is the first side; NULL: not asked for */
+    struct search_parting *parting; /* borrowed: it is the second one; NULL likewise */
+    struct sim_hash_check hashes;   /* as it was when the world ended */
     double wall_s;
     struct cli_run_progress progress;
 };
@@ -86,14 +87,14 @@ static void world_begins(void *context, struct sim_world *world)
         sim_trace_sink(sim_world_trace(world), run->sink, run->sink_format);
     }
     if (run->options->decisions_path != NULL) {
-        const struct cli_decisions *decisions = &run->options->decisions;
+        const struct search_decisions *decisions = &run->options->decisions;
         sim_nemesis_replay(world, decisions->rows, decisions->count);
     }
     if (run->recording != NULL) {
-        cli_parting_record(run->recording, world);
+        search_parting_record(run->recording, world);
     }
     if (run->parting != NULL) {
-        cli_parting_compare(run->parting, world);
+        search_parting_compare(run->parting, world);
     }
     cli_run_progress_watch(&run->progress, world);
     cli_watch_world(world);
@@ -109,12 +110,14 @@ static void world_ends(void *context, struct sim_world *world)
         run->is_sink_failed = sim_trace_sink_end(sim_world_trace(world)) != 0;
         run->sink_errno = errno != 0 ? errno : EIO;
     }
-    if (run->recording != NULL && !cli_parting_record_end(run->recording, world)) {
+    struct sim_builder error = {0};
+    if (run->recording != NULL && !search_parting_record_end(run->recording, world, &error)) {
+        cli_fail_with(&error);
         run->is_record_failed = true;
     }
     if (run->parting != NULL) {
-        cli_parting_compare_end(run->parting, world,
-                                !cli_watch_is_timed_out() && !cli_watch_is_interrupted());
+        search_parting_compare_end(run->parting, world,
+                                   !cli_watch_is_timed_out() && !cli_watch_is_interrupted());
     }
 }
 
@@ -174,7 +177,7 @@ static bool check_determinism(const struct run_options *options, const struct ru
         return false;
     }
     bool is_run = run_once(options, &second, NULL);
-    bool is_parted = cli_parting_is_found(first->recording);
+    bool is_parted = search_parting_is_found(first->recording);
     bool is_cut = cli_watch_is_timed_out() || cli_watch_is_interrupted();
     bool is_equal = is_run && !is_parted && (is_cut || is_same(first, &second));
     script_outcome_clear(&second.outcome);
@@ -182,7 +185,7 @@ static bool check_determinism(const struct run_options *options, const struct ru
     if (is_parted) {
         char what[SCRIPT_TEXT_MAX];
         snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", options->path);
-        cli_parting_print(first->recording, stderr, what, "first run", "second run");
+        search_parting_print(first->recording, stderr, what, "first run", "second run");
     } else if (is_run && !is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
                   options->path);
@@ -301,7 +304,7 @@ static void note_broken(struct script_outcome *outcome)
     if (outcome->result != NULL) {
         outcome->result->verdict = SIM_VERDICT_ERROR;
         free(outcome->result->error);
-        outcome->result->error = strdup(outcome->error);
+        outcome->result->error = sim_copy_text(outcome->error);
     }
 }
 
@@ -442,14 +445,16 @@ static int run_command(void)
     }
     struct cli_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
+    struct sim_builder error = {0};
     int code = CLI_EXIT_WRONG;
     bool is_ready = cli_sets_resolve(&given.sets, &given.path, 1) &&
                     (given.decisions_path == NULL ||
-                     cli_decisions_read(&given.decisions, given.decisions_path)) &&
+                     search_decisions_read(&given.decisions, given.decisions_path, &error) ||
+                     cli_fail_with(&error)) &&
                     open_outputs(&given, &trace);
     if (is_ready && given.is_determinism_checked) {
-        run.recording = cli_parting_new();
-        is_ready = run.recording != NULL;
+        run.recording = search_parting_new(&error);
+        is_ready = run.recording != NULL || cli_fail_with(&error);
         code = is_ready ? code : CLI_EXIT_BROKEN;
     }
     if (is_ready) {
@@ -459,9 +464,9 @@ static int run_command(void)
         script_outcome_clear(&run.outcome);
         cli_run_progress_end(&run.progress);
     }
-    cli_parting_free(run.recording);
+    search_parting_free(run.recording);
     close_outputs(&given, &trace);
-    cli_decisions_clear(&given.decisions);
+    search_decisions_clear(&given.decisions);
     return code;
 }
 

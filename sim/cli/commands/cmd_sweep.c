@@ -386,8 +386,9 @@ static void name_folder(const struct sweep *sweep, char text_out[CLI_PATH_MAX])
 
 static bool read_list(const char *path, struct sim_decision **rows_out, size_t *count_out)
 {
-    struct cli_decisions decisions;
-    bool is_read = cli_decisions_read(&decisions, path);
+    struct search_decisions decisions;
+    struct sim_builder error = {0};
+    bool is_read = search_decisions_read(&decisions, path, &error) || cli_fail_with(&error);
     *rows_out = decisions.rows;
     *count_out = decisions.count;
     return is_read;

@@ -33,6 +33,8 @@ const char *cli_command_name(void);
 bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Prints the message in `error` likewise, and clears it. Returns false. */
 bool cli_refuse_with(struct sim_builder *error);
+/* Prints the message in `error` without a prefix, and clears it. Returns false. */
+bool cli_fail_with(struct sim_builder *error);
 /* The name nearest to `word` by edits, or NULL when none is near enough to be meant. */
 const char *cli_nearest(const char *word, const char *const *names, size_t count);
 /* "0.1.0", with the revision of the checkout when there is one: "0.1.0 (gabc1234)". */

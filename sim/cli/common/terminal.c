@@ -20,6 +20,15 @@ const char *cli_command_name(void)
     return command_name;
 }
 
+bool cli_fail_with(struct sim_builder *error)
+{
+    char *text = sim_builder_take(error);
+    /* The message may quote the user's text, which must not become a command to a CI system. */
+    sim_lines_write("", text, stderr);
+    free(text);
+    return false;
+}
+
 int cli_error(const char *format, ...)
 {
     struct sim_builder message = {0};
@@ -27,10 +36,7 @@ int cli_error(const char *format, ...)
     va_start(arguments, format);
     sim_builder_vformat(&message, format, arguments);
     va_end(arguments);
-    char *text = sim_builder_take(&message);
-    /* The message may quote the user's text, which must not become a command to a CI system. */
-    sim_lines_write("", text, stderr);
-    free(text);
+    cli_fail_with(&message);
     return CLI_EXIT_WRONG;
 }
 

@@ -19,7 +19,7 @@ size_t sweep_random_below(struct sweep_random *random, size_t count);
 /* A copy without decisions that were not applied: they can be replayed, and only they. */
 json_t *sweep_mutate_applied(const json_t *decisions);
 /* A new list made of `decisions`, with parts of `other` (may be the same one) in some: at least one change,
- * in the order of their times, each a decision that cli_decisions_read takes. Both lists as of
+ * in the order of their times, each a decision that search_decisions_read takes. Both lists as of
  * sweep_mutate_applied, the first not empty. */
 json_t *sweep_mutate(const json_t *decisions, const json_t *other, struct sweep_random *random);
 

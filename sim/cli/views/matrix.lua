@@ -1,0 +1,88 @@
+-- Prints the tables of `replisim matrix`, from the document of sim/search/matrix.h.
+local terminal = require "sim.cli.views.terminal"
+local verdict = require "sim.cli.views.verdict"
+
+local matrix = {}
+
+---@class matrix.Table the output of --json, with further members in each row
+---@field seed string
+---@field rows table[] a row has `arguments` if it did not end as expected
+---@field release string only with --release, as are the next two
+---@field ends table<string, integer>
+---@field properties { property: string, scenarios: integer }[]
+
+local ENDS = {
+  pass = "passed",
+  fail = "violated a property",
+  error = "cannot be played in this release",
+  broken = "ended with an error of replisim",
+  crash = "crashed",
+  timeout = "took too long",
+}
+local COLOURS = { pass = "green", error = "yellow" }
+
+--- Returns a function that pads a name to the width of the first column.
+local function name_column(rows)
+  local width = #"scenario"
+  for _, row in ipairs(rows) do width = math.max(width, #row.scenario) end
+  return function(name) return name .. (" "):rep(width - #name + 2) end
+end
+
+local function print_violations(out, row)
+  if row.error then return out.line("%s", row.error) end
+  local parts = {}
+  for property, count in pairs(row.seen) do parts[#parts + 1] = property .. " x" .. count end
+  parts[1] = parts[1] or "nothing"
+  if row.lost > 0 then parts[#parts + 1] = terminal.count(row.lost, "file") .. " lost" end
+  out.raw("%s", table.concat(parts, ", "))
+end
+
+local function print_repeats(out, rows)
+  for _, row in ipairs(rows) do
+    if row.arguments then
+      out.raw("repeat: replisim run %s", row.arguments.text)
+      if row.has_failed then verdict.next_commands(out, { arguments = row.arguments }) end
+    end
+  end
+end
+
+---@param out terminal.Output
+---@param document matrix.Table
+function matrix.declared(out, document)
+  local rows, column, wrong = document.rows, name_column(document.rows), 0
+  local header = "release  must violate           result   violated"
+  out.raw("%s", out.paint("bold", column("scenario") .. header))
+  for _, row in ipairs(rows) do
+    local result = row.as_declared and out.paint("green", "ok      ") or out.paint("red", "WRONG   ")
+    out.write(column(row.is_first and row.scenario or ""))
+    out.write(("%-8s %-22s %s "):format(row.release, row.property or "nothing", result))
+    print_violations(out, row)
+    if not row.as_declared then wrong = wrong + 1 end
+  end
+  out.raw("\n%d runs with seed %s: %d ended as their scenarios declare, %d did not",
+    #rows, document.seed, #rows - wrong, wrong)
+  print_repeats(out, rows)
+end
+
+---@param out terminal.Output
+---@param document matrix.Table
+function matrix.release(out, document)
+  local rows, column, totals = document.rows, name_column(document.rows), {}
+  local header = "result   violated, or why there is no verdict"
+  out.raw("%s", out.paint("bold", column("scenario") .. header))
+  for _, row in ipairs(rows) do
+    local result = out.paint(COLOURS[row["end"]] or "red", ("%-8s"):format(row["end"]))
+    out.write(column(row.scenario) .. result .. " ")
+    print_violations(out, row)
+  end
+  for name, count in pairs(document.ends) do totals[#totals + 1] = count .. " " .. ENDS[name] end
+  out.raw("\n%s as %s with seed %s: %s", terminal.count(#rows, "scenario"), document.release,
+    document.seed, table.concat(totals, ", "))
+  if #document.properties > 0 then out.raw("\nscenarios that violate") end
+  for _, total in ipairs(document.properties) do
+    out.raw("%6d  %s", total.scenarios, total.property)
+  end
+  print_repeats(out, rows)
+end
+
+return matrix

@@ -1,0 +1,260 @@
+#include "sim/search/fuzz.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "sim/base/failure.h"
+#include "sim/base/process/spawn.h"
+
+#define LINE_BYTES_MAX 4096
+#define POLL_MS        200
+
+const struct fuzz_target fuzz_targets[] = {
+    {"api", "random calls of the scenario API, right and wrong, on small clusters"},
+    {"auth", "authentication of requests: MACs, time stamps, repeated requests"},
+    {"cluster", "a whole small cluster, with random events"},
+    {"command", "log entries applied to a manifest, in every release"},
+    {"config", "configuration files: read, written, and read again"},
+    {"fetch_client", "a node that fetches a file from a server that answers anything"},
+    {"fetch_server", "a node that serves files to clients that ask anything"},
+    {"forward", "commands forwarded to the leader, with a stranger on the connection"},
+    {"frame", "frames, received in pieces of any size"},
+    {"http", "requests to the control address of a real node, from strangers"},
+    {"json", "JSON in messages: read, written, and compared with the library Jansson"},
+    {"message", "every type of message in every release, read and written"},
+    {"path", "paths of files: accepted ones must be safe to use"},
+    {"raft_message", "messages between the members of the consensus group"},
+    {"snapshot", "snapshots of the manifest, read from any bytes"},
+    {NULL, NULL},
+};
+
+/* ---- Output of libFuzzer --------------------------------------------------------------------- */
+
+/* Reads the number that follows `label`, if the line has both. */
+static void read_number(const char *line, const char *label, unsigned long long *number_out)
+{
+    const char *at = strstr(line, label);
+    char *end = NULL;
+    unsigned long long number = at == NULL ? 0 : strtoull(at + strlen(label), &end, 10);
+    if (at != NULL && end != at + strlen(label)) {
+        *number_out = number;
+    }
+}
+
+static void read_line(struct fuzz_run *run, const char *line)
+{
+    static const char *const causes[] = {
+        "assertion failed:", "runtime error:", "ERROR: AddressSanitizer:", "ERROR: LeakSanitizer:",
+        "ERROR: libFuzzer:"};
+    static const char written[] = "Test unit written to ";
+    if (line[0] == '#' && line[1] >= '0' && line[1] <= '9' && strstr(line, "cov: ") != NULL) {
+        read_number(line, "#", &run->executions);
+        read_number(line, "cov: ", &run->edges);
+        read_number(line, "ft: ", &run->features);
+        read_number(line, "corp: ", &run->inputs);
+        read_number(line, "exec/s: ", &run->per_second);
+    }
+    read_number(line, "stat::number_of_executed_units:", &run->executions);
+    read_number(line, "stat::average_exec_per_sec:", &run->per_second);
+    /* The first error is the cause, and later ones are its consequences. */
+    for (size_t i = 0; i < sizeof causes / sizeof causes[0] && run->cause[0] == '\0'; i++) {
+        if (strstr(line, causes[i]) != NULL) {
+            (void)snprintf(run->cause, sizeof run->cause, "%.511s", line);
+        }
+    }
+    const char *path = strstr(line, written);
+    if (path != NULL) {
+        (void)snprintf(run->written, sizeof run->written, "%.511s", path + sizeof written - 1);
+    }
+    run->on_progress(run);
+}
+
+/* ---- Child processes ------------------------------------------------------------------------- */
+
+struct child {
+    struct process_spec spec;
+    void (*on_line)(struct fuzz_run *run, const char *line); /* may be NULL */
+    pid_t process;
+    sigset_t stop_signals; /* blocked while the child runs */
+    bool is_interrupted;
+    int code; /* the exit code, or -1 after a signal */
+};
+
+static void forward_interrupt(struct child *child)
+{
+    while (sigtimedwait(&child->stop_signals, NULL, &(struct timespec){0}) > 0) {
+        if (!child->is_interrupted && child->process > 0) {
+            (void)kill(child->process, SIGTERM);
+        }
+        child->is_interrupted = true;
+    }
+}
+
+static void end_line(struct fuzz_run *run, const struct child *child, char *line, size_t length)
+{
+    line[length] = '\0';
+    (void)snprintf(run->tail[run->line_count++ % FUZZ_TAIL_LINES], sizeof run->tail[0], "%.255s",
+                   line);
+    if (child->on_line != NULL) {
+        child->on_line(run, line);
+    }
+}
+
+/* Reads until the child closes its output. A long line is split. */
+static void read_output(struct fuzz_run *run, struct child *child, int output)
+{
+    char piece[LINE_BYTES_MAX], line[LINE_BYTES_MAX];
+    size_t length = 0;
+    for (bool is_open = true; is_open;) {
+        forward_interrupt(child);
+        if (poll(&(struct pollfd){.fd = output, .events = POLLIN}, 1, POLL_MS) <= 0) {
+            continue;
+        }
+        ssize_t count = read(output, piece, sizeof piece);
+        is_open = count > 0 || (count < 0 && errno == EINTR);
+        for (ssize_t i = 0; i < count; i++) {
+            line[length] = piece[i];
+            length += piece[i] != '\n';
+            if (piece[i] == '\n' || length == sizeof line - 1) {
+                end_line(run, child, line, length);
+                length = 0;
+            }
+        }
+    }
+    if (length > 0) {
+        end_line(run, child, line, length);
+    }
+}
+
+/* Runs the child to its end. Returns false if it could not be started. */
+static bool supervise(struct fuzz_run *run, struct child *child)
+{
+    int ends[2], status = 0;
+    run->line_count = 0;
+    if (!process_pipe(ends)) {
+        return sim_fail(&run->error, "the target cannot be started: %s", strerror(errno));
+    }
+    (void)sigemptyset(&child->stop_signals);
+    (void)sigaddset(&child->stop_signals, SIGINT);
+    (void)sigaddset(&child->stop_signals, SIGTERM);
+    (void)sigprocmask(SIG_BLOCK, &child->stop_signals, NULL);
+    child->spec.output = child->spec.errors = ends[1];
+    child->process = process_spawn(&child->spec);
+    bool is_started = child->process > 0 || sim_fail(&run->error, "cannot start %s: %s",
+                                                     child->spec.arguments[0], strerror(errno));
+    (void)close(ends[1]);
+    read_output(run, child, ends[0]);
+    (void)close(ends[0]);
+    while (is_started && waitpid(child->process, &status, 0) < 0 && errno == EINTR) {
+    }
+    child->process = 0;
+    child->code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    forward_interrupt(child); /* A signal that is still pending must not end this process. */
+    (void)sigprocmask(SIG_UNBLOCK, &child->stop_signals, NULL);
+    return is_started;
+}
+
+/* ---- Building and running -------------------------------------------------------------------- */
+
+static bool is_on_path(const char *program)
+{
+    const char *at = getenv("PATH");
+    while (at != NULL && *at != '\0') {
+        char path[FUZZ_PATH_BYTES];
+        size_t length = strcspn(at, ":");
+        (void)snprintf(path, sizeof path, "%.*s/%s", (int)length, at, program);
+        if (access(path, X_OK) == 0) {
+            return true;
+        }
+        at += length + (at[length] == ':');
+    }
+    return false;
+}
+
+bool fuzz_has_file(const char *folder, const char *name)
+{
+    char path[FUZZ_PATH_BYTES];
+    int length = snprintf(path, sizeof path, "%s/%s", folder, name);
+    return (size_t)length < sizeof path && access(path, R_OK) == 0;
+}
+
+static bool has_tools(struct fuzz_run *run, const char *source)
+{
+    char file[128];
+    (void)snprintf(file, sizeof file, "tests/fuzz/fuzz_%s.c", run->target);
+    if (!fuzz_has_file(source, "CMakePresets.json") || !fuzz_has_file(source, file)) {
+        return sim_fail(
+            &run->error,
+            "%s does not hold the sources (%s is missing); name their folder with --source DIR",
+            source, file);
+    }
+    return (is_on_path("clang") && is_on_path("cmake")) ||
+           sim_fail(&run->error,
+                    "%s is not installed; the targets need cmake and clang with "
+                    "libFuzzer (Debian: cmake ninja-build clang libclang-rt-14-dev)",
+                    is_on_path("clang") ? "cmake" : "clang");
+}
+
+static enum fuzz_result build_step(struct fuzz_run *run, const char *source,
+                                   const char *const *arguments, const char *what)
+{
+    struct child child = {.spec = {.arguments = arguments, .folder = source}};
+    if (!supervise(run, &child)) {
+        return FUZZ_NOT_RUN;
+    }
+    if (child.code != 0 && !child.is_interrupted) {
+        sim_builder_format(&run->error, "%s failed:", what);
+        return FUZZ_NOT_BUILT;
+    }
+    return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
+}
+
+enum fuzz_result fuzz_build(struct fuzz_run *run, const char *source)
+{
+    char name[64];
+    (void)snprintf(name, sizeof name, "fuzz_%s", run->target);
+    const char *const configure[] = {"cmake", "--preset", "fuzz", NULL};
+    const char *const compile[] = {"cmake", "--build", "--preset", "fuzz", "--target", name, NULL};
+    enum fuzz_result result = has_tools(run, source)
+                                  ? build_step(run, source, configure, "cmake --preset fuzz")
+                                  : FUZZ_NOT_BUILT;
+    return result == FUZZ_DONE ? build_step(run, source, compile, "the build") : result;
+}
+
+enum fuzz_result fuzz_run(struct fuzz_run *run)
+{
+    char seconds[48], prefix[128], dictionary[FUZZ_PATH_BYTES + 16];
+    (void)snprintf(seconds, sizeof seconds, "-max_total_time=%.0f",
+                   run->seconds < 1 ? 1.0 : run->seconds);
+    (void)snprintf(prefix, sizeof prefix, "-artifact_prefix=fuzz-%s-", run->target);
+    (void)snprintf(dictionary, sizeof dictionary, "-dict=%s", run->dictionary);
+    /* An input that needs more time or memory than this is a finding. */
+    const char *arguments[11] = {run->binary,
+                                 seconds,
+                                 prefix,
+                                 "-print_final_stats=1",
+                                 "-timeout=25",
+                                 "-malloc_limit_mb=1024",
+                                 "-rss_limit_mb=2048"};
+    size_t count = 7;
+    if (run->dictionary[0] != '\0') {
+        arguments[count++] = dictionary;
+    }
+    arguments[count++] = run->corpus;
+    arguments[count] = run->seeds[0] != '\0' ? run->seeds : NULL;
+    struct child child = {.spec = {.arguments = arguments}, .on_line = read_line};
+    if (!supervise(run, &child)) {
+        return FUZZ_NOT_RUN;
+    }
+    if (run->cause[0] == '\0' && child.code != 0 && !child.is_interrupted) {
+        sim_builder_format(&run->error, "%s ended with code %d:", run->binary, child.code);
+        return FUZZ_NOT_RUN;
+    }
+    return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
+}

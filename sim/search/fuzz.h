@@ -1,0 +1,49 @@
+/* Builds and runs the fuzz targets of tests/fuzz. A target is a libFuzzer process, whose output is read here. */
+#ifndef REPLISIM_SIM_SEARCH_FUZZ_H
+#define REPLISIM_SIM_SEARCH_FUZZ_H
+
+#include "sim/base/builder.h"
+
+#define FUZZ_PATH_BYTES 4096
+#define FUZZ_TAIL_LINES 12
+
+struct fuzz_target {
+    const char *name, *about;
+};
+/* The list ends with a NULL name. */
+extern const struct fuzz_target fuzz_targets[];
+
+struct fuzz_run {
+    /* The caller sets these members. `seeds` and `dictionary` may be empty. */
+    const char *target;
+    char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
+    char corpus[FUZZ_PATH_BYTES], seeds[FUZZ_PATH_BYTES]; /* New inputs go to the corpus. */
+    double seconds;
+    void (*on_progress)(const struct fuzz_run *run);
+
+    /* libFuzzer reports these. */
+    unsigned long long executions, per_second, edges, features, inputs;
+    char cause[512];   /* empty if nothing was found */
+    char written[512]; /* the file with the failing input */
+
+    /* After a failure, `error` has a message, and the ring `tail` has the last lines of the failed process. */
+    struct sim_builder error;
+    char tail[FUZZ_TAIL_LINES][256];
+    size_t line_count;
+};
+
+enum fuzz_result {
+    FUZZ_DONE,
+    FUZZ_INTERRUPTED, /* by SIGINT or SIGTERM, which stop the child instead of this process */
+    FUZZ_NOT_BUILT,
+    FUZZ_NOT_RUN
+};
+
+/* Builds the target in a checkout. This is quick if the build is up to date. */
+enum fuzz_result fuzz_build(struct fuzz_run *run, const char *source);
+enum fuzz_result fuzz_run(struct fuzz_run *run);
+
+/* Returns true if the folder has a readable file of that name. */
+bool fuzz_has_file(const char *folder, const char *name);
+
+#endif

@@ -1,0 +1,290 @@
+#include "sim/search/matrix.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/arguments.h"
+#include "sim/base/failure.h"
+#include "sim/base/process/pool.h"
+#include "sim/result/expect.h"
+#include "sim/result/result.h"
+#include "sim/search/sweep/run.h"
+
+/* A worker sends this record through a pipe, so it has no pointers. */
+struct report {
+    bool is_complete;
+    enum script_end end;
+    uint64_t violation_counts[SIM_PROPERTY_COUNT];
+    uint64_t lost_file_count;
+    char error[SCRIPT_TEXT_MAX];
+};
+
+struct matrix_row {
+    const char *path; /* borrowed */
+    char *scenario;   /* owned */
+    enum rp_release release;
+    enum sim_property
+        property; /* that the run must violate, or SIM_PROPERTY_COUNT if it must pass */
+    struct report report;
+    bool is_timed_out;
+};
+
+static void add_row(struct matrix *matrix, const char *path, const char *scenario,
+                    enum rp_release release, enum sim_property property)
+{
+    *SIM_APPEND(matrix->rows) = (struct matrix_row){.path = path,
+                                                    .scenario = sim_copy_text(scenario),
+                                                    .release = release,
+                                                    .property = property};
+}
+
+void matrix_add(struct matrix *matrix, const char *path, const struct script_about *about)
+{
+    const struct script_breaks *breaks = &about->breaks;
+    if (matrix->has_release || breaks->is_declared) {
+        add_row(matrix, path, about->name,
+                matrix->has_release ? matrix->release : RP_RELEASE_CURRENT, SIM_PROPERTY_COUNT);
+    }
+    for (int release = 0; release < RP_RELEASE_COUNT && !matrix->has_release; release += 1) {
+        if (breaks->has[release]) {
+            add_row(matrix, path, about->name, (enum rp_release)release,
+                    breaks->properties[release]);
+        }
+    }
+}
+
+/* ---- Running ------------------------------------------------------------------------------------ */
+
+/* The options point into this struct. */
+struct run {
+    char set[64];
+    const char *sets[1];
+    struct script_options options;
+};
+
+static const struct script_options *options_of(const struct matrix *matrix,
+                                               const struct matrix_row *row, struct run *run_out)
+{
+    (void)snprintf(run_out->set, sizeof run_out->set, "release=%s", rp_release_name(row->release));
+    run_out->sets[0] = run_out->set;
+    run_out->options = (struct script_options){
+        .path = row->path, .sets = run_out->sets, .set_count = 1, .seed = matrix->seed};
+    return &run_out->options;
+}
+
+/* With `has_release`, a violation by that release counts even if the scenario tolerates it. An expected defect that
+ * did not occur does not count. */
+static bool is_counted(const struct matrix *matrix, const struct sim_violation *violation)
+{
+    if (!matrix->has_release) {
+        return !violation->is_tolerated;
+    }
+    bool is_by_release = violation->has_release && violation->release == matrix->release;
+    for (size_t i = 0; i < SIM_UNMET_COUNT; i++) {
+        is_by_release =
+            is_by_release || (violation->unmet[i].releases & 1u << matrix->release) != 0;
+    }
+    return !sim_is_unseen(violation->place) && (!violation->is_tolerated || is_by_release);
+}
+
+/* Runs in the worker, and returns its exit code. */
+static int run_row(void *context, void *row, int result_file)
+{
+    struct run run;
+    struct script_outcome outcome;
+    if (script_run_file(options_of(context, row, &run), &outcome) != 0) {
+        return SIM_OUT_OF_MEMORY_EXIT_CODE;
+    }
+    const struct sim_result *result = outcome.result;
+    struct report report = {.is_complete = true,
+                            .end = outcome.end,
+                            .lost_file_count = result != NULL ? result->lost_count : 0};
+    (void)snprintf(report.error, sizeof report.error, "%s", outcome.error);
+    for (size_t i = 0; result != NULL && i < result->violation_count; i++) {
+        enum sim_property property;
+        if (is_counted(context, &result->violations[i]) &&
+            sim_property_parse(rp_view_text(result->violations[i].property), &property)) {
+            report.violation_counts[property] += 1;
+        }
+    }
+    script_outcome_clear(&outcome);
+    process_report(result_file, &report, sizeof report);
+    return 0;
+}
+
+static bool end_row(void *context, const struct process_ended *ended)
+{
+    const struct matrix *matrix = context;
+    struct matrix_row *row = ended->job;
+    char *error = row->report.error;
+    row->is_timed_out = ended->is_killed;
+    if (process_take_report(ended, &row->report, sizeof row->report)) {
+        return true;
+    }
+    if (ended->is_killed) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "stopped after %g s of real time",
+                       matrix->timeout_s);
+    } else if (ended->is_signalled) {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "crashed: %s", strsignal(ended->signal));
+    } else {
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "crashed: exit code %d", ended->code);
+    }
+    return true;
+}
+
+bool matrix_run(struct matrix *matrix, struct sim_builder *error_out)
+{
+    const struct process_pool_spec spec = {
+        .jobs = matrix->jobs,
+        .kill_after_s = matrix->timeout_s,
+        .now = matrix->now,
+        .work = run_row,
+        .ended = end_row,
+        .context = matrix,
+    };
+    struct process_pool *pool = process_pool_new(&spec);
+    char note[PROCESS_NOTE_BYTES];
+    size_t started = 0;
+    int status = 0;
+    while (status == 0 && (started < matrix->rows.count || process_pool_running(pool) > 0)) {
+        if (started < matrix->rows.count && process_pool_has_room(pool)) {
+            status = process_pool_start(pool, &matrix->rows.items[started++], note);
+        } else {
+            (void)process_pool_wait(pool, 60);
+        }
+    }
+    process_pool_free(pool);
+    return status == 0 || sim_fail(error_out, "%s", note);
+}
+
+/* ---- Results ------------------------------------------------------------------------------------ */
+
+static enum sweep_end end_of(const struct matrix_row *row)
+{
+    const struct report *report = &row->report;
+    if (row->is_timed_out || !report->is_complete) {
+        return row->is_timed_out ? SWEEP_END_TIMEOUT : SWEEP_END_CRASH;
+    }
+    if (report->end == SCRIPT_END_ERROR || report->end == SCRIPT_END_BROKEN) {
+        return report->end == SCRIPT_END_ERROR ? SWEEP_END_ERROR : SWEEP_END_BROKEN;
+    }
+    for (int property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        if (report->violation_counts[property] > 0) {
+            return SWEEP_END_FAIL;
+        }
+    }
+    return SWEEP_END_PASS;
+}
+
+static bool is_as_expected(const struct matrix *matrix, const struct matrix_row *row)
+{
+    const struct report *report = &row->report;
+    if (matrix->has_release) {
+        return sweep_end_code(end_of(row)) != SCRIPT_END_BROKEN;
+    }
+    return report->is_complete &&
+           (row->property == SIM_PROPERTY_COUNT
+                ? report->end == SCRIPT_END_PASS
+                : report->end == SCRIPT_END_FAIL && report->violation_counts[row->property] > 0);
+}
+
+bool matrix_is_as_expected(const struct matrix *matrix)
+{
+    bool is_all = true;
+    for (size_t i = 0; i < matrix->rows.count; i++) {
+        is_all = is_all && is_as_expected(matrix, &matrix->rows.items[i]);
+    }
+    return is_all;
+}
+
+static json_t *arguments_of(const struct matrix *matrix, const struct matrix_row *row)
+{
+    struct run run;
+    char *repeat = sim_must(script_repeat(options_of(matrix, row, &run)));
+    json_t *arguments = sim_arguments_parse(repeat);
+    free(repeat);
+    return arguments;
+}
+
+static json_t *row_json(const struct matrix *matrix, const struct matrix_row *row, bool for_view)
+{
+    const struct report *report = &row->report;
+    const bool is_expected = is_as_expected(matrix, row);
+    json_t *seen = json_object();
+    for (int property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
+        if (report->violation_counts[property] > 0) {
+            json_object_set_new(seen, sim_property_name((enum sim_property)property),
+                                json_integer((json_int_t)report->violation_counts[property]));
+        }
+    }
+    json_t *object = json_pack("{so so}", "scenario", json_string_nocheck(row->scenario), "file",
+                               json_string_nocheck(row->path));
+    const char *property =
+        row->property == SIM_PROPERTY_COUNT ? NULL : sim_property_name(row->property);
+    json_object_update_new(object,
+                           matrix->has_release
+                               ? json_pack("{ss}", "end", sweep_end_name(end_of(row)))
+                               : json_pack("{ss ss? sb}", "release", rp_release_name(row->release),
+                                           "property", property, "as_declared", is_expected));
+    json_object_update_new(
+        object,
+        json_pack("{so sI so}", "seen", seen, "lost", (json_int_t)report->lost_file_count, "error",
+                  report->error[0] == '\0' ? json_null() : json_string_nocheck(report->error)));
+    if (for_view) {
+        json_object_update_new(object,
+                               json_pack("{sb sb so?}", "is_first",
+                                         row == matrix->rows.items || row->path != row[-1].path,
+                                         "has_failed", report->end == SCRIPT_END_FAIL, "arguments",
+                                         is_expected ? NULL : arguments_of(matrix, row)));
+    }
+    return object;
+}
+
+/* Adds how many runs ended in each way, and how many violated each property, the most frequent first. */
+static void add_totals(const struct matrix *matrix, json_t *document)
+{
+    size_t end_counts[SWEEP_END_COUNT] = {0}, property_counts[SIM_PROPERTY_COUNT] = {0};
+    json_t *ends = json_object(), *properties = json_array();
+    for (size_t i = 0; i < matrix->rows.count; i++) {
+        enum sweep_end end = end_of(&matrix->rows.items[i]);
+        end_counts[end] += 1;
+        for (int property = 0; property < SIM_PROPERTY_COUNT && end == SWEEP_END_FAIL; property++) {
+            property_counts[property] +=
+                matrix->rows.items[i].report.violation_counts[property] > 0;
+        }
+    }
+    for (int end = 0; end < SWEEP_END_COUNT; end++) {
+        if (end_counts[end] > 0) {
+            json_object_set_new(ends, sweep_end_name((enum sweep_end)end),
+                                json_integer((json_int_t)end_counts[end]));
+        }
+    }
+    for (size_t count = matrix->rows.count; count > 0; count--) {
+        for (int property = 0; property < SIM_PROPERTY_COUNT; property++) {
+            if (property_counts[property] == count) {
+                json_array_append_new(properties,
+                                      json_pack("{ss sI}", "property",
+                                                sim_property_name((enum sim_property)property),
+                                                "scenarios", (json_int_t)count));
+            }
+        }
+    }
+    json_object_set_new(document, "ends", ends);
+    json_object_set_new(document, "properties", properties);
+}
+
+json_t *matrix_json(const struct matrix *matrix, bool for_view)
+{
+    json_t *document = json_object(), *rows = json_array();
+    if (matrix->has_release) {
+        json_object_set_new(document, "release", json_string(rp_release_name(matrix->release)));
+        add_totals(matrix, document);
+    } else {
+        json_object_set_new(document, "as_declared", json_boolean(matrix_is_as_expected(matrix)));
+    }
+    for (size_t i = 0; i < matrix->rows.count; i++) {
+        json_array_append_new(rows, row_json(matrix, &matrix->rows.items[i], for_view));
+    }
+    json_object_set_new(document, "rows", rows);
+    return document;
+}

@@ -1,0 +1,36 @@
+/* Runs scenarios as Arc's releases. By default, a scenario that declares `breaks` runs as `current` and as each release
+ * that it names. Each row is a run in its own process, so a crash affects only that row. */
+#ifndef REPLISIM_SIM_SEARCH_MATRIX_H
+#define REPLISIM_SIM_SEARCH_MATRIX_H
+
+#include <jansson.h>
+
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
+#include "sim/script/script.h"
+
+struct matrix_row;
+
+struct matrix {
+    uint64_t seed;
+    uint32_t jobs;
+    double timeout_s;    /* for each run */
+    double (*now)(void); /* seconds of a monotonic clock */
+    bool has_release;    /* Every scenario runs as `release`, whatever it declares. */
+    enum rp_release release;
+    SIM_ARRAY(struct matrix_row) rows; /* kept until the process ends */
+};
+
+/* Adds the rows of a scenario. The path is borrowed. */
+void matrix_add(struct matrix *matrix, const char *path, const struct script_about *about);
+/* Runs all rows. Returns false if a process could not be started. */
+bool matrix_run(struct matrix *matrix, struct sim_builder *error_out);
+
+/* Without `has_release`, returns true if every run ended as declared. With it, returns true unless a run crashed, timed
+ * out or hit a bug of replisim. */
+bool matrix_is_as_expected(const struct matrix *matrix);
+/* Returns the output of `matrix --json`, except for the seed. Its strings may be invalid UTF-8. With `for_view`, each
+ * row also has what sim/cli/views/matrix.lua needs. */
+json_t *matrix_json(const struct matrix *matrix, bool for_view);
+
+#endif
