@@ -16,7 +16,7 @@ struct search_parting {
     FILE *file; /* owned: the first side */
     struct sim_builder line;
     struct sim_world *world; /* borrowed: of the run that is heard */
-    bool is_events_only;
+    bool is_events_only, is_recording;
     char *first; /* owned: the line read last; NULL: none any more */
     size_t first_capacity;
     char *context[CONTEXT_LINES]; /* owned: what both sides had last; oldest at `context_count` */
@@ -43,7 +43,9 @@ struct search_parting *search_parting_new(struct sim_builder *error_out)
             "temporary files full?");
         return NULL;
     }
-    return search_parting_of(file);
+    struct search_parting *parting = search_parting_of(file);
+    parting->is_recording = true;
+    return parting;
 }
 
 void search_parting_free(struct search_parting *parting)
@@ -75,25 +77,6 @@ static void record_line(void *context, const struct sim_trace_record *record)
     sim_trace_line_set(&parting->line, record);
     fwrite(parting->line.bytes, 1, parting->line.length_bytes, parting->file);
     fputc('\n', parting->file);
-}
-
-void search_parting_record(struct search_parting *parting, struct sim_world *world)
-{
-    const struct sim_trace_listener listener = {parting, record_line};
-    sim_trace_listen(sim_world_trace(world), &listener);
-}
-
-bool search_parting_record_end(struct search_parting *parting, struct sim_world *world,
-                               struct sim_builder *error_out)
-{
-    sim_trace_unlisten(sim_world_trace(world), parting);
-    if (fflush(parting->file) != 0 || ferror(parting->file)) {
-        return sim_fail(
-            error_out,
-            "replisim: the run could not be recorded: the folder for temporary files is full");
-    }
-    rewind(parting->file);
-    return true;
 }
 
 /* ---- Comparing ------------------------------------------------------------------------------- */
@@ -195,20 +178,30 @@ static void compare_record(void *context, const struct sim_trace_record *record)
     }
 }
 
-void search_parting_compare(struct search_parting *parting, struct sim_world *world)
+void search_parting_attach(struct search_parting *parting, struct sim_world *world)
 {
-    const struct sim_trace_listener listener = {parting, compare_record};
+    const struct sim_trace_listener listener = {parting, parting->is_recording ? record_line
+                                                                               : compare_record};
     parting->world = world;
     sim_trace_listen(sim_world_trace(world), &listener);
 }
 
-void search_parting_compare_end(struct search_parting *parting, struct sim_world *world,
-                                bool is_complete)
+bool search_parting_detach(struct search_parting *parting, bool is_complete,
+                           struct sim_builder *error_out)
 {
-    sim_trace_unlisten(sim_world_trace(world), parting);
-    if (is_complete) {
+    sim_trace_unlisten(sim_world_trace(parting->world), parting);
+    if (parting->is_recording) {
+        if (fflush(parting->file) != 0 || ferror(parting->file)) {
+            return sim_fail(
+                error_out,
+                "replisim: the run could not be recorded: the folder for temporary files is full");
+        }
+        rewind(parting->file);
+        parting->is_recording = false;
+    } else if (is_complete) {
         compare(parting, NULL);
     }
+    return true;
 }
 
 bool search_parting_compare_file(struct search_parting *parting, FILE *trace)

@@ -23,16 +23,12 @@ void search_parting_free(struct search_parting *parting); /* NULL is fine */
 /* Leaves out what only some builds write, notes and marks, and compares events and observations. */
 void search_parting_events_only(struct search_parting *parting);
 
-/* From the beginning of a run to its end: the first side is written down. */
-void search_parting_record(struct search_parting *parting, struct sim_world *world);
-/* Returns false if the record is incomplete. */
-bool search_parting_record_end(struct search_parting *parting, struct sim_world *world,
-                               struct sim_builder *error_out);
-
-/* From the beginning of the second side's run to its end. A run that has parted is interrupted. */
-void search_parting_compare(struct search_parting *parting, struct sim_world *world);
-void search_parting_compare_end(struct search_parting *parting, struct sim_world *world,
-                                bool is_complete);
+/* Call these at the beginning and at the end of a run. The run is recorded if the first side is still missing.
+ * Otherwise it is compared, and interrupted at the first difference. `is_complete` is false for a run that was cut
+ * short. Detaching returns false if the record could not be written. */
+void search_parting_attach(struct search_parting *parting, struct sim_world *world);
+bool search_parting_detach(struct search_parting *parting, bool is_complete,
+                           struct sim_builder *error_out);
 /* Or the second side is a trace too. Returns false if either could not be read. */
 bool search_parting_compare_file(struct search_parting *parting, FILE *trace);
 

@@ -7,7 +7,6 @@
 #include "sim/live/conform/sockets/listener.h"
 #include "sim/live/conform/sockets/peer.h"
 #include "sim/cli/views/conform_report.h"
-#include "sim/base/alloc.h"
 
 struct conform_options {
     struct live_settings settings;
@@ -34,26 +33,16 @@ static const struct conform_suite *suite_of(const struct conform_options *option
     return options->listen != NULL ? &PULLER_SUITE : &SERVER_SUITE;
 }
 
-/* Checks all items in order. Errors: RP_ERR_NOMEM. */
-static int check_all(struct conform_session *session, struct conform_report *report)
+static int check_server(const struct conform_options *options, struct conform_report *report)
 {
-    int error = 0;
+    struct conform_session *session = NULL;
+    int error = conform_session_new(&options->spec, &session);
     for (size_t i = 0; i < conform_count() && error == 0; i++) {
         struct conform_result result;
         error = conform_check(session, i, &result);
         if (error == 0) {
             conform_report_add(report, i, &result);
         }
-    }
-    return error;
-}
-
-static int check_server(const struct conform_options *options, struct conform_report *report)
-{
-    struct conform_session *session = NULL;
-    int error = conform_session_new(&options->spec, &session);
-    if (error == 0) {
-        error = check_all(session, report);
     }
     conform_session_free(session);
     return error;

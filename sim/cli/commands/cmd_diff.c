@@ -7,7 +7,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/process/spawn.h"
 #include "sim/search/first_difference.h"
 #include "sim/cluster/world.h"
@@ -195,38 +194,27 @@ static FILE *run_other(const struct diff_options *options, const struct other *o
 
 struct side {
     struct search_parting *parting; /* borrowed */
-    bool is_first, is_broken;
+    bool is_broken;
     uint64_t events;
     char fingerprint[33];
 };
 
-static bool is_cut_short(void)
-{
-    return cli_watch_is_timed_out() || cli_watch_is_interrupted();
-}
-
 static void world_begins(void *context, struct sim_world *world)
 {
     struct side *side = context;
-    if (side->is_first) {
-        search_parting_record(side->parting, world);
-    } else {
-        search_parting_compare(side->parting, world);
-    }
+    search_parting_attach(side->parting, world);
     cli_watch_world(world);
 }
 
 static void world_ends(void *context, struct sim_world *world)
 {
     struct side *side = context;
+    struct sim_builder error = {0};
+    (void)world;
     cli_watch_world(NULL);
-    if (side->is_first) {
-        struct sim_builder error = {0};
-        side->is_broken =
-            !(search_parting_record_end(side->parting, world, &error) || cli_fail_with(&error));
-    } else {
-        search_parting_compare_end(side->parting, world, !is_cut_short());
-    }
+    bool is_complete = !cli_watch_is_timed_out() && !cli_watch_is_interrupted();
+    side->is_broken =
+        !(search_parting_detach(side->parting, is_complete, &error) || cli_fail_with(&error));
 }
 
 /* CLI_EXIT_PASS: it ran to an end; whether all held in it does not matter here. */
@@ -243,8 +231,8 @@ static int run_side(const struct diff_options *options, struct side *side)
         .world_ends = world_ends,
     };
     cli_watch_script(script.path);
-    int status = script_run_file(&script, &outcome);
-    int code = status != 0 ? CLI_EXIT_BROKEN : (int)outcome.end;
+    sim_must_succeed(script_run_file(&script, &outcome));
+    int code = (int)outcome.end;
     if (outcome.result != NULL) {
         side->events = outcome.result->events;
         sim_fingerprint_text(outcome.result->fingerprint, side->fingerprint);
@@ -257,8 +245,8 @@ static int run_side(const struct diff_options *options, struct side *side)
         code = CLI_EXIT_BROKEN;
     } else if (search_parting_is_found(side->parting)) {
         code = CLI_EXIT_PASS; /* it was stopped there */
-    } else if (status != 0 || code > CLI_EXIT_FAIL) {
-        cli_error("%s", status != 0 ? rp_strerror(status) : outcome.error);
+    } else if (code > CLI_EXIT_FAIL) {
+        cli_error("%s", outcome.error);
     } else {
         code = side->is_broken ? CLI_EXIT_BROKEN : CLI_EXIT_PASS;
     }
@@ -308,7 +296,7 @@ static int compare_run(const struct diff_options *options, struct search_parting
 static int diff_runs(const struct diff_options *options)
 {
     struct sim_builder error = {0};
-    struct side first = {.parting = search_parting_new(&error), .is_first = true};
+    struct side first = {.parting = search_parting_new(&error)};
     int code = first.parting != NULL || cli_fail_with(&error) ? run_side(options, &first)
                                                               : CLI_EXIT_BROKEN;
     code = code == CLI_EXIT_PASS ? compare_run(options, first.parting) : code;

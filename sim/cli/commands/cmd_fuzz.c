@@ -119,7 +119,7 @@ static bool is_folder(const char *path)
     return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
 }
 
-/* False: too long. */
+/* Returns false after printing an error. */
 __attribute__((format(printf, 2, 3))) static bool put_path(char out[CLI_PATH_MAX],
                                                            const char *format, ...)
 {
@@ -127,15 +127,10 @@ __attribute__((format(printf, 2, 3))) static bool put_path(char out[CLI_PATH_MAX
     va_start(arguments, format);
     int length = vsnprintf(out, CLI_PATH_MAX, format, arguments);
     va_end(arguments);
-    return length >= 0 && length < CLI_PATH_MAX;
+    return (length >= 0 && length < CLI_PATH_MAX) || cli_refuse("the name of a folder is too long");
 }
 
-static int tell_too_long(void)
-{
-    return cli_error("replisim fuzz: the name of a folder is too long");
-}
-
-/* `folder` is a checkout or the installed data, which have them in the same place. False: too long. */
+/* `folder` is a checkout or the installed data, which have them in the same place. */
 static bool find_seeds(struct fuzz_run *run, const char *folder)
 {
     if (!put_path(run->seeds, "%s/tests/fuzz/corpus/%s", folder, run->target) ||
@@ -151,39 +146,30 @@ static bool find_seeds(struct fuzz_run *run, const char *folder)
     return true;
 }
 
-/* What is installed may be read only, so the corpus is the user's. */
-static int prepare_installed(struct fuzz_run *run, const char *data)
+/* An installation may be read-only, so the corpus is in the user's cache. */
+static bool choose_corpus(struct fuzz_run *run)
 {
-    const char *cache = getenv("XDG_CACHE_HOME");
-    const char *home = getenv("HOME");
-    bool has_cache = cache != NULL && cache[0] == '/';
-    if (!find_seeds(run, data)) {
-        return tell_too_long();
+    const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
+    if (cache != NULL && cache[0] == '/') {
+        return put_path(run->corpus, "%s/replisim/corpus/%s", cache, run->target);
     }
-    if (run->corpus[0] != '\0') {
-        return CLI_EXIT_PASS;
-    }
-    if (!has_cache && (home == NULL || home[0] == '\0')) {
-        return cli_error("replisim fuzz: HOME is not set; name a folder with --corpus DIR");
-    }
-    return put_path(run->corpus, "%s%s/replisim/corpus/%s", has_cache ? cache : home,
-                    has_cache ? "" : "/.cache", run->target)
-               ? CLI_EXIT_PASS
-               : tell_too_long();
+    return home != NULL && home[0] != '\0'
+               ? put_path(run->corpus, "%s/.cache/replisim/corpus/%s", home, run->target)
+               : cli_refuse("HOME is not set; name a folder with --corpus DIR");
 }
 
 static int prepare_from_sources(struct fuzz_run *run, const char *source)
 {
-    const char *target = run->target;
-    char here[CLI_PATH_MAX], folder[CLI_PATH_MAX];
-    bool is_fine = source[0] == '/' ? put_path(folder, "%s", source)
-                                    : getcwd(here, sizeof here) != NULL &&
-                                          put_path(folder, "%s/%s", here, source);
-    is_fine = is_fine && find_seeds(run, folder) &&
-              put_path(run->binary, "%s/build/fuzz/tests/fuzz/fuzz_%s", folder, target) &&
-              (run->corpus[0] != '\0' ||
-               put_path(run->corpus, "%s/build/fuzz/corpus/%s", folder, target));
-    return is_fine ? exit_code(run, fuzz_build(run, source)) : tell_too_long();
+    char here[CLI_PATH_MAX] = "", folder[CLI_PATH_MAX];
+    bool is_ready =
+        (source[0] == '/' || getcwd(here, sizeof here) != NULL ||
+         cli_refuse("the name of a folder is too long")) &&
+        put_path(folder, "%s%s%s", here, source[0] == '/' ? "" : "/", source) &&
+        find_seeds(run, folder) &&
+        put_path(run->binary, "%s/build/fuzz/tests/fuzz/fuzz_%s", folder, run->target) &&
+        (run->corpus[0] != '\0' ||
+         put_path(run->corpus, "%s/build/fuzz/corpus/%s", folder, run->target));
+    return is_ready ? exit_code(run, fuzz_build(run, source)) : CLI_EXIT_WRONG;
 }
 
 /* `source` and `corpus` are NULL where the user named none. */
@@ -194,7 +180,7 @@ static int prepare(struct fuzz_run *run, const char *source, const char *corpus)
         return cli_error("replisim fuzz: --corpus takes the name of a folder");
     }
     if (corpus != NULL && !put_path(run->corpus, "%s", corpus)) {
-        return tell_too_long();
+        return CLI_EXIT_WRONG;
     }
     if (source != NULL) {
         return prepare_from_sources(run, source);
@@ -203,7 +189,8 @@ static int prepare(struct fuzz_run *run, const char *source, const char *corpus)
     cli_helper_path(name, run->binary);
     cli_data_path(".", data);
     if (access(run->binary, F_OK) == 0) {
-        return prepare_installed(run, data);
+        bool is_ready = find_seeds(run, data) && (corpus != NULL || choose_corpus(run));
+        return is_ready ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
     }
     if (fuzz_has_file(data, "CMakePresets.json")) {
         return prepare_from_sources(run, data);

@@ -38,15 +38,11 @@ struct run {
     struct script_outcome outcome;
     FILE *sink;                        /* borrowed; NULL: no trace */
     const struct run_options *options; /* borrowed */
-    enum sim_trace_format sink_format;
     bool is_sink_failed, is_record_failed;
-    bool is_repeated; /* a second run was the same */
-    int sink_errno;   /* why */
-    struct search_parting
-        *recording;                 /* borrowed: this run is the first side; NULL: not asked for */
-    struct search_parting *parting; /* borrowed: it is the second one; NULL likewise */
+    bool is_repeated;               /* a second run was the same */
+    int sink_errno;                 /* why */
+    struct search_parting *parting; /* borrowed; NULL without --check-determinism */
     struct sim_hash_check hashes;   /* as it was when the world ended */
-    double wall_s;
     struct cli_run_progress progress;
 };
 
@@ -84,17 +80,14 @@ static void world_begins(void *context, struct sim_world *world)
     struct run *run = context;
     sim_world_hash_check(world)->is_on = run->options->are_hashes_checked;
     if (run->sink != NULL) {
-        sim_trace_sink(sim_world_trace(world), run->sink, run->sink_format);
+        sim_trace_sink(sim_world_trace(world), run->sink, run->options->trace_format);
     }
     if (run->options->decisions_path != NULL) {
         const struct search_decisions *decisions = &run->options->decisions;
         sim_nemesis_replay(world, decisions->rows, decisions->count);
     }
-    if (run->recording != NULL) {
-        search_parting_record(run->recording, world);
-    }
     if (run->parting != NULL) {
-        search_parting_compare(run->parting, world);
+        search_parting_attach(run->parting, world);
     }
     cli_run_progress_watch(&run->progress, world);
     cli_watch_world(world);
@@ -111,19 +104,15 @@ static void world_ends(void *context, struct sim_world *world)
         run->sink_errno = errno != 0 ? errno : EIO;
     }
     struct sim_builder error = {0};
-    if (run->recording != NULL && !search_parting_record_end(run->recording, world, &error)) {
+    bool is_complete = !cli_watch_is_timed_out() && !cli_watch_is_interrupted();
+    if (run->parting != NULL && !search_parting_detach(run->parting, is_complete, &error)) {
         cli_fail_with(&error);
         run->is_record_failed = true;
     }
-    if (run->parting != NULL) {
-        search_parting_compare_end(run->parting, world,
-                                   !cli_watch_is_timed_out() && !cli_watch_is_interrupted());
-    }
 }
 
-/* The sinks of `run` are set, everything else in it is zero. False: out of memory, told. The outcome is
- * the caller's to clear in any case. */
-static bool run_once(const struct run_options *options, struct run *run, FILE *log)
+/* The sinks of `run` are set, everything else in it is zero. The caller clears the outcome. */
+static void run_once(const struct run_options *options, struct run *run, FILE *log)
 {
     run->options = options;
     cli_run_progress_begin(&run->progress, options->is_quiet);
@@ -143,18 +132,14 @@ static bool run_once(const struct run_options *options, struct run *run, FILE *l
     };
     double began_s = cli_watch_now();
     cli_watch_script(options->path);
-    int status = script_run_file(&script, &run->outcome);
-    run->wall_s = cli_watch_now() - began_s;
+    sim_must_succeed(script_run_file(&script, &run->outcome));
+    double wall_s = cli_watch_now() - began_s;
     cli_watch_world(NULL);
     cli_run_progress_hide(&run->progress);
     if (run->outcome.result != NULL) {
         run->outcome.result->seed = options->seed;
-        run->outcome.result->wall_seconds = (double)(uint64_t)(run->wall_s * 1e6) / 1e6;
+        run->outcome.result->wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
     }
-    if (status != 0) {
-        cli_error("%s: %s", options->path, rp_strerror(status));
-    }
-    return status == 0;
 }
 
 /* ---- Determinism ----------------------------------------------------------------------------- */
@@ -172,21 +157,21 @@ static bool is_same(const struct run *left, const struct run *right)
 /* Once more, compared with the record of the first run as it goes. True: it was the same. */
 static bool check_determinism(const struct run_options *options, const struct run *first)
 {
-    struct run second = {.parting = first->recording};
+    struct run second = {.parting = first->parting};
     if (first->is_record_failed) {
         return false;
     }
-    bool is_run = run_once(options, &second, NULL);
-    bool is_parted = search_parting_is_found(first->recording);
+    run_once(options, &second, NULL);
+    bool is_parted = search_parting_is_found(first->parting);
     bool is_cut = cli_watch_is_timed_out() || cli_watch_is_interrupted();
-    bool is_equal = is_run && !is_parted && (is_cut || is_same(first, &second));
+    bool is_equal = !is_parted && (is_cut || is_same(first, &second));
     script_outcome_clear(&second.outcome);
     cli_run_progress_end(&second.progress);
     if (is_parted) {
         char what[SCRIPT_TEXT_MAX];
         snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", options->path);
-        search_parting_print(first->recording, stderr, what, "first run", "second run");
-    } else if (is_run && !is_equal) {
+        search_parting_print(first->parting, stderr, what, "first run", "second run");
+    } else if (!is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
                   options->path);
     }
@@ -367,10 +352,7 @@ static int run_and_tell(const struct run_options *options, struct run *run, stru
 {
     FILE *log = options->is_quiet ? NULL : stderr;
     run->sink = trace->file;
-    run->sink_format = options->trace_format;
-    if (!run_once(options, run, log)) {
-        return CLI_EXIT_BROKEN;
-    }
+    run_once(options, run, log);
     if (cli_watch_is_interrupted()) {
         return leave_interrupted(options, run, trace);
     }
@@ -453,8 +435,8 @@ static int run_command(void)
                      cli_fail_with(&error)) &&
                     open_outputs(&given, &trace);
     if (is_ready && given.is_determinism_checked) {
-        run.recording = search_parting_new(&error);
-        is_ready = run.recording != NULL || cli_fail_with(&error);
+        run.parting = search_parting_new(&error);
+        is_ready = run.parting != NULL || cli_fail_with(&error);
         code = is_ready ? code : CLI_EXIT_BROKEN;
     }
     if (is_ready) {
@@ -464,7 +446,7 @@ static int run_command(void)
         script_outcome_clear(&run.outcome);
         cli_run_progress_end(&run.progress);
     }
-    search_parting_free(run.recording);
+    search_parting_free(run.parting);
     close_outputs(&given, &trace);
     search_decisions_clear(&given.decisions);
     return code;

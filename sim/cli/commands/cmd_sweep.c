@@ -29,7 +29,6 @@ struct sweep {
     /* By file; all owned. */
     struct sweep_source *sources;
     struct sweep_scenario *scenarios;
-    char **names;
     size_t source_count;
     struct sweep_plan plan;
     struct cli_sets sets;
@@ -184,36 +183,33 @@ static bool check_spec(const struct sweep *sweep, const struct sweep_source *sou
     return true;
 }
 
-/* A scenario that is wrong is told now; its runs are errors, and the others run. `is_sound_out`: it is not. */
-static bool add_source(struct sweep *sweep, const char *path, bool *is_sound_out)
+/* A scenario that is wrong is told now; its runs are errors, and the others run. Returns true for a new, valid scenario. */
+static bool add_source(struct sweep *sweep, const char *path)
 {
     struct script_about about;
     struct sweep_source *source = &sweep->sources[sweep->source_count];
     struct sweep_scenario *scenario = &sweep->scenarios[sweep->source_count];
     if (is_known_file(sweep, path)) {
-        *is_sound_out = false;
-        return true;
+        return false;
     }
     sweep_source_read(path, source);
     bool is_read = script_read_about(path, &about) == 0;
     if (!is_read) {
         cli_error("%s", about.error);
     }
-    char *name = strdup(is_read && about.name != NULL ? about.name : path);
+    char *name = sim_copy_text(is_read && about.name != NULL ? about.name : path);
     script_about_clear(&about);
-    sweep->names[sweep->source_count] = name;
     *scenario = (struct sweep_scenario){source->path, name, source->digest, 1};
     sweep->source_count += 1;
-    *is_sound_out = is_read && check_spec(sweep, source);
-    return name != NULL || cli_refuse("out of memory");
+    return is_read && check_spec(sweep, source);
 }
 
 static bool check_names(const struct sweep *sweep)
 {
     for (size_t i = 0; i < sweep->source_count; i++) {
         for (size_t k = 0; k < i; k++) {
-            if (strcmp(sweep->names[i], sweep->names[k]) == 0) {
-                return cli_refuse("two scenarios are named %s: %s and %s", sweep->names[i],
+            if (strcmp(sweep->scenarios[i].name, sweep->scenarios[k].name) == 0) {
+                return cli_refuse("two scenarios are named %s: %s and %s", sweep->scenarios[i].name,
                                   sweep->sources[k].path, sweep->sources[i].path);
             }
         }
@@ -224,22 +220,13 @@ static bool check_names(const struct sweep *sweep)
 static bool read_scenarios(struct sweep *sweep)
 {
     size_t count = sweep->files.count + 1, sound_count = 0;
-    sweep->sources = calloc(count, sizeof *sweep->sources);
-    sweep->scenarios = calloc(count, sizeof *sweep->scenarios);
-    sweep->names = calloc(count, sizeof *sweep->names);
-    if (sweep->sources == NULL || sweep->scenarios == NULL || sweep->names == NULL) {
-        return cli_refuse("out of memory");
-    }
+    sweep->sources = sim_calloc(count, sizeof *sweep->sources);
+    sweep->scenarios = sim_calloc(count, sizeof *sweep->scenarios);
     for (size_t i = 0; i < sweep->files.count; i++) {
-        bool is_sound = false;
         cli_watch_alarm(sweep->timeout_s);
         cli_watch_script(sweep->files.paths[i]);
-        bool is_added = add_source(sweep, sweep->files.paths[i], &is_sound);
+        sound_count += add_source(sweep, sweep->files.paths[i]);
         cli_watch_end();
-        if (!is_added) {
-            return false;
-        }
-        sound_count += is_sound;
     }
     sweep->plan.scenarios = sweep->scenarios;
     sweep->plan.scenario_count = sweep->source_count;
@@ -254,7 +241,8 @@ static bool apply_weight(struct sweep *sweep, const char *pair)
         return cli_refuse("--weight %s: not a whole number from 0 to %u", pair, SWEEP_WEIGHT_MAX);
     }
     for (size_t i = 0; i < sweep->source_count; i++) {
-        if (strlen(sweep->names[i]) == length && memcmp(sweep->names[i], pair, length) == 0) {
+        if (strlen(sweep->scenarios[i].name) == length &&
+            memcmp(sweep->scenarios[i].name, pair, length) == 0) {
             sweep->scenarios[i].weight = (uint32_t)weight;
             return true;
         }
@@ -275,7 +263,7 @@ static bool make_plan(struct sweep *sweep)
 
 /* ---- The database ---------------------------------------------------------------------------------------- */
 
-/* Owned; NULL: no memory. */
+/* The caller frees the text. */
 static char *make_scenarios_json(const struct sweep *sweep)
 {
     json_t *list = json_array();
@@ -333,8 +321,7 @@ static struct sweep_db *open_db(const struct sweep *sweep)
     enum sweep_db_mode mode = sweep->is_forced    ? SWEEP_DB_FORCE
                               : sweep->is_resumed ? SWEEP_DB_RESUME
                                                   : SWEEP_DB_NEW;
-    if (identity.scenarios_json == NULL || identity.params_json == NULL ||
-        sweep_db_open(sweep->db_path, &identity, mode, &db, note) != SWEEP_OK) {
+    if (sweep_db_open(sweep->db_path, &identity, mode, &db, note) != SWEEP_OK) {
         cli_error("replisim sweep: %s", note);
         db = NULL;
     }
@@ -377,13 +364,6 @@ static void tick(void *context, const struct sweep_state *state)
     cli_progress_show(&sweep->progress, state);
 }
 
-/* Where changed decisions are kept: beside the database. */
-static void name_folder(const struct sweep *sweep, char text_out[CLI_PATH_MAX])
-{
-    (void)snprintf(text_out, CLI_PATH_MAX, "%s.decisions",
-                   sweep->db_path == NULL ? "replisim-explore" : sweep->db_path);
-}
-
 static bool read_list(const char *path, struct sim_decision **rows_out, size_t *count_out)
 {
     struct search_decisions decisions;
@@ -392,15 +372,6 @@ static bool read_list(const char *path, struct sim_decision **rows_out, size_t *
     *rows_out = decisions.rows;
     *count_out = decisions.count;
     return is_read;
-}
-
-static bool begin_exploring(struct sweep *sweep, const char *folder)
-{
-    if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-        return cli_refuse("%s: %s", folder, strerror(errno));
-    }
-    sweep->explore = sweep_explore_new(&sweep->plan);
-    return true;
 }
 
 static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven *driven)
@@ -435,13 +406,15 @@ static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven 
     };
     char folder[CLI_PATH_MAX];
     const struct sweep_lists lists = {folder, read_list};
-    name_folder(sweep, folder);
+    /* Changed decisions are kept beside the database. */
+    (void)snprintf(folder, sizeof folder, "%s.decisions",
+                   sweep->db_path == NULL ? "replisim-explore" : sweep->db_path);
     if (sweep->is_explored) {
-        if (!begin_exploring(sweep, folder)) {
+        if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
             *driven = (struct sweep_driven){.stop = SWEEP_STOP_BROKEN};
-            return false;
+            return cli_refuse("%s: %s", folder, strerror(errno));
         }
-        spec.explore = sweep->explore;
+        spec.explore = sweep->explore = sweep_explore_new(&sweep->plan);
         spec.lists = &lists;
     }
     cli_progress_begin(&sweep->progress, sweep->is_quiet, sweep->budget_s);
@@ -452,10 +425,7 @@ static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven 
     if (sweep->is_explored) {
         (void)rmdir(folder); /* empty: every list passed */
     }
-    if (status != SWEEP_OK) {
-        cli_error("replisim sweep: %s", note[0] == '\0' ? "out of memory" : note);
-    }
-    return status == SWEEP_OK;
+    return status == SWEEP_OK || cli_refuse("%s", note[0] == '\0' ? "out of memory" : note);
 }
 
 /* ---- Afterwards -------------------------------------------------------------------------------------------- */
@@ -581,22 +551,6 @@ static int sweep_all(struct sweep *sweep)
     return code;
 }
 
-static void clear(struct sweep *sweep)
-{
-    cli_file_drop(&sweep->junit_file);
-    cli_file_drop(&sweep->curve_file);
-    sweep_explore_free(sweep->explore);
-    sweep_seen_free(sweep->seen);
-    for (size_t i = 0; i < sweep->source_count; i++) {
-        sweep_source_clear(&sweep->sources[i]);
-        free(sweep->names[i]);
-    }
-    free(sweep->sources);
-    free(sweep->scenarios);
-    free(sweep->names);
-    cli_scenarios_clear(&sweep->files);
-}
-
 static int sweep_command(void)
 {
     struct sweep *sweep = &given;
@@ -610,7 +564,8 @@ static int sweep_command(void)
                                      sweep->files.count) &&
                     read_scenarios(sweep) && make_plan(sweep);
     int code = is_ready ? sweep_all(sweep) : CLI_EXIT_WRONG;
-    clear(sweep);
+    cli_file_drop(&sweep->junit_file);
+    cli_file_drop(&sweep->curve_file);
     return code;
 }
 

@@ -100,11 +100,8 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
     char note[RP_TOML_NOTE_BYTES];
     int error = rp_toml_read(rp_view_make(text.bytes, text.length_bytes), sim_libc_alloc(),
                              add_entry, sets, note);
-    if (error != 0) {
-        cli_refuse("--set %s:%s", value, note);
-    }
     sim_text_clear(&text);
-    return error == 0;
+    return error == 0 || cli_refuse("--set %s:%s", value, note);
 }
 
 /* ---- --config ---------------------------------------------------------------------------------- */
@@ -185,8 +182,14 @@ static void take_storage(void *context, const struct rp_arc_setting *arc)
     }
 }
 
-static bool take_text(const char *path, struct rp_view text, struct cli_sets *sets)
+static bool take_file(const char *path, struct cli_sets *sets)
 {
+    struct sim_text file;
+    if (!read_file("--config", path,
+                   "replication_pull_workers=8 (replisim list config lists the keys)", &file)) {
+        return false;
+    }
+    const struct rp_view text = rp_view_make(file.bytes, file.length_bytes);
     struct reading reading = {.path = path, .sets = sets};
     char note[RP_CONFIG_FILE_NOTE_BYTES];
     sim_must_succeed(rp_config_init(&reading.scratch, sim_libc_alloc()));
@@ -195,19 +198,8 @@ static bool take_text(const char *path, struct rp_view text, struct cli_sets *se
     if (error == 0) {
         error = rp_arc_read_file(text, sim_libc_alloc(), take_storage, &reading, note);
     }
+    sim_text_clear(&file);
     return error == 0 || cli_refuse("--config %s:%s", path, note);
-}
-
-static bool take_file(const char *path, struct cli_sets *sets)
-{
-    struct sim_text text;
-    if (!read_file("--config", path,
-                   "replication_pull_workers=8 (replisim list config lists the keys)", &text)) {
-        return false;
-    }
-    bool is_taken = take_text(path, rp_view_make(text.bytes, text.length_bytes), sets);
-    sim_text_clear(&text);
-    return is_taken;
 }
 
 static void warn_of_time_zone(const char *value)
@@ -249,7 +241,7 @@ bool cli_settings_apply(const struct live_settings *settings, struct rp_config *
 
 /* ---- Choosing between the two readings --------------------------------------------------------- */
 
-/* The declarations of a command's scenarios. */
+/* A summary of what the scenarios of a command declare. */
 struct survey {
     bool has_arc, has_current, has_pipe;
     size_t scenario_count;
@@ -257,8 +249,8 @@ struct survey {
 };
 
 /* Ignores a scenario that cannot be read; its run reports the error. */
-static struct survey survey_scenarios(struct cli_sets *sets, const char *const *paths,
-                                      size_t path_count)
+static struct survey read_declarations(struct cli_sets *sets, const char *const *paths,
+                                       size_t path_count)
 {
     struct survey survey = {.has_arc = false};
     struct script_options options = {.sets = sets->list, .seed = 1};
@@ -330,7 +322,7 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
     if (!has_file) {
         return true;
     }
-    const struct survey survey = survey_scenarios(sets, paths, path_count);
+    const struct survey survey = read_declarations(sets, paths, path_count);
     if (survey.has_pipe) {
         cli_refuse("warning: the scenario is a pipe, so --config FILE also overrides "
                    "its cluster.env");
