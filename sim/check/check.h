@@ -19,8 +19,7 @@ enum sim_rest_end {
     SIM_REST_EXCUSED /* no leader is possible (sim/cluster/recover.h): liveness is not owed, safety is */
 };
 
-RP_MUST_USE int sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc,
-                               struct sim_checks **checks_out);
+struct sim_checks *sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc);
 void sim_checks_free(struct sim_checks *checks);
 
 /* A property switched off reports nothing (sim_world_spec; for tests of the checkers). */

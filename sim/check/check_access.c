@@ -1,7 +1,7 @@
 /* What a node asks of its disk: path-confined, staging-discipline, apply-nonblocking. */
 #include "protocol/limits.h"
 #include "protocol/wire/path.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* A path whose object has another name on the disk, by that name. */
 struct name {
@@ -52,7 +52,7 @@ static bool is_note(struct rp_view path)
  * on the disk. */
 static bool is_known(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
     const struct access *access = pod->state[CHECK_ACCESS];
     return access->has_compacted || sim_truth_file(truth, path) != NULL || is_note(path) ||
            check_entry(pod, path) != NULL || check_reconcile_is_running(pod);
@@ -64,7 +64,7 @@ static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
 {
     return call != SIM_STORE_CALL_REMOVE &&
            check_traits(pod)->registration == RP_REGISTER_UNTIL_SEEN &&
-           sim_truth_was_flushed(sim_world_truth(pod->checks->world), path);
+           sim_truth_was_flushed(CHECK_TRUTH(pod), path);
 }
 
 /* A compaction's record has a name that is never registrable; whoever keeps one has outputs that are
@@ -159,13 +159,13 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
-void check_access_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
+static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
     struct access *access = pod->state[CHECK_ACCESS];
     access->has_compacted = access->has_compacted || is_record(path);
     check_reached(pod, SIM_PROP_PATH_CONFINED);
     check_reached(pod, SIM_PROP_APPLY_NONBLOCKING);
-    if (pod->life.callback_count != 0) { /* the command is still being applied */
+    if (pod->process.callback_count != 0) { /* the command is still being applied */
         check_violate(pod, SIM_PROP_APPLY_NONBLOCKING, "store-call",
                       "the node accesses %.*s on its disk while it applies a log entry",
                       CHECK_TEXT(path));
@@ -206,14 +206,13 @@ static bool is_current_only(const struct check_pod *pod)
 /* Each write is the next piece of the version that the object is for: none of it missing, twice or
  * another's. Only the hash over all of it would tell otherwise, and the pull would begin anew. Of a path
  * that was written over, a node may have other bytes than its manifest says. */
-void check_access_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                         const struct sim_content *content, uint64_t from_bytes)
+static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                      const struct sim_content *content, uint64_t from_bytes)
 {
     if (may_bytes_differ(pod) || !is_current_only(pod)) {
         return;
     }
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
     if (version == NULL || !version->is_known || version->has_others) {
         return;
     }
@@ -271,10 +270,9 @@ static void life_begins(struct check_pod *pod)
 
 const struct checker checker_access = {
     .pod_bytes = sizeof(struct access),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_COMPACTION] = on_compaction,
-        },
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_COMPACTION] = on_compaction,
+    .process_begins = life_begins,
+    .called = on_called,
+    .staged = on_staged,
 };

@@ -1,5 +1,5 @@
 /* What a writer without a leader takes in: refuses-alone. */
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* A file that is being stored when the time is over may still be taken. */
 #define SLACK_NS (5 * RP_NS_PER_S)
@@ -12,14 +12,14 @@ struct alone {
 
 static void life_begins(struct check_pod *pod)
 {
-    struct alone *alone = pod->life_state[CHECK_ALONE];
+    struct alone *alone = pod->process_state[CHECK_ALONE];
     alone->left_ns = check_clock(pod);
 }
 
 /* invariants.md, refuses-alone: what nobody can register is on one disk only. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct alone *alone = pod->life_state[CHECK_ALONE];
+    const struct alone *alone = pod->process_state[CHECK_ALONE];
     rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
     if (seen->error != 0 || limit_ns == 0 || alone->has_leader) {
         return;
@@ -37,17 +37,14 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct alone *alone = pod->life_state[CHECK_ALONE];
+    struct alone *alone = pod->process_state[CHECK_ALONE];
     alone->left_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->left_ns;
     alone->has_leader = seen->value != 0;
 }
 
 const struct checker checker_alone = {
-    .life_bytes = sizeof(struct alone),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_LEADER] = on_leader,
-            [RP_SEE_FLUSH_QUEUED] = on_flush,
-        },
+    .process_bytes = sizeof(struct alone),
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_FLUSH_QUEUED] = on_flush,
+    .process_begins = life_begins,
 };

@@ -4,7 +4,7 @@
  * Only releases that send exactly what they announce are judged. The others send whatever lies on their disk. */
 #include "protocol/replication/fetch_server.h"
 #include "sim/check/ack.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* behaviour.md 5.1, wire.md 6: 5 s for a registration that is on its way, 5 s for the disk, and the slack of
  * check_wait.c. */
@@ -41,20 +41,21 @@ static bool is_judged(const struct check_pod *pod)
 
 static bool is_fetch(const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("fetch"));
+    return CHECK_IS_TEXT(seen->code, "fetch");
 }
 
 /* ---- What the node decides -------------------------------------------------------------------- */
 
-void check_answer_received(struct check_pod *pod, uint64_t conn)
+static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    (void)bytes;
+    struct answers *answers = pod->process_state[CHECK_ANSWER];
     answers->receiving = conn;
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct answers *answers = pod->process_state[CHECK_ANSWER];
     if (is_fetch(seen) && is_judged(pod) &&
         check_numbered_find(&answers->conns, answers->receiving) == NULL) {
         struct answer *answer = check_numbered_add(&answers->conns, &pod->memory.alloc,
@@ -65,7 +66,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct answers *answers = pod->process_state[CHECK_ANSWER];
     if (is_fetch(seen)) {
         answers->refusal = (enum rp_serve_refusal)seen->value;
     }
@@ -83,13 +84,12 @@ static void check_offset(struct check_pod *pod, const struct rp_observation *see
 
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    struct answers *answers = pod->process_state[CHECK_ANSWER];
     if (!is_judged(pod)) {
         return;
     }
     check_offset(pod, seen);
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), seen->path, seen->sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     answers->refusal = RP_SERVE_REFUSED_NOT;
     answers->granted = (struct body){
         .next_bytes = seen->value,
@@ -123,8 +123,7 @@ static void check_code(struct check_pod *pod, enum rp_serve_refusal refusal, str
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (check_ack_read(bytes, &arena, &ack) &&
-        !rp_view_equal(ack.code, rp_view_text(code_of(refusal)))) {
+    if (check_ack_read(bytes, &arena, &ack) && !CHECK_IS_TEXT(ack.code, code_of(refusal))) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
                       "a fetch is refused with another code than %s", code_of(refusal));
     }
@@ -144,7 +143,7 @@ static void check_in_time(struct check_pod *pod, const struct answer *answer)
 
 static void begin_answer(struct check_pod *pod, struct answer *answer, struct rp_chunk bytes)
 {
-    const struct answers *answers = pod->life_state[CHECK_ANSWER];
+    const struct answers *answers = pod->process_state[CHECK_ANSWER];
     struct rp_view ack = rp_chunk_view(bytes);
     check_in_time(pod, answer);
     answer->has_begun = true;
@@ -165,8 +164,7 @@ static bool is_next_piece(const struct body *body, const struct sim_content *sto
     struct sim_content sent;
     sim_content_init(&sent, stored->bodies);
     sim_content_set_body(&sent, body->version->key, body->next_bytes);
-    int error = sim_content_append(&sent, bytes);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(sim_content_append(&sent, bytes));
     bool is_next = sim_content_goes_on_as(&sent, body->version->key, body->next_bytes);
     sim_content_clear(&sent);
     return is_next;
@@ -201,9 +199,9 @@ static void check_body(struct check_pod *pod, struct body *body, struct rp_chunk
 
 /* ---- The connection --------------------------------------------------------------------------- */
 
-void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    const struct answers *answers = pod->life_state[CHECK_ANSWER];
+    const struct answers *answers = pod->process_state[CHECK_ANSWER];
     struct answer *answer = check_numbered_find(&answers->conns, conn);
     if (answer == NULL) {
         return;
@@ -220,9 +218,10 @@ void check_answer_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk byt
     }
 }
 
-void check_answer_closed(struct check_pod *pod, uint64_t conn)
+static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 {
-    struct answers *answers = pod->life_state[CHECK_ANSWER];
+    (void)is_by_node;
+    struct answers *answers = pod->process_state[CHECK_ANSWER];
     struct answer *answer = check_numbered_find(&answers->conns, conn);
     if (answer == NULL) {
         return;
@@ -234,11 +233,11 @@ void check_answer_closed(struct check_pod *pod, uint64_t conn)
 }
 
 const struct checker checker_answer = {
-    .life_bytes = sizeof(struct answers),
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-            [RP_SEE_REQUEST_REFUSED] = on_refused,
-            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
-        },
+    .process_bytes = sizeof(struct answers),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .on[RP_SEE_REQUEST_REFUSED] = on_refused,
+    .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
+    .call_begins = on_call_begins,
+    .conn_sent = on_conn_sent,
+    .conn_closed = on_conn_closed,
 };

@@ -1,7 +1,7 @@
 /* What requests may cause: auth-before-effect, fail-closed-start, stays-available. */
 #include "protocol/base/error.h"
 #include "protocol/release.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 
 /* So many refusals of a life are looked into: a flood would cost more time than it shows. */
 #define REVIEW_COUNT_MAX 200u
@@ -23,10 +23,10 @@ static bool signs_heartbeats(const struct check_pod *pod)
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct auth *auth = pod->life_state[CHECK_AUTH];
-    if (rp_view_equal(seen->code, rp_view_text("fetch"))) {
+    struct auth *auth = pod->process_state[CHECK_AUTH];
+    if (CHECK_IS_TEXT(seen->code, "fetch")) {
         auth->fetch_accepted_count += 1;
-    } else if (rp_view_equal(seen->code, rp_view_text("heartbeat"))) {
+    } else if (CHECK_IS_TEXT(seen->code, "heartbeat")) {
         auth->heartbeat_accepted_ns = check_now(pod->checks);
     }
 }
@@ -34,7 +34,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 /* invariants.md, auth-before-effect: each transfer has an accepted request of its own. */
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct auth *auth = pod->life_state[CHECK_AUTH];
+    struct auth *auth = pod->process_state[CHECK_AUTH];
     auth->serve_begun_count += 1;
     check_reached(pod, SIM_PROP_AUTH_BEFORE_EFFECT);
     if (auth->serve_begun_count > auth->fetch_accepted_count) {
@@ -70,7 +70,7 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 
 struct check_signer check_auth_signer(const struct check_pod *pod)
 {
-    const struct auth *auth = pod->life_state[CHECK_AUTH];
+    const struct auth *auth = pod->process_state[CHECK_AUTH];
     return (struct check_signer){
         .alloc = &pod->memory.alloc, .secret = auth->secret, .cluster = auth->cluster};
 }
@@ -109,7 +109,7 @@ static bool is_fresh(const struct check_pod *pod, struct rp_view stamp)
 static bool is_faultless(struct check_pod *pod, struct rp_view kind,
                          const struct check_frame *frame)
 {
-    const struct auth *auth = pod->life_state[CHECK_AUTH];
+    const struct auth *auth = pod->process_state[CHECK_AUTH];
     bool has_plain_keys = frame->type == CHECK_FETCH || frame->type == CHECK_FORWARD;
     struct check_members members;
     if (!check_members_read(frame->json, &members)) {
@@ -129,7 +129,7 @@ static bool is_faultless(struct check_pod *pod, struct rp_view kind,
  * one under which it began. */
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct auth *auth = pod->life_state[CHECK_AUTH];
+    struct auth *auth = pod->process_state[CHECK_AUTH];
     const struct check_frame *frame = check_message_judged(pod);
     auth->refused_count += 1;
     if (frame == NULL || seen->error == RP_ERR_TIME || auth->review_count == REVIEW_COUNT_MAX ||
@@ -164,9 +164,9 @@ static bool has_company(struct check_pod *pod)
 }
 
 /* At rest there were three health intervals without a fault. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct auth *auth = pod->life_state[CHECK_AUTH];
+    const struct auth *auth = pod->process_state[CHECK_AUTH];
     if (!rest->is_live || auth->refused_count == 0 || !signs_heartbeats(pod) || !has_company(pod)) {
         return;
     }
@@ -181,27 +181,24 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 
 static struct rp_view keep(struct check_pod *pod, struct rp_view text)
 {
-    uint8_t *place = check_allocate(&pod->memory.alloc, text.length_bytes + 1);
+    uint8_t *place = sim_allocate(&pod->memory.alloc, text.length_bytes + 1);
     return rp_view_place(&place, text);
 }
 
 static void life_begins(struct check_pod *pod)
 {
-    struct auth *auth = pod->life_state[CHECK_AUTH];
+    struct auth *auth = pod->process_state[CHECK_AUTH];
     auth->secret = keep(pod, rp_view_text(pod->config->shared_secret));
     auth->second_secret = keep(pod, rp_config_second_secret(pod->config, check_traits(pod)));
     auth->cluster = keep(pod, rp_view_text(pod->config->cluster_name));
 }
 
 const struct checker checker_auth = {
-    .life_begins = life_begins,
-    .life_bytes = sizeof(struct auth),
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-            [RP_SEE_REQUEST_REFUSED] = on_refused,
-            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
-            [RP_SEE_STARTED] = on_started,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct auth),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .on[RP_SEE_REQUEST_REFUSED] = on_refused,
+    .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
+    .on[RP_SEE_STARTED] = on_started,
+    .process_begins = life_begins,
+    .idle = rest,
 };

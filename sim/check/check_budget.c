@@ -2,7 +2,7 @@
 #include "protocol/limits.h"
 #include "protocol/manifest/manifest.h"
 #include "protocol/replication/catchup.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* State for a life of a pod. */
 struct budget {
@@ -25,16 +25,16 @@ static uint64_t allocation_bound(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     uint64_t files = manifest == NULL ? 0 : rp_manifest_file_count(manifest);
-    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * pod->life.received_bytes + 64 * files;
+    return UINT64_C(2) * RP_FRAME_LENGTH_MAX + 4 * pod->process.received_bytes + 64 * files;
 }
 
-void check_budget_allocated(struct check_pod *pod, size_t size_bytes)
+static void on_allocated(struct check_pod *pod, size_t size_bytes)
 {
     sim_reach_checked(pod->checks->reach, SIM_PROP_BOUNDED_ALLOCATION);
     if (size_bytes > 2 * (size_t)RP_FRAME_LENGTH_MAX && size_bytes > allocation_bound(pod)) {
         check_violate(pod, SIM_PROP_BOUNDED_ALLOCATION, "received",
                       "the node allocates %zu bytes, and its peer has sent %llu", size_bytes,
-                      (unsigned long long)pod->life.received_bytes);
+                      (unsigned long long)pod->process.received_bytes);
     }
 }
 
@@ -57,7 +57,7 @@ static void end_page(struct sim_checks *checks)
     if (turn->pod == NULL) {
         return;
     }
-    struct budget *budget = turn->pod->life_state[CHECK_BUDGET];
+    struct budget *budget = turn->pod->process_state[CHECK_BUDGET];
     uint64_t cost_bytes = sim_world_asked_bytes(checks->world) - turn->asked_bytes;
     if (budget->page_count == 0 || cost_bytes < budget->cheapest_page_bytes) {
         budget->cheapest_page_bytes = cost_bytes;
@@ -69,7 +69,7 @@ static void end_page(struct sim_checks *checks)
 /* Older releases list the whole manifest, as the reference does. */
 static void check_pages(struct check_pod *pod)
 {
-    const struct budget *budget = pod->life_state[CHECK_BUDGET];
+    const struct budget *budget = pod->process_state[CHECK_BUDGET];
     bool is_judged = check_traits(pod)->walk_pages == RP_WALK_TO_THE_END &&
                      budget->page_count >= PAGES_JUDGED_MIN &&
                      budget->walk_entries > RP_WALK_PAGE_MAX;
@@ -92,30 +92,32 @@ static void check_pages(struct check_pod *pod)
 
 static void check_window(struct check_pod *pod)
 {
-    uint64_t bound = STEPS_PER_SECOND + STEPS_PER_PIECE * pod->life.piece_count;
+    uint64_t bound = STEPS_PER_SECOND + STEPS_PER_PIECE * pod->process.piece_count;
     sim_reach_checked(pod->checks->reach, SIM_PROP_STEP_BUDGET);
-    if (pod->life.step_count > bound) {
+    if (pod->process.step_count > bound) {
         check_violate(pod, SIM_PROP_STEP_BUDGET, "second",
                       "%llu steps of work in one virtual second; the limit is %llu",
-                      (unsigned long long)pod->life.step_count, (unsigned long long)bound);
+                      (unsigned long long)pod->process.step_count, (unsigned long long)bound);
     }
-    pod->life.step_count = pod->life.piece_count = 0;
+    pod->process.step_count = pod->process.piece_count = 0;
 }
 
-void check_budget_received(struct check_pod *pod, size_t length_bytes)
+static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    pod->life.received_bytes += length_bytes;
-    pod->life.piece_count += 1;
+    (void)conn;
+    pod->process.received_bytes += bytes.length_bytes;
+    pod->process.piece_count += 1;
 }
 
-void check_budget_step(struct check_pod *pod, rp_time_ns now_ns)
+static void on_step(struct check_pod *pod)
 {
+    rp_time_ns now_ns = check_now(pod->checks);
     end_page(pod->checks);
-    if (now_ns >= pod->life.window_end_ns) {
+    if (now_ns >= pod->process.window_end_ns) {
         check_window(pod);
-        pod->life.window_end_ns = now_ns + RP_NS_PER_S;
+        pod->process.window_end_ns = now_ns + RP_NS_PER_S;
     }
-    pod->life.step_count += 1;
+    pod->process.step_count += 1;
 }
 
 /* Each entry is offered once by the walk. A full queue takes an entry later: then it is offered again
@@ -123,7 +125,7 @@ void check_budget_step(struct check_pod *pod, rp_time_ns now_ns)
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    const struct budget *budget = pod->life_state[CHECK_BUDGET];
+    const struct budget *budget = pod->process_state[CHECK_BUDGET];
     rp_time_ns took_ns = check_clock(pod) - budget->walk_began_ns;
     uint64_t pauses = took_ns / RP_WALK_PAUSE_NS;
     uint64_t bound = budget->walk_entries + budget->walk_registered + pauses * RP_WALK_PAGE_MAX;
@@ -140,7 +142,7 @@ static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
+    struct budget *budget = pod->process_state[CHECK_BUDGET];
     budget->walk_entries = seen->value2;
     budget->walk_offered = budget->walk_registered = 0;
     budget->walk_began_ns = check_clock(pod);
@@ -149,7 +151,7 @@ static void on_walk_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
+    struct budget *budget = pod->process_state[CHECK_BUDGET];
     if (seen->value2 != RP_ANNOUNCE_WALK) {
         return;
     }
@@ -162,19 +164,19 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct budget *budget = pod->life_state[CHECK_BUDGET];
+    struct budget *budget = pod->process_state[CHECK_BUDGET];
     (void)seen;
     budget->walk_registered += 1;
 }
 
 const struct checker checker_budget = {
-    .life_bytes = sizeof(struct budget),
+    .process_bytes = sizeof(struct budget),
     .cluster_bytes = sizeof(struct page_turn),
-    .on =
-        {
-            [RP_SEE_WALK_BEGIN] = on_walk_begin,
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_FILE_REGISTERED] = on_registered,
-            [RP_SEE_WALK_END] = on_walk_end,
-        },
+    .on[RP_SEE_WALK_BEGIN] = on_walk_begin,
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .on[RP_SEE_WALK_END] = on_walk_end,
+    .step = on_step,
+    .allocated = on_allocated,
+    .call_begins = on_call_begins,
 };

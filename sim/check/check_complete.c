@@ -2,7 +2,7 @@
  *
  * Nobody looks through all files. One that a ready node lacks a minute after its commit, or has lost, is looked at each
  * minute from then on, until it is there or nobody needs it. Time counts while nothing is in the way of a fetch. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
 
@@ -41,7 +41,7 @@ static void put(struct sim_checks *checks, struct lack *lack)
 
 static void add(struct sim_checks *checks, struct check_pod *pod, const struct sim_truth_file *file)
 {
-    struct lack *lack = check_allocate(checks->alloc, sizeof *lack);
+    struct lack *lack = sim_allocate(checks->alloc, sizeof *lack);
     lack->pod = pod;
     lack->since_ns = RP_TIME_NEVER;
     lack->lsn = file->lsn;
@@ -52,16 +52,16 @@ static void add(struct sim_checks *checks, struct check_pod *pod, const struct s
 /* Bytes that rot under a file of the right size are found by the daily scrub. */
 static bool is_rotten(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), file->path);
+    const struct sim_content *content = check_stored(pod, file->path);
     return content != NULL && content->length_bytes == (uint64_t)file->size_bytes &&
            check_store_is_exempt(pod, file->path);
 }
 
 static bool is_lacking(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    return pod->life.is_ready && !pod->life.is_stopping && pod->config->is_replication_enabled &&
-           !sim_truth_holds(sim_world_truth(pod->checks->world), pod->pod, file) &&
-           !is_rotten(pod, file);
+    return pod->process.is_ready && !pod->process.is_stopping &&
+           pod->config->is_replication_enabled &&
+           !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, file) && !is_rotten(pod, file);
 }
 
 /* How long it has been so, while it could have been otherwise. */
@@ -72,7 +72,7 @@ static void judge(struct lack *lack, const struct sim_truth_file *file)
     rp_time_ns now_ns = check_now(pod->checks);
     uint64_t rate = 0;
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
-    bool can_know = pod->life.applied_index >= file->lsn ||
+    bool can_know = pod->process.applied_index >= file->lsn ||
                     sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
     if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate)) {
         lack->since_ns = RP_TIME_NEVER;
@@ -106,19 +106,19 @@ static void look(struct sim_checks *checks, struct lack *lack)
     rp_release(checks->alloc, lack);
 }
 
-void check_complete_step(struct sim_checks *checks, rp_time_ns now_ns)
+static void on_step(struct check_pod *pod)
 {
-    struct lacks *lacks = checks->state[CHECK_COMPLETE];
-    while (lacks->first != NULL && lacks->first->look_ns <= now_ns) {
+    struct lacks *lacks = pod->checks->state[CHECK_COMPLETE];
+    while (lacks->first != NULL && lacks->first->look_ns <= check_now(pod->checks)) {
         struct lack *lack = lacks->first;
         lacks->first = lack->next;
-        look(checks, lack);
+        look(pod->checks, lack);
     }
 }
 
-void check_complete_lost(struct check_pod *pod, struct rp_view path)
+static void on_vanished(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     if (file != NULL && file->is_registered && is_lacking(pod, file)) {
         add(pod->checks, pod, file);
     }
@@ -127,10 +127,7 @@ void check_complete_lost(struct check_pod *pod, struct rp_view path)
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    size_t count = seen->value != 1 || sim_truth_missing_count(truth, pod->pod) == 0
-                       ? 0
-                       : sim_truth_missing(truth, pod->pod, files, MISSING_MAX);
+    size_t count = seen->value == 1 ? check_list_missing(pod, files, MISSING_MAX) : 0;
     for (size_t row = 0; row < count; row += 1) {
         add(pod->checks, pod, files[row]);
     }
@@ -138,7 +135,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         add(pod->checks, NULL, sim_truth_file(truth, seen->path));
     }
@@ -146,9 +143,9 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 
 const struct checker checker_complete = {
     .cluster_bytes = sizeof(struct lacks),
-    .on =
-        {
-            [RP_SEE_READY] = on_ready,
-            [RP_SEE_FILE_REGISTERED] = on_registered,
-        },
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .vanished = on_vanished,
+    .step = on_step,
+    .damaged = on_vanished,
 };

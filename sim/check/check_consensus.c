@@ -4,7 +4,7 @@
  * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
 #include <stdio.h>
 
-#include "sim/check/check_internal.h"
+#include "sim/check/log/log.h"
 #include "sim/check/hashes.h"
 #include "sim/cluster/recover.h"
 
@@ -26,14 +26,14 @@ static struct rp_view key_of(const uint64_t identity[3])
     return rp_view_make(identity, 3 * sizeof identity[0]);
 }
 
-void check_consensus_recorded(struct check_pod *pod, const uint64_t identity[3])
+static void on_consensus_recorded(struct check_pod *pod, const uint64_t identity[3])
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
     (void)check_record(&tapped->recordings, pod->checks->alloc, key_of(identity),
                        sizeof(struct recording));
 }
 
-void check_consensus_shown(struct check_pod *pod, uint64_t bytes_hash)
+static void on_consensus_shown(struct check_pod *pod, uint64_t bytes_hash)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
     (void)check_hashes_add(&tapped->shown, pod->checks->alloc, bytes_hash);
@@ -70,7 +70,7 @@ static bool is_repeated(struct tapped *tapped, const struct sim_check_consensus 
     return recording->taken_count > 1;
 }
 
-void check_consensus_given(struct check_pod *pod, const struct sim_check_consensus *seen)
+static void on_consensus(struct check_pod *pod, const struct sim_check_consensus *seen)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
     const char *fault = fault_of(tapped, seen);
@@ -139,7 +139,7 @@ static void forget_departure(struct check_pod *pod)
 
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    struct duties *duties = pod->process_state[CHECK_CONSENSUS];
     duties->stop_deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
 }
 
@@ -176,7 +176,7 @@ static size_t count_nodes_if_needed(const struct check_pod *pod, uint64_t raft_i
         }
         bool is_running = sim_pod_is_up(other->pod);
         rp_time_ns away_ns = is_running ? 0 : check_now(pod->checks) - other->ended_ns;
-        is_full_stop = is_full_stop && (!is_running || other->life.is_stop_asked);
+        is_full_stop = is_full_stop && (!is_running || other->process.is_stop_asked);
         if (has_vote(&voters, log.raft_id)) {
             running_count += is_running;
         } else if (away_ns < MEMBER_AWAY_MAX_NS) {
@@ -208,7 +208,7 @@ static size_t count_stale_voters(const struct sim_checks *checks)
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
-    const struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    const struct duties *duties = pod->process_state[CHECK_CONSENSUS];
     struct sim_pod_log log;
     bool is_out_of_time =
         duties->stop_deadline_ns != 0 && sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns;
@@ -303,7 +303,7 @@ static bool refuses_all_writes(const struct check_pod *pod)
 static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    struct duties *duties = pod->process_state[CHECK_CONSENSUS];
     duties->has_store_failed = refuses_all_writes(pod);
 }
 
@@ -338,7 +338,7 @@ static const char *movable_duty(struct check_pod *pod)
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct duties *duties = pod->life_state[CHECK_CONSENSUS];
+    struct duties *duties = pod->process_state[CHECK_CONSENSUS];
     if (!duties->has_store_failed || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
         check_clock(pod) - duties->judged_ns < RP_NS_PER_S) {
         return;
@@ -348,7 +348,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     duties->has_store_failed = refuses_all_writes(pod);
     check_reached(pod, SIM_PROP_FAILS_OVER);
     const char *duty =
-        duties->has_store_failed && !pod->life.is_stopping ? movable_duty(pod) : NULL;
+        duties->has_store_failed && !pod->process.is_stopping ? movable_duty(pod) : NULL;
     if (duty == NULL || duties->overdue_ns == 0) {
         duties->overdue_ns = duty == NULL ? 0 : now_ns;
     } else if (now_ns - duties->overdue_ns >
@@ -361,15 +361,15 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 }
 
 const struct checker checker_consensus = {
-    .life_bytes = sizeof(struct duties),
+    .process_bytes = sizeof(struct duties),
     .cluster_bytes = sizeof(struct tapped),
-    .life_begins = forget_departure,
-    .life_ends = life_ends,
-    .rest_all = rest_all,
-    .on =
-        {
-            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
-            [RP_SEE_STORE_FAILED] = on_store_failed,
-            [RP_SEE_HEARTBEAT] = on_heartbeat,
-        },
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_STORE_FAILED] = on_store_failed,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .process_begins = forget_departure,
+    .process_ends = life_ends,
+    .idle_all = rest_all,
+    .consensus = on_consensus,
+    .consensus_recorded = on_consensus_recorded,
+    .consensus_shown = on_consensus_shown,
 };

@@ -1,6 +1,6 @@
 /* What every node comes to: converges, becomes-ready; of what it has instead, intact-bytes. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* Looked at per node and rest; the rest of a longer list says nothing new. */
 #define MISSING_MAX 4096u
@@ -19,13 +19,13 @@ struct loss_view {
 
 static enum damage_state damage_of(const struct check_pod *pod, struct rp_view path)
 {
-    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    const struct loss_view *state = pod->process_state[CHECK_CONVERGE];
     return (enum damage_state)check_marks_get(pod, &state->damages, path);
 }
 
 static void set_damage(struct check_pod *pod, struct rp_view path, enum damage_state damage)
 {
-    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    struct loss_view *state = pod->process_state[CHECK_CONVERGE];
     if (damage_of(pod, path) != damage) {
         check_marks_set(pod, &state->damages, path, (uint8_t)damage);
     }
@@ -59,7 +59,7 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct loss_view *state = pod->life_state[CHECK_CONVERGE];
+    struct loss_view *state = pod->process_state[CHECK_CONVERGE];
     (void)seen;
     state->leader_ns = check_now(pod->checks);
 }
@@ -99,8 +99,8 @@ static bool is_written_over(struct check_pod *pod, const struct sim_truth_file *
     if (has_holder(pod, file) || sim_content_sha256(content, sha256) != 0) {
         return false;
     }
-    const struct sim_version *written = sim_truth_version(
-        sim_world_truth(pod->checks->world), file->path, rp_view_make(sha256, sizeof sha256));
+    const struct sim_version *written =
+        CHECK_VERSION(pod, file->path, rp_view_make(sha256, sizeof sha256));
     return written != NULL && may_have_written(pod, written->origin_pod);
 }
 
@@ -111,18 +111,17 @@ static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file 
 }
 
 /* The disk has an earlier version, and no leader is possible that would let the node catch up. */
-static bool cannot_know_better(struct check_pod *pod, const struct check_rest *rest,
+static bool cannot_know_better(struct check_pod *pod, const struct check_idle *rest,
                                const struct sim_truth_file *file, const struct sim_content *content)
 {
-    if (rest->is_live || (pod->life.has_barrier && pod->life.applied_index >= file->lsn)) {
+    if (rest->is_live || (pod->process.has_barrier && pod->process.applied_index >= file->lsn)) {
         return false;
     }
-    const struct sim_version *shown =
-        sim_truth_shown(sim_world_truth(pod->checks->world), file->path, content);
+    const struct sim_version *shown = CHECK_SHOWN(pod, file->path, content);
     return shown != NULL && shown->was_registered;
 }
 
-static void check_missing_file(struct check_pod *pod, const struct check_rest *rest,
+static void check_missing_file(struct check_pod *pod, const struct check_idle *rest,
                                const struct sim_truth_file *file)
 {
     if (damage_of(pod, file->path) == DAMAGE_REPORTED) {
@@ -134,7 +133,7 @@ static void check_missing_file(struct check_pod *pod, const struct check_rest *r
     if (check_store_is_exempt(pod, file->path)) {
         return;
     }
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), file->path);
+    const struct sim_content *content = check_stored(pod, file->path);
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
@@ -151,12 +150,10 @@ static void check_missing_file(struct check_pod *pod, const struct check_rest *r
     }
 }
 
-static void check_missing(struct check_pod *pod, const struct check_rest *rest)
+static void check_missing(struct check_pod *pod, const struct check_idle *rest)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    size_t count =
-        rest->missing_count == 0 ? 0 : sim_truth_missing(truth, pod->pod, files, MISSING_MAX);
+    size_t count = check_list_missing(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
         check_missing_file(pod, rest, files[row]);
     }
@@ -164,14 +161,15 @@ static void check_missing(struct check_pod *pod, const struct check_rest *rest)
 
 static void check_log(struct check_pod *pod, const struct rp_node_inspection *inspection)
 {
-    uint64_t last_index = sim_truth_last_index(sim_world_truth(pod->checks->world));
+    uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     if (!inspection->has_leader) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/no-leader",
                       "the node knows no leader, though a majority of the voters run");
-    } else if (pod->life.applied_index < last_index) {
+    } else if (pod->process.applied_index < last_index) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/log-behind",
                       "the node has applied the log up to entry %llu, and %llu are committed",
-                      (unsigned long long)pod->life.applied_index, (unsigned long long)last_index);
+                      (unsigned long long)pod->process.applied_index,
+                      (unsigned long long)last_index);
     }
 }
 
@@ -190,8 +188,8 @@ static bool is_anywhere(const struct check_pod *pod, const struct sim_truth_file
 /* A stale node waits for absent peers as a new one does, from their end or from its own return to a leader. */
 static rp_time_ns waiting_since(const struct check_pod *pod)
 {
-    const struct loss_view *state = pod->life_state[CHECK_CONVERGE];
-    if (!pod->life.has_caught_up) {
+    const struct loss_view *state = pod->process_state[CHECK_CONVERGE];
+    if (!pod->process.has_caught_up) {
         return sim_pod_life_began(pod->pod);
     }
     rp_time_ns since_ns = state->leader_ns;
@@ -202,15 +200,14 @@ static rp_time_ns waiting_since(const struct check_pod *pod)
 }
 
 /* invariants.md, becomes-ready: what nobody has is waited for a while only. */
-static bool has_all_there_is(struct check_pod *pod, const struct check_rest *rest)
+static bool has_all_there_is(struct check_pod *pod, const struct check_idle *rest)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    struct sim_world *world = pod->checks->world;
     rp_time_ns age_ns = check_now(pod->checks) - waiting_since(pod);
     if (rest->missing_count == 0 || rest->missing_count > MISSING_MAX) {
         return rest->missing_count == 0;
     }
-    size_t count = sim_truth_missing(sim_world_truth(world), pod->pod, files, MISSING_MAX);
+    size_t count = check_list_missing(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
         if (is_anywhere(pod, files[row])) {
             return false;
@@ -220,7 +217,7 @@ static bool has_all_there_is(struct check_pod *pod, const struct check_rest *res
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct rp_node_inspection *inspection = &rest->inspection;
     check_missing(pod, rest);
@@ -234,7 +231,7 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
         check_violate(pod, SIM_PROP_BECOMES_READY, "rest/not-ready",
                       "the node holds every file that there is and does not report ready");
     }
-    if (!inspection->is_idle && rest->end == SIM_REST_LATE) {
+    if (!inspection->is_idle && rest->is_late) {
         check_violate(
             pod, SIM_PROP_CONVERGES, "rest/not-idle",
             "the node still has work to do after the time within which it must have finished");
@@ -242,13 +239,10 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_converge = {
-    .life_bytes = sizeof(struct loss_view),
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-            [RP_SEE_ABSENT] = on_absent,
-            [RP_SEE_PUBLISHED] = on_published,
-            [RP_SEE_LEADER] = on_leader,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct loss_view),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .on[RP_SEE_ABSENT] = on_absent,
+    .on[RP_SEE_PUBLISHED] = on_published,
+    .on[RP_SEE_LEADER] = on_leader,
+    .idle = rest,
 };

@@ -1,6 +1,7 @@
 /* On whose disks committed rows are: last-copy; of what a stop leaves unregistered also registers-all. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
+#include "sim/check/log/log.h"
 #include "sim/cluster/recover.h"
 
 #define PAGE_MAX    256u
@@ -59,18 +60,18 @@ static bool hands_over(const struct check_pod *pod)
 /* Whether `other` was stopping already when the stop of `pod` began. */
 static bool was_leaving(const struct check_pod *other, const struct check_pod *pod)
 {
-    const struct stop *own = pod->life_state[CHECK_COPIES];
-    const struct stop *its = other->life_state[CHECK_COPIES];
-    return other->life.is_open && other->life.is_stopping && its->began_ns <= own->began_ns;
+    const struct stop *own = pod->process_state[CHECK_COPIES];
+    const struct stop *its = other->process_state[CHECK_COPIES];
+    return other->process.is_open && other->process.is_stopping && its->began_ns <= own->began_ns;
 }
 
 /* A node that was stopping already may have relied on the copies of this one. */
 static void note_end_of_peer(const struct check_pod *ended)
 {
     for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
-        if (pod != ended && pod->life.is_open && pod->life.is_stopping &&
+        if (pod != ended && pod->process.is_open && pod->process.is_stopping &&
             !was_leaving(ended, pod)) {
-            struct stop *stop = pod->life_state[CHECK_COPIES];
+            struct stop *stop = pod->process_state[CHECK_COPIES];
             stop->has_lost_a_peer = true;
         }
     }
@@ -82,9 +83,10 @@ static void note_end_of_peer(const struct check_pod *ended)
 static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
                              const struct stop *stop)
 {
-    const struct stop *its = other->life_state[CHECK_COPIES];
+    const struct stop *its = other->process_state[CHECK_COPIES];
     unsigned weight = 0;
-    for (size_t row = 0; other->life.is_open && row < rows->holder_count && weight == 0; row += 1) {
+    for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
+         row += 1) {
         struct rp_view path = rows->holders[row]->path;
         const struct check_damage *damage = check_store_damage(other, path);
         if (damage != NULL && damage->at_ns >= its->started_ns) {
@@ -99,7 +101,7 @@ static unsigned weigh_damage(const struct check_pod *other, const struct sim_row
 /* A node that hands over may not rely on a peer whose stop began first. */
 static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
-    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    const struct stop *stop = pod->process_state[CHECK_COPIES];
     unsigned damage_weight = 0;
     if (!hands_over(pod)) {
         return exists(pod->checks, rows, pod);
@@ -119,8 +121,7 @@ static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
 /* A version that a rewrite has replaced is not a copy of the new one, and nobody fetches it. */
 static bool is_fetchable(const struct check_pod *pod, const struct sim_version *version)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), version->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     return file != NULL && file->version == version &&
            (file->is_registered || file->departure == SIM_MERGED);
 }
@@ -142,20 +143,20 @@ static bool is_forgotten(const struct check_pod *pod, const struct sim_version *
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            !version->has_others && !version->parts[0]->is_committed &&
-           !rp_view_equal(sim_pod_role(pod->pod), rp_view_text("reader")) &&
+           !CHECK_IS_TEXT(sim_pod_role(pod->pod), "reader") &&
            !check_store_is_exempt(pod, version->path);
 }
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->started_ns = check_now(pod->checks);
 }
 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->began_ns = stop->busy_ns = check_now(pod->checks);
     stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
@@ -163,7 +164,7 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     rp_time_ns half_ns = seen->value / 2;
     stop->deadline_ns = check_clock(pod) + seen->value;
     stop->verified_ns =
@@ -175,8 +176,8 @@ static bool is_cluster_free(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        if (other->life.is_open &&
-            (other->life.active_count > 0 || !hands_over(other) || !check_has_catchup(other) ||
+        if (other->process.is_open &&
+            (other->process.active_count > 0 || !hands_over(other) || !check_has_catchup(other) ||
              !(sim_world_leader(world) == pod->pod ||
                sim_recover_reaches_leader(world, other->pod)))) {
             return false;
@@ -189,25 +190,25 @@ static bool is_cluster_free(struct check_pod *pod)
 /* Heartbeats serve as the clock: a fault between two of them only delays a fetch. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
-    if (pod->life.is_handing_over && !is_cluster_free(pod)) {
+    if (pod->process.is_handing_over && !is_cluster_free(pod)) {
         stop->busy_ns = check_now(pod->checks);
-    } else if (pod->life.is_handing_over) {
+    } else if (pod->process.is_handing_over) {
         stop->free_ns = check_now(pod->checks);
     }
 }
 
 static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
 }
 
 /* The deadline is no excuse if nothing was in the way and nothing was transferred for a long time before it. */
 static bool has_waited_idly(const struct check_pod *pod)
 {
-    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    const struct stop *stop = pod->process_state[CHECK_COPIES];
     return stop->was_stranded ||
            (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
 }
@@ -216,8 +217,8 @@ static bool has_waited_idly(const struct check_pod *pod)
 static bool is_stranded(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        const struct stop *its = other->life_state[CHECK_COPIES];
-        if (other->life.is_open && !other->life.is_stopping && hands_over(other) &&
+        const struct stop *its = other->process_state[CHECK_COPIES];
+        if (other->process.is_open && !other->process.is_stopping && hands_over(other) &&
             check_has_catchup(other) && its->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
             sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
             return check_consensus_is_lost_gracefully(pod->checks);
@@ -228,7 +229,7 @@ static bool is_stranded(struct check_pod *pod)
 
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_COPIES];
+    struct stop *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->has_given_time = check_clock(pod) >= stop->verified_ns;
     stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
@@ -239,11 +240,9 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
 /* Returns true after a violation: rows are lost if the disk goes with the pod. */
 static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_version *version =
-        sim_truth_shown(sim_world_truth(pod->checks->world), path,
-                        sim_store_content(sim_pod_store(pod->pod), path));
+    const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
     if (has_waited_idly(pod)) {
-        const struct stop *stop = pod->life_state[CHECK_COPIES];
+        const struct stop *stop = pod->process_state[CHECK_COPIES];
         if (is_only_here(pod, version)) {
             check_violate(pod, SIM_PROP_LAST_COPY,
                           stop->was_stranded ? "stopped/no-majority" : "stopped/idle",
@@ -281,7 +280,7 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 /* Arc's releases have no deadline to wait for, so they are judged only while a peer could take the files. */
 static bool has_left_early(struct check_pod *pod)
 {
-    const struct stop *stop = pod->life_state[CHECK_COPIES];
+    const struct stop *stop = pod->process_state[CHECK_COPIES];
     return stop->deadline_ns != 0
                ? !stop->has_used_its_time && pod->config->is_replication_enabled
                : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
@@ -291,10 +290,10 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 {
     struct rp_view names[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
-    if (pod->life.is_open) {
+    if (pod->process.is_open) {
         note_end_of_peer(pod);
     }
-    if (is_crash || !pod->life.is_stopped || !(has_left_early(pod) || has_waited_idly(pod))) {
+    if (is_crash || !pod->process.is_stopped || !(has_left_early(pod) || has_waited_idly(pod))) {
         return;
     }
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
@@ -324,8 +323,8 @@ static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
 
 static bool is_known_to_stop(const struct check_pod *pod)
 {
-    const struct stop *stop = pod->life_state[CHECK_COPIES];
-    return pod->life.is_open && pod->life.is_handing_over &&
+    const struct stop *stop = pod->process_state[CHECK_COPIES];
+    return pod->process.is_open && pod->process.is_handing_over &&
            check_now(pod->checks) > stop->began_ns + NOTICE_NS;
 }
 
@@ -340,7 +339,7 @@ static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, 
         return;
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        peer_count += other != pod && other->life.has_caught_up;
+        peer_count += other != pod && other->process.has_caught_up;
         holder_count += other != pod && !is_known_to_stop(other) && may_have_copy(other, rows);
     }
     if (holder_count == 0) {
@@ -355,12 +354,11 @@ static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, 
     }
 }
 
-void check_copies_vanished(struct check_pod *pod, struct rp_view path,
-                           const struct sim_content *content)
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
 {
-    const struct sim_version *version =
-        sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         check_reached(pod, SIM_PROP_LAST_COPY);
         if (sim_rows_are_owed(version->parts[part]) &&
@@ -377,15 +375,13 @@ void check_copies_vanished(struct check_pod *pod, struct rp_view path,
 }
 
 const struct checker checker_copies = {
-    .life_bytes = sizeof(struct stop),
-    .on =
-        {
-            [RP_SEE_STARTED] = on_started,
-            [RP_SEE_STOP_BEGIN] = on_stop_begin,
-            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
-            [RP_SEE_HEARTBEAT] = on_heartbeat,
-            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
-            [RP_SEE_HANDOVER_END] = on_handover_end,
-        },
-    .life_ends = life_ends,
+    .process_bytes = sizeof(struct stop),
+    .on[RP_SEE_STARTED] = on_started,
+    .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .process_ends = life_ends,
+    .removed = on_removed,
 };

@@ -1,5 +1,5 @@
 /* Crashes, and what they take: crash-durable, and of nothing-forgotten the rewrites. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* State for a life of a pod. */
 struct syncs {
@@ -15,9 +15,11 @@ struct medium {
 /* ---- Syncs ------------------------------------------------------------------------------------ */
 
 /* A disk that the scenario told to lie is not the node's fault. */
-void check_crash_visible(struct check_pod *pod, struct rp_view path)
+static void on_published(struct check_pod *pod, struct rp_view path,
+                         const struct sim_content *content)
 {
-    struct syncs *syncs = pod->life_state[CHECK_CRASH];
+    (void)content;
+    struct syncs *syncs = pod->process_state[CHECK_CRASH];
     const struct sim_store *store = sim_pod_store(pod->pod);
     struct medium *medium = pod->state[CHECK_CRASH];
     const bool is_durable = sim_store_is_durable(store, path);
@@ -34,7 +36,7 @@ void check_crash_visible(struct check_pod *pod, struct rp_view path)
  * nothing, and are judged by what a crash really takes. */
 static void check_synced(struct check_pod *pod, struct rp_view path)
 {
-    struct syncs *syncs = pod->life_state[CHECK_CRASH];
+    struct syncs *syncs = pod->process_state[CHECK_CRASH];
     const uint8_t count = check_marks_get(pod, &syncs->untold, path);
     check_reached(pod, SIM_PROP_CRASH_DURABLE);
     if (count > 0) {
@@ -46,7 +48,7 @@ static void check_synced(struct check_pod *pod, struct rp_view path)
     }
 }
 
-static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+static void on_publish_reported(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0) {
         check_synced(pod, seen->path);
@@ -77,10 +79,9 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 /* The disk shows the pod's own rewrite of that version, or a rewrite of that one, and no registration of the rewrite was ever committed. */
 static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), file->path);
+    const struct sim_content *content = check_stored(pod, file->path);
     const struct sim_version *shown =
-        content == NULL ? NULL
-                        : sim_truth_shown(sim_world_truth(pod->checks->world), file->path, content);
+        content == NULL ? NULL : CHECK_SHOWN(pod, file->path, content);
     const struct sim_version *source = shown;
     while (source != NULL && source != file->version && source->source_count > 0 &&
            !sim_version_is_merge(source) && source->undoing.cause == SIM_LOSS_NONE) {
@@ -99,8 +100,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     if (pod->checks->releases != 1U << RP_RELEASE_CURRENT || medium->has_lied) {
         return;
     }
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file != NULL && file->is_registered && rp_view_equal(file->sha256, seen->sha256) &&
         shows_rewrite_of(pod, file)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
@@ -117,7 +117,7 @@ static bool is_missing(struct check_pod *pod, struct rp_view path)
 
 /* A record of damage goes when the node judges the path; one from between the lives that is still
  * there at rest was never looked at. The first of them is named. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct sim_path *first = NULL;
     (void)rest;
@@ -137,13 +137,11 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_crash = {
-    .life_bytes = sizeof(struct syncs),
+    .process_bytes = sizeof(struct syncs),
     .pod_bytes = sizeof(struct medium),
-    .on =
-        {
-            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
-            [RP_SEE_PUBLISHED] = on_published,
-            [RP_SEE_PULL_END] = on_pull_end,
-        },
-    .rest = rest,
+    .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+    .on[RP_SEE_PUBLISHED] = on_publish_reported,
+    .on[RP_SEE_PULL_END] = on_pull_end,
+    .idle = rest,
+    .published = on_published,
 };

@@ -1,22 +1,21 @@
 /* What goes from a disk, and what must: no-wrong-delete, no-resurrection. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* Beyond the grace: the removal itself takes a moment of the disk. */
 #define REMOVAL_NS (10 * RP_NS_PER_S)
 
 /* invariants.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
  * up that waits: it holds no rows that are not in other files. */
-void check_delete_vanished(struct check_pod *pod, struct rp_view path,
-                           const struct sim_content *content)
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
 {
     check_reached(pod, SIM_PROP_NO_WRONG_DELETE);
     const struct rp_file_entry *entry = check_entry(pod, path);
     if (entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path)) {
         return;
     }
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), path, entry->sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, path, entry->sha256);
     if (version != NULL && version->is_known &&
         sim_content_is(content, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_NO_WRONG_DELETE, "unlink",
@@ -35,9 +34,8 @@ static bool is_put_back(const struct check_pod *pod, const struct sim_truth_file
 static bool is_held(const void *context, const struct rp_file_entry *version)
 {
     const struct check_pod *pod = context;
-    const struct sim_version *known =
-        sim_truth_version(sim_world_truth(pod->checks->world), version->path, version->sha256);
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), version->path);
+    const struct sim_version *known = CHECK_VERSION(pod, version->path, version->sha256);
+    const struct sim_content *content = check_stored(pod, version->path);
     return content != NULL && known != NULL &&
            sim_content_is(content, known->key, known->length_bytes);
 }
@@ -70,15 +68,15 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
 
 /* Files that were never registered are not in truth: they belong to who made them. So do those whose
  * registration was undone. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    struct sim_truth *truth = CHECK_TRUTH(pod);
     rp_time_ns now_ns = check_now(pod->checks);
     size_t cursor = 0;
     const struct sim_truth_file *file;
     while ((file = sim_truth_deleted(truth, &cursor)) != NULL) {
         /* A node whose log ends before the registration needs a leader to learn of the deletion. */
-        bool can_know = rest->is_live || pod->life.applied_index >= file->lsn;
+        bool can_know = rest->is_live || pod->process.applied_index >= file->lsn;
         if (file->departure != SIM_UNDONE && can_know &&
             now_ns - file->delete_ns > RP_DELETE_GRACE_NS + REMOVAL_NS) {
             check_gone(pod, file);
@@ -86,4 +84,4 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
     }
 }
 
-const struct checker checker_delete = {.rest = rest};
+const struct checker checker_delete = {.idle = rest, .removed = on_removed};

@@ -1,7 +1,7 @@
 /* How a life ends: stops-in-time, memory-safe; of its timers also no-leaks, of its probe stays-ready. Keeps the facts
  * of a life that are about its stop. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* State for a life of a pod. */
 struct stop {
@@ -13,22 +13,22 @@ struct stop {
 
 static void mark_stop_asked(struct check_pod *pod)
 {
-    struct stop *stop = pod->life_state[CHECK_END];
-    pod->life.is_stop_asked = true;
+    struct stop *stop = pod->process_state[CHECK_END];
+    pod->process.is_stop_asked = true;
     stop->asked_ns = check_now(pod->checks);
     stop->frozen_ns = sim_pod_frozen_ns(pod->pod);
 }
 
-void check_end_stop_asked(struct check_pod *pod)
+static void on_stop_begins(struct check_pod *pod)
 {
-    if (pod->life.is_open && !pod->life.is_stop_asked) {
+    if (pod->process.is_open && !pod->process.is_stop_asked) {
         mark_stop_asked(pod);
     }
 }
 
 static rp_time_ns stop_time(struct check_pod *pod)
 {
-    const struct stop *stop = pod->life_state[CHECK_END];
+    const struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns passed_ns = check_now(pod->checks) - stop->asked_ns;
     rp_time_ns frozen_ns = sim_pod_frozen_ns(pod->pod) - stop->frozen_ns;
     return passed_ns > frozen_ns ? passed_ns - frozen_ns : 0;
@@ -36,13 +36,13 @@ static rp_time_ns stop_time(struct check_pod *pod)
 
 static void check_stop_time(struct check_pod *pod, const char *what)
 {
-    const struct stop *stop = pod->life_state[CHECK_END];
+    const struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
-    if (pod->life.is_stop_asked) {
+    if (pod->process.is_stop_asked) {
         check_reached(pod, SIM_PROP_STOPS_IN_TIME);
     }
     rp_time_ns delay_ns = check_traits(pod)->stop_delay_s * RP_NS_PER_S;
-    if (pod->life.is_stop_asked && took_ns > delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns) {
+    if (pod->process.is_stop_asked && took_ns > delay_ns + RP_STOP_TOTAL_NS + stop->handover_ns) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, what, "the stop took %llu ms",
                       (unsigned long long)(took_ns / RP_NS_PER_MS));
     }
@@ -52,9 +52,9 @@ static void check_stop_time(struct check_pod *pod, const char *what)
  * It is judged by itself, since a stop that is killed at the end of its grace may be too short for check_stop_time. */
 static void check_handover_time(struct check_pod *pod)
 {
-    const struct stop *stop = pod->life_state[CHECK_END];
+    const struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns took_ns = check_clock(pod) - stop->handover_began_ns;
-    if (pod->life.is_handing_over &&
+    if (pod->process.is_handing_over &&
         took_ns > RP_REGISTRAR_DRAIN_NS + stop->handover_ns + RP_NS_PER_S) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/late",
                       "handing files over took %llu ms",
@@ -85,7 +85,7 @@ static void check_timers(struct check_pod *pod)
 
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
-    if (!pod->life.is_open) {
+    if (!pod->process.is_open) {
         return;
     }
     check_handover_time(pod);
@@ -99,19 +99,19 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    if (pod->life.is_stopping) {
+    if (pod->process.is_stopping) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "stop/again",
                       "the stop begins anew, and its limits with it");
         return;
     }
-    pod->life.is_stopping = true;
+    pod->process.is_stopping = true;
     mark_stop_asked(pod);
 }
 
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->life_state[CHECK_END];
-    pod->life.is_handing_over = true;
+    struct stop *stop = pod->process_state[CHECK_END];
+    pod->process.is_handing_over = true;
     stop->handover_ns = seen->value;
     stop->handover_began_ns = check_clock(pod);
 }
@@ -120,21 +120,21 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct stop *stop = pod->life_state[CHECK_END];
+    struct stop *stop = pod->process_state[CHECK_END];
     rp_time_ns took_ns = stop_time(pod);
     check_handover_time(pod);
-    if (pod->life.is_ready) {
+    if (pod->process.is_ready) {
         check_violate(pod, SIM_PROP_STAYS_READY, "stop/still-ready",
                       "the node fetches nothing any more, and still reports ready");
     }
-    pod->life.is_handing_over = false;
+    pod->process.is_handing_over = false;
     stop->handover_ns = took_ns < stop->handover_ns ? took_ns : stop->handover_ns;
 }
 
 static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    pod->life.is_stopped = true;
+    pod->process.is_stopped = true;
 }
 
 static void on_crashed(struct check_pod *pod, const struct rp_observation *seen)
@@ -151,16 +151,14 @@ static void finish(struct check_pod *pod)
 }
 
 const struct checker checker_end = {
-    .life_bytes = sizeof(struct stop),
-    .life_begins = life_begins,
-    .life_ends = life_ends,
-    .on =
-        {
-            [RP_SEE_STOP_BEGIN] = on_stop_begin,
-            [RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
-            [RP_SEE_HANDOVER_END] = on_handover_end,
-            [RP_SEE_STOPPED] = on_stopped,
-            [RP_SEE_CRASHED] = on_crashed,
-        },
+    .process_bytes = sizeof(struct stop),
+    .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .on[RP_SEE_STOPPED] = on_stopped,
+    .on[RP_SEE_CRASHED] = on_crashed,
+    .process_begins = life_begins,
+    .process_ends = life_ends,
     .finish = finish,
+    .stop_begins = on_stop_begins,
 };

@@ -2,7 +2,7 @@
  * and at rest apply-deterministic. Callbacks come after the whole command took effect, so
  * the manifest can be asked at each. */
 #include "protocol/base/error.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 #include "sim/check/model.h"
 
 struct database {
@@ -74,7 +74,7 @@ static uint32_t stamp_of(const struct rp_file_entry *entry, bool is_waiting)
 /* False: it is nothing new. */
 static bool note_told(struct check_pod *pod, uint32_t number, uint32_t stamp)
 {
-    struct told *told = &((struct changes *)pod->life_state[CHECK_ENTRY])->told;
+    struct told *told = &((struct changes *)pod->process_state[CHECK_ENTRY])->told;
     told->stamps = sim_dense_reserve(&pod->memory.alloc, told->stamps, &told->max,
                                      (size_t)number + 1, sizeof stamp);
     uint32_t before = told->stamps[number];
@@ -86,7 +86,7 @@ static bool note_told(struct check_pod *pod, uint32_t number, uint32_t stamp)
 
 static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     if (!is_settled) {
         (void)check_record(&changes->unsettled, &pod->memory.alloc, path, sizeof(struct rp_view));
     } else if (rp_table_count(&changes->unsettled) != 0) {
@@ -96,7 +96,7 @@ static void settle(struct check_pod *pod, struct rp_view path, bool is_settled)
 
 static void check_order(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     if (seen->value < changes->callback_index) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "callback/order",
                       "the node is told of log entry %llu after entry %llu",
@@ -104,12 +104,12 @@ static void check_order(struct check_pod *pod, const struct rp_observation *seen
     }
     check_reached(pod, SIM_PROP_CALLBACK_ORDER);
     changes->callback_index = seen->value;
-    pod->life.callback_count += 1;
+    pod->process.callback_count += 1;
 }
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     check_order(pod, seen);
     bool has_lsn = entry != NULL && (entry->lsn == seen->lsn || seen->value2 == 1);
@@ -124,7 +124,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     check_order(pod, seen);
     changes->has_told_nothing_new |= !note_told(pod, check_path_number(pod, seen->path), 0);
     settle(pod, seen->path, check_entry(pod, seen->path) == NULL);
@@ -136,7 +136,7 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
  * so that one mistake is reported once. */
 static bool is_all_told(struct check_pod *pod, const struct rp_manifest *manifest)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     struct told before = changes->told;
     bool is_told = before.count == rp_manifest_file_count(manifest);
     changes->told = (struct told){0};
@@ -155,7 +155,7 @@ static bool is_all_told(struct check_pod *pod, const struct rp_manifest *manifes
 /* The callbacks of a command are judged by check_model.c. Those of a snapshot tell its difference, path by path. */
 static void check_told(struct check_pod *pod, const struct rp_manifest *manifest, bool is_snapshot)
 {
-    const struct changes *changes = pod->life_state[CHECK_ENTRY];
+    const struct changes *changes = pod->process_state[CHECK_ENTRY];
     bool is_in_doubt = is_snapshot || changes->told.count != rp_manifest_file_count(manifest);
     if (is_in_doubt && !is_all_told(pod, manifest)) {
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/untold",
@@ -176,11 +176,10 @@ static void check_told(struct check_pod *pod, const struct rp_manifest *manifest
 static void check_refusal(struct check_pod *pod, const struct rp_manifest *manifest,
                           const struct rp_observation *seen, const char *what)
 {
-    const struct changes *changes = pod->life_state[CHECK_ENTRY];
-    struct rp_digest digest = rp_manifest_digest(manifest);
-    bool is_same = digest.low == changes->digest.low && digest.high == changes->digest.high;
+    const struct changes *changes = pod->process_state[CHECK_ENTRY];
+    bool is_same = check_is_same_digest(rp_manifest_digest(manifest), changes->digest);
     check_reached(pod, SIM_PROP_ALL_OR_NOTHING);
-    if ((changes->has_digest && !is_same) || pod->life.callback_count != 0) {
+    if ((changes->has_digest && !is_same) || pod->process.callback_count != 0) {
         check_violate(pod, SIM_PROP_ALL_OR_NOTHING, what,
                       "the refused command in log entry %llu has changed the manifest",
                       (unsigned long long)seen->value);
@@ -195,11 +194,11 @@ static void check_refusal(struct check_pod *pod, const struct rp_manifest *manif
 
 static void remember(struct check_pod *pod, const struct rp_manifest *manifest)
 {
-    struct changes *changes = pod->life_state[CHECK_ENTRY];
+    struct changes *changes = pod->process_state[CHECK_ENTRY];
     changes->digest = rp_manifest_digest(manifest);
     changes->has_digest = true;
     changes->refused_count = rp_manifest_refused_count(manifest);
-    pod->life.callback_count = 0;
+    pod->process.callback_count = 0;
     changes->has_told_nothing_new = false;
     check_forget_all(&changes->unsettled);
 }
@@ -310,18 +309,14 @@ static bool is_brought_back(struct check_pod *pod, const struct rp_manifest *man
     struct rp_entry_pool *pool = NULL;
     struct rp_manifest *fresh = NULL;
     struct rp_manifest_events events = {0};
-    int error = rp_entry_pool_new(alloc, &pool);
-    RP_ASSERT(error == 0);
-    error = rp_manifest_new(check_traits(pod), alloc, pool, &events, &fresh);
-    RP_ASSERT(error == 0);
-    error = rp_manifest_restore(fresh, snapshot, 0);
-    struct rp_digest before = rp_manifest_digest(manifest);
-    struct rp_digest after = rp_manifest_digest(fresh);
-    bool is_same = error == 0 && before.low == after.low && before.high == after.high &&
+    sim_must_succeed(rp_entry_pool_new(alloc, &pool));
+    sim_must_succeed(rp_manifest_new(check_traits(pod), alloc, pool, &events, &fresh));
+    int error = rp_manifest_restore(fresh, snapshot, 0);
+    bool is_same = error == 0 &&
+                   check_is_same_digest(rp_manifest_digest(manifest), rp_manifest_digest(fresh)) &&
                    rp_manifest_applied_index(fresh) == rp_manifest_applied_index(manifest);
     struct rp_block *again = NULL;
-    error = rp_manifest_snapshot(fresh, &again);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_manifest_snapshot(fresh, &again));
     is_same = is_same && rp_view_equal(snapshot, rp_view_make(again->bytes, again->length_bytes));
     rp_block_release(again);
     rp_manifest_free(fresh);
@@ -332,9 +327,8 @@ static bool is_brought_back(struct check_pod *pod, const struct rp_manifest *man
 static void check_snapshot(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     struct rp_block *block = NULL;
-    int error = rp_manifest_snapshot(manifest, &block);
+    sim_must_succeed(rp_manifest_snapshot(manifest, &block));
     check_reached(pod, SIM_PROP_APPLY_DETERMINISTIC);
-    RP_ASSERT(error == 0);
     if (!is_brought_back(pod, manifest, rp_view_make(block->bytes, block->length_bytes))) {
         check_violate(pod, SIM_PROP_APPLY_DETERMINISTIC, "rest/snapshot",
                       "the node's snapshot restores another manifest than the node has");
@@ -347,8 +341,7 @@ static bool is_looked_at(struct check_pod *pod, const struct rp_manifest *manife
 {
     struct survey_memory *memory = pod->checks->state[CHECK_ENTRY];
     struct rp_digest digest = rp_manifest_digest(manifest);
-    if (memory->has_surveyed && memory->surveyed.low == digest.low &&
-        memory->surveyed.high == digest.high) {
+    if (memory->has_surveyed && check_is_same_digest(memory->surveyed, digest)) {
         return true;
     }
     memory->has_surveyed = true;
@@ -357,7 +350,7 @@ static bool is_looked_at(struct check_pod *pod, const struct rp_manifest *manife
 }
 
 /* Looks at whole manifests while the budget lasts. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     if (manifest == NULL || rp_manifest_file_count(manifest) > rest->entry_budget ||
@@ -372,14 +365,11 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 
 const struct checker checker_entry = {
     .cluster_bytes = sizeof(struct survey_memory),
-    .life_bytes = sizeof(struct changes),
-    .on =
-        {
-            [RP_SEE_FILE_WAITS] = on_registered,
-            [RP_SEE_FILE_REGISTERED] = on_registered,
-            [RP_SEE_FILE_DELETED] = on_deleted,
-            [RP_SEE_APPLIED] = on_applied,
-            [RP_SEE_RESTORED] = on_applied,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct changes),
+    .on[RP_SEE_FILE_WAITS] = on_registered,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .on[RP_SEE_APPLIED] = on_applied,
+    .on[RP_SEE_RESTORED] = on_applied,
+    .idle = rest,
 };

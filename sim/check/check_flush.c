@@ -3,7 +3,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/registration/registrar.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* A flush whose registration its maker has not seen yet. */
 struct flush {
@@ -106,7 +106,7 @@ static void mark_overtaken_registered(struct sim_checks *checks, const struct rp
 
 static void on_seen_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (sim_truth_is_from(sim_world_truth(pod->checks->world), pod->pod)) {
+    if (sim_truth_is_from(CHECK_TRUTH(pod), pod->pod)) {
         mark_overtaken_registered(pod->checks, seen);
     }
     struct flush **place = overtaken_of(pod, seen->path);
@@ -136,7 +136,7 @@ static bool is_gone(struct check_pod *pod, const struct rp_observation *seen)
 /* A rewrite may be refused when nothing that it was made of is in force any more. */
 static bool is_overtaken(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
     const struct sim_truth_file *file = sim_truth_file(truth, seen->path);
     const struct sim_version *version = sim_truth_version(truth, seen->path, seen->sha256);
     bool is_refused = seen->value == RP_REGISTER_REFUSED && seen->error == RP_ERR_OVERTAKEN;
@@ -224,13 +224,13 @@ static void drop_flushes(struct check_pod *pod, bool is_disk_lost)
 
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
-    if (is_crash || !pod->life.is_stopped) {
+    if (is_crash || !pod->process.is_stopped) {
         drop_flushes(pod, false);
     }
 }
 
 /* What lay on a disk that is lost is owed by nobody; whoever gets the disk owes what lies there. */
-void check_flush_moved(struct check_pod *from, struct check_pod *to)
+static void on_disk_moved(struct check_pod *from, struct check_pod *to)
 {
     if (to == NULL) {
         drop_flushes(from, true);
@@ -286,13 +286,11 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 const struct checker checker_flush = {
     .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct flush *),
-    .on =
-        {
-            [RP_SEE_FILE_REGISTERED] = on_seen_registered,
-            [RP_SEE_FLUSH_QUEUED] = on_flush_queued,
-            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
-            [RP_SEE_REGISTER_DONE] = on_register_done,
-        },
-    .life_ends = life_ends,
-    .rest_all = rest_all,
+    .on[RP_SEE_FILE_REGISTERED] = on_seen_registered,
+    .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
+    .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+    .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .process_ends = life_ends,
+    .idle_all = rest_all,
+    .disk_moved = on_disk_moved,
 };

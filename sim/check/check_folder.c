@@ -1,6 +1,6 @@
 /* own-folder: a node on another cluster's volume takes no part, nor does a copy while the original runs; and no other
  * data folder is refused. check_consensus.c judges the consensus messages of such a node. */
-#include "sim/check/check_internal.h"
+#include "sim/check/log/log.h"
 
 /* State for a life. */
 struct copied {
@@ -35,7 +35,7 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct copied *copied = pod->life_state[CHECK_FOLDER];
+    struct copied *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *other = sim_pod_running_original(pod->pod);
     (void)seen;
     if (other != NULL) {
@@ -45,15 +45,14 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct copied *copied = pod->life_state[CHECK_FOLDER];
+    const struct copied *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *original = copied->original;
     check_reached(pod, SIM_PROP_OWN_FOLDER);
     if (seen->value != 0 && original != NULL && sim_pod_life(original) == copied->original_life &&
         sim_pod_running_original(pod->pod) == original) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "copy/ready",
                       "the node reports ready on a copy of the volume of %.*s, which still runs",
-                      check_length(sim_pod_name(original)),
-                      (const char *)sim_pod_name(original).bytes);
+                      CHECK_TEXT(sim_pod_name(original)));
     }
 }
 
@@ -61,16 +60,13 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (!sim_pod_is_foreign(pod->pod) && !sim_pod_has_double(pod->pod)) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "refused", "the node ends on its own volume: %.*s",
-                      check_length(seen->code), (const char *)seen->code.bytes);
+                      CHECK_TEXT(seen->code));
     }
 }
 
 const struct checker checker_folder = {
-    .life_bytes = sizeof(struct copied),
-    .on =
-        {
-            [RP_SEE_STARTED] = on_started,
-            [RP_SEE_READY] = on_ready,
-            [RP_SEE_FOLDER_REFUSED] = on_refused,
-        },
+    .process_bytes = sizeof(struct copied),
+    .on[RP_SEE_STARTED] = on_started,
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_FOLDER_REFUSED] = on_refused,
 };

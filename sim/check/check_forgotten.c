@@ -1,16 +1,15 @@
 /* Files that were flushed and that no manifest names: nothing-forgotten. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 static bool is_unregistered(const struct sim_rows *rows)
 {
     return !rows->is_committed || (rows->is_undone && !rows->is_deleted);
 }
 
-void check_forgotten_vanished(struct check_pod *pod, struct rp_view path,
-                              const struct sim_content *content)
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
 {
-    const struct sim_version *version =
-        sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     if (version != NULL && version->part_count == 1 && is_unregistered(version->parts[0])) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
@@ -19,7 +18,7 @@ void check_forgotten_vanished(struct check_pod *pod, struct rp_view path,
 }
 
 /* State of a pod: it was looked at in this rest. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     bool *is_at_rest = pod->state[CHECK_FORGOTTEN];
     *is_at_rest = rest->is_live;
@@ -87,4 +86,8 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 }
 
 const struct checker checker_forgotten = {
-    .pod_bytes = sizeof(bool), .rest = rest, .rest_all = rest_all};
+    .pod_bytes = sizeof(bool),
+    .idle = rest,
+    .idle_all = rest_all,
+    .removed = on_removed,
+};

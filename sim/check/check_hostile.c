@@ -3,7 +3,7 @@
  * How many tries a pull makes is retry-budget's; here each of them, at a hostile peer, costs the size
  * of the file and one frame at most, and one fetch time-out. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
 
 /* State for a life of a pod: the try whose connection is about to be opened. */
 struct dialing {
@@ -28,7 +28,7 @@ static bool is_hostile(struct check_pod *pod, struct rp_view peer_id)
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
-    struct dialing *dialing = pod->life_state[CHECK_HOSTILE];
+    struct dialing *dialing = pod->process_state[CHECK_HOSTILE];
     dialing->is_hostile = pull != NULL && is_hostile(pod, seen->peer_id);
     if (pull != NULL) {
         pull->is_at_hostile = dialing->is_hostile;
@@ -39,7 +39,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 
 uint64_t check_hostile_limit(struct check_pod *pod)
 {
-    struct dialing *dialing = pod->life_state[CHECK_HOSTILE];
+    struct dialing *dialing = pod->process_state[CHECK_HOSTILE];
     uint64_t limit_bytes = dialing->is_hostile ? dialing->limit_bytes : 0;
     dialing->is_hostile = false;
     return limit_bytes;
@@ -75,7 +75,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 
 /* ---- What is visible -------------------------------------------------------------------------- */
 
-void check_hostile_forged(struct check_pod *pod, struct rp_view path)
+static void on_forged(struct check_pod *pod, struct rp_view path)
 {
     const struct check_pull *pull = check_pull_of(pod, path);
     if (pull != NULL && pull->was_at_hostile) {
@@ -85,10 +85,8 @@ void check_hostile_forged(struct check_pod *pod, struct rp_view path)
 }
 
 const struct checker checker_hostile = {
-    .life_bytes = sizeof(struct dialing),
-    .on =
-        {
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-        },
+    .process_bytes = sizeof(struct dialing),
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .forged = on_forged,
 };

@@ -2,7 +2,7 @@
  * check_transfer.c, and how much of the body the node holds in memory (bounded-state). */
 #include "protocol/limits.h"
 #include "sim/check/ack.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* A longer ack is not read. An honest one has less than half of it. */
 #define ACK_BYTES_MAX ((size_t)384)
@@ -28,21 +28,21 @@ struct intakes {
 
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     intakes->dialed_path = sim_paths_get(pod->checks->paths, seen->path)->text;
 }
 
 /* A dial that fails at once opens no connection. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     (void)seen;
     intakes->dialed_path = rp_view_make(NULL, 0);
 }
 
-void check_intake_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
+static void on_conn_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
 {
-    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     if (!is_inbound && intakes->dialed_path.length_bytes != 0) {
         struct intake *intake =
             check_numbered_add(&intakes->conns, &pod->memory.alloc, conn, sizeof *intake);
@@ -51,9 +51,10 @@ void check_intake_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
     }
 }
 
-void check_intake_closed(struct check_pod *pod, uint64_t conn)
+static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 {
-    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    (void)is_by_node;
+    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     struct intake *intake = check_numbered_find(&intakes->conns, conn);
     if (intake != NULL) {
         intakes->receiving = intakes->receiving == intake ? NULL : intakes->receiving;
@@ -102,9 +103,9 @@ static void keep_first(struct intake *intake, struct rp_chunk bytes)
     }
 }
 
-void check_intake_received(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
+static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     struct intake *intake = check_numbered_find(&intakes->conns, conn);
     intakes->receiving = intake;
     if (intake == NULL) {
@@ -120,8 +121,8 @@ void check_intake_received(struct check_pod *pod, uint64_t conn, struct rp_chunk
 /* wire.md 7 */
 static enum check_ack_says refusal_says(const struct rp_fetch_file_ack *ack)
 {
-    bool is_absent = rp_view_equal(ack->error, rp_view_text("file not in manifest")) ||
-                     rp_view_equal(ack->error, rp_view_text("file not found on local backend"));
+    bool is_absent = CHECK_IS_TEXT(ack->error, "file not in manifest") ||
+                     CHECK_IS_TEXT(ack->error, "file not found on local backend");
     return is_absent ? CHECK_ACK_ABSENT : CHECK_ACK_REFUSED;
 }
 
@@ -129,7 +130,7 @@ static enum check_ack_says refusal_says(const struct rp_fetch_file_ack *ack)
 static enum check_ack_says ack_says(const struct check_pull *pull,
                                     const struct rp_fetch_file_ack *ack)
 {
-    if (!rp_view_equal(ack->status, rp_view_text("ok"))) {
+    if (!CHECK_IS_TEXT(ack->status, "ok")) {
         return refusal_says(ack);
     }
     bool is_as_asked = (uint64_t)ack->byte_offset == pull->offset_bytes &&
@@ -149,7 +150,7 @@ static bool is_ordinary(const struct check_pod *pod, const struct check_pull *pu
 
 static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct intakes *intakes = pod->life_state[CHECK_INTAKE];
+    const struct intakes *intakes = pod->process_state[CHECK_INTAKE];
     struct check_pull *pull = check_pull_of(pod, seen->path);
     enum rp_wire_fields needed =
         seen->value2 == 0 ? RP_WIRE_ACK_CODES : RP_WIRE_ACK_CODES_AND_OFFSETS;
@@ -167,11 +168,11 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 const struct checker checker_intake = {
-    .life_bytes = sizeof(struct intakes),
-    .on =
-        {
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_ACK] = on_ack,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-        },
+    .process_bytes = sizeof(struct intakes),
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_ACK] = on_ack,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .conn_opened = on_conn_opened,
+    .call_begins = on_call_begins,
+    .conn_closed = on_conn_closed,
 };

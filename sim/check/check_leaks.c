@@ -1,6 +1,6 @@
 /* What an idle or stopped node keeps: no-leaks; of its staging files also atomic-publish, and of its
  * announcements outcome-accounting. */
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 
 /* State for a pod, over all its lives. */
 struct staging {
@@ -38,7 +38,7 @@ static void sample_connections(struct check_pod *pod)
     if (node == NULL) {
         return;
     }
-    struct connections *connections = pod->life_state[CHECK_LEAKS];
+    struct connections *connections = pod->process_state[CHECK_LEAKS];
     rp_time_ns now_ns = check_now(pod->checks);
     size_t open = rp_node_connection_count(node);
     size_t requests = rp_node_exchange_count(node);
@@ -75,7 +75,8 @@ static size_t connection_bound(struct check_pod *pod)
     struct sim_world *world = pod->checks->world;
     size_t bound = 2; /* one to a leader that was: it closes within its idle limit */
     bound += exchange_bound(pod);
-    for (size_t index = 0; pod->life.was_leader && index < sim_world_pod_count(world); index += 1) {
+    for (size_t index = 0; pod->process.was_leader && index < sim_world_pod_count(world);
+         index += 1) {
         struct sim_pod *other = sim_world_pod_at(world, index);
         bound += other != pod->pod && sim_pod_is_up(other);
     }
@@ -84,7 +85,7 @@ static size_t connection_bound(struct check_pod *pod)
 
 static void check_connections(struct check_pod *pod)
 {
-    const struct connections *connections = pod->life_state[CHECK_LEAKS];
+    const struct connections *connections = pod->process_state[CHECK_LEAKS];
     sample_connections(pod);
     size_t bound = connection_bound(pod);
     size_t count = fewest_connections(connections);
@@ -134,18 +135,18 @@ static void check_stopped(struct check_pod *pod)
         check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/connections",
                       "%zu connections are open after the stop", inspection.connection_count);
     }
-    if (inspection.request_count == 0 && pod->life.owed_count != 0) {
+    if (inspection.request_count == 0 && pod->process.owed_count != 0) {
         check_violate(
             pod, SIM_PROP_OUTCOME_ACCOUNTING, "stopped/owed",
             "%llu downloads that the node took on are neither finished nor counted as failed "
             "after the stop",
-            (unsigned long long)pod->life.owed_count);
+            (unsigned long long)pod->process.owed_count);
     }
 }
 
 static void life_ends(struct check_pod *pod, bool is_crash)
 {
-    if (pod->life.is_open && !is_crash && pod->life.is_stopped) {
+    if (pod->process.is_open && !is_crash && pod->process.is_stopped) {
         check_stopped(pod);
     }
 }
@@ -157,7 +158,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 }
 
 /* What waits for the next pull of a file is no leak as long as that file is missing. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct rp_node_inspection *inspection = &rest->inspection;
     uint64_t kept_count = inspection->kept_count;
@@ -190,20 +191,17 @@ static void finish(struct check_pod *pod)
                       "%zu timers and %zu connections are left after the stop", timers,
                       connections);
     }
-    if (pod->life.is_stopped) {
+    if (pod->process.is_stopped) {
         check_staged(pod, "end/staging", 0);
     }
 }
 
 const struct checker checker_leaks = {
     .pod_bytes = sizeof(struct staging),
-    .life_bytes = sizeof(struct connections),
-    .life_begins = life_begins,
-    .life_ends = life_ends,
-    .on =
-        {
-            [RP_SEE_HEARTBEAT] = on_heartbeat,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct connections),
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .process_begins = life_begins,
+    .process_ends = life_ends,
+    .idle = rest,
     .finish = finish,
 };

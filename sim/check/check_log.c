@@ -2,7 +2,7 @@
  * twice, and apply-deterministic over a whole run. Votes and logs are read off the disks that they lie on. */
 #include "protocol/base/digest.h"
 #include "protocol/raft/generation.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/log/log.h"
 
 /* Commands kept for the replay; a longer log is not replayed. */
 #define LOG_BYTES_MAX ((size_t)16 << 20)
@@ -92,7 +92,7 @@ static void check_candidate(struct check_pod *pod, struct vote *candidate, uint6
 }
 
 /* invariants.md, consensus-safe: an identity votes once a term, over all its lives. */
-void check_log_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote)
+static void on_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
     struct vote *known = check_record(&log->votes, pod->checks->alloc,
@@ -117,7 +117,7 @@ void check_log_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uin
 
 /* An identity whose disk was restored has forgotten its votes. What may come of that is judged as ever: two leaders in a
  * term, or one that lacks what is committed. */
-void check_log_restored(struct check_pod *pod)
+static void on_votes_forgotten(struct check_pod *pod)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
     struct sim_pod_log own;
@@ -234,10 +234,10 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
     log->applied_first = seen->value > log->applied_first ? seen->value : log->applied_first;
 }
 
-void check_log_disk_lost(struct check_pod *pod)
+static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
-    log->has_lost_disks = true;
+    log->has_lost_disks |= successor == NULL;
 }
 
 /* invariants.md, consensus-safe: once a new cluster is forced, no other goes on beside it. Its own first snapshot does
@@ -320,45 +320,31 @@ static bool has_room(struct sim_checks *checks, size_t length_bytes)
     return !log->is_cut;
 }
 
-static void *grown(struct sim_checks *checks, void *array, size_t size_bytes)
-{
-    void *larger = rp_resize(checks->alloc, array, size_bytes);
-    RP_ASSERT(larger != NULL);
-    return larger;
-}
-
 /* Every index is applied somewhere before it is so anywhere else, and in order there. */
-void check_log_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command)
+static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command)
 {
     struct sim_checks *checks = pod->checks;
     struct log *log = checks->state[CHECK_LOG];
     if (index <= log->last_index || !has_room(checks, command.length_bytes)) {
         return;
     }
-    if (log->used_bytes + command.length_bytes > log->bytes_max) {
-        log->bytes_max = (log->used_bytes + command.length_bytes) * 2 + 4096;
-        log->bytes = grown(checks, log->bytes, log->bytes_max);
-    }
-    if (log->count == log->commands_max) {
-        log->commands_max = log->commands_max == 0 ? 256 : log->commands_max * 2;
-        log->commands = grown(checks, log->commands, log->commands_max * sizeof(struct command));
-    }
+    log->bytes = sim_dense_reserve(checks->alloc, log->bytes, &log->bytes_max,
+                                   log->used_bytes + command.length_bytes, 1);
     if (command.length_bytes > 0) {
         memcpy(log->bytes + log->used_bytes, command.bytes, command.length_bytes);
     }
-    log->commands[log->count] =
+    *SIM_APPEND_IN(checks->alloc, log->commands, log->count, log->commands_max) =
         (struct command){index, term, log->used_bytes, command.length_bytes};
-    log->count += 1;
     log->used_bytes += command.length_bytes;
     log->last_index = index;
 }
 
-void check_log_history(struct check_pod *pod, const struct rp_manifest *manifest)
+static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     struct log *log = pod->checks->state[CHECK_LOG];
     struct rp_block *snapshot = NULL;
-    RP_ASSERT(rp_manifest_snapshot(manifest, &snapshot) == 0);
-    uint8_t *bytes = check_allocate(pod->checks->alloc, snapshot->length_bytes);
+    sim_must_succeed(rp_manifest_snapshot(manifest, &snapshot));
+    uint8_t *bytes = sim_allocate(pod->checks->alloc, snapshot->length_bytes);
     memcpy(bytes, snapshot->bytes, snapshot->length_bytes);
     log->beginning = rp_view_make(bytes, snapshot->length_bytes);
     rp_block_release(snapshot);
@@ -376,14 +362,14 @@ static struct rp_manifest *replayed(struct sim_checks *checks, enum rp_release r
     const struct log *log = checks->state[CHECK_LOG];
     struct rp_manifest *fresh = NULL;
     struct rp_manifest_events events = {0};
-    int error = rp_manifest_new(rp_release_traits(release), checks->alloc, pool, &events, &fresh);
-    if (error == 0 && log->beginning.length_bytes != 0) {
-        error = rp_manifest_restore(fresh, log->beginning, 0);
+    sim_must_succeed(
+        rp_manifest_new(rp_release_traits(release), checks->alloc, pool, &events, &fresh));
+    if (log->beginning.length_bytes != 0) {
+        sim_must_succeed(rp_manifest_restore(fresh, log->beginning, 0));
     }
-    RP_ASSERT(error == 0);
     for (size_t row = 0; row < log->count; row += 1) {
         const struct command *command = &log->commands[row];
-        error =
+        int error =
             rp_manifest_apply(fresh, command->index, command->term,
                               rp_view_make(log->bytes + command->offset, command->length_bytes));
         (void)error; /* a refusal, there as here */
@@ -402,12 +388,11 @@ static void finish_all(struct sim_checks *checks)
         return;
     }
     struct rp_entry_pool *pool = NULL;
-    int error = rp_entry_pool_new(checks->alloc, &pool);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_entry_pool_new(checks->alloc, &pool));
     struct rp_manifest *fresh = replayed(checks, sim_pod_release(known->by->pod), pool);
     struct rp_digest digest = rp_manifest_digest(fresh);
     check_reached(known->by, SIM_PROP_APPLY_DETERMINISTIC);
-    if (digest.low != known->digest.low || digest.high != known->digest.high) {
+    if (!check_is_same_digest(digest, known->digest)) {
         check_violate(known->by, SIM_PROP_APPLY_DETERMINISTIC, "end/replay",
                       "the log up to entry %llu gives another manifest than the node has",
                       (unsigned long long)log->last_index);
@@ -418,12 +403,14 @@ static void finish_all(struct sim_checks *checks)
 
 const struct checker checker_log = {
     .cluster_bytes = sizeof(struct log),
-    .on =
-        {
-            [RP_SEE_LEADER] = on_leader,
-            [RP_SEE_APPLIED] = on_applied,
-            [RP_SEE_FILE_REGISTERED] = on_file_changed,
-            [RP_SEE_FILE_DELETED] = on_file_changed,
-        },
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_APPLIED] = on_applied,
+    .on[RP_SEE_FILE_REGISTERED] = on_file_changed,
+    .on[RP_SEE_FILE_DELETED] = on_file_changed,
     .finish_all = finish_all,
+    .disk_moved = on_disk_moved,
+    .votes_forgotten = on_votes_forgotten,
+    .command = on_command,
+    .history_changed = on_history_changed,
+    .voted = on_voted,
 };

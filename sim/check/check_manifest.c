@@ -1,7 +1,8 @@
 /* The applied log and what rests on it: manifest-agreement, consensus-safe, query-complete,
  * stays-ready. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
+#include "sim/check/log/log.h"
 
 /* Digests are remembered by log index, and leaders by term: rings, so memory is bounded. */
 #define INDEX_RING 16384u
@@ -34,11 +35,6 @@ struct given_up {
 
 /* ---- Agreement -------------------------------------------------------------------------------- */
 
-static bool is_equal(struct rp_digest left, struct rp_digest right)
-{
-    return left.low == right.low && left.high == right.high;
-}
-
 /* The node with the older release is the one that departs; of equals, the later one. */
 static struct check_pod *departing(struct check_pod *first, struct check_pod *second)
 {
@@ -54,7 +50,7 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
     struct agreement *agreement = pod->checks->state[CHECK_MANIFEST];
     struct check_digest **part = &agreement->digests[index % INDEX_RING / INDEX_PART];
     if (*part == NULL) {
-        *part = check_allocate(pod->checks->alloc, INDEX_PART * sizeof **part);
+        *part = sim_allocate(pod->checks->alloc, INDEX_PART * sizeof **part);
     }
     struct check_digest *known = &(*part)[index % INDEX_PART];
     struct rp_digest digest = rp_manifest_digest(manifest);
@@ -63,7 +59,7 @@ static void check_digest_at(struct check_pod *pod, uint64_t index, const char *w
     }
     if (known->index < index) {
         *known = (struct check_digest){index, digest, pod};
-    } else if (known->index == index && !is_equal(known->digest, digest)) {
+    } else if (known->index == index && !check_is_same_digest(known->digest, digest)) {
         check_violate(departing(known->by, pod), SIM_PROP_MANIFEST_AGREEMENT, what,
                       "two nodes that applied log entry %llu have different manifests",
                       (unsigned long long)index);
@@ -80,7 +76,7 @@ const struct check_digest *check_manifest_digest(const struct sim_checks *checks
 
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
     if (!applied->has_registered) {
         applied->has_registered = true;
         applied->registered_low = applied->registered_high = seen->lsn;
@@ -94,7 +90,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 /* invariants.md, manifest-agreement: the LSN is the index of the command that made the version. */
 static void check_lsn(struct check_pod *pod, uint64_t index)
 {
-    const struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
     if (applied->has_registered &&
         (applied->registered_low != index || applied->registered_high != index)) {
         check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/lsn",
@@ -105,8 +101,8 @@ static void check_lsn(struct check_pod *pod, uint64_t index)
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applied *applied = pod->life_state[CHECK_MANIFEST];
-    struct check_life *life = &pod->life;
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    struct check_process *life = &pod->process;
     if (seen->value <= life->applied_index) {
         check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/order",
                       "log entry %llu is applied after entry %llu", (unsigned long long)seen->value,
@@ -120,10 +116,10 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_restored(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
     applied->has_registered = false;
     if (seen->error == 0) {
-        pod->life.applied_index = seen->value;
+        pod->process.applied_index = seen->value;
         check_digest_at(pod, seen->value, "restored");
     }
 }
@@ -135,7 +131,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     if (seen->value2 == 0) {
         return; /* it follows, or knows of none */
     }
-    pod->life.was_leader = true;
+    pod->process.was_leader = true;
     check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
     struct agreement *agreement = pod->checks->state[CHECK_MANIFEST];
     struct term *known = &agreement->terms[seen->value2 % TERM_RING];
@@ -154,8 +150,8 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 {
     (void)is_live;
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        if (pod->life.is_open) {
-            check_digest_at(pod, pod->life.applied_index, "rest");
+        if (pod->process.is_open) {
+            check_digest_at(pod, pod->process.applied_index, "rest");
         }
     }
 }
@@ -165,8 +161,8 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 /* Does the pod hold all there is, so that nobody need look at each entry? */
 static bool is_all_here(struct check_pod *pod)
 {
-    const struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    return pod->life.applied_index == sim_truth_last_index(truth) &&
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
+    return pod->process.applied_index == sim_truth_last_index(truth) &&
            sim_truth_missing_count(truth, pod->pod) == 0;
 }
 
@@ -174,8 +170,7 @@ static bool is_all_here(struct check_pod *pod)
  * lacks it afterwards still has what it was made of. */
 static bool is_in_force_by(struct check_pod *pod, const struct rp_file_entry *entry, uint64_t index)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), entry->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, entry->path);
     return entry->lsn <= index && !rp_manifest_is_waiting(check_manifest_of(pod), entry->path) &&
            (file == NULL || file->lsn <= index);
 }
@@ -193,7 +188,7 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_awaited =
-            other->life.is_open || check_now(pod->checks) - other->ended_ns < RP_ABSENT_NS;
+            other->process.is_open || check_now(pod->checks) - other->ended_ns < RP_ABSENT_NS;
         if (other != pod && is_awaited && !sim_pod_is_gone(other->pod) &&
             !sim_pod_is_hostile(other->pod) && sim_world_can_talk(pod->pod, other->pod) &&
             !sim_world_is_cut(pod->checks->world, pod->pod, other->pod) &&
@@ -207,21 +202,22 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
 /* A ready node found that the file has gone, and pulls it again. */
 static bool is_pulled_again(struct check_pod *pod, struct rp_view path)
 {
-    const struct check_path *record = pod->life.has_caught_up ? check_path_find(pod, path) : NULL;
+    const struct check_path *record =
+        pod->process.has_caught_up ? check_path_find(pod, path) : NULL;
     return record != NULL && record->owed_count != 0;
 }
 
 /* Before it is ready the node has to say that it goes without the file; later it may not have missed it. */
 static bool is_excused(struct check_pod *pod, const struct rp_file_entry *entry)
 {
-    const struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
     bool is_given_up = rp_table_get(&applied->given_up, entry->path) != NULL;
-    return (pod->life.has_caught_up || is_given_up) && !check_manifest_is_to_be_had(pod, entry);
+    return (pod->process.has_caught_up || is_given_up) && !check_manifest_is_to_be_had(pod, entry);
 }
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
     (void)check_record(&applied->given_up, &pod->memory.alloc, seen->path, sizeof(struct given_up));
 }
 
@@ -248,7 +244,7 @@ static void check_entries(struct check_pod *pod, const struct rp_manifest *manif
 
 static uint64_t owed_index(const struct check_pod *pod)
 {
-    const struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
     return applied->barrier_index > applied->commit_index ? applied->barrier_index
                                                           : applied->commit_index;
 }
@@ -257,8 +253,8 @@ static uint64_t owed_index(const struct check_pod *pod)
  * what was committed when this life began. */
 static void check_complete(struct check_pod *pod)
 {
-    const struct check_life *life = &pod->life;
-    const struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    const struct check_process *life = &pod->process;
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     if (manifest == NULL || !check_has_catchup(pod)) {
         return;
@@ -285,17 +281,17 @@ static void check_complete(struct check_pod *pod)
 }
 
 /* invariants.md, query-complete: also at each query that a ready node admits. */
-void check_manifest_query(struct check_pod *pod)
+static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest != NULL && pod->life.is_ready && check_has_catchup(pod) && !is_all_here(pod)) {
+    if (manifest != NULL && pod->process.is_ready && check_has_catchup(pod) && !is_all_here(pod)) {
         check_entries(pod, manifest, owed_index(pod), "query/missing");
     }
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct check_life *life = &pod->life;
+    struct check_process *life = &pod->process;
     if (seen->value == 1) {
         check_reached(pod, SIM_PROP_QUERY_COMPLETE);
         check_reached(pod, SIM_PROP_STAYS_READY);
@@ -310,8 +306,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0) {
-        struct applied *applied = pod->life_state[CHECK_MANIFEST];
-        pod->life.has_barrier = true;
+        struct applied *applied = pod->process_state[CHECK_MANIFEST];
+        pod->process.has_barrier = true;
         applied->barrier_index = seen->value;
     }
 }
@@ -319,45 +315,45 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
 static void on_walk_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    pod->life.is_walking = true;
+    pod->process.is_walking = true;
 }
 
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    pod->life.is_walked = pod->life.is_walked || seen->value2 == 1;
+    pod->process.is_walked = pod->process.is_walked || seen->value2 == 1;
 }
 
 static void life_begins(struct check_pod *pod)
 {
-    struct applied *applied = pod->life_state[CHECK_MANIFEST];
-    applied->commit_index = sim_truth_last_index(sim_world_truth(pod->checks->world));
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    applied->commit_index = sim_truth_last_index(CHECK_TRUTH(pod));
 }
 
 /* Where the cluster has gone back, its indexes and terms are used again. */
-void check_manifest_history(struct sim_checks *checks, uint64_t index)
+static void on_history_changed(struct check_pod *source, const struct rp_manifest *manifest)
 {
-    memset(checks->state[CHECK_MANIFEST], 0, sizeof(struct agreement));
-    for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        struct applied *applied = pod->life_state[CHECK_MANIFEST];
+    uint64_t index = rp_manifest_applied_index(manifest);
+    memset(source->checks->state[CHECK_MANIFEST], 0, sizeof(struct agreement));
+    for (struct check_pod *pod = source->checks->pods; pod != NULL; pod = pod->next) {
+        struct applied *applied = pod->process_state[CHECK_MANIFEST];
         applied->commit_index = applied->commit_index < index ? applied->commit_index : index;
     }
 }
 
 const struct checker checker_manifest = {
     .cluster_bytes = sizeof(struct agreement),
-    .life_bytes = sizeof(struct applied),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_APPLIED] = on_applied,
-            [RP_SEE_RESTORED] = on_restored,
-            [RP_SEE_GIVEN_UP] = on_given_up,
-            [RP_SEE_FILE_REGISTERED] = on_registered,
-            [RP_SEE_LEADER] = on_leader,
-            [RP_SEE_BARRIER_END] = on_barrier_end,
-            [RP_SEE_WALK_BEGIN] = on_walk_begin,
-            [RP_SEE_WALK_END] = on_walk_end,
-            [RP_SEE_READY] = on_ready,
-        },
-    .rest_all = rest_all,
+    .process_bytes = sizeof(struct applied),
+    .on[RP_SEE_APPLIED] = on_applied,
+    .on[RP_SEE_RESTORED] = on_restored,
+    .on[RP_SEE_GIVEN_UP] = on_given_up,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_BARRIER_END] = on_barrier_end,
+    .on[RP_SEE_WALK_BEGIN] = on_walk_begin,
+    .on[RP_SEE_WALK_END] = on_walk_end,
+    .on[RP_SEE_READY] = on_ready,
+    .process_begins = life_begins,
+    .idle_all = rest_all,
+    .query = on_query,
+    .history_changed = on_history_changed,
 };

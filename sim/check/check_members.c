@@ -3,7 +3,7 @@
  * Who runs is known to the simulator. Who has left in good order counts as soon as the leader has heard its
  * goodbye: then the others can know as well. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* For the leader to tell all others. */
 #define SPREAD_NS (30 * RP_NS_PER_S)
@@ -40,7 +40,7 @@ static void life_begins(struct check_pod *pod)
 
 static void end_silence(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct members *members = pod->life_state[CHECK_MEMBERS];
+    struct members *members = pod->process_state[CHECK_MEMBERS];
     if (rp_table_count(&members->silences) != 0) {
         check_forget(&members->silences, seen->peer_id);
     }
@@ -60,7 +60,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
         rp_node_lists(sim_pod_node(pod->pod), seen->peer_id) != RP_PEER_HEALTHY) {
         return;
     }
-    struct members *members = pod->life_state[CHECK_MEMBERS];
+    struct members *members = pod->process_state[CHECK_MEMBERS];
     struct silence *silence = rp_table_get(&members->silences, seen->peer_id);
     if (silence == NULL) {
         silence =
@@ -79,8 +79,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 
 static bool is_goodbye(const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("leave")) &&
-           seen->sha256.length_bytes == RP_NONCE_HEX;
+    return CHECK_IS_TEXT(seen->code, "leave") && seen->sha256.length_bytes == RP_NONCE_HEX;
 }
 
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
@@ -95,7 +94,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 {
     end_silence(pod, seen);
     if (is_goodbye(seen)) {
-        struct members *members = pod->life_state[CHECK_MEMBERS];
+        struct members *members = pod->process_state[CHECK_MEMBERS];
         struct goodbye *goodbye =
             check_record(&members->goodbyes, &pod->memory.alloc, seen->peer_id, sizeof *goodbye);
         memcpy(goodbye->nonce, seen->sha256.bytes, sizeof goodbye->nonce);
@@ -115,7 +114,7 @@ static bool has_left(const struct check_pod *leader, const struct check_pod *pod
         check_now(pod->checks) - pod->ended_ns < SPREAD_NS) {
         return false;
     }
-    const struct members *members = leader->life_state[CHECK_MEMBERS];
+    const struct members *members = leader->process_state[CHECK_MEMBERS];
     const struct said *said = pod->state[CHECK_MEMBERS];
     struct rp_view name = sim_pod_goes_by(pod->pod);
     const struct goodbye *goodbye = rp_table_get(&members->goodbyes, name);
@@ -169,7 +168,7 @@ static void check_all_known(struct check_pod *pod, size_t peer_count)
 }
 
 /* A full registry leaves some out (behaviour.md 9.2). */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     if (!rest->is_live || rp_manifest_node_count(check_manifest_of(pod)) >= RP_PEER_COUNT_MAX) {
         return;
@@ -185,15 +184,12 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_members = {
-    .life_bytes = sizeof(struct members),
+    .process_bytes = sizeof(struct members),
     .pod_bytes = sizeof(struct said),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_PEER] = end_silence,
-            [RP_SEE_HEARTBEAT] = on_heartbeat,
-            [RP_SEE_SIGNED] = on_signed,
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-        },
-    .rest = rest,
+    .on[RP_SEE_PEER] = end_silence,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .on[RP_SEE_SIGNED] = on_signed,
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .process_begins = life_begins,
+    .idle = rest,
 };

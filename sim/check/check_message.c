@@ -12,7 +12,8 @@
 #include "protocol/release.h"
 #include "protocol/replication/fetch_server.h"
 #include "protocol/wire/message.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
+#include "sim/check/wire/wire.h"
 
 #define REQUEST_KINDS      5u
 #define FIRST_BUFFER_BYTES 4096u
@@ -64,13 +65,13 @@ struct messages {
 
 static struct conn *conn_find(const struct check_pod *pod, uint64_t number)
 {
-    const struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    const struct messages *messages = pod->process_state[CHECK_MESSAGE];
     return check_numbered_find(&messages->conns, number);
 }
 
 static struct call *call_of(struct check_pod *pod)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct messages *messages = pod->process_state[CHECK_MESSAGE];
     return &messages->call;
 }
 
@@ -78,16 +79,16 @@ static struct call *call_of(struct check_pod *pod)
 
 static void conn_remove(struct check_pod *pod, struct conn *conn)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct messages *messages = pod->process_state[CHECK_MESSAGE];
     if (conn->sent.begun.bytes != NULL) {
         rp_buffer_clear(&conn->sent.begun);
     }
     check_numbered_remove(&messages->conns, &conn->link);
 }
 
-void check_message_opened(struct check_pod *pod, uint64_t number, bool is_inbound)
+static void on_conn_opened(struct check_pod *pod, uint64_t number, bool is_inbound)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct messages *messages = pod->process_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
     if (conn != NULL) { /* a handle that is used again */
         conn_remove(pod, conn);
@@ -146,9 +147,9 @@ static void check_age(struct check_pod *pod, const struct conn *conn, const char
 }
 
 /* What never ends is not seen to end. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    const struct messages *messages = pod->process_state[CHECK_MESSAGE];
     (void)rest;
     for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
         check_age(pod, (const struct conn *)link, "rest/connection");
@@ -180,7 +181,7 @@ static void check_idle_one(struct check_pod *pod, const struct conn *conn)
 
 void check_message_idle(struct check_pod *pod)
 {
-    const struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    const struct messages *messages = pod->process_state[CHECK_MESSAGE];
     size_t session_count = 0;
     for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
         const struct conn *conn = (const struct conn *)link;
@@ -198,7 +199,7 @@ void check_message_idle(struct check_pod *pod)
 
 struct check_census check_message_census(const struct check_pod *pod)
 {
-    const struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    const struct messages *messages = pod->process_state[CHECK_MESSAGE];
     struct check_census census = {0};
     for (const struct check_link *link = messages->conns.first; link != NULL; link = link->next) {
         const struct conn *conn = (const struct conn *)link;
@@ -277,11 +278,10 @@ static enum first_frame first_frame_of(const struct conn *conn, size_t new_bytes
     return has_type && !is_request(conn->head[4]) ? FIRST_DOOMED : FIRST_PARTIAL;
 }
 
-void check_message_begins(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
+static void on_call_begins(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct messages *messages = pod->process_state[CHECK_MESSAGE];
     struct conn *conn = conn_find(pod, number);
-    check_budget_received(pod, bytes.length_bytes);
     messages->call = (struct call){.is_open = conn != NULL, .conn = number};
     if (conn == NULL) {
         return;
@@ -312,7 +312,7 @@ static bool is_session(uint32_t kind)
 
 static void check_uniform(struct check_pod *pod, const struct call *call)
 {
-    struct messages *messages = pod->life_state[CHECK_MESSAGE];
+    struct messages *messages = pod->process_state[CHECK_MESSAGE];
     check_reached(pod, SIM_PROP_UNIFORM_REFUSAL);
     if (messages->refusals[call->kind].is_known &&
         messages->refusals[call->kind].work != call->work) {
@@ -374,7 +374,7 @@ static void check_first_frame(struct check_pod *pod, const struct call *call)
     }
 }
 
-void check_message_ends(struct check_pod *pod)
+static void on_call_ends(struct check_pod *pod)
 {
     struct call *call = call_of(pod);
     bool is_lone_refusal = call->is_refused && !call->is_accepted && call->request_count == 1;
@@ -416,7 +416,7 @@ static struct rp_view without_proof(struct rp_view bytes)
     return bytes;
 }
 
-void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
+static void on_conn_sent(struct check_pod *pod, uint64_t number, struct rp_chunk bytes)
 {
     struct call *call = call_of(pod);
     if (call->is_open && call->conn == number && call->is_inbound && !call->is_trusted) {
@@ -438,7 +438,7 @@ void check_message_sent(struct check_pod *pod, uint64_t number, struct rp_chunk 
     }
 }
 
-void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_node)
+static void on_conn_closed(struct check_pod *pod, uint64_t number, bool is_by_node)
 {
     struct call *call = call_of(pod);
     if (call->is_open && call->conn == number && is_by_node) {
@@ -450,7 +450,9 @@ void check_message_closed(struct check_pod *pod, uint64_t number, bool is_by_nod
         check_age(pod, conn, "connection");
         conn_remove(pod, conn);
     } else if (is_by_node) {
-        check_tally_stale_close(pod);
+        /* Where handles are reused, such a close would end another connection. */
+        check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",
+                      "the node closes a connection that it does not have any more");
     }
 }
 
@@ -466,7 +468,7 @@ static void take_effect(struct check_pod *pod, const char *what, const char *eff
                   "%s by a message that was not proved to be a member's", effect);
 }
 
-void check_message_effect(struct check_pod *pod, enum sim_effect effect)
+static void on_effect(struct check_pod *pod, enum sim_effect effect)
 {
     if (effect == SIM_EFFECT_PROPOSAL) {
         take_effect(pod, "effect/proposal", "a command is proposed", 3);
@@ -475,13 +477,14 @@ void check_message_effect(struct check_pod *pod, enum sim_effect effect)
     }
 }
 
-void check_message_called(struct check_pod *pod, enum sim_store_call call)
+static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
+    (void)path;
     take_effect(pod, "effect/store", "the store is asked", 8 + (uint64_t)call);
 }
 
 /* A buffer that grows by doubling, from a small one. */
-void check_message_allocated(struct check_pod *pod, size_t size_bytes)
+static void on_after_allocated(struct check_pod *pod, size_t size_bytes)
 {
     const struct call *call = call_of(pod);
     bool is_unfinished = call->first == FIRST_PARTIAL || call->first == FIRST_DOOMED;
@@ -505,7 +508,7 @@ static uint32_t kind_of(struct rp_view code)
     static const char *const KINDS[REQUEST_KINDS] = {"join", "leave", "heartbeat", "fetch",
                                                      "forward"};
     uint32_t kind = 0;
-    while (kind + 1 < REQUEST_KINDS && !rp_view_equal(code, rp_view_text(KINDS[kind]))) {
+    while (kind + 1 < REQUEST_KINDS && !CHECK_IS_TEXT(code, KINDS[kind])) {
         kind += 1;
     }
     return kind;
@@ -562,13 +565,18 @@ static void on_proposed(struct check_pod *pod, const struct rp_observation *seen
 }
 
 const struct checker checker_message = {
-    .life_bytes = sizeof(struct messages),
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_judged,
-            [RP_SEE_REQUEST_REFUSED] = on_judged,
-            [RP_SEE_PEER] = on_peer,
-            [RP_SEE_PROPOSED] = on_proposed,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct messages),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_judged,
+    .on[RP_SEE_REQUEST_REFUSED] = on_judged,
+    .on[RP_SEE_PEER] = on_peer,
+    .on[RP_SEE_PROPOSED] = on_proposed,
+    .idle = rest,
+    .called = on_called,
+    .conn_opened = on_conn_opened,
+    .call_begins = on_call_begins,
+    .call_ends = on_call_ends,
+    .conn_sent = on_conn_sent,
+    .conn_closed = on_conn_closed,
+    .effect = on_effect,
+    .after_allocated = on_after_allocated,
 };

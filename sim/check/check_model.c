@@ -7,7 +7,7 @@
  * A model cannot follow where its release skips a part of the log: by the snapshot of another release, or in another
  * history. It then begins anew from the manifest of a node. */
 #include "protocol/base/error.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 #include "sim/check/model.h"
 
 /* The state of a manifest, in short. */
@@ -63,17 +63,14 @@ static bool is_same_footing(const struct check_pod *pod, const struct footing *l
                             const struct footing *right)
 {
     bool is_mixed = (pod->checks->releases & (pod->checks->releases - 1)) != 0;
-    return left->index == right->index && left->digest.low == right->digest.low &&
-           left->digest.high == right->digest.high &&
+    return left->index == right->index && check_is_same_digest(left->digest, right->digest) &&
            (!is_mixed || left->heritage == right->heritage);
 }
 
 static void add_outcome(struct history *history, struct outcome outcome)
 {
-    history->outcomes = sim_dense_reserve(history->model.alloc, history->outcomes, &history->max,
-                                          history->count + 1, sizeof outcome);
     outcome.change_end = history->model.counts.change_count;
-    history->outcomes[history->count++] = outcome;
+    *SIM_APPEND_IN(history->model.alloc, history->outcomes, history->count, history->max) = outcome;
 }
 
 static struct history *history_of(struct check_pod *pod)
@@ -110,9 +107,10 @@ static const struct outcome *outcome_at(const struct check_pod *pod, const struc
     return is_same_footing(pod, &outcome->footing, footing) ? outcome : NULL;
 }
 
-void check_model_history(struct sim_checks *checks)
+static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
-    memset(checks->state[CHECK_MODEL], 0, sizeof(struct histories));
+    (void)manifest;
+    memset(pod->checks->state[CHECK_MODEL], 0, sizeof(struct histories));
 }
 
 /* ---- Beginning anew --------------------------------------------------------------------------- */
@@ -259,9 +257,10 @@ static void compare_memory(const struct comparison *comparison)
 
 /* ---- Commands --------------------------------------------------------------------------------- */
 
-void check_model_command(struct check_pod *pod, uint64_t index, struct rp_view command)
+static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command)
 {
-    struct applying *applying = pod->life_state[CHECK_MODEL];
+    (void)term;
+    struct applying *applying = pod->process_state[CHECK_MODEL];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     applying->is_open = manifest != NULL;
     if (applying->is_open) {
@@ -273,11 +272,10 @@ void check_model_command(struct check_pod *pod, uint64_t index, struct rp_view c
 
 static void on_told(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applying *applying = pod->life_state[CHECK_MODEL];
+    struct applying *applying = pod->process_state[CHECK_MODEL];
     if (applying->is_open) {
-        applying->told = sim_dense_reserve(&pod->memory.alloc, applying->told, &applying->told_max,
-                                           applying->told_count + 1, sizeof *applying->told);
-        applying->told[applying->told_count++] = (struct model_change){
+        *SIM_APPEND_IN(&pod->memory.alloc, applying->told, applying->told_count,
+                       applying->told_max) = (struct model_change){
             seen->kind, check_path_number(pod, seen->path), model_hash(seen->sha256), seen->lsn};
     }
 }
@@ -291,7 +289,7 @@ static bool is_same_change(const struct model_change *left, const struct model_c
 static void check_callbacks(struct check_pod *pod, const struct model *model,
                             const struct outcome *outcome)
 {
-    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct applying *applying = pod->process_state[CHECK_MODEL];
     size_t told = 0, owed = outcome[-1].change_end;
     while (told < applying->told_count && owed < outcome->change_end &&
            is_same_change(&applying->told[told], &model->changes[owed])) {
@@ -312,7 +310,7 @@ static void check_callbacks(struct check_pod *pod, const struct model *model,
 static void check_outcome(struct check_pod *pod, const struct model *model,
                           const struct outcome *outcome)
 {
-    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct applying *applying = pod->process_state[CHECK_MODEL];
     check_reached(pod, SIM_PROP_MANIFEST_AGREEMENT);
     if (outcome->is_refused == applying->command.is_refused_by_node) {
         check_callbacks(pod, model, outcome);
@@ -346,7 +344,7 @@ static void check_touched(struct check_pod *pod, const struct rp_manifest *manif
 static void apply_first(struct check_pod *pod, const struct rp_manifest *manifest,
                         struct history *history)
 {
-    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct applying *applying = pod->process_state[CHECK_MODEL];
     bool is_taken = model_apply(&history->model, &applying->command);
     add_outcome(history,
                 (struct outcome){.footing = footing_of(manifest), .is_refused = !is_taken});
@@ -363,7 +361,7 @@ static void apply_first(struct check_pod *pod, const struct rp_manifest *manifes
 static void apply_again(struct check_pod *pod, const struct rp_manifest *manifest,
                         const struct history *history)
 {
-    const struct applying *applying = pod->life_state[CHECK_MODEL];
+    const struct applying *applying = pod->process_state[CHECK_MODEL];
     const struct footing after = footing_of(manifest);
     const struct outcome *outcome = outcome_at(pod, history, &after);
     if (outcome != NULL && !outcome->is_beginning &&
@@ -374,7 +372,7 @@ static void apply_again(struct check_pod *pod, const struct rp_manifest *manifes
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applying *applying = pod->life_state[CHECK_MODEL];
+    struct applying *applying = pod->process_state[CHECK_MODEL];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     bool is_judged = applying->is_open && seen->error != RP_ERR_NOMEM;
     applying->is_open = false;
@@ -432,13 +430,12 @@ static void on_restored(struct check_pod *pod, const struct rp_observation *seen
 
 const struct checker checker_model = {
     .cluster_bytes = sizeof(struct histories),
-    .life_bytes = sizeof(struct applying),
-    .on =
-        {
-            [RP_SEE_FILE_WAITS] = on_told,
-            [RP_SEE_FILE_REGISTERED] = on_told,
-            [RP_SEE_FILE_DELETED] = on_told,
-            [RP_SEE_APPLIED] = on_applied,
-            [RP_SEE_RESTORED] = on_restored,
-        },
+    .process_bytes = sizeof(struct applying),
+    .on[RP_SEE_FILE_WAITS] = on_told,
+    .on[RP_SEE_FILE_REGISTERED] = on_told,
+    .on[RP_SEE_FILE_DELETED] = on_told,
+    .on[RP_SEE_APPLIED] = on_applied,
+    .on[RP_SEE_RESTORED] = on_restored,
+    .command = on_command,
+    .history_changed = on_history_changed,
 };

@@ -2,7 +2,7 @@
  *
  * It needs one for each accepted request whose stamp is still good. With fewer, a replay would pass, whether or not
  * anybody tries one; with more, its memory grows with its age. */
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 
 /* For so long a nonce may outlast its stamp. */
 #define SWEEP_S 60
@@ -27,7 +27,7 @@ struct nonces {
 
 static int64_t look_at_clock(struct check_pod *pod)
 {
-    struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    struct nonces *nonces = pod->process_state[CHECK_NONCE];
     int64_t wall_s = sim_pod_wall_s(pod->pod);
     if (wall_s < nonces->latest_wall_s) {
         nonces->was_set_back = true;
@@ -39,12 +39,10 @@ static int64_t look_at_clock(struct check_pod *pod)
 
 static void add_stamp(struct check_pod *pod, int64_t stamp_s)
 {
-    struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    struct nonces *nonces = pod->process_state[CHECK_NONCE];
     if (nonces->run_count == 0 || nonces->runs[nonces->run_count - 1].stamp_s != stamp_s) {
-        nonces->runs = sim_dense_reserve(&pod->memory.alloc, nonces->runs, &nonces->run_max,
-                                         nonces->run_count + 1, sizeof *nonces->runs);
-        nonces->runs[nonces->run_count] = (struct run){.stamp_s = stamp_s};
-        nonces->run_count += 1;
+        SIM_APPEND_IN(&pod->memory.alloc, nonces->runs, nonces->run_count, nonces->run_max)
+            ->stamp_s = stamp_s;
     }
     nonces->runs[nonces->run_count - 1].count += 1;
 }
@@ -73,7 +71,7 @@ static uint64_t count_since(const struct nonces *nonces, int64_t stamp_s)
 /* What was too old once may be forgotten, though the clock was set back since. */
 static void check_count(struct check_pod *pod, const struct rp_node *node, int64_t wall_s)
 {
-    struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    struct nonces *nonces = pod->process_state[CHECK_NONCE];
     drop_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
     uint64_t least = count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
     uint64_t recent = count_since(nonces, INT64_MIN);
@@ -94,7 +92,7 @@ static void check_count(struct check_pod *pod, const struct rp_node *node, int64
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    struct nonces *nonces = pod->process_state[CHECK_NONCE];
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (node == NULL || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
         return;
@@ -115,25 +113,22 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 
 bool check_nonce_may_refuse(const struct check_pod *pod)
 {
-    const struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    const struct nonces *nonces = pod->process_state[CHECK_NONCE];
     return nonces->was_set_back || count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S -
                                                            SWEEP_S) >= nonces->count_max;
 }
 
 static void life_begins(struct check_pod *pod)
 {
-    struct nonces *nonces = pod->life_state[CHECK_NONCE];
+    struct nonces *nonces = pod->process_state[CHECK_NONCE];
     nonces->count_max = pod->config->nonce_count_max;
     nonces->due_count = PAUSE_COUNT;
     nonces->latest_wall_s = INT64_MIN;
 }
 
 const struct checker checker_nonce = {
-    .life_bytes = sizeof(struct nonces),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-            [RP_SEE_REQUEST_REFUSED] = on_refused,
-        },
+    .process_bytes = sizeof(struct nonces),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .on[RP_SEE_REQUEST_REFUSED] = on_refused,
+    .process_begins = life_begins,
 };

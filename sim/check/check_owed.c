@@ -7,7 +7,7 @@
  * next call into it: within a call they may be ahead of what it has told. Older releases keep other sets, or
  * none (behaviour.md 11). */
 #include "protocol/release.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 enum owed_mark { OWED_AWAITED, OWED_FAILED, OWED_DROPPED, OWED_MARK_COUNT };
 
@@ -22,25 +22,25 @@ struct account {
 
 static bool has(const struct check_pod *pod, struct rp_view path, enum owed_mark mark)
 {
-    const struct account *account = pod->life_state[CHECK_OWED];
+    const struct account *account = pod->process_state[CHECK_OWED];
     return (check_marks_get(pod, &account->paths, path) >> mark & 1) != 0;
 }
 
 static bool has_any(const struct check_pod *pod, struct rp_view path)
 {
-    const struct account *account = pod->life_state[CHECK_OWED];
+    const struct account *account = pod->process_state[CHECK_OWED];
     return check_marks_get(pod, &account->paths, path) != 0;
 }
 
 static void set(struct check_pod *pod, struct rp_view path, enum owed_mark mark, bool value)
 {
-    struct account *account = pod->life_state[CHECK_OWED];
+    struct account *account = pod->process_state[CHECK_OWED];
     uint8_t marks = check_marks_get(pod, &account->paths, path);
     if (((marks >> mark & 1) != 0) != value) {
         account->counts[mark] = value ? account->counts[mark] + 1 : account->counts[mark] - 1;
         check_marks_set(pod, &account->paths, path, marks ^ (uint8_t)(1u << mark));
     }
-    pod->life.is_owed_changed = true;
+    pod->process.is_owed_changed = true;
 }
 
 /* Nothing is owed for the path any more, whatever came of it. */
@@ -55,13 +55,13 @@ static void settle(struct check_pod *pod, struct rp_view path)
 
 static bool is_judged(struct check_pod *pod)
 {
-    const struct check_life *life = &pod->life;
-    const struct account *account = pod->life_state[CHECK_OWED];
+    const struct check_process *life = &pod->process;
+    const struct account *account = pod->process_state[CHECK_OWED];
     return account->is_pulling && !life->is_stopping && !life->is_stopped &&
            check_has_catchup(pod) && check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
-static bool is_awaited_from(const struct check_life *life, uint64_t source)
+static bool is_awaited_from(const struct check_process *life, uint64_t source)
 {
     bool is_lost = source == RP_ANNOUNCE_SCRUB || source == RP_ANNOUNCE_IN_FORCE;
     return source == RP_ANNOUNCE_WALK || (is_lost ? !life->has_caught_up : !life->has_barrier);
@@ -72,7 +72,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if (!is_judged(pod)) {
         return;
     }
-    bool is_awaited = is_awaited_from(&pod->life, seen->value2);
+    bool is_awaited = is_awaited_from(&pod->process, seen->value2);
     if (!is_awaited && !has_any(pod, seen->path)) {
         return;
     }
@@ -82,7 +82,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     if ((check_entry(pod, seen->path) == NULL && !is_stand_in) ||
         rp_manifest_is_waiting(check_manifest_of(pod), seen->path)) {
         settle(pod, seen->path); /* deleted since the walk read its page; or nobody reads it yet */
-        pod->life.is_owed_changed = true; /* the node may count it all the same */
+        pod->process.is_owed_changed = true; /* the node may count it all the same */
         return;
     }
     if (is_awaited) {
@@ -141,7 +141,7 @@ static void on_found(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct account *account = pod->life_state[CHECK_OWED];
+    struct account *account = pod->process_state[CHECK_OWED];
     (void)seen;
     account->is_pulling = true;
 }
@@ -149,14 +149,14 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    pod->life.is_owed_changed = true;
+    pod->process.is_owed_changed = true;
 }
 
 /* ---- Against the node's ----------------------------------------------------------------------- */
 
 static void compare(struct check_pod *pod, const char *name, int64_t told, enum owed_mark mark)
 {
-    const struct account *account = pod->life_state[CHECK_OWED];
+    const struct account *account = pod->process_state[CHECK_OWED];
     uint64_t counted = account->counts[mark];
     if (told < 0 || (uint64_t)told != counted) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "step/catchup",
@@ -165,15 +165,15 @@ static void compare(struct check_pod *pod, const char *name, int64_t told, enum 
     }
 }
 
-void check_owed_step(struct check_pod *pod)
+static void on_step(struct check_pod *pod)
 {
-    struct rp_node *node = pod->life.is_owed_changed ? sim_pod_node(pod->pod) : NULL;
+    struct rp_node *node = pod->process.is_owed_changed ? sim_pod_node(pod->pod) : NULL;
     if (node == NULL || !is_judged(pod)) {
         return;
     }
     struct rp_catchup_status status;
     rp_node_catchup_status(node, &status);
-    pod->life.is_owed_changed = false;
+    pod->process.is_owed_changed = false;
     check_reached(pod, SIM_PROP_OUTCOME_ACCOUNTING);
     compare(pod, "catchup_inflight", status.catchup_inflight, OWED_AWAITED);
     compare(pod, "catchup_failed", status.catchup_failed, OWED_FAILED);
@@ -181,14 +181,12 @@ void check_owed_step(struct check_pod *pod)
 }
 
 const struct checker checker_owed = {
-    .life_bytes = sizeof(struct account),
-    .on =
-        {
-            [RP_SEE_STARTED] = on_started,
-            [RP_SEE_READY] = on_ready,
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_PULL_END] = on_pull_end,
-            [RP_SEE_FILE_DELETED] = on_deleted,
-            [RP_SEE_OWED_FOUND] = on_found,
-        },
+    .process_bytes = sizeof(struct account),
+    .on[RP_SEE_STARTED] = on_started,
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_PULL_END] = on_pull_end,
+    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .on[RP_SEE_OWED_FOUND] = on_found,
+    .step = on_step,
 };

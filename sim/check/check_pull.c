@@ -4,7 +4,7 @@
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
 #include "protocol/wire/path.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
 
 /* State for a life of a pod. */
 struct history {
@@ -18,11 +18,11 @@ struct history {
 static struct check_path *path_open(struct check_pod *pod, struct rp_view text)
 {
     const struct sim_path *path = sim_paths_get(pod->checks->paths, text);
-    struct check_path *record = sim_dense_get(&pod->life.paths, path->number);
+    struct check_path *record = sim_dense_get(&pod->process.paths, path->number);
     if (record == NULL) {
-        record = check_allocate(&pod->memory.alloc, sizeof *record);
+        record = sim_allocate(&pod->memory.alloc, sizeof *record);
         record->path = path->text;
-        sim_dense_put(&pod->memory.alloc, &pod->life.paths, path->number, record);
+        sim_dense_put(&pod->memory.alloc, &pod->process.paths, path->number, record);
     }
     return record;
 }
@@ -37,7 +37,7 @@ static void path_close_if_bare(struct check_pod *pod, struct check_path *record)
 {
     if (record->owed_count == 0 && record->pulls == NULL) {
         rp_release(&pod->memory.alloc,
-                   sim_dense_take(&pod->life.paths, check_path_number(pod, record->path)));
+                   sim_dense_take(&pod->process.paths, check_path_number(pod, record->path)));
     }
 }
 
@@ -83,7 +83,7 @@ static void recount(struct check_pod *pod, struct check_path *record, uint64_t w
     if (waited == 0 && waiting != 0) {
         check_queue_accepted(pod, record);
     }
-    pod->life.waiting_count += waiting - waited;
+    pod->process.waiting_count += waiting - waited;
 }
 
 /* ---- Announcements and outcomes --------------------------------------------------------------- */
@@ -114,13 +114,13 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
                       "announcement of %.*s has no known result", CHECK_TEXT(seen->path));
         return;
     }
-    struct history *history = pod->life_state[CHECK_PULL];
+    struct history *history = pod->process_state[CHECK_PULL];
     history->announced[seen->value] += 1;
     if (seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED) {
         struct check_path *record = path_open(pod, seen->path);
         uint64_t waited = waiting_of(record);
         record->owed_count += 1;
-        pod->life.owed_count += 1;
+        pod->process.owed_count += 1;
         recount(pod, record, waited);
     } else if (seen->value == RP_ANNOUNCE_DUPLICATE) {
         check_duplicate(pod, seen->path);
@@ -136,8 +136,8 @@ static void on_pull_paused(struct check_pod *pod, const struct rp_observation *s
         return;
     }
     check_queue_changes(pod);
-    pod->life.active_count -= 1;
-    pod->life.retry_count -= pull->is_retry;
+    pod->process.active_count -= 1;
+    pod->process.retry_count -= pull->is_retry;
     pull->is_paused = true;
     pull->is_retry = false;
 }
@@ -152,8 +152,8 @@ static void on_pull_goes_on(struct check_pod *pod, const struct rp_observation *
         return;
     }
     check_queue_changes(pod);
-    pod->life.active_count += 1;
-    pod->life.retry_count += 1;
+    pod->process.active_count += 1;
+    pod->process.retry_count += 1;
     pull->is_paused = false;
     pull->is_retry = true;
 }
@@ -195,13 +195,13 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
                       "a download of %.*s begins that no announcement asked for",
                       CHECK_TEXT(seen->path));
     }
-    struct check_pull *pull = check_allocate(&pod->memory.alloc, sizeof *pull);
+    struct check_pull *pull = sim_allocate(&pod->memory.alloc, sizeof *pull);
     pull->lsn = seen->lsn;
     copy_hash(pull->sha256, seen->sha256);
     check_wanted(pod, pull, seen->path);
     pull->began_ns = check_now(pod->checks);
     pull->size_bytes = seen->size_bytes < 0 ? 0 : (uint64_t)seen->size_bytes;
-    pull->is_doubtful = check_has_disk_trouble(pod);
+    pull->is_doubtful = check_has_disk_fault(pod);
     uint64_t waited = waiting_of(record);
     if (waited != 0) {
         check_queue_begins(pod, record);
@@ -209,8 +209,8 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
     pull->next = record->pulls;
     record->pulls = pull;
     check_queue_changes(pod);
-    pod->life.begun_count += 1;
-    pod->life.active_count += 1;
+    pod->process.begun_count += 1;
+    pod->process.active_count += 1;
     recount(pod, record, waited);
 }
 
@@ -222,8 +222,8 @@ static void pull_unlink(struct check_pod *pod, struct check_path *record, struct
     }
     *link = pull->next;
     check_queue_changes(pod);
-    pod->life.active_count -= !pull->is_paused;
-    pod->life.retry_count -= pull->is_retry;
+    pod->process.active_count -= !pull->is_paused;
+    pod->process.retry_count -= pull->is_retry;
     pull_free(pod, pull);
 }
 
@@ -250,7 +250,7 @@ static void check_attempts_used(struct check_pod *pod, const struct rp_observati
 
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct history *history = pod->life_state[CHECK_PULL];
+    struct history *history = pod->process_state[CHECK_PULL];
     check_reached(pod, SIM_PROP_OUTCOME_ACCOUNTING);
     if (seen->value >= RP_PULL_OUTCOME_COUNT || seen->value == RP_PULL_NO_PEERS) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "pull-end/no-outcome",
@@ -268,7 +268,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
                       "%.*s gets more outcomes than it had announcements", CHECK_TEXT(seen->path));
     } else {
         record->owed_count -= 1;
-        pod->life.owed_count -= 1;
+        pod->process.owed_count -= 1;
     }
     if (record == NULL) {
         return;
@@ -302,7 +302,7 @@ static bool is_too_soon(const struct check_pod *pod, const struct check_pull *pu
 
 /* Before each attempt the node looks whether the file is here by now, which takes as long as the disk
  * takes. */
-void check_pull_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
+static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
     struct check_pull *pull = call == SIM_STORE_CALL_STAT ? check_pull_of(pod, path) : NULL;
     if (pull != NULL && pull->attempt != 0 && pull->look_began_ns == 0 && !is_too_soon(pod, pull)) {
@@ -327,15 +327,16 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
     rp_time_ns now_ns = check_clock(pod);
     bool is_held_up = sim_store_held_up_until(sim_pod_store(pod->pod)) >= pull->try_ended_ns;
     rp_time_ns due_ns = pull->try_ended_clock_ns + backoff_after(pull->attempt);
-    if (pull->is_retry && pod->life.taken_ns > due_ns) {
-        due_ns = pod->life.taken_ns;
+    if (pull->is_retry && pod->process.taken_ns > due_ns) {
+        due_ns = pod->process.taken_ns;
     }
-    return !is_held_up && !pod->life.is_stopping && now_ns > due_ns + pull->look_took_ns + LATE_NS;
+    return !is_held_up && !pod->process.is_stopping &&
+           now_ns > due_ns + pull->look_took_ns + LATE_NS;
 }
 
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct history *history = pod->life_state[CHECK_PULL];
+    const struct history *history = pod->process_state[CHECK_PULL];
     struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
     if (pull == NULL) {
         return;
@@ -411,7 +412,7 @@ static void check_budget(struct check_pod *pod, struct check_pull *pull,
 static void check_health(struct check_pod *pod, const struct check_pull *pull,
                          const struct rp_observation *seen)
 {
-    const struct history *history = pod->life_state[CHECK_PULL];
+    const struct history *history = pod->process_state[CHECK_PULL];
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (seen->value2 != 0 || node == NULL || history->peer_change_count != pull->peer_changes ||
         rp_node_lists(node, seen->peer_id) == RP_PEER_HEALTHY) {
@@ -475,7 +476,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct history *history = pod->life_state[CHECK_PULL];
+    struct history *history = pod->process_state[CHECK_PULL];
     (void)seen;
     history->peer_change_count += 1;
 }
@@ -492,17 +493,17 @@ static void compare(struct check_pod *pod, const char *counter, uint64_t counted
 }
 
 /* The counters of an idle node against the history. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct history *history = pod->life_state[CHECK_PULL];
+    const struct history *history = pod->process_state[CHECK_PULL];
     const struct rp_pull_counters *counters = &rest->inspection.puller;
     if (!rest->inspection.is_idle) {
         return;
     }
-    if (pod->life.owed_count != 0) {
+    if (pod->process.owed_count != 0) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "rest/owed",
                       "%llu accepted announcements have no outcome",
-                      (unsigned long long)pod->life.owed_count);
+                      (unsigned long long)pod->process.owed_count);
     }
     compare(pod, "enqueued", counters->enqueued,
             history->announced[RP_ANNOUNCE_QUEUED] + history->announced[RP_ANNOUNCE_REPLACED]);
@@ -520,19 +521,17 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_pull = {
-    .life_bytes = sizeof(struct history),
-    .on =
-        {
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_FILE_DELETED] = on_deleted,
-            [RP_SEE_PULL_BEGIN] = on_pull_begin,
-            [RP_SEE_PULL_PAUSED] = on_pull_paused,
-            [RP_SEE_ATTEMPT_BEGIN] = on_attempt,
-            [RP_SEE_ABSENT] = on_absent,
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-            [RP_SEE_PULL_END] = on_pull_end,
-            [RP_SEE_PEER] = on_peer,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct history),
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .on[RP_SEE_PULL_BEGIN] = on_pull_begin,
+    .on[RP_SEE_PULL_PAUSED] = on_pull_paused,
+    .on[RP_SEE_ATTEMPT_BEGIN] = on_attempt,
+    .on[RP_SEE_ABSENT] = on_absent,
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_PULL_END] = on_pull_end,
+    .on[RP_SEE_PEER] = on_peer,
+    .idle = rest,
+    .called = on_called,
 };

@@ -3,7 +3,7 @@
  * The node is asked when its walk has ended, at each query of the story, and at rest. Its answer must lie between two
  * counts over its own manifest: of the files whose rows it cannot believe to have, and of those whose rows it need not
  * know to have. Where nothing is under way or damaged, the two are equal. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* State for a life of a pod. */
 struct asking {
@@ -21,8 +21,7 @@ struct bounds {
 /* Neither the file is on the disk nor all that was merged into it, and no hand took them unseen. */
 static bool is_surely_missing(struct check_pod *pod, const struct sim_version *version)
 {
-    if (sim_store_content(sim_pod_store(pod->pod), version->path) != NULL ||
-        check_store_is_exempt(pod, version->path)) {
+    if (check_stored(pod, version->path) != NULL || check_store_is_exempt(pod, version->path)) {
         return false;
     }
     for (size_t row = 0; row < version->source_count; row += 1) {
@@ -46,7 +45,7 @@ static bool is_surely_here(struct check_pod *pod, const struct sim_version *vers
  * file that is gone again. */
 static bool may_stand_in(struct check_pod *pod, const struct sim_version *source)
 {
-    const struct asking *asking = pod->life_state[CHECK_QUERY];
+    const struct asking *asking = pod->process_state[CHECK_QUERY];
     const struct rp_file_entry *replaced =
         rp_manifest_replaced(check_manifest_of(pod), source->path);
     return replaced != NULL && replaced->lsn > asking->ready_index &&
@@ -73,8 +72,8 @@ static bool knows_its_disk(struct check_pod *pod)
 {
     struct rp_node_inspection inspection;
     rp_node_inspect(sim_pod_node(pod->pod), &inspection);
-    return pod->life.is_ready && !pod->life.is_stopping && check_has_catchup(pod) &&
-           !inspection.is_missing_any && !check_has_disk_trouble(pod);
+    return pod->process.is_ready && !pod->process.is_stopping && check_has_catchup(pod) &&
+           !inspection.is_missing_any && !check_has_disk_fault(pod);
 }
 
 /* ---- Counting ---------------------------------------------------------------------------------- */
@@ -88,8 +87,7 @@ static bool starts_with(struct rp_view path, struct rp_view prefix)
 static void count_entry(struct check_pod *pod, const struct rp_file_entry *entry, bool knows_disk,
                         struct bounds *bounds)
 {
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), entry->path, entry->sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
     bool is_known = version != NULL && version->is_known &&
                     version->length_bytes == (uint64_t)entry->size_bytes;
     bounds->least_count += is_known && is_surely_missing(pod, version);
@@ -124,8 +122,7 @@ static void ask(struct check_pod *pod, struct rp_view prefix)
                       (unsigned long long)answer.missing_count,
                       answer.is_complete ? "complete" : "incomplete");
     }
-    if (answer.missing_count == 0 &&
-        sim_truth_missing_count(sim_world_truth(pod->checks->world), pod->pod) == 0) {
+    if (answer.missing_count == 0 && sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0) {
         return;
     }
     struct bounds bounds = bounds_of(pod, prefix);
@@ -140,7 +137,7 @@ static void ask(struct check_pod *pod, struct rp_view prefix)
 }
 
 /* About all files, and about the first alone. A gate would count the question as a refused query. */
-void check_query_ask(struct check_pod *pod)
+static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     if (manifest == NULL || check_traits(pod)->presence != RP_PRESENT_VERIFIED ||
@@ -155,12 +152,12 @@ void check_query_ask(struct check_pod *pod)
     }
 }
 
-void check_query_step(struct check_pod *pod)
+static void on_step(struct check_pod *pod)
 {
-    struct asking *asking = pod->life_state[CHECK_QUERY];
+    struct asking *asking = pod->process_state[CHECK_QUERY];
     if (asking->is_due) {
         asking->is_due = false;
-        check_query_ask(pod);
+        on_query(pod);
     }
 }
 
@@ -168,32 +165,31 @@ void check_query_step(struct check_pod *pod)
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct asking *asking = pod->life_state[CHECK_QUERY];
+    struct asking *asking = pod->process_state[CHECK_QUERY];
     asking->is_due = true;
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct asking *asking = pod->life_state[CHECK_QUERY];
+    struct asking *asking = pod->process_state[CHECK_QUERY];
     if (asking->ready_index == 0) {
-        asking->ready_index = pod->life.applied_index;
+        asking->ready_index = pod->process.applied_index;
         asking->damage_rank = pod->damage_rank;
     }
 }
 
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     (void)rest;
-    check_query_ask(pod);
+    on_query(pod);
 }
 
 const struct checker checker_query = {
-    .life_bytes = sizeof(struct asking),
-    .on =
-        {
-            [RP_SEE_WALK_END] = on_walk_end,
-            [RP_SEE_READY] = on_ready,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct asking),
+    .on[RP_SEE_WALK_END] = on_walk_end,
+    .on[RP_SEE_READY] = on_ready,
+    .idle = rest,
+    .step = on_step,
+    .query = on_query,
 };

@@ -1,6 +1,6 @@
 /* The queue of pulls and its workers: uses-workers, no-starvation, bounded-state. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
 
 /* State for a life of a pod. */
 struct queue {
@@ -27,10 +27,10 @@ static uint64_t worker_count(struct check_pod *pod)
 /* Before a pull gets a worker or gives it back. Retries have half of the workers. */
 void check_queue_changes(struct check_pod *pod)
 {
-    const struct check_life *life = &pod->life;
+    const struct check_process *life = &pod->process;
     if (life->active_count >= worker_count(pod) ||
         life->retry_count >= (worker_count(pod) + 1) / 2) {
-        pod->life.taken_ns = check_clock(pod);
+        pod->process.taken_ns = check_clock(pod);
     }
 }
 
@@ -38,14 +38,14 @@ void check_queue_changes(struct check_pod *pod)
  * of them in any order. */
 static void take_turn(struct check_pod *pod, struct check_path *record)
 {
-    record->begun_max = pod->life.begun_count + pod->life.owed_count + worker_count(pod);
+    record->begun_max = pod->process.begun_count + pod->process.owed_count + worker_count(pod);
 }
 
 /* The path waits from now on. */
 void check_queue_accepted(struct check_pod *pod, struct check_path *record)
 {
-    record->begun_before = pod->life.begun_count;
-    record->waiting_before = pod->life.waiting_count;
+    record->begun_before = pod->process.begun_count;
+    record->waiting_before = pod->process.waiting_count;
     take_turn(pod, record);
 }
 
@@ -53,10 +53,10 @@ void check_queue_accepted(struct check_pod *pod, struct check_path *record)
  * overtakers. A new version may go to the end of the queue, but not again and again. */
 void check_queue_begins(struct check_pod *pod, struct check_path *record)
 {
-    uint64_t begun = pod->life.begun_count - record->begun_before;
+    uint64_t begun = pod->process.begun_count - record->begun_before;
     check_reached(pod, SIM_PROP_NO_STARVATION);
     uint64_t bound = record->waiting_before + queue_max(pod) + worker_count(pod);
-    if (begun > bound || pod->life.begun_count > record->begun_max) {
+    if (begun > bound || pod->process.begun_count > record->begun_max) {
         check_violate(pod, SIM_PROP_NO_STARVATION, "pull-begin",
                       "%llu downloads began while %.*s waited behind %llu",
                       (unsigned long long)begun, CHECK_TEXT(record->path),
@@ -67,7 +67,7 @@ void check_queue_begins(struct check_pod *pod, struct check_path *record)
 /* Before the first pull the workers may not have been started. */
 static void check_workers(struct check_pod *pod)
 {
-    struct check_life *life = &pod->life;
+    struct check_process *life = &pod->process;
     bool is_idle_in_vain = life->waiting_count > 0 && life->active_count < worker_count(pod) &&
                            life->begun_count > 0 && !life->is_stopping;
     rp_time_ns now_ns = is_idle_in_vain ? check_clock(pod) : 0;
@@ -90,10 +90,10 @@ static void check_owed(struct check_pod *pod)
 {
     uint64_t bound = queue_max(pod) + 2 * worker_count(pod);
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
-    if (pod->life.owed_count > bound) {
+    if (pod->process.owed_count > bound) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "queue",
                       "%llu announcements are open; the limit is %llu",
-                      (unsigned long long)pod->life.owed_count, (unsigned long long)bound);
+                      (unsigned long long)pod->process.owed_count, (unsigned long long)bound);
     }
 }
 
@@ -109,7 +109,7 @@ static uint64_t high_water(struct check_pod *pod)
 static bool is_overrun(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
-    if (seen->value != RP_ANNOUNCE_QUEUED || pod->life.waiting_count <= high_water(pod) ||
+    if (seen->value != RP_ANNOUNCE_QUEUED || pod->process.waiting_count <= high_water(pod) ||
         node == NULL) {
         return seen->value == RP_ANNOUNCE_DROPPED;
     }
@@ -122,7 +122,7 @@ static bool is_overrun(struct check_pod *pod, const struct rp_observation *seen)
  * have been decided on before the queue filled; a second in the same moment was not. */
 static void check_back_pressure(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct queue *queue = pod->life_state[CHECK_QUEUE];
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
     bool had_overrun = queue->has_overrun;
     queue->has_overrun = is_overrun(pod, seen);
     if (!queue->has_overrun) {
@@ -161,14 +161,14 @@ static void on_pull_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct queue *queue = pod->life_state[CHECK_QUEUE];
+    struct queue *queue = pod->process_state[CHECK_QUEUE];
     queue->accepted_count += 1;
     on_any(pod, seen);
 }
 
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct queue *queue = pod->life_state[CHECK_QUEUE];
+    const struct queue *queue = pod->process_state[CHECK_QUEUE];
     const struct rp_node_inspection *inspection = &rest->inspection;
     if (!inspection->is_idle) {
         return;
@@ -187,13 +187,10 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_queue = {
-    .life_bytes = sizeof(struct queue),
-    .on =
-        {
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_PULL_BEGIN] = on_pull_begin,
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-        },
+    .process_bytes = sizeof(struct queue),
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_PULL_BEGIN] = on_pull_begin,
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on_any = on_any,
-    .rest = rest,
+    .idle = rest,
 };

@@ -1,7 +1,7 @@
 /* What anti-entropy may delete, and when: reconcile-conservative. Judged by truth: the configuration,
  * the disks, the commit, and true time, not by what the node believes. */
 #include "protocol/maintenance/reconcile.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* A node's clock may run that much slower than true time and still be right about a grace. */
 #define DRIFT_SHARE 1000
@@ -32,8 +32,10 @@ struct run {
 
 /* ---- Ages ----------------------------------------------------------------------------------------- */
 
-void check_reconcile_visible(struct check_pod *pod, struct rp_view path)
+static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                       const struct sim_content *content, bool is_by_node)
 {
+    (void)sha256, (void)content, (void)is_by_node;
     if (pod->config->is_reconciliation_enabled) {
         struct appearance *appearance =
             check_record(pod->state[CHECK_RECONCILE], pod->checks->alloc, path, sizeof *appearance);
@@ -41,7 +43,7 @@ void check_reconcile_visible(struct check_pod *pod, struct rp_view path)
     }
 }
 
-void check_reconcile_vanished(struct check_pod *pod, struct rp_view path)
+static void on_vanished(struct check_pod *pod, struct rp_view path)
 {
     check_forget(pod->state[CHECK_RECONCILE], path);
 }
@@ -54,8 +56,7 @@ static rp_time_ns true_age(struct check_pod *pod, const struct rp_observation *s
         const struct appearance *appearance = rp_table_get(pod->state[CHECK_RECONCILE], seen->path);
         return appearance == NULL ? now_ns : now_ns - appearance->at_ns;
     }
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     return file == NULL || !file->is_registered ? 0 : now_ns - file->commit_ns;
 }
 
@@ -75,7 +76,7 @@ static void check_age(struct check_pod *pod, const struct rp_observation *seen)
 
 static void check_mode(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct run *run = pod->life_state[CHECK_RECONCILE];
+    const struct run *run = pod->process_state[CHECK_RECONCILE];
     bool is_allowed =
         pod->config->is_reconciliation_enabled && !pod->config->is_reconciliation_dry_run;
     if (!run->is_running || !run->is_act || !is_allowed) {
@@ -138,13 +139,13 @@ static void check_entry_gone(struct check_pod *pod, const struct rp_observation 
 /* 0: it is not in the committed manifest. */
 static uint64_t committed_lsn(struct check_pod *pod, struct rp_view path)
 {
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     return file == NULL || !file->is_registered ? 0 : file->lsn;
 }
 
 static void note_dropped(struct check_pod *pod, struct rp_view path)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     struct dropped *dropped =
         check_record(&run->dropped, &pod->memory.alloc, path, sizeof *dropped);
     dropped->lsn = committed_lsn(pod, path);
@@ -153,7 +154,7 @@ static void note_dropped(struct check_pod *pod, struct rp_view path)
 /* The manifest sweep is complete when its deletions are committed, whatever the node says. */
 static bool are_all_dropped(struct check_pod *pod)
 {
-    const struct run *run = pod->life_state[CHECK_RECONCILE];
+    const struct run *run = pod->process_state[CHECK_RECONCILE];
     size_t cursor = 0;
     const struct dropped *dropped = rp_table_next(&run->dropped, &cursor);
     while (dropped != NULL &&
@@ -165,7 +166,7 @@ static bool are_all_dropped(struct check_pod *pod)
 
 static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     run->action_count += 1;
     check_reached(pod, SIM_PROP_RECONCILE_CONSERVATIVE);
     check_mode(pod, seen);
@@ -176,53 +177,52 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
     } else if (check_entry(pod, seen->path) != NULL) {
         VIOLATE(pod, "confirm/file", "from the disk though the manifest holds it", seen);
     } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
-               sim_truth_file(sim_world_truth(pod->checks->world), seen->path) == NULL) {
+               CHECK_TRUE_FILE(pod, seen->path) == NULL) {
         VIOLATE(pod, "unregistered", "from the disk though it was never registered", seen);
     }
 }
 
 bool check_reconcile_is_running(const struct check_pod *pod)
 {
-    const struct run *run = pod->life_state[CHECK_RECONCILE];
+    const struct run *run = pod->process_state[CHECK_RECONCILE];
     return run->is_running;
 }
 
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     check_forget_all(&run->dropped);
     *run = (struct run){.is_running = true, .is_act = seen->value2 != 0};
 }
 
 static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     run->is_listed = seen->value2 != 0;
 }
 
 static void on_swept(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     run->is_manifest_swept =
         run->is_manifest_swept || (seen->value == RP_RECONCILE_ENTRY && are_all_dropped(pod));
 }
 
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct run *run = pod->life_state[CHECK_RECONCILE];
+    struct run *run = pod->process_state[CHECK_RECONCILE];
     (void)seen;
     run->is_running = false;
 }
 
 const struct checker checker_reconcile = {
     .pod_bytes = sizeof(struct rp_table),
-    .life_bytes = sizeof(struct run),
-    .on =
-        {
-            [RP_SEE_RECONCILE_BEGIN] = on_begin,
-            [RP_SEE_RECONCILE_LISTED] = on_listed,
-            [RP_SEE_RECONCILE_DELETE] = on_delete,
-            [RP_SEE_RECONCILE_SWEPT] = on_swept,
-            [RP_SEE_RECONCILE_END] = on_end,
-        },
+    .process_bytes = sizeof(struct run),
+    .on[RP_SEE_RECONCILE_BEGIN] = on_begin,
+    .on[RP_SEE_RECONCILE_LISTED] = on_listed,
+    .on[RP_SEE_RECONCILE_DELETE] = on_delete,
+    .on[RP_SEE_RECONCILE_SWEPT] = on_swept,
+    .on[RP_SEE_RECONCILE_END] = on_end,
+    .visible = on_visible,
+    .vanished = on_vanished,
 };

@@ -6,7 +6,7 @@
 #include "protocol/limits.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/membership/alias.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* State for a life of a pod. */
 struct forwarded {
@@ -20,9 +20,8 @@ struct forwarded {
 
 static bool may_write(struct rp_view role)
 {
-    return rp_view_equal(role, rp_view_text("writer")) ||
-           rp_view_equal(role, rp_view_text("compactor")) ||
-           rp_view_equal(role, rp_view_text("standalone"));
+    return CHECK_IS_TEXT(role, "writer") || CHECK_IS_TEXT(role, "compactor") ||
+           CHECK_IS_TEXT(role, "standalone");
 }
 
 static bool is_about_files(uint8_t type)
@@ -85,17 +84,16 @@ static void check_command(struct check_pod *pod, struct rp_view sender,
     }
 }
 
-void check_role_proposes(struct check_pod *pod, struct rp_view bytes)
+static void on_proposes(struct check_pod *pod, struct rp_view bytes)
 {
-    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
     bool is_own = forwarded->is_own;
     if (!forwarded->is_open && !is_own) {
         return;
     }
-    check_role_request_ends(pod);
+    forwarded->is_open = forwarded->is_own = false;
     const struct rp_command *command = NULL;
-    int error = rp_command_decode(pod->checks->alloc, 0, bytes, &command);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_command_decode(pod->checks->alloc, 0, bytes, &command));
     if (is_own) {
         check_origins(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
     } else if (command->type != RP_CMD_BARRIER) { /* it changes nothing, so all may ask for one */
@@ -104,30 +102,32 @@ void check_role_proposes(struct check_pod *pod, struct rp_view bytes)
     rp_command_release(command);
 }
 
-void check_role_request_ends(struct check_pod *pod)
+/* An answer ends the request. */
+static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    (void)conn, (void)bytes;
+    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
     forwarded->is_open = forwarded->is_own = false;
 }
 
-void check_role_call_ends(struct check_pod *pod)
+static void on_call_ends(struct check_pod *pod)
 {
-    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
     if (forwarded->is_open) {
         forwarded->held_until_ns = check_now(pod->checks) + 2 * RP_PROPOSE_TIMEOUT_NS;
     }
-    check_role_request_ends(pod);
+    forwarded->is_open = forwarded->is_own = false;
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (!rp_view_equal(seen->code, rp_view_text("forward")) || check_manifest_of(pod) == NULL) {
+    if (!CHECK_IS_TEXT(seen->code, "forward") || check_manifest_of(pod) == NULL) {
         return;
     }
-    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
+    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
     size_t length_bytes = seen->peer_id.length_bytes;
     check_reached(pod, SIM_PROP_ROLES_HOLD);
-    check_role_call_ends(pod);
+    on_call_ends(pod);
     forwarded->is_open = true;
     forwarded->sender_bytes =
         length_bytes < sizeof forwarded->sender ? length_bytes : sizeof forwarded->sender;
@@ -138,17 +138,17 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct forwarded *forwarded = pod->life_state[CHECK_ROLE];
-    check_role_call_ends(pod);
+    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    on_call_ends(pod);
     forwarded->is_own = seen->value2 == 0 && check_now(pod->checks) >= forwarded->held_until_ns &&
                         sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
 }
 
 const struct checker checker_role = {
-    .life_bytes = sizeof(struct forwarded),
-    .on =
-        {
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-            [RP_SEE_PROPOSED] = on_own_proposal,
-        },
+    .process_bytes = sizeof(struct forwarded),
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .on[RP_SEE_PROPOSED] = on_own_proposal,
+    .proposes = on_proposes,
+    .call_ends = on_call_ends,
+    .conn_sent = on_conn_sent,
 };

@@ -1,19 +1,19 @@
 /* Rows, through merges and rewrites: rows-stay, merge-is-current. Judged by the versions that were really read for a
  * merge, and by what a query on the node would read. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 #include "sim/cluster/reads.h"
 
 /* ---- What a query shows ------------------------------------------------------------------------ */
 
 static bool is_answering(const struct check_pod *pod)
 {
-    return pod->life.is_ready && !pod->life.is_stopping && !pod->life.is_stopped;
+    return pod->process.is_ready && !pod->process.is_stopping && !pod->process.is_stopped;
 }
 
 static const struct sim_version *version_of(struct check_pod *pod, struct rp_view path,
                                             const struct sim_content *content)
 {
-    return sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
+    return CHECK_SHOWN(pod, path, content);
 }
 
 /* Older compactors merge without regard for others: what comes of it is their doing. */
@@ -26,7 +26,7 @@ static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *
 
 static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
 {
-    return is_answering(pod) && sim_truth_shares_rows(sim_world_truth(pod->checks->world), path);
+    return is_answering(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
 }
 
 static void check_once(struct check_pod *pod, struct rp_view path,
@@ -78,8 +78,7 @@ static void check_still_here(struct check_pod *pod, struct rp_view path,
 /* The refusal of a stale rewrite must leave the current version somewhere. */
 static void check_not_overwritten(struct check_pod *pod, const struct sim_version *version)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), version->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     if (file != NULL && file->is_registered && file->copies.count == 0 &&
         file->copies.cause == SIM_LOSS_OVERWRITTEN &&
         file->copies.lost_ns == sim_world_true_now(pod->checks->world) &&
@@ -90,13 +89,11 @@ static void check_not_overwritten(struct check_pod *pod, const struct sim_versio
     }
 }
 
-void check_rows_visible(struct check_pod *pod, struct rp_view path,
-                        const struct sim_content *content)
+static void on_published(struct check_pod *pod, struct rp_view path,
+                         const struct sim_content *content)
 {
     const struct sim_version *version =
-        sim_truth_shares_rows(sim_world_truth(pod->checks->world), path)
-            ? version_of(pod, path, content)
-            : NULL;
+        sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? version_of(pod, path, content) : NULL;
     if (version != NULL) {
         check_once(pod, path, version);
         check_not_overwritten(pod, version);
@@ -108,8 +105,7 @@ static bool is_only_holder(struct check_pod *pod, struct rp_view path, const str
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view other = rows->holders[row]->path;
-        if (!rp_view_equal(other, path) &&
-            sim_store_content(sim_pod_store(pod->pod), other) != NULL) {
+        if (!rp_view_equal(other, path) && check_stored(pod, other) != NULL) {
             return false;
         }
     }
@@ -119,7 +115,7 @@ static bool is_only_holder(struct check_pod *pod, struct rp_view path, const str
 /* behaviour.md 12.1, by truth alone: what queries read is asked of the manifest, whose answer may be wrong. */
 static bool stands_in(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
 {
-    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(pod->checks->world), path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     if (file == NULL || file->is_registered || file->departure != SIM_MERGED) {
         return false;
     }
@@ -128,8 +124,8 @@ static bool stands_in(struct check_pod *pod, struct rp_view path, const struct s
            is_only_holder(pod, path, version->parts[0]);
 }
 
-void check_rows_vanished(struct check_pod *pod, struct rp_view path,
-                         const struct sim_content *content)
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
 {
     if (is_answering(pod) && (sim_pod_reads(pod->pod, path) || stands_in(pod, path, content))) {
         check_still_here(pod, path, version_of(pod, path, content));
@@ -141,10 +137,8 @@ void check_rows_vanished(struct check_pod *pod, struct rp_view path,
  * A merge that a forced cluster has undone takes its rows away by force, until the sources are fetched again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_version *version =
-        version_of(pod, seen->path, sim_store_content(sim_pod_store(pod->pod), seen->path));
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_version *version = version_of(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     check_once(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
         file->lsn <= seen->value && file->departure != SIM_UNDONE) {
@@ -156,16 +150,14 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
  * does not say that. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
 static void check_not_back(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || !file->version->has_others ||
         file->former != NULL || file->lsn != seen->lsn || !is_answering(pod) ||
         sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
         rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
     }
-    const struct sim_version *shown =
-        version_of(pod, seen->path, sim_store_content(sim_pod_store(pod->pod), seen->path));
+    const struct sim_version *shown = version_of(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone &&
         sim_pod_reads(pod->pod, seen->path)) {
@@ -239,8 +231,7 @@ static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *fi
 /* The output is in force: all that was read for it was still there. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || file->version->source_count == 0 ||
         file->former == file->version) {
         return;
@@ -263,8 +254,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 /* What is merged away was read in this very version. */
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth_file *file =
-        sim_truth_file(sim_world_truth(pod->checks->world), seen->path);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->departure != SIM_MERGED || file->version == NULL ||
         file->version->part_count == 0) {
         return;
@@ -282,7 +272,7 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_file(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_truth *truth = sim_world_truth(pod->checks->world);
+    const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (seen->kind == RP_SEE_FILE_DELETED || may_be_read_twice(pod, seen->path)) {
         on_entry_changed(pod, seen);
     }
@@ -295,9 +285,8 @@ static void on_file(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 const struct checker checker_rows = {
-    .on =
-        {
-            [RP_SEE_FILE_REGISTERED] = on_file,
-            [RP_SEE_FILE_DELETED] = on_file,
-        },
+    .on[RP_SEE_FILE_REGISTERED] = on_file,
+    .on[RP_SEE_FILE_DELETED] = on_file,
+    .published = on_published,
+    .removed = on_removed,
 };

@@ -3,7 +3,7 @@
  * Of each frame the length and the type are judged. Keys and MACs are judged in the first frame of each form, that is
  * of each release, type and length: a mistake of the code that all nodes share is in all such frames. */
 #include "protocol/wire/message.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 #include "sim/check/hashes.h"
 
 #define NONCE_HEX 64u
@@ -42,12 +42,11 @@ struct addressed {
 
 static void note_addressee(struct check_pod *pod, struct rp_view nonce, struct rp_view addressee)
 {
-    struct addressed *last = pod->life_state[CHECK_SENT];
+    struct addressed *last = pod->process_state[CHECK_SENT];
     if (nonce.length_bytes == NONCE_HEX) {
         memcpy(last->nonce, nonce.bytes, NONCE_HEX);
         rp_buffer_reset(&last->addressee);
-        int error = rp_buffer_append(&last->addressee, addressee);
-        RP_ASSERT(error == 0);
+        sim_must_succeed(rp_buffer_append(&last->addressee, addressee));
     }
 }
 
@@ -65,7 +64,7 @@ static void on_join_said(struct check_pod *pod, const struct rp_observation *see
 
 static void check_macs(struct check_pod *pod, uint8_t type, const struct check_members *members)
 {
-    const struct addressed *last = pod->life_state[CHECK_SENT];
+    const struct addressed *last = pod->process_state[CHECK_SENT];
     struct check_signer signer = check_auth_signer(pod);
     struct rp_view nonce = check_members_get(members, type == CHECK_JOIN ? "auth_nonce" : "nonce");
     bool knows_addressee = rp_view_equal(nonce, rp_view_make(last->nonce, NONCE_HEX));
@@ -187,17 +186,14 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
 
 static void life_begins(struct check_pod *pod)
 {
-    struct addressed *last = pod->life_state[CHECK_SENT];
+    struct addressed *last = pod->process_state[CHECK_SENT];
     rp_buffer_init(&last->addressee, &pod->memory.alloc, SIZE_MAX);
 }
 
 const struct checker checker_sent = {
-    .life_bytes = sizeof(struct addressed),
+    .process_bytes = sizeof(struct addressed),
     .cluster_bytes = sizeof(struct check_hashes),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_SIGNED] = on_signed,
-            [RP_SEE_JOIN_SAID] = on_join_said,
-        },
+    .on[RP_SEE_SIGNED] = on_signed,
+    .on[RP_SEE_JOIN_SAID] = on_join_said,
+    .process_begins = life_begins,
 };

@@ -2,7 +2,8 @@
  * gives up meanwhile.
  *
  * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
+#include "sim/check/log/log.h"
 #include "sim/cluster/reads.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
@@ -43,7 +44,7 @@ static rp_time_ns bound_of(const struct check_pod *pod)
 /* Do queries lack these rows, although the node can know of them and has not found them lost? */
 static bool is_lacked(struct check_pod *pod, const struct sim_rows *rows)
 {
-    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    const struct staleness *staleness = pod->process_state[CHECK_STALE];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
         if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
@@ -65,14 +66,6 @@ static const struct sim_rows *lacked_part(struct check_pod *pod, const struct si
     return NULL;
 }
 
-static size_t list_missing(struct check_pod *pod, const struct sim_truth_file *files[MISSING_MAX])
-{
-    struct sim_truth *truth = sim_world_truth(pod->checks->world);
-    return sim_truth_missing_count(truth, pod->pod) == 0
-               ? 0
-               : sim_truth_missing(truth, pod->pod, files, MISSING_MAX);
-}
-
 /* ---- Ready for too long ------------------------------------------------------------------------ */
 
 /* Rows are followed instead of files, so that a merge does not reset their age. */
@@ -82,7 +75,7 @@ static void follow_rows(struct check_pod *pod, struct staleness *staleness)
     if (staleness->lacked != NULL && is_lacked(pod, staleness->lacked)) {
         return;
     }
-    size_t count = check_has_catchup(pod) ? list_missing(pod, files) : 0;
+    size_t count = check_has_catchup(pod) ? check_list_missing(pod, files, MISSING_MAX) : 0;
     rp_time_ns oldest_ns = RP_TIME_NEVER;
     staleness->lacked = NULL;
     staleness->lacked_clock_ns = check_clock(pod);
@@ -100,7 +93,7 @@ static void judge_age(struct check_pod *pod, rp_time_ns since_clock_ns, const ch
                       const char *state)
 {
     rp_time_ns age_ns = check_clock(pod) - since_clock_ns;
-    if (pod->life.is_ready && age_ns > bound_of(pod) + SLACK_NS) {
+    if (pod->process.is_ready && age_ns > bound_of(pod) + SLACK_NS) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
                       "the node is ready after %llu s %s, and max_staleness is %llu s",
                       (unsigned long long)(age_ns / RP_NS_PER_S), state,
@@ -110,25 +103,29 @@ static void judge_age(struct check_pod *pod, rp_time_ns since_clock_ns, const ch
 
 static void note_hindered(struct check_pod *pod, rp_time_ns since_ns)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     if (since_ns > staleness->hindered_last_ns + bound_of(pod) + SLACK_NS) {
         staleness->hindered_first_ns = since_ns;
     }
     staleness->hindered_last_ns = check_now(pod->checks);
 }
 
-void check_stale_step(struct check_pod *pod, rp_time_ns now_ns)
+static void on_step(struct check_pod *pod)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
-    if (pod->config->max_staleness_ns == 0 || now_ns < staleness->sampled_ns + SAMPLE_NS ||
-        bound_of(pod) == 0 || check_manifest_of(pod) == NULL) {
+    if (pod->config->max_staleness_ns == 0) {
         return;
     }
-    uint64_t last_index = sim_truth_last_index(sim_world_truth(pod->checks->world));
-    bool is_behind = pod->life.applied_index < staleness->awaited_index &&
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    rp_time_ns now_ns = check_now(pod->checks);
+    if (now_ns < staleness->sampled_ns + SAMPLE_NS || bound_of(pod) == 0 ||
+        check_manifest_of(pod) == NULL) {
+        return;
+    }
+    uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
+    bool is_behind = pod->process.applied_index < staleness->awaited_index &&
                      staleness->awaited_index <= last_index;
     bool was_frozen = now_ns > staleness->sampled_ns + 2 * SAMPLE_NS;
-    if (is_behind || was_frozen || !staleness->has_leader || check_has_disk_trouble(pod)) {
+    if (is_behind || was_frozen || !staleness->has_leader || check_has_disk_fault(pod)) {
         note_hindered(pod, staleness->sampled_ns);
     }
     staleness->sampled_ns = now_ns;
@@ -153,15 +150,14 @@ void check_stale_step(struct check_pod *pod, rp_time_ns now_ns)
 /* A merge or a rewrite may hold rows that are older than its commit. */
 static bool lacks_file_that_excuses(struct check_pod *pod)
 {
-    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    const struct staleness *staleness = pod->process_state[CHECK_STALE];
     const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = list_missing(pod, files);
+    size_t count = check_list_missing(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_truth_file *file = files[row];
         bool is_merge = file->version != NULL && file->version->source_count > 0;
         bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > bound_of(pod);
-        bool replaces_any =
-            is_merge || sim_store_content(sim_pod_store(pod->pod), file->path) != NULL;
+        bool replaces_any = is_merge || check_stored(pod, file->path) != NULL;
         if ((replaces_any && (staleness->was_full || sim_room_is_short(pod->pod))) ||
             (bound_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
             return true;
@@ -172,7 +168,7 @@ static bool lacks_file_that_excuses(struct check_pod *pod)
 
 static bool was_hindered(const struct check_pod *pod)
 {
-    const struct staleness *staleness = pod->life_state[CHECK_STALE];
+    const struct staleness *staleness = pod->process_state[CHECK_STALE];
     rp_time_ns now_ns = check_now(pod->checks), bound_ns = bound_of(pod);
     return bound_ns != 0 && now_ns - staleness->hindered_first_ns + SLACK_NS > bound_ns &&
            now_ns - staleness->hindered_last_ns < bound_ns + SLACK_NS;
@@ -188,22 +184,22 @@ void check_stale_unready(struct check_pod *pod)
 
 /* ---- Rows that make room ----------------------------------------------------------------------- */
 
-void check_stale_vanished(struct check_pod *pod, struct rp_view path,
-                          const struct sim_content *content)
+static void on_removed(struct check_pod *pod, struct rp_view path,
+                       const struct sim_content *content)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
-    if (!pod->life.has_caught_up || pod->life.is_ready) {
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    if (!pod->process.has_caught_up || pod->process.is_ready) {
         return;
     }
-    struct removal *removal = check_allocate(&pod->memory.alloc, sizeof *removal);
-    removal->version = sim_truth_shown(sim_world_truth(pod->checks->world), path, content);
+    struct removal *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
+    removal->version = CHECK_SHOWN(pod, path, content);
     removal->next = staleness->removals;
     staleness->removals = removal;
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     while (seen->value == 1 && staleness->removals != NULL) {
         struct removal *removal = staleness->removals;
         if (lacked_part(pod, removal->version) != NULL) {
@@ -220,14 +216,14 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 static void life_begins(struct check_pod *pod)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     staleness->sampled_ns = staleness->hindered_first_ns = check_now(pod->checks);
     staleness->leader_clock_ns = check_clock(pod);
 }
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     staleness->has_leader = seen->value != 0;
 }
 
@@ -241,7 +237,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     struct sim_world *world = pod->checks->world;
     const struct sim_truth_file *file = sim_truth_file(sim_world_truth(world), seen->path);
@@ -254,7 +250,7 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
 /* A file that was given up counts again once a peer sends bytes of it. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->life_state[CHECK_STALE];
+    struct staleness *staleness = pod->process_state[CHECK_STALE];
     staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
     if (seen->value2 > 0 && check_marks_get(pod, &staleness->given_up, seen->path) != 0) {
         check_marks_set(pod, &staleness->given_up, seen->path, 0);
@@ -262,14 +258,13 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 }
 
 const struct checker checker_stale = {
-    .life_bytes = sizeof(struct staleness),
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_READY] = on_ready,
-            [RP_SEE_LEADER] = on_leader,
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-            [RP_SEE_GIVEN_UP] = on_given_up,
-        },
+    .process_bytes = sizeof(struct staleness),
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_GIVEN_UP] = on_given_up,
+    .process_begins = life_begins,
+    .removed = on_removed,
+    .step = on_step,
 };

@@ -3,7 +3,7 @@
  * A stop cancels every pull, and every transfer that the node serves once it has nothing more to hand
  * over; a deletion or a newer version cancels the pull of a path. Of what a cancelled pull has ended, a
  * record is no longer open. */
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
 
 static void violate(struct check_pod *pod, const char *what, const char *did, struct rp_view path)
 {
@@ -14,7 +14,7 @@ static void violate(struct check_pod *pod, const char *what, const char *did, st
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct check_path *record = check_path_find(pod, seen->path);
-    if (pod->life.is_stopping) {
+    if (pod->process.is_stopping) {
         violate(pod, "stop/dial", "a connection is opened", seen->path);
     } else if (record == NULL || record->pulls == NULL) {
         violate(pod, "dial/no-pull", "a connection is opened", seen->path);
@@ -26,7 +26,7 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     if (seen->value == 0) {
         return;
     }
-    if (pod->life.is_stopping && !pod->life.is_handing_over) {
+    if (pod->process.is_stopping && !pod->process.is_handing_over) {
         violate(pod, "stop/serve-bytes", "bytes are sent", seen->path);
     } else if (!check_wait_is_served(pod, seen->value2)) {
         violate(pod, "serve-bytes/ended", "bytes are sent", seen->path);
@@ -44,7 +44,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     if (record != NULL) {
         record->is_past_cancelling = is_uninterruptible(pod);
     }
-    if (pod->life.is_stopping) {
+    if (pod->process.is_stopping) {
         violate(pod, "stop/publish", "its publication is requested", seen->path);
     }
 }
@@ -52,26 +52,24 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    if (pod->life.active_count != 0 || pod->life.serves.first != NULL) {
+    if (pod->process.active_count != 0 || pod->process.serves.first != NULL) {
         check_reached(pod, SIM_PROP_CANCEL_STOPS_WORK);
     }
 }
 
-void check_stop_visible(struct check_pod *pod, struct rp_view path)
+static void on_pull_visible(struct check_pod *pod, struct rp_view path)
 {
     const struct check_path *record = check_path_find(pod, path);
     bool is_too_late = is_uninterruptible(pod) || (record != NULL && record->is_past_cancelling);
-    if (pod->life.is_stopping && !is_too_late) {
+    if (pod->process.is_stopping && !is_too_late) {
         violate(pod, "stop/visible", "the file appears", path);
     }
 }
 
 const struct checker checker_stop = {
-    .on =
-        {
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
-            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
-            [RP_SEE_STOP_BEGIN] = on_stop_begin,
-        },
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
+    .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+    .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
+    .pull_visible = on_pull_visible,
 };

@@ -1,6 +1,6 @@
 /* Disks and what is served from them: intact-bytes, atomic-publish, publish-current,
  * serve-manifest-only. */
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
 
@@ -28,18 +28,18 @@ static struct check_damage *damage_note(struct check_pod *pod, struct rp_view pa
         damage->rank = ++pod->damage_rank;
     }
     damage->at_ns = check_now(pod->checks);
-    damage->is_by_crash = !pod->life.is_open && pod->was_killed;
+    damage->is_by_crash = !pod->process.is_open && pod->was_killed;
     damage->is_put = damage->is_earlier = false;
     return damage;
 }
 
-void check_store_damaged(struct check_pod *pod, struct rp_view path)
+static void on_damaged(struct check_pod *pod, struct rp_view path)
 {
     (void)damage_note(pod, path);
 }
 
 /* What a snapshot brings back is the node's own, and nothing that a hand has put there. */
-void check_store_restored(struct check_pod *pod)
+static void on_disk_restored(struct check_pod *pod)
 {
     for (size_t number = 0; number < pod->damage_max; number += 1) {
         pod->damages[number].is_put = false;
@@ -105,12 +105,11 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 
 bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_view sha256)
 {
-    const struct sim_content *content = sim_store_content(sim_pod_store(pod->pod), path);
+    const struct sim_content *content = check_stored(pod, path);
     if (content == NULL) {
         return false;
     }
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
     return version == NULL || !version->is_known ||
            sim_content_is(content, version->key, version->length_bytes);
 }
@@ -211,7 +210,7 @@ static void check_bytes(struct check_pod *pod, struct rp_view path,
     if (!sim_content_is(content, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "visible",
                       "%.*s appears with other bytes than those of its version", CHECK_TEXT(path));
-        check_hostile_forged(pod, path);
+        check_raise_forged(pod, path);
     }
 }
 
@@ -222,8 +221,8 @@ static struct rp_view published_hash(struct check_pod *pod, struct rp_view path)
     return rp_view_make(is_known ? record->publish_sha256 : NULL, is_known ? RP_SHA256_HEX : 0);
 }
 
-void check_store_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
-                         const struct sim_content *content, bool is_by_node)
+static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                       const struct sim_content *content, bool is_by_node)
 {
     if (!is_by_node) { /* a hand put it there: what the node makes of it is judged later */
         damage_note(pod, path)->is_put = true;
@@ -234,10 +233,9 @@ void check_store_visible(struct check_pod *pod, struct rp_view path, struct rp_v
         0) { /* a plain file, renamed: the store does not know what it is for */
         sha256 = published_hash(pod, path);
     }
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), path, sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
     if (!is_own_flush(pod, version) && sha256.length_bytes != 0) {
-        check_stop_visible(pod, path);
+        check_raise_pull_visible(pod, path);
     }
     if (!is_expected(pod, path, sha256, version)) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "visible/not-verified",
@@ -280,15 +278,16 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
 }
 
 const struct checker checker_store = {
-    .life_begins = life_begins,
-    .on =
-        {
-            [RP_SEE_READY] = on_ready,
-            [RP_SEE_PRESENT] = on_judged,
-            [RP_SEE_ABSENT] = on_judged,
-            [RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
-            [RP_SEE_PULL_END] = on_pull_end,
-            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
-            [RP_SEE_SERVE_BYTES] = on_serve_bytes,
-        },
+    .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_PRESENT] = on_judged,
+    .on[RP_SEE_ABSENT] = on_judged,
+    .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
+    .on[RP_SEE_PULL_END] = on_pull_end,
+    .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
+    .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
+    .process_begins = life_begins,
+    .visible = on_visible,
+    .damaged = on_damaged,
+    .disk_restored = on_disk_restored,
+    .removed_by_fault = on_damaged,
 };

@@ -4,7 +4,7 @@
  * The things are counted at the node's ports. A count that has drifted stays wrong, so it is enough to compare at rest
  * and after a stop. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 
 static void compare(struct check_pod *pod, const char *place, const char *things, size_t count,
                     size_t count_min, size_t count_max)
@@ -29,7 +29,7 @@ static void compare_connections(struct check_pod *pod, const struct rp_node_tall
             census.fetch_count + tally->request_count);
     compare(pod, "count/exchanges", "one-shot requests", tally->exchange_count,
             census.exchange_count,
-            pod->life.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
+            pod->process.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
 }
 
 /* Between two calls of the store a file is open for a transfer, for a pull, or as a kept partial download. */
@@ -38,7 +38,7 @@ static void compare_files(struct check_pod *pod, const struct rp_node_tally *tal
     const struct sim_store *store = sim_pod_store(pod->pod);
     compare(pod, "count/freeing", "partial files that are being removed", tally->freeing_count, 0,
             tally->request_count);
-    if (tally->request_count == 0 && tally->serve_count == 0 && pod->life.active_count == 0) {
+    if (tally->request_count == 0 && tally->serve_count == 0 && pod->process.active_count == 0) {
         size_t open_count = sim_store_handle_count(store);
         compare(pod, "count/files", "open files", tally->kept_count, open_count, open_count);
     }
@@ -57,7 +57,7 @@ static void compare_peers(struct check_pod *pod, size_t peer_count)
     }
 }
 
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     struct rp_node_tally tally;
     if (!rp_node_tally(sim_pod_node(pod->pod), &tally)) {
@@ -77,7 +77,7 @@ static void life_ends(struct check_pod *pod, bool is_crash)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
     struct rp_node_tally tally;
-    if (pod->life.is_open && !is_crash && pod->life.is_stopped && node != NULL &&
+    if (pod->process.is_open && !is_crash && pod->process.is_stopped && node != NULL &&
         rp_node_tally(node, &tally)) {
         compare_connections(pod, &tally);
         compare_files(pod, &tally);
@@ -100,28 +100,8 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-/* Where handles are used again, such a close would end another connection. */
-void check_tally_stale_close(struct check_pod *pod)
-{
-    check_violate(pod, SIM_PROP_NO_LEAKS, "close/not-open",
-                  "the node closes a connection that it does not have any more");
-}
-
-/* Blocks do not tell whose they were, so the cluster as a whole is named. */
-void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
-{
-    if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {
-        char detail[96];
-        (void)snprintf(detail, sizeof detail,
-                       "all nodes are gone, and %llu blocks of their memory are not freed",
-                       (unsigned long long)block_count);
-        sim_world_violate(checks->world, sim_property_name(SIM_PROP_NO_LEAKS), NULL, "end/memory",
-                          detail);
-    }
-}
-
 const struct checker checker_tally = {
-    .on = {[RP_SEE_HEARTBEAT] = on_heartbeat},
-    .life_ends = life_ends,
-    .rest = rest,
+    .on[RP_SEE_HEARTBEAT] = on_heartbeat,
+    .process_ends = life_ends,
+    .idle = rest,
 };

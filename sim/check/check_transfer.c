@@ -5,7 +5,7 @@
  * and nothing is said. */
 #include "protocol/base/error.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/files/files.h"
 
 /* A peer that is too slow may be left for another one, and the disk may be slow besides. */
 #define COST_FACTOR 4
@@ -19,18 +19,12 @@ struct cost {
 
 /* ---- What must not be asked for --------------------------------------------------------------- */
 
-bool check_has_disk_trouble(const struct check_pod *pod)
-{
-    const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
-    return faults.stat_error != 0 || faults.read_error != 0 || fault_disk_is_delayed(&faults);
-}
-
 /* The disk may be well again before the peers are asked. */
 static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
-        pull->is_doubtful = pull->is_doubtful || check_has_disk_trouble(pod);
+        pull->is_doubtful = pull->is_doubtful || check_has_disk_fault(pod);
     }
 }
 
@@ -47,10 +41,9 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     if (was_doubtful || !check_store_holds(pod, seen->path, seen->sha256)) {
         return;
     }
-    const struct sim_version *version =
-        sim_truth_version(sim_world_truth(pod->checks->world), seen->path, seen->sha256);
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     if (version != NULL && version->is_known && !check_store_is_exempt(pod, seen->path) &&
-        !check_has_disk_trouble(pod)) {
+        !check_has_disk_fault(pod)) {
         check_violate(pod, SIM_PROP_TRANSFER_BUDGET, "attempt/present",
                       "peers are asked for %.*s, which the node has intact",
                       CHECK_TEXT(seen->path));
@@ -113,7 +106,7 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
     enum rp_ack_code code = rp_ack_code_parse(seen->code);
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (code == RP_ACK_CODE_OTHER && !rp_view_equal(seen->code, rp_view_text("other"))) {
+    if (code == RP_ACK_CODE_OTHER && !CHECK_IS_TEXT(seen->code, "other")) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "ack/code", "an ack has an unknown code");
     }
     struct check_pull *pull = check_pull_of(pod, seen->path);
@@ -202,8 +195,8 @@ static void check_mismatch(struct check_pod *pod, const struct check_pull *pull,
         return;
     }
     const struct sim_content *staged = staged_for(pod, pull, seen->path);
-    const struct sim_version *version = sim_truth_version(
-        sim_world_truth(pod->checks->world), seen->path, rp_view_make(pull->sha256, RP_SHA256_HEX));
+    const struct sim_version *version =
+        CHECK_VERSION(pod, seen->path, rp_view_make(pull->sha256, RP_SHA256_HEX));
     if (staged != NULL && version != NULL && version->is_known &&
         sim_content_is(staged, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_OUTCOME_ACCOUNTING, "fetch-end/false-mismatch",
@@ -247,8 +240,8 @@ static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
     if (pull == NULL || !is_counted(pod, seen)) {
         return;
     }
-    struct cost *cost =
-        check_record(pod->life_state[CHECK_TRANSFER], &pod->memory.alloc, seen->path, sizeof *cost);
+    struct cost *cost = check_record(pod->process_state[CHECK_TRANSFER], &pod->memory.alloc,
+                                     seen->path, sizeof *cost);
     if (memcmp(cost->sha256, pull->sha256, RP_SHA256_HEX) != 0) {
         memcpy(cost->sha256, pull->sha256, RP_SHA256_HEX);
         cost->came_bytes = 0;
@@ -274,19 +267,16 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value != RP_PULL_FAILED) {
-        check_forget(pod->life_state[CHECK_TRANSFER], seen->path);
+        check_forget(pod->process_state[CHECK_TRANSFER], seen->path);
     }
 }
 
 const struct checker checker_transfer = {
-    .life_bytes = sizeof(struct rp_table),
-    .on =
-        {
-            [RP_SEE_ABSENT] = on_absent,
-            [RP_SEE_ATTEMPT_BEGIN] = on_attempt,
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_ACK] = on_ack,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-            [RP_SEE_PULL_END] = on_pull_end,
-        },
+    .process_bytes = sizeof(struct rp_table),
+    .on[RP_SEE_ABSENT] = on_absent,
+    .on[RP_SEE_ATTEMPT_BEGIN] = on_attempt,
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_ACK] = on_ack,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_PULL_END] = on_pull_end,
 };

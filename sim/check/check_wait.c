@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/transfer/transfer.h"
 
 /* A fetch that the node serves. */
 struct serve {
@@ -92,13 +92,13 @@ static rp_time_ns fetch_timeout(struct check_pod *pod)
 /* wire.md 6: a time-out of a phase is the phase's own, unless the whole ran out before. */
 static rp_time_ns phase_timeout(struct rp_view class_name)
 {
-    if (rp_view_equal(class_name, rp_view_text("dial"))) {
+    if (CHECK_IS_TEXT(class_name, "dial")) {
         return DIAL_TIMEOUT_NS;
     }
-    if (rp_view_equal(class_name, rp_view_text("send"))) {
+    if (CHECK_IS_TEXT(class_name, "send")) {
         return SEND_TIMEOUT_NS;
     }
-    if (rp_view_equal(class_name, rp_view_text("receive_header"))) {
+    if (CHECK_IS_TEXT(class_name, "receive_header")) {
         return ACK_TIMEOUT_NS;
     }
     return RP_TIME_NEVER; /* the body has none of its own */
@@ -139,7 +139,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns took_ns = since(pod, pull->dialed_ns);
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch at one peer", took_ns, fetch_timeout(pod));
-    if (rp_view_equal(seen->code, rp_view_text("dial"))) {
+    if (CHECK_IS_TEXT(seen->code, "dial")) {
         check_not_longer(pod, "dial", "the dial of a fetch", took_ns, DIAL_TIMEOUT_NS);
     }
     if (seen->error == RP_ERR_TIMEOUT) {
@@ -169,7 +169,7 @@ static rp_time_ns serve_timeout(struct check_pod *pod)
 
 bool check_wait_is_served(const struct check_pod *pod, uint64_t number)
 {
-    return check_numbered_find(&pod->life.serves, number) != NULL;
+    return check_numbered_find(&pod->process.serves, number) != NULL;
 }
 
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
@@ -178,7 +178,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
         return;
     }
     struct serve *serve =
-        check_numbered_add(&pod->life.serves, &pod->memory.alloc, seen->value2, sizeof *serve);
+        check_numbered_add(&pod->process.serves, &pod->memory.alloc, seen->value2, sizeof *serve);
     serve->began_ns = check_clock(pod);
     serve->began_frozen_ns = sim_pod_frozen_ns(pod->pod);
     serve->tail_bytes = (uint64_t)seen->size_bytes > seen->value && seen->size_bytes > 0
@@ -189,7 +189,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 /* wire.md 6: the ok ack has a limit of its own, the body another. */
 static void on_serve_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct serve *serve = check_numbered_find(&pod->life.serves, seen->value2);
+    struct serve *serve = check_numbered_find(&pod->process.serves, seen->value2);
     if (serve == NULL) {
         return; /* it ended before its ok ack */
     }
@@ -197,7 +197,7 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns whole_ns = with_frozen(pod, took_ns, serve->began_frozen_ns);
     uint64_t tail_bytes = serve->tail_bytes;
     check_reached(pod, SIM_PROP_EXACT_STREAM);
-    check_numbered_remove(&pod->life.serves, &serve->link);
+    check_numbered_remove(&pod->process.serves, &serve->link);
     if (seen->value > tail_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "serve-end/beyond",
                       "%llu bytes of %.*s were sent, announced were %llu",
@@ -217,7 +217,7 @@ static void on_serve_end(struct check_pod *pod, const struct rp_observation *see
 
 static void on_join_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     (void)seen;
     waits->is_joining = true;
     waits->join_ns = check_clock(pod);
@@ -226,7 +226,7 @@ static void on_join_begin(struct check_pod *pod, const struct rp_observation *se
 static void on_join_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     if (waits->is_joining) {
         waits->is_joining = false;
         check_not_longer(pod, "join", "a join", since(pod, waits->join_ns), JOIN_LIMIT_NS);
@@ -235,7 +235,7 @@ static void on_join_end(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_barrier_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     rp_time_ns now_ns = sim_pod_clock_ns(pod->pod);
     waits->has_barrier_wait = seen->value >= now_ns;
     waits->barrier_ns = check_clock(pod);
@@ -245,7 +245,7 @@ static void on_barrier_begin(struct check_pod *pod, const struct rp_observation 
 
 static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     if (!waits->has_barrier_wait) {
         return;
     }
@@ -261,7 +261,7 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
 
 static void on_proposed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     size_t row = (size_t)(seen->value % PROPOSAL_RING);
     waits->proposals[row].request = seen->value;
     waits->proposals[row].began_ns = check_clock(pod);
@@ -269,7 +269,7 @@ static void on_proposed(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_propose_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     size_t row = (size_t)(seen->value % PROPOSAL_RING);
     if (seen->value != 0 && waits->proposals[row].request == seen->value) {
         waits->proposals[row].request = 0;
@@ -282,7 +282,7 @@ static void on_propose_end(struct check_pod *pod, const struct rp_observation *s
 static void look_at_first_frames(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct waits *waits = pod->life_state[CHECK_WAIT];
+    struct waits *waits = pod->process_state[CHECK_WAIT];
     const struct rp_node *node = sim_pod_node(pod->pod);
     rp_time_ns now_ns = check_now(pod->checks);
     if (node == NULL ||
@@ -299,19 +299,20 @@ static void look_at_first_frames(struct check_pod *pod, const struct rp_observat
 /* ---- At rest ---------------------------------------------------------------------------------- */
 
 /* A wait that never ends is not seen to end. */
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     (void)rest;
     size_t cursor = 0;
     const struct check_path *record;
-    while ((record = sim_dense_next(&pod->life.paths, &cursor)) != NULL) {
+    while ((record = sim_dense_next(&pod->process.paths, &cursor)) != NULL) {
         const struct check_pull *pull = record->pulls;
         if (pull != NULL && pull->next == NULL && pull->dialed_ns != 0) {
             check_not_longer(pod, "rest/fetch", "a fetch at one peer that has not ended",
                              since(pod, pull->dialed_ns), fetch_timeout(pod));
         }
     }
-    for (const struct check_link *link = pod->life.serves.first; link != NULL; link = link->next) {
+    for (const struct check_link *link = pod->process.serves.first; link != NULL;
+         link = link->next) {
         const struct serve *serve = (const struct serve *)link;
         check_not_longer(pod, "rest/serve", "a transfer that is served and has not ended",
                          since(pod, serve->began_ns), RP_SERVE_ACK_TIMEOUT_NS + serve_timeout(pod));
@@ -319,22 +320,19 @@ static void rest(struct check_pod *pod, struct check_rest *rest)
 }
 
 const struct checker checker_wait = {
-    .life_bytes = sizeof(struct waits),
-    .on =
-        {
-            [RP_SEE_DIAL] = on_dial,
-            [RP_SEE_SIGNED] = on_signed,
-            [RP_SEE_ACK] = on_ack,
-            [RP_SEE_FETCH_END] = on_fetch_end,
-            [RP_SEE_SERVE_BEGIN] = on_serve_begin,
-            [RP_SEE_SERVE_END] = on_serve_end,
-            [RP_SEE_JOIN_BEGIN] = on_join_begin,
-            [RP_SEE_JOIN_END] = on_join_end,
-            [RP_SEE_BARRIER_BEGIN] = on_barrier_begin,
-            [RP_SEE_BARRIER_END] = on_barrier_end,
-            [RP_SEE_PROPOSED] = on_proposed,
-            [RP_SEE_PROPOSE_END] = on_propose_end,
-            [RP_SEE_HEARTBEAT] = look_at_first_frames,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct waits),
+    .on[RP_SEE_DIAL] = on_dial,
+    .on[RP_SEE_SIGNED] = on_signed,
+    .on[RP_SEE_ACK] = on_ack,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
+    .on[RP_SEE_SERVE_END] = on_serve_end,
+    .on[RP_SEE_JOIN_BEGIN] = on_join_begin,
+    .on[RP_SEE_JOIN_END] = on_join_end,
+    .on[RP_SEE_BARRIER_BEGIN] = on_barrier_begin,
+    .on[RP_SEE_BARRIER_END] = on_barrier_end,
+    .on[RP_SEE_PROPOSED] = on_proposed,
+    .on[RP_SEE_PROPOSE_END] = on_propose_end,
+    .on[RP_SEE_HEARTBEAT] = look_at_first_frames,
+    .idle = rest,
 };

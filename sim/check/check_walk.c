@@ -4,7 +4,7 @@
  * to its end, whatever becomes of the version. A version that is registered meanwhile has to be announced by the log
  * or by the walk. */
 #include "protocol/limits.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/common/checker.h"
 
 /* The marks of a path. */
 #define NAME_IS_OWED    1u
@@ -25,7 +25,7 @@ static bool is_under_way(const struct walk *walk)
 
 static void forget_marks(struct check_pod *pod)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     rp_release(&pod->memory.alloc, walk->owed.bytes);
     walk->owed = (struct check_marks){0};
 }
@@ -44,7 +44,7 @@ static void for_each_file(struct check_pod *pod,
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     (void)seen;
     walk->is_started = true;
     walk->started_ns = sim_pod_clock_ns(pod->pod);
@@ -52,13 +52,13 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     walk->has_known_leader = walk->has_known_leader || seen->value != 0;
 }
 
 static void on_barrier_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     (void)seen;
     walk->has_barrier_ended = true;
 }
@@ -67,22 +67,22 @@ static void on_barrier_end(struct check_pod *pod, const struct rp_observation *s
  * barrier, in vain. Sooner it would walk an old manifest, and have nobody to ask. */
 static bool is_early(const struct check_pod *pod)
 {
-    const struct walk *walk = pod->life_state[CHECK_WALK];
+    const struct walk *walk = pod->process_state[CHECK_WALK];
     bool has_waited = walk->has_known_leader ||
                       sim_pod_clock_ns(pod->pod) - walk->started_ns >= RP_WALK_LEADER_WAIT_NS;
     return check_traits(pod)->barrier == RP_BARRIER_READ_INDEX && walk->is_started &&
-           !pod->life.has_barrier && !(has_waited && walk->has_barrier_ended);
+           !pod->process.has_barrier && !(has_waited && walk->has_barrier_ended);
 }
 
 static void owe_name(struct check_pod *pod, struct rp_view path)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     check_marks_set(pod, &walk->owed, path, NAME_IS_OWED);
 }
 
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     (void)seen;
     if (walk->has_begun || !check_has_catchup(pod)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
@@ -102,7 +102,7 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 /* The output of a merge that comes into force is no new version. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     if (is_under_way(walk) && seen->value2 == 0) {
         uint8_t marks = check_marks_get(pod, &walk->owed, seen->path);
         check_marks_set(pod, &walk->owed, seen->path, marks | VERSION_IS_OWED);
@@ -111,7 +111,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     if (is_under_way(walk)) {
         check_marks_set(pod, &walk->owed, seen->path, 0);
     }
@@ -126,7 +126,7 @@ static bool is_present_version(struct check_pod *pod, const struct rp_observatio
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     unsigned marks = is_under_way(walk) ? check_marks_get(pod, &walk->owed, seen->path) : 0;
     if (marks == 0) {
         return;
@@ -144,7 +144,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
 
 static void check_accounted(struct check_pod *pod, struct rp_view path)
 {
-    const struct walk *walk = pod->life_state[CHECK_WALK];
+    const struct walk *walk = pod->process_state[CHECK_WALK];
     uint8_t marks = check_marks_get(pod, &walk->owed, path);
     if ((marks & NAME_IS_OWED) != 0) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end/entry",
@@ -159,9 +159,9 @@ static void check_accounted(struct check_pod *pod, struct rp_view path)
 
 static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct walk *walk = pod->life_state[CHECK_WALK];
+    struct walk *walk = pod->process_state[CHECK_WALK];
     bool is_completed = seen->value2 == 1;
-    if (is_completed && (pod->life.is_stopping || walk->has_ended)) {
+    if (is_completed && (pod->process.is_stopping || walk->has_ended)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-end",
                       "catch-up is reported as complete after its end or cancellation");
     } else if (is_completed && walk->has_begun) {
@@ -172,32 +172,29 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
     forget_marks(pod);
 }
 
-static void rest(struct check_pod *pod, struct check_rest *rest)
+static void rest(struct check_pod *pod, struct check_idle *rest)
 {
-    const struct walk *walk = pod->life_state[CHECK_WALK];
+    const struct walk *walk = pod->process_state[CHECK_WALK];
     if (!rest->is_live) {
         return;
     }
     check_reached(pod, SIM_PROP_WALK_ENDS);
-    if (is_under_way(walk) && pod->life.waiting_count == 0) {
+    if (is_under_way(walk) && pod->process.waiting_count == 0) {
         check_violate(pod, SIM_PROP_WALK_ENDS, "rest/walk-open",
                       "the queue is empty, and catch-up has not ended");
     }
 }
 
 const struct checker checker_walk = {
-    .life_bytes = sizeof(struct walk),
-    .on =
-        {
-            [RP_SEE_STARTED] = on_started,
-            [RP_SEE_LEADER] = on_leader,
-            [RP_SEE_BARRIER_END] = on_barrier_end,
-            [RP_SEE_WALK_BEGIN] = on_begin,
-            [RP_SEE_WALK_END] = on_end,
-            [RP_SEE_ANNOUNCED] = on_announced,
-            [RP_SEE_FILE_REGISTERED] = on_registered,
-            [RP_SEE_FILE_WAITS] = on_registered,
-            [RP_SEE_FILE_DELETED] = on_deleted,
-        },
-    .rest = rest,
+    .process_bytes = sizeof(struct walk),
+    .on[RP_SEE_STARTED] = on_started,
+    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_BARRIER_END] = on_barrier_end,
+    .on[RP_SEE_WALK_BEGIN] = on_begin,
+    .on[RP_SEE_WALK_END] = on_end,
+    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .on[RP_SEE_FILE_WAITS] = on_registered,
+    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .idle = rest,
 };

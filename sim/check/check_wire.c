@@ -8,7 +8,7 @@
 #include "protocol/limits.h"
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
-#include "sim/check/check_internal.h"
+#include "sim/check/wire/wire.h"
 #include "sim/check/hashes.h"
 #include "sim/consensus/secrets.h"
 
@@ -83,7 +83,7 @@ static uint64_t acceptance_of(struct rp_view kind, struct rp_view sender, struct
 bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
                              struct rp_view sender, struct rp_view nonce)
 {
-    const struct server *server = pod->life_state[CHECK_WIRE];
+    const struct server *server = pod->process_state[CHECK_WIRE];
     uint64_t hash = acceptance_of(kind, sender, nonce);
     return check_hashes_contain(&server->accepted.now, hash) ||
            check_hashes_contain(&server->accepted.before, hash);
@@ -92,7 +92,7 @@ bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct requests *requests = pod->checks->state[CHECK_WIRE];
-    struct server *server = pod->life_state[CHECK_WIRE];
+    struct server *server = pod->process_state[CHECK_WIRE];
     uint64_t hash = acceptance_of(seen->code, seen->peer_id, seen->sha256);
     rotate(pod->checks);
     forget_old(&server->accepted, &pod->memory.alloc, requests->generation);
@@ -153,19 +153,19 @@ static uint64_t whole_of(uint64_t hash, const struct rp_observation *seen, struc
 static bool is_kept(struct sim_checks *checks, const struct rp_observation *seen)
 {
     return sim_world_pod_count(checks->world) <= SIGNED_HEARTBEAT_PODS ||
-           !rp_view_equal(seen->code, rp_view_text("heartbeat"));
+           !CHECK_IS_TEXT(seen->code, "heartbeat");
 }
 
 static bool binds_addressee(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("forward"))
+    return CHECK_IS_TEXT(seen->code, "forward")
                ? check_traits(pod)->forward_binding == RP_FORWARD_BINDING_ADDRESSEE
                : check_traits(pod)->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
 }
 
 static bool is_leave(const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("leave"));
+    return CHECK_IS_TEXT(seen->code, "leave");
 }
 
 /* A goodbye, and the life that signed it. */
@@ -189,14 +189,14 @@ static void note_request(struct check_pod *pod, const struct rp_observation *see
 static void note_signed_as(struct check_pod *pod, const struct rp_observation *seen,
                            struct rp_view signer)
 {
-    const struct server *server = pod->life_state[CHECK_WIRE];
+    const struct server *server = pod->process_state[CHECK_WIRE];
     note_request(pod, seen, signed_of(pod, seen, signer, server->secrets.own),
                  seen->peer_id.length_bytes != 0 && binds_addressee(pod, seen));
 }
 
 /* wire.md 8.11: no node can tell this from a request of `signer`, so none is blamed for accepting it. */
-void check_wire_signed_as(struct check_pod *pod, struct rp_view signer, uint64_t secret,
-                          const struct rp_observation *seen)
+static void on_signed_as(struct check_pod *pod, struct rp_view signer, uint64_t secret,
+                         const struct rp_observation *seen)
 {
     rotate(pod->checks);
     note_request(pod, seen, signed_of(pod, seen, signer, secret), seen->peer_id.length_bytes != 0);
@@ -211,7 +211,7 @@ static bool has_alias(const struct check_pod *pod)
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct sim_checks *checks = pod->checks;
-    if (rp_view_equal(seen->code, rp_view_text("leave"))) {
+    if (CHECK_IS_TEXT(seen->code, "leave")) {
         struct goodbye *goodbye = pod->state[CHECK_WIRE];
         goodbye->left_unix_s = (int64_t)seen->value;
     }
@@ -245,7 +245,7 @@ static enum signature signature_with(const struct check_pod *pod, const struct r
 /* With one of the secrets of the pod that accepted it. */
 static enum signature signature_of(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct server *server = pod->life_state[CHECK_WIRE];
+    const struct server *server = pod->process_state[CHECK_WIRE];
     enum signature own = signature_with(pod, seen, server->secrets.own);
     enum signature second =
         server->secrets.second == 0 ? UNSIGNED : signature_with(pod, seen, server->secrets.second);
@@ -471,22 +471,20 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 static void life_begins(struct check_pod *pod)
 {
     struct requests *requests = pod->checks->state[CHECK_WIRE];
-    struct server *server = pod->life_state[CHECK_WIRE];
+    struct server *server = pod->process_state[CHECK_WIRE];
     server->secrets = sim_secrets_of(pod->config, sim_pod_release(pod->pod));
     requests->has_open_heartbeats |= check_traits(pod)->heartbeat_auth == RP_HEARTBEAT_OPEN;
 }
 
 const struct checker checker_wire = {
-    .life_bytes = sizeof(struct server),
-    .life_begins = life_begins,
+    .process_bytes = sizeof(struct server),
     .cluster_bytes = sizeof(struct requests),
     .pod_bytes = sizeof(struct goodbye),
-    .on =
-        {
-            [RP_SEE_SIGNED] = on_signed,
-            [RP_SEE_JOIN_SAID] = on_join_said,
-            [RP_SEE_JOIN_BELIEVED] = on_join_believed,
-            [RP_SEE_REQUEST_REFUSED] = on_refused,
-            [RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-        },
+    .on[RP_SEE_SIGNED] = on_signed,
+    .on[RP_SEE_JOIN_SAID] = on_join_said,
+    .on[RP_SEE_JOIN_BELIEVED] = on_join_believed,
+    .on[RP_SEE_REQUEST_REFUSED] = on_refused,
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
+    .process_begins = life_begins,
+    .signed_as = on_signed_as,
 };

@@ -1,6 +1,6 @@
 #include "sim/check/frames.h"
 
-#include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 /* wire.md 1.1: of type and JSON. */
 #define LENGTH_MAX 1048576u
@@ -42,8 +42,7 @@ static bool fill(struct rp_buffer *begun, struct rp_view *input, size_t size_byt
         size_t lacking_bytes = size_bytes - begun->length_bytes;
         size_t length_bytes =
             lacking_bytes < input->length_bytes ? lacking_bytes : input->length_bytes;
-        int error = rp_buffer_append(begun, cut_front(input, length_bytes));
-        RP_ASSERT(error == 0);
+        sim_must_succeed(rp_buffer_append(begun, cut_front(input, length_bytes)));
     }
     return begun->length_bytes >= size_bytes;
 }

@@ -1,6 +1,6 @@
 #include "sim/check/hashes.h"
 
-#include "protocol/base/panic.h"
+#include "sim/base/memory.h"
 
 #define SLOT_COUNT_MIN 64u
 /* Set in each slot that is used. */
@@ -23,8 +23,7 @@ static void grow(struct check_hashes *hashes, const struct rp_alloc *alloc)
         .slot_count = hashes->slot_count == 0 ? SLOT_COUNT_MIN : hashes->slot_count * 2,
         .used_count = hashes->used_count,
     };
-    larger.slots = rp_allocate_zeroed(alloc, larger.slot_count * sizeof *larger.slots);
-    RP_ASSERT(larger.slots != NULL);
+    larger.slots = sim_allocate(alloc, larger.slot_count * sizeof *larger.slots);
     for (size_t at = 0; at < hashes->slot_count; at += 1) {
         if (hashes->slots[at] != 0) {
             *find(&larger, hashes->slots[at]) = hashes->slots[at];

@@ -1,8 +1,8 @@
 #include "sim/check/macs.h"
 
 #include "protocol/base/digits.h"
-#include "protocol/base/panic.h"
 #include "protocol/wire/sha256.h"
+#include "sim/base/memory.h"
 
 #define FIELDS_MAX  9u  /* and the NULL behind them */
 #define BLOCK_BYTES 64u /* of SHA-256 */
@@ -159,8 +159,7 @@ static void hash_lacking(const struct work *work)
 
 static void add(struct work *work, struct rp_view bytes)
 {
-    int error = rp_buffer_append(&work->text, bytes);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_buffer_append(&work->text, bytes));
 }
 
 static void add_hash(struct work *work, void (*feed)(const struct work *work))
@@ -265,8 +264,7 @@ enum check_mac_verdict check_mac_judge(const struct check_signer *signer, enum c
     }
     char hex[RP_SHA256_HEX];
     struct work work = {.signer = signer, .members = members};
-    int error = rp_sha256_new(signer->alloc, &work.hash);
-    RP_ASSERT(error == 0);
+    sim_must_succeed(rp_sha256_new(signer->alloc, &work.hash));
     rp_buffer_init(&work.text, signer->alloc, SIZE_MAX);
     sign(&work, rule, hex);
     rp_buffer_clear(&work.text);

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "protocol/manifest/command_decode.h"
+#include "sim/base/arena.h"
 
 /* behaviour.md 1.1, 1.7 */
 #define TOKEN_BYTES_MAX 128u
@@ -98,9 +98,8 @@ static struct model_file *touch(const struct step *step, const struct sim_path *
 {
     struct model *model = step->model;
     struct model_file *file = place_of(model, path);
-    model->touches = sim_dense_reserve(model->alloc, model->touches, &model->touches_max,
-                                       model->touch_count + 1, sizeof *model->touches);
-    model->touches[model->touch_count++] = (struct model_touch){path, *file};
+    *SIM_APPEND_IN(model->alloc, model->touches, model->touch_count, model->touches_max) =
+        (struct model_touch){path, *file};
     file->changed_index = step->index;
     return file;
 }
@@ -108,9 +107,7 @@ static struct model_file *touch(const struct step *step, const struct sim_path *
 static void tell(struct model *model, enum rp_observation_kind kind, const struct sim_path *path,
                  uint64_t lsn)
 {
-    model->changes = sim_dense_reserve(model->alloc, model->changes, &model->changes_max,
-                                       model->counts.change_count + 1, sizeof *model->changes);
-    model->changes[model->counts.change_count++] =
+    *SIM_APPEND_IN(model->alloc, model->changes, model->counts.change_count, model->changes_max) =
         (struct model_change){kind, path->number, model_file(model, path)->version.sha256, lsn};
 }
 
@@ -174,8 +171,7 @@ static void retire(const struct step *step, const struct sim_path *path)
     file->is_registered = false;
     model->counts.file_count -= 1;
     if (model->rules->has_merges) {
-        struct model_former *former = rp_allocate(model->alloc, sizeof *former);
-        RP_ASSERT(former != NULL);
+        struct model_former *former = sim_allocate(model->alloc, sizeof *former);
         *former = (struct model_former){file->formers, file->version.registration,
                                         file->version.identity};
         file->formers = former;
@@ -276,9 +272,8 @@ static void note_request(struct model *model, uint64_t request_id, bool is_chang
     for (size_t row = 0; row < model->request_count; row += 1) {
         model->has_replay = model->has_replay || (is_change && model->requests[row] == request_id);
     }
-    model->requests = sim_dense_reserve(model->alloc, model->requests, &model->requests_max,
-                                        model->request_count + 1, sizeof *model->requests);
-    model->requests[model->request_count++] = request_id;
+    *SIM_APPEND_IN(model->alloc, model->requests, model->request_count, model->requests_max) =
+        request_id;
 }
 
 static bool apply_registration(const struct step *step, struct rp_view bytes)
@@ -339,10 +334,8 @@ static bool name_output(const struct step *step, const struct sim_path *source,
     }
     touch(step, source)->successor = output;
     touch(step, output)->named_count += 1;
-    model->sources = (const struct sim_path **)sim_dense_reserve(
-        model->alloc, (void *)model->sources, &model->sources_max, model->counts.source_count + 1,
-        sizeof(void *));
-    model->sources[model->counts.source_count++] = source;
+    *SIM_APPEND_IN(model->alloc, model->sources, model->counts.source_count, model->sources_max) =
+        source;
     return true;
 }
 
@@ -405,7 +398,7 @@ bool model_read(struct model *model, const struct rp_json_shape *shape, struct r
                 void *payload_out)
 {
     int error = rp_json_decode_object(shape, 0, payload, &model->arena, payload_out);
-    RP_ASSERT(error != RP_ERR_NOMEM);
+    sim_must_succeed(error == RP_ERR_NOMEM ? error : RP_OK);
     return error == 0;
 }
 
@@ -425,9 +418,8 @@ static bool apply_operation(const struct step *step, const struct rp_command_env
 static bool apply_operations(const struct step *step, const struct rp_command_envelope *operations,
                              size_t count)
 {
-    const struct sim_path **outputs = (const struct sim_path **)rp_arena_allocate(
+    const struct sim_path **outputs = (const struct sim_path **)sim_arena_allocate(
         &step->model->arena, (count + 1) * sizeof(void *));
-    RP_ASSERT(outputs != NULL);
     for (size_t row = 0; row < count; row += 1) {
         if (!apply_operation(step, &operations[row], &outputs[row])) {
             return false;

@@ -1,4 +1,5 @@
 /* What commands do to the nodes and roles of the model (behaviour.md 1.1). */
+#include "sim/base/memory.h"
 #include "sim/check/model.h"
 
 #include <string.h>
@@ -28,12 +29,10 @@ void model_take_node(struct model *model, const struct rp_node_record *record)
     struct model_node *node = rp_table_get(&model->nodes.by_id, record->id);
     RP_ASSERT(record->id.length_bytes != 0);
     if (node == NULL) {
-        node = rp_allocate(model->alloc, sizeof *node + record->id.length_bytes);
-        RP_ASSERT(node != NULL);
+        node = sim_allocate(model->alloc, sizeof *node + record->id.length_bytes);
         memcpy(node + 1, record->id.bytes, record->id.length_bytes);
         node->id = rp_view_make(node + 1, record->id.length_bytes);
-        int error = rp_table_put(&model->nodes.by_id, node->id, node, NULL);
-        RP_ASSERT(error == 0);
+        sim_table_put(&model->nodes.by_id, node->id, node);
     }
     const struct rp_view id = node->id;
     *node = model_node_of(record);

@@ -252,7 +252,7 @@ static struct sim_run *run_new(const struct sim_world_spec *spec)
 static struct sim_world *add_world(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_world *world = sim_world_make(run, spec);
-    sim_must_succeed(sim_checks_new(world, &run->alloc, &world->checks));
+    world->checks = sim_checks_new(world, &run->alloc);
     for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
         if (run->result.is_without[row]) {
             sim_checks_disable(world->checks, (enum sim_property)row);

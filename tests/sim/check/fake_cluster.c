@@ -537,7 +537,7 @@ struct sim_world *fake_cluster_new(void)
     world->disks = sim_disks_new(&disks);
     ck_assert_int_eq(rp_entry_pool_new(alloc, &world->pool), 0);
     sim_paths_init(&world->paths, alloc);
-    ck_assert_int_eq(sim_checks_new(world, alloc, &world->checks), 0);
+    world->checks = sim_checks_new(world, alloc);
     for (int number = 0; number < FAKE_POD_COUNT; number += 1) {
         pod_make(world, number);
     }

@@ -1,0 +1,203 @@
+#include "sim/check/common/checker.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "sim/cluster/room.h"
+
+/* ---- Verdicts --------------------------------------------------------------------------------- */
+
+static const char *state_text(const struct check_process *process)
+{
+    if (!process->is_open) {
+        return "down";
+    }
+    if (process->is_stopping || process->is_stop_asked) {
+        return "stopping";
+    }
+    if (process->is_ready) {
+        return "ready";
+    }
+    if (process->is_walked) {
+        return "walk-done";
+    }
+    return process->is_walking ? "walking" : "starting";
+}
+
+static void format_place(const struct check_pod *pod, const char *what, char place_out[128])
+{
+    struct rp_view role = sim_pod_role(pod->pod);
+    (void)snprintf(place_out, 128, "%.*s/%s/%s", CHECK_TEXT(role), state_text(&pod->process), what);
+}
+
+void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
+                   const char *format, ...)
+{
+    if (pod->checks->is_disabled[property]) {
+        return;
+    }
+    char detail[512];
+    char place[128];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(detail, sizeof detail, format, arguments);
+    va_end(arguments);
+    if (property == SIM_PROP_CONVERGES || property == SIM_PROP_STAYS_COMPLETE) {
+        sim_room_explain(pod->pod, detail, sizeof detail);
+    } else if (property == SIM_PROP_LAST_COPY) {
+        sim_room_explain_all(pod->checks->world, detail, sizeof detail);
+    }
+    format_place(pod, what, place);
+    sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
+}
+
+void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
+                      const char *what, const char *detail)
+{
+    char place[128];
+    if (!pod->checks->is_disabled[property]) {
+        format_place(pod, what, place);
+        sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, release,
+                             place, detail);
+    }
+}
+
+int check_length(struct rp_view view)
+{
+    return view.length_bytes < 200 ? (int)view.length_bytes : 200;
+}
+
+/* ---- Helpers --------------------------------------------------------------------------------- */
+
+void *check_record(struct rp_table *table, const struct rp_alloc *alloc, struct rp_view key,
+                   size_t size_bytes)
+{
+    struct rp_view *record = rp_table_get(table, key);
+    if (record == NULL) {
+        record = sim_allocate(alloc, size_bytes + key.length_bytes);
+        uint8_t *copy = (uint8_t *)record + size_bytes;
+        if (key.length_bytes > 0) {
+            memcpy(copy, key.bytes, key.length_bytes);
+        }
+        *record = rp_view_make(copy, key.length_bytes);
+        table->alloc = alloc;
+        sim_table_put(table, *record, record);
+    }
+    return record;
+}
+
+void check_forget(struct rp_table *table, struct rp_view key)
+{
+    void *record = rp_table_remove(table, key);
+    if (record != NULL) {
+        rp_release(table->alloc, record);
+    }
+}
+
+void check_forget_all(struct rp_table *table)
+{
+    size_t cursor = 0;
+    void *record;
+    while ((record = rp_table_next(table, &cursor)) != NULL) {
+        rp_release(table->alloc, record);
+    }
+    if (table->alloc != NULL) {
+        rp_table_clear(table);
+    }
+}
+
+static void load_page(struct check_files *files, struct rp_view cursor)
+{
+    files->count = rp_manifest_page(files->manifest, cursor, files->page, CHECK_PAGE_MAX);
+    files->next_index = 0;
+    for (size_t row = 0; row < files->count; row += 1) {
+        rp_file_entry_release(files->page[row]); /* The manifest keeps its own reference. */
+    }
+}
+
+void check_files_begin(struct check_files *files, const struct rp_manifest *manifest)
+{
+    files->manifest = manifest;
+    files->count = files->next_index = 0;
+    if (manifest != NULL) {
+        load_page(files, rp_view_make(NULL, 0));
+    }
+}
+
+const struct rp_file_entry *check_files_next(struct check_files *files)
+{
+    if (files->next_index == CHECK_PAGE_MAX) {
+        load_page(files, files->page[CHECK_PAGE_MAX - 1]->path);
+    }
+    return files->next_index < files->count ? files->page[files->next_index++] : NULL;
+}
+
+uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *marks,
+                        struct rp_view path)
+{
+    uint32_t number = check_path_number(pod, path);
+    return number < marks->max ? marks->bytes[number] : 0;
+}
+
+void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp_view path,
+                     uint8_t byte)
+{
+    size_t number = check_path_number(pod, path);
+    marks->bytes = sim_dense_reserve(&pod->memory.alloc, marks->bytes, &marks->max, number + 1, 1);
+    marks->bytes[number] = byte;
+}
+
+rp_time_ns check_now(const struct sim_checks *checks)
+{
+    return sim_world_true_now(checks->world);
+}
+
+rp_time_ns check_clock(const struct check_pod *pod)
+{
+    return sim_pod_clock_ns(pod->pod) - sim_pod_frozen_ns(pod->pod);
+}
+
+const struct rp_traits *check_traits(const struct check_pod *pod)
+{
+    return rp_release_traits(sim_pod_release(pod->pod));
+}
+
+const struct rp_manifest *check_manifest_of(struct check_pod *pod)
+{
+    const struct rp_node *node = sim_pod_node(pod->pod);
+    return node == NULL ? NULL : rp_node_manifest(node);
+}
+
+const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    return manifest == NULL ? NULL : rp_manifest_file(manifest, path);
+}
+
+bool check_has_catchup(const struct check_pod *pod)
+{
+    return pod->config->is_replication_enabled && pod->config->is_replication_catchup_enabled;
+}
+
+bool check_has_disk_fault(const struct check_pod *pod)
+{
+    const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    return faults.stat_error != 0 || faults.read_error != 0 || fault_disk_is_delayed(&faults);
+}
+
+const struct sim_content *check_stored(const struct check_pod *pod, struct rp_view path)
+{
+    return sim_store_content(sim_pod_store(pod->pod), path);
+}
+
+size_t check_list_missing(const struct check_pod *pod, const struct sim_truth_file **files_out,
+                          size_t max)
+{
+    bool has_all = sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0;
+    return has_all ? 0 : sim_truth_missing(CHECK_TRUTH(pod), pod->pod, files_out, max);
+}
+
+struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t number)
+{
+    return sim_dense_get(&checks->pod_by_number, number);
+}

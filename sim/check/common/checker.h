@@ -1,0 +1,405 @@
+/* The interface of a checker, and the state and helpers that all checkers share.
+ *
+ * Each checker is a file that ends with a `struct checker`, and has a row in CHECKERS. It declares the size of its
+ * private state for three lifetimes: one process, one pod across its processes, and the whole cluster. That state starts
+ * zeroed and needs no clean-up, because its memory is released with the process or the cluster.
+ *
+ * State about many paths belongs in an array indexed by check_path_number, and state about a few in a table of
+ * check_record. */
+#ifndef REPLISIM_SIM_CHECK_COMMON_CHECKER_H
+#define REPLISIM_SIM_CHECK_COMMON_CHECKER_H
+
+#include "protocol/manifest/manifest.h"
+#include "protocol/node/node.h"
+#include "sim/base/memory.h"
+#include "sim/check/numbered.h"
+#include "sim/cluster/check_port.h"
+#include "sim/cluster/pod.h"
+#include "sim/cluster/truth.h"
+#include "sim/cluster/volume_snapshot.h"
+#include "sim/engine/paths.h"
+#include "sim/result/reach.h"
+
+/* All checkers, in the order in which they receive each observation and event. That order decides the order of
+ * violations, and these checkers depend on it:
+ *   END and MANIFEST come first, because they maintain struct check_process;
+ *   HOSTILE precedes WAIT, which forgets the start of a fetch when the fetch ends;
+ *   MESSAGE and NONCE precede AUTH, which asks them about a refused request;
+ *   PULL follows all that read a pull, because it frees the pull at its end;
+ *   QUEUE and OWED follow PULL, whose counts they compare. */
+#define CHECKERS(X)                                                                                \
+    X(END, end)             /* stops and crashes */                                                \
+    X(MANIFEST, manifest)   /* applied log, leaders, readiness */                                  \
+    X(FLUSH, flush)         /* flushed files that await registration */                            \
+    X(STORE, store)         /* files that appear on disks or are served */                         \
+    X(STOP, stop)           /* work that continues after its cancellation */                       \
+    X(HOSTILE, hostile)     /* the cost of hostile members */                                      \
+    X(DELETE, delete)       /* wrong and missing deletions */                                      \
+    X(CRASH, crash)         /* durability across crashes */                                        \
+    X(WAIT, wait)           /* timeouts */                                                         \
+    X(TRANSFER, transfer)   /* bytes and result codes of fetches */                                \
+    X(MESSAGE, message)     /* effects of messages before they are accepted */                     \
+    X(INTAKE, intake)       /* bytes received by pulls */                                          \
+    X(ANSWER, answer)       /* bytes sent for served fetches */                                    \
+    X(ENTRY, entry)         /* manifest entries, callbacks, refusals, snapshots */                 \
+    X(MODEL, model)         /* manifests against an independent model */                           \
+    X(CONVERGE, converge)   /* convergence and eventual readiness */                               \
+    X(WALK, walk)           /* the manifest walk of catch-up */                                    \
+    X(SENT, sent)           /* format and MACs of sent frames */                                   \
+    X(NONCE, nonce)         /* size of the nonce cache */                                          \
+    X(AUTH, auth)           /* effects that need an accepted request */                            \
+    X(PULL, pull)           /* announcements, pulls, attempts, dials */                            \
+    X(QUEUE, queue)         /* the pull queue and its workers */                                   \
+    X(LEAKS, leaks)         /* resources of idle and stopped nodes */                              \
+    X(TALLY, tally)         /* the node's counts of connections and slots */                       \
+    X(WIRE, wire)           /* signatures and timestamps of accepted requests */                   \
+    X(RECONCILE, reconcile) /* deletions by anti-entropy */                                        \
+    X(ACCESS, access)       /* the node's calls to its store */                                    \
+    X(LOG, log)             /* votes, durability and replay of the log */                          \
+    X(BUDGET, budget)       /* memory and CPU steps */                                             \
+    X(OWED, owed)           /* the counters of catch-up */                                         \
+    X(CONSENSUS, consensus) /* messages to the consensus library, majorities, failover */          \
+    X(FOLDER, folder)       /* ownership of the data folder */                                     \
+    X(ROWS, rows)           /* rows that queries read and merges replace */                        \
+    X(COPIES, copies)       /* last copies of committed rows */                                    \
+    X(FORGOTTEN, forgotten) /* flushed files that no manifest lists */                             \
+    X(QUERY, query)         /* the reported number of missing files */                             \
+    X(STALE, stale)         /* when a node may and must become unready */                          \
+    X(COMPLETE, complete)   /* how long a ready node misses a file */                              \
+    X(MEMBERS, members)     /* the member lists of nodes */                                        \
+    X(ROLE, role)           /* the right to change the manifest */                                 \
+    X(ALONE, alone)         /* flushes on a writer without a leader */
+
+#define CHECKER_ENUM(row, file) CHECK_##row,
+enum check_row { CHECKERS(CHECKER_ENUM) CHECKER_COUNT };
+#undef CHECKER_ENUM
+
+/* The context of the checks that run when the cluster is quiescent, or should have become so. */
+struct check_idle {
+    bool is_late;          /* the cluster did not become quiescent in time */
+    bool is_live;          /* a leader is possible, so liveness properties apply */
+    uint64_t entry_budget; /* manifest entries that may still be examined, over all pods */
+    struct rp_node_inspection inspection; /* the state of the pod that is being checked */
+    uint64_t missing_count;               /* committed files that this pod is missing */
+};
+
+/* ---- Events ----------------------------------------------------------------------------------- */
+
+/* X(name, (arguments), parameters...): the events of struct sim_check_port that reach the checkers unchanged. Each
+ * event also has the pod as its first parameter. */
+#define CHECK_PORT_EVENTS(X)                                                                       \
+    X(stop_begins, (pod), CHECK_POD)                                                               \
+    X(step, (pod), CHECK_POD)                                                                      \
+    X(query, (pod), CHECK_POD)                                                                     \
+    X(signed_as, (pod, signer, secret, seen), CHECK_POD, struct rp_view signer, uint64_t secret,   \
+      const struct rp_observation *seen)                                                           \
+    X(damaged, (pod, path), CHECK_POD, struct rp_view path)                                        \
+    X(staged, (pod, path, sha256, content, from_bytes), CHECK_POD, struct rp_view path,            \
+      struct rp_view sha256, const struct sim_content *content, uint64_t from_bytes)               \
+    X(disk_moved, (pod, successor), CHECK_POD, struct check_pod *successor)                        \
+    X(conn_opened, (pod, conn, is_inbound), CHECK_POD, uint64_t conn, bool is_inbound)             \
+    X(call_begins, (pod, conn, bytes), CHECK_POD, uint64_t conn, struct rp_chunk bytes)            \
+    X(call_ends, (pod), CHECK_POD)                                                                 \
+    X(conn_sent, (pod, conn, bytes), CHECK_POD, uint64_t conn, struct rp_chunk bytes)              \
+    X(conn_closed, (pod, conn, is_by_node), CHECK_POD, uint64_t conn, bool is_by_node)             \
+    X(effect, (pod, effect), CHECK_POD, enum sim_effect effect)                                    \
+    X(proposes, (pod, command), CHECK_POD, struct rp_view command)                                 \
+    X(history_changed, (pod, manifest), CHECK_POD, const struct rp_manifest *manifest)             \
+    X(votes_forgotten, (pod), CHECK_POD)                                                           \
+    X(voted, (pod, raft_id, term, vote), CHECK_POD, uint64_t raft_id, uint64_t term,               \
+      uint64_t vote)                                                                               \
+    X(consensus, (pod, seen), CHECK_POD, const struct sim_check_consensus *seen)                   \
+    X(consensus_recorded, (pod, identity), CHECK_POD, const uint64_t identity[3])                  \
+    X(consensus_shown, (pod, bytes_hash), CHECK_POD, uint64_t bytes_hash)
+
+/* All events. sim/check/check.c derives the further ones from the port's events, except the last two. */
+#define CHECK_EVENTS(X)                                                                            \
+    CHECK_PORT_EVENTS(X)                                                                           \
+    X(process_begins, (pod), CHECK_POD)                                                            \
+    X(process_ends, (pod, is_crash), CHECK_POD, bool is_crash)                                     \
+    X(visible, (pod, path, sha256, content, is_by_node), CHECK_POD, struct rp_view path,           \
+      struct rp_view sha256, const struct sim_content *content, bool is_by_node)                   \
+    X(published, (pod, path, content), CHECK_FILE) /* follows `visible` if the node did it */      \
+    X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
+    X(removed, (pod, path, content), CHECK_FILE) /* follows `vanished` if the node did it */       \
+    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* or else this does */       \
+    X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
+    X(disk_restored, (pod), CHECK_POD)                                                             \
+    X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
+    X(after_allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                            \
+    X(command, (pod, index, term, bytes), CHECK_POD, uint64_t index, uint64_t term,                \
+      struct rp_view bytes)                                                                        \
+    X(idle, (pod, idle), CHECK_POD, struct check_idle *idle)                                       \
+    X(finish, (pod), CHECK_POD) /* all nodes were asked to stop */                                 \
+    /* check_store.c raises these when a pulled file appears, and when its bytes are wrong. */     \
+    X(pull_visible, (pod, path), CHECK_POD, struct rp_view path)                                   \
+    X(forged, (pod, path), CHECK_POD, struct rp_view path)
+#define CHECK_POD  struct check_pod *pod
+#define CHECK_FILE CHECK_POD, struct rp_view path, const struct sim_content *content
+
+typedef void check_observe_fn(struct check_pod *pod, const struct rp_observation *seen);
+
+/* A checker sets only the members that it needs. */
+struct checker {
+    size_t process_bytes, pod_bytes, cluster_bytes;  /* the sizes of its state */
+    check_observe_fn *on[RP_OBSERVATION_KIND_COUNT]; /* by kind of observation */
+    check_observe_fn *on_any;                        /* for the kinds that `on` does not list */
+#define CHECK_MEMBER(name, arguments, ...) void (*name)(__VA_ARGS__);
+    CHECK_EVENTS(CHECK_MEMBER)
+#undef CHECK_MEMBER
+    void (*idle_all)(struct sim_checks *checks, bool is_live); /* follows `idle` for each pod */
+    void (*finish_all)(struct sim_checks *checks);             /* precedes `finish` */
+};
+
+#define CHECKER_DECLARE(row, file) extern const struct checker checker_##file;
+CHECKERS(CHECKER_DECLARE)
+#undef CHECKER_DECLARE
+
+/* ---- Shared state ----------------------------------------------------------------------------- */
+
+/* wire.md 8.2: the tolerance for timestamps. It is deliberately not taken from the code under test. */
+#define CHECK_TOLERANCE_S 300
+
+/* The content of an ack, as read from the connection. */
+enum check_ack_says {
+    CHECK_ACK_UNREAD,
+    CHECK_ACK_AS_ASKED,  /* ok, with the requested offset, size and hash */
+    CHECK_ACK_OTHERWISE, /* ok, but with other values */
+    CHECK_ACK_ABSENT,    /* a refusal with one of the two texts that mean "not on this peer" */
+    CHECK_ACK_REFUSED    /* any other refusal */
+};
+
+/* A pull that has begun. Under RP_DEDUP_NONE a path may have several. An attempt of a pull fetches from one peer after
+ * the other. */
+struct check_pull {
+    struct check_pull *next;
+    char sha256[RP_SHA256_HEX];
+    uint64_t lsn;
+    uint64_t attempt; /* 0 before the first attempt */
+    uint64_t candidate_count, dial_count;
+    /* Hashes of the peer ids dialled in this attempt: the first one, and an owned array of the others. */
+    uint64_t first_dialed, *dialed;
+    size_t dialed_max;
+    rp_time_ns began_ns, try_ended_ns;
+    rp_time_ns try_ended_clock_ns; /* by check_clock */
+    rp_time_ns look_began_ns;      /* start of the local check before the next attempt, or 0 */
+    rp_time_ns look_took_ns;
+    rp_time_ns dialed_ns; /* start of the current fetch, by check_clock */
+    rp_time_ns dialed_frozen_ns;
+    rp_time_ns asked_ns; /* start of the wait for an ack by check_clock, or 0 */
+    /* check_transfer.c keeps the range of the current fetch, and the offset at which the previous one ended. */
+    uint64_t size_bytes, offset_bytes, end_bytes;
+    bool has_ack, is_ack_ok, has_tried;
+    bool is_offset_refused;
+    uint64_t sender;              /* hash of the id of the last peer that sent an ok ack, or 0 */
+    enum check_ack_says ack_says; /* set by check_intake.c */
+    uint64_t ack_bytes;
+    uint32_t ack_code;                  /* enum rp_ack_code */
+    bool is_published;                  /* the node reported the rename as done */
+    uint64_t peer_changes;              /* changes of the peer registry before this attempt */
+    uint32_t mismatch_count;            /* checksum mismatches in this attempt */
+    bool is_verified;                   /* the last fetch succeeded */
+    bool is_at_hostile, was_at_hostile; /* the current fetch, or any, asked a hostile peer */
+    bool is_doubtful;                   /* the disk had a fault during the local check */
+    bool is_paused;                     /* the pull awaits its next attempt without a worker */
+    bool is_retry;                      /* the pull has resumed after a pause */
+    bool is_deleted;                    /* the file was deleted during the pull */
+};
+
+/* A path with an accepted announcement. The record exists while an announcement or a pull is open. */
+struct check_path {
+    struct rp_view path; /* borrowed from the paths of the run */
+    uint64_t owed_count; /* accepted announcements without an outcome */
+    /* The pulls that had begun, and those that were waiting, when this path began to wait. */
+    uint64_t begun_before, waiting_before;
+    uint64_t begun_max; /* its pull must begin before this many others have */
+    struct check_pull *pulls;
+    bool is_publishing;
+    bool is_past_cancelling; /* the publication began on an uninterruptible disk */
+    char publish_sha256[RP_SHA256_HEX];
+};
+
+/* A file that was changed without the node's knowledge. */
+struct check_damage {
+    rp_time_ns at_ns;
+    uint32_t rank;    /* order among the pod's damaged files, from 1; 0 if the file is intact */
+    bool is_by_crash; /* it happened while the pod was down after a kill */
+    bool is_put;      /* the scenario put the file there */
+    bool is_earlier;  /* it happened before the current process began */
+};
+
+/* Facts about the current process of a pod. All except `is_stopped` are reset when it ends. */
+struct check_process {
+    /* Every step of the node reads the first members, so they share a cache line. */
+    rp_time_ns window_end_ns;         /* end of the current second of check_budget.c */
+    uint64_t step_count, piece_count; /* steps and received chunks in that second */
+    uint64_t received_bytes;
+    bool is_owed_changed; /* check_owed.c must compare the node's counters again */
+    bool is_open;         /* the process is running */
+    bool is_stop_asked, is_stopping, is_stopped;
+    bool is_handing_over; /* the node is stopping but still serves its peers */
+    bool has_barrier, is_walking, is_walked, is_ready, was_leader;
+    bool has_caught_up; /* the node is ready, or stale after it was */
+    uint64_t applied_index;
+    uint64_t callback_count;      /* callbacks of the command that is being applied */
+    struct check_numbered serves; /* the transfers that the node is serving */
+    struct sim_dense paths;       /* struct check_path by path number */
+    uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
+    rp_time_ns idle_ns;  /* since when a worker idles despite waiting pulls by check_clock, or 0 */
+    rp_time_ns taken_ns; /* until when no worker was free for a retry, by check_clock */
+};
+
+struct check_pod {
+    struct sim_checks *checks;
+    struct sim_pod *pod;
+    struct check_process process;
+    struct check_pod *next;
+    const struct rp_config *config; /* borrowed from the current or last process */
+    struct sim_alloc_scope memory;  /* released when the process ends */
+    void *process_state[CHECKER_COUNT], *state[CHECKER_COUNT];
+    struct check_damage *damages; /* by path number */
+    size_t damage_max;
+    uint32_t damage_rank;  /* the highest rank so far */
+    bool was_killed;       /* the last process ended by a kill */
+    rp_time_ns ended_ns;   /* when the last process ended */
+    bool was_ready;        /* the current process has been ready */
+    bool is_check_resumed; /* the previous process never became ready */
+};
+
+struct sim_checks {
+    struct sim_world *world;       /* borrowed */
+    struct sim_reach *reach;       /* borrowed from the world */
+    struct sim_paths *paths;       /* borrowed from the world */
+    struct sim_alloc_scope memory; /* holds all state that outlives a process */
+    const struct rp_alloc *alloc;  /* allocates in `memory` */
+    void *state[CHECKER_COUNT];
+    struct check_pod *pods, **pods_end; /* in the order of creation */
+    struct sim_dense pod_by_number;
+    bool is_disabled[SIM_PROPERTY_COUNT];
+    bool has_hostile;  /* a member is or was hostile */
+    uint32_t releases; /* a bit for each release that has run */
+    /* The handlers of each observation and event, in the order of CHECKERS. NULL ends each list. */
+    check_observe_fn *observers[RP_OBSERVATION_KIND_COUNT][CHECKER_COUNT + 1];
+    struct {
+#define CHECK_HANDLERS(name, arguments, ...) void (*name[CHECKER_COUNT + 1])(__VA_ARGS__);
+        CHECK_EVENTS(CHECK_HANDLERS)
+#undef CHECK_HANDLERS
+    } handlers;
+};
+
+/* Defines check_raise_NAME for each event, which calls the event's handlers. */
+#define CHECK_RAISE(name, arguments, ...)                                                          \
+    static inline void check_raise_##name(__VA_ARGS__)                                             \
+    {                                                                                              \
+        for (size_t row = 0; pod->checks->handlers.name[row] != NULL; row += 1) {                  \
+            pod->checks->handlers.name[row] arguments;                                             \
+        }                                                                                          \
+    }
+CHECK_EVENTS(CHECK_RAISE)
+#undef CHECK_RAISE
+
+/* ---- Verdicts --------------------------------------------------------------------------------- */
+
+/* Reports a violation. Its place is "ROLE/STATE/what", and `format` gives its detail. */
+void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
+                   const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Reports a violation by an earlier process of the pod, which ran as `release`. */
+void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
+                      const char *what, const char *detail);
+/* Counts a check of the property that could have failed. */
+static inline void check_reached(const struct check_pod *pod, enum sim_property property)
+{
+    pod->checks->reach->checked[property] += !pod->checks->is_disabled[property];
+}
+
+/* Expands to the arguments of "%.*s". Long texts are cut, so that messages stay readable. */
+#define CHECK_TEXT(view) check_length(view), (const char *)(view).bytes
+int check_length(struct rp_view view);
+
+/* ---- The node --------------------------------------------------------------------------------- */
+
+rp_time_ns check_now(const struct sim_checks *checks);
+/* Returns the node's clock minus the time for which it was frozen. The node's timeouts are judged by this clock. */
+rp_time_ns check_clock(const struct check_pod *pod);
+const struct rp_traits *check_traits(const struct check_pod *pod);
+/* Returns true if replication and catch-up are enabled in the node's configuration. */
+bool check_has_catchup(const struct check_pod *pod);
+/* Returns true if a disk fault can make a present file look missing. */
+bool check_has_disk_fault(const struct check_pod *pod);
+struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t number);
+/* Returns NULL if the node is down or standalone. */
+const struct rp_manifest *check_manifest_of(struct check_pod *pod);
+const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path);
+/* Returns the file on the pod's disk, or NULL. */
+const struct sim_content *check_stored(const struct check_pod *pod, struct rp_view path);
+
+/* An iterator over the entries of a manifest in path order. The manifest must not change meanwhile. */
+#define CHECK_PAGE_MAX 256U
+struct check_files {
+    const struct rp_manifest *manifest;               /* borrowed; NULL counts as empty */
+    const struct rp_file_entry *page[CHECK_PAGE_MAX]; /* borrowed from the manifest */
+    size_t count, next_index;
+};
+void check_files_begin(struct check_files *files, const struct rp_manifest *manifest);
+/* Returns an entry that is borrowed from the manifest, or NULL at the end. */
+const struct rp_file_entry *check_files_next(struct check_files *files);
+
+/* ---- The true state: these macros call sim/cluster/truth.h for the pod's cluster -------------- */
+
+#define CHECK_TRUTH(pod)                 sim_world_truth((pod)->checks->world)
+#define CHECK_TRUE_FILE(pod, path)       sim_truth_file(CHECK_TRUTH(pod), path)
+#define CHECK_VERSION(pod, path, sha256) sim_truth_version(CHECK_TRUTH(pod), path, sha256)
+#define CHECK_SHOWN(pod, path, content)  sim_truth_shown(CHECK_TRUTH(pod), path, content)
+/* Lists up to `max` committed files that the pod is missing, and returns their number. */
+size_t check_list_missing(const struct check_pod *pod, const struct sim_truth_file **files_out,
+                          size_t max);
+
+/* ---- State by path or key --------------------------------------------------------------------- */
+
+static inline uint32_t check_path_number(const struct check_pod *pod, struct rp_view path)
+{
+    return sim_paths_get(pod->checks->paths, path)->number;
+}
+
+/* Returns NULL if no announcement or pull is open for the path. */
+static inline struct check_path *check_path_find(struct check_pod *pod, struct rp_view path)
+{
+    return sim_dense_get(&pod->process.paths, check_path_number(pod, path));
+}
+
+/* Returns the pull of the path, or NULL unless there is exactly one. */
+static inline struct check_pull *check_pull_of(struct check_pod *pod, struct rp_view path)
+{
+    const struct check_path *record = check_path_find(pod, path);
+    struct check_pull *pull = record == NULL ? NULL : record->pulls;
+    return pull == NULL || pull->next != NULL ? NULL : pull;
+}
+
+/* One byte for each path, initially 0. It lives in the memory of the process. */
+struct check_marks {
+    uint8_t *bytes;
+    size_t max;
+};
+uint8_t check_marks_get(const struct check_pod *pod, const struct check_marks *marks,
+                        struct rp_view path);
+void check_marks_set(struct check_pod *pod, struct check_marks *marks, struct rp_view path,
+                     uint8_t byte);
+
+/* Returns the table's record for the key, and creates a zeroed one if there is none. The first member of each record is
+ * a struct rp_view, which holds a copy of the key. */
+void *check_record(struct rp_table *table, const struct rp_alloc *alloc, struct rp_view key,
+                   size_t size_bytes);
+/* Removes and frees the key's record, if there is one. */
+void check_forget(struct rp_table *table, struct rp_view key);
+void check_forget_all(struct rp_table *table);
+
+/* ---- Comparisons ------------------------------------------------------------------------------ */
+
+#define CHECK_IS_TEXT(view, text) rp_view_equal(view, rp_view_text(text))
+
+static inline bool check_is_same_digest(struct rp_digest left, struct rp_digest right)
+{
+    return left.low == right.low && left.high == right.high;
+}
+
+#endif

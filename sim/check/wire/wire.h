@@ -1,0 +1,48 @@
+/* The calls that other checkers may make to the checkers of messages, signatures and connections. */
+#ifndef REPLISIM_SIM_CHECK_WIRE_WIRE_H
+#define REPLISIM_SIM_CHECK_WIRE_WIRE_H
+
+#include "sim/check/common/checker.h"
+#include "sim/check/macs.h"
+
+/* Records that the leave notice that the node is judging comes from an earlier process of a member that has rejoined. */
+void check_message_late_goodbye(struct check_pod *pod);
+/* Judges the open connections of an idle node. */
+void check_message_idle(struct check_pod *pod);
+/* Returns the frame of the request that the node has just judged, or NULL unless it arrived alone and in one piece. */
+const struct check_frame *check_message_judged(struct check_pod *pod);
+
+/* The connections that are open at the node's network port. */
+struct check_census {
+    size_t open_count, inbound_count;
+    size_t fetch_count;    /* inbound, with a fetch request that was judged */
+    size_t exchange_count; /* outbound, with a join, heartbeat or leave notice */
+    size_t silent_count;   /* outbound, without a first frame so far */
+};
+struct check_census check_message_census(const struct check_pod *pod);
+
+/* The state of the frames that a node sends on one connection. */
+struct check_stream {
+    struct rp_buffer begun; /* the bytes of an incomplete frame */
+    bool is_answer;         /* the peer opened the connection */
+    uint8_t request;        /* the type of the peer's first frame, or 0 */
+    uint8_t last_type;      /* the type of the last frame sent, or 0 */
+    bool is_unread;         /* further bytes are ignored: they are a body, or follow a violation */
+};
+void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct rp_chunk bytes);
+
+/* Returns the secret and cluster name of the current process, without an addressee. */
+struct check_signer check_auth_signer(const struct check_pod *pod);
+/* wire.md 8.5: returns true if the node's nonce cache may be full, or its clock was set back. */
+bool check_nonce_may_refuse(const struct check_pod *pod);
+/* Returns true if the current process has recently accepted this request. `kind` is the code of observations. */
+bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
+                             struct rp_view sender, struct rp_view nonce);
+/* Returns true if a release without MACs on heartbeats has run. Only then are heartbeats recorded. */
+bool check_wire_keeps_heartbeats(const struct sim_checks *checks);
+/* Records a heartbeat that a member sends. `said` is the hash of its bytes so far. */
+void check_wire_heartbeat(struct check_pod *pod, uint64_t said);
+/* Returns true if a member sent this heartbeat, or if the cluster is too large to record heartbeats. */
+bool check_wire_is_heartbeat(const struct check_pod *pod, uint64_t said);
+
+#endif
