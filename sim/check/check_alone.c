@@ -1,22 +1,22 @@
-/* What a writer without a leader takes in: refuses-alone. */
+/* Checks refuses-alone: a writer without a leader stops accepting files. */
 #include "sim/check/common/checker.h"
 
-/* A file that is being stored when the time is over may still be taken. */
+/* A file that is being stored when the timeout expires may still be accepted. */
 #define SLACK_NS (5 * RP_NS_PER_S)
 
-/* State for a life of a pod. */
+/* State for one process. */
 struct alone {
     bool has_leader;
-    rp_time_ns left_ns; /* by check_clock */
+    rp_time_ns lost_ns; /* when the leader was lost, by check_clock */
 };
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
     struct alone *alone = pod->process_state[CHECK_ALONE];
-    alone->left_ns = check_clock(pod);
+    alone->lost_ns = check_clock(pod);
 }
 
-/* invariants.md, refuses-alone: what nobody can register is on one disk only. */
+/* invariants.md, refuses-alone: a file that cannot be registered exists on one disk only. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct alone *alone = pod->process_state[CHECK_ALONE];
@@ -24,7 +24,7 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
     if (seen->error != 0 || limit_ns == 0 || alone->has_leader) {
         return;
     }
-    rp_time_ns alone_ns = check_clock(pod) - alone->left_ns;
+    rp_time_ns alone_ns = check_clock(pod) - alone->lost_ns;
     check_reached(pod, SIM_PROP_REFUSES_ALONE);
     if (alone_ns > limit_ns + SLACK_NS) {
         check_violate(
@@ -38,7 +38,7 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct alone *alone = pod->process_state[CHECK_ALONE];
-    alone->left_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->left_ns;
+    alone->lost_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->lost_ns;
     alone->has_leader = seen->value != 0;
 }
 
@@ -46,5 +46,5 @@ const struct checker checker_alone = {
     .process_bytes = sizeof(struct alone),
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush,
-    .process_begins = life_begins,
+    .process_begins = process_begins,
 };

@@ -1,35 +1,35 @@
-/* What a node sends on the connection of a fetch request that it has accepted, as its port sees it: ack-code-fixed,
- * exact-stream, every-wait-bounded.
+/* Checks the bytes that a node sends in answer to an accepted fetch request: ack-code-fixed, exact-stream and
+ * every-wait-bounded.
  *
- * Only releases that send exactly what they announce are judged. The others send whatever lies on their disk. */
+ * Only releases that send exactly what they announce are judged. The others send whatever is on their disk. */
 #include "protocol/replication/fetch_server.h"
 #include "sim/check/ack.h"
 #include "sim/check/common/checker.h"
 
-/* behaviour.md 5.1, wire.md 6: 5 s for a registration that is on its way, 5 s for the disk, and the slack of
+/* behaviour.md 5.1, wire.md 6: the limit allows 5 s for a pending registration, 5 s for the disk, and the slack of
  * check_wait.c. */
 #define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
 
-/* What may follow an ack; all zero after a refusal. */
+/* The byte range that may follow an ack. It is all zero after a refusal. */
 struct body {
-    uint64_t next_bytes, end_bytes;    /* places in the file */
-    const struct sim_version *version; /* NULL: its bytes are not known */
-    uint64_t identity;                 /* of the object that the disk showed */
+    uint64_t next_bytes, end_bytes;    /* offsets in the file */
+    const struct sim_version *version; /* NULL if the file's bytes are unknown */
+    uint64_t identity;                 /* identifies the object on the disk */
 };
 
 struct answer {
     struct check_link link;
     rp_time_ns accepted_ns; /* by check_clock */
-    bool has_begun;         /* something was sent */
+    bool has_begun;         /* the node has sent the first bytes */
     size_t ack_left_bytes;
     struct body body;
 };
 
-/* State for a life of a pod. */
+/* State for one process. */
 struct answers {
     struct check_numbered conns; /* struct answer */
-    uint64_t receiving;          /* the connection whose bytes came last */
-    /* What the node has decided last; its ack is sent next. */
+    uint64_t receiving;          /* the connection that received bytes last */
+    /* The node's latest decision, whose ack it sends next. */
     enum rp_serve_refusal refusal;
     struct body granted;
 };
@@ -44,7 +44,7 @@ static bool is_fetch(const struct rp_observation *seen)
     return CHECK_IS_TEXT(seen->code, "fetch");
 }
 
-/* ---- What the node decides -------------------------------------------------------------------- */
+/* ---- The node's decision --------------------------------------------------------------------- */
 
 static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
@@ -72,7 +72,7 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-/* behaviour.md 5.1, check 9. A negative offset is seen as a huge one. */
+/* behaviour.md 5.1, check 9. A negative offset appears as a huge unsigned one. */
 static void check_offset(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value != 0 && seen->value >= (uint64_t)seen->size_bytes) {
@@ -101,7 +101,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 
 /* ---- The ack ---------------------------------------------------------------------------------- */
 
-/* wire.md 7 */
+/* Returns the code that wire.md 7 prescribes for the refusal. */
 static const char *code_of(enum rp_serve_refusal refusal)
 {
     switch (refusal) {
@@ -157,7 +157,7 @@ static void begin_answer(struct check_pod *pod, struct answer *answer, struct rp
 
 /* ---- The body --------------------------------------------------------------------------------- */
 
-/* `stored` only lends the bodies of the run. */
+/* Returns true if the bytes continue the file. `stored` only provides access to the run's file bodies. */
 static bool is_next_piece(const struct body *body, const struct sim_content *stored,
                           struct rp_chunk bytes)
 {
@@ -170,8 +170,8 @@ static bool is_next_piece(const struct body *body, const struct sim_content *sto
     return is_next;
 }
 
-/* A node cannot know of damage, and goes on reading an object that has lost its name. So only what is sent from an
- * object that is still there, and intact, has to be the file's. */
+/* A node cannot know of damage, and keeps reading an object that was unlinked. So the bytes must match the file only
+ * while its object is intact and still in place. */
 static void check_piece(struct check_pod *pod, const struct body *body, struct rp_chunk bytes)
 {
     const struct sim_version *version = body->version;

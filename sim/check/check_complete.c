@@ -1,56 +1,56 @@
-/* For how long a ready node may answer without a committed file: stays-complete.
+/* Checks stays-complete: how long a ready node may answer queries without a committed file.
  *
- * Nobody looks through all files. One that a ready node lacks a minute after its commit, or has lost, is looked at each
- * minute from then on, until it is there or nobody needs it. Time counts while nothing is in the way of a fetch. */
+ * No pass scans all files. A file that a ready node is missing a minute after its commit, or has lost, is checked
+ * every minute until it arrives or is no longer needed. Time counts only while nothing prevents a fetch. */
 #include "sim/check/files/files.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
 
-#define LOOK_NS (60 * RP_NS_PER_S)
+#define CHECK_INTERVAL_NS (60 * RP_NS_PER_S)
 /* Within this time a node notices by itself that a file is gone from its disk. */
 #define NOTICED_NS (RP_NS_PER_S * 60 * 10)
-/* Looked for when a node gets ready; the rest of a longer list says nothing new. */
+/* At most this many missing files are tracked when a node becomes ready. */
 #define MISSING_MAX 256u
 
-struct lack {
-    struct lack *next;
-    struct check_pod *pod; /* NULL: a new file, which may be missing anywhere */
-    rp_time_ns look_ns;
-    rp_time_ns
-        since_ns; /* the file could have been fetched at each look; RP_TIME_NEVER: not at the last */
+struct watch {
+    struct watch *next;
+    struct check_pod *pod; /* NULL for a new file, which any node may be missing */
+    rp_time_ns due_ns;
+    rp_time_ns since_ns; /* since when every check found it fetchable, or RP_TIME_NEVER */
     const struct sim_truth_file *file;
-    uint64_t lsn; /* of the version that is missed */
+    uint64_t lsn; /* identifies the missing version */
 };
 
-/* State for the cluster. All wait equally long, so the first is due first. */
-struct lacks {
-    struct lack *first, **end;
+/* State for the cluster: a queue. All entries wait equally long, so the first one is due first. */
+struct watches {
+    struct watch *first, **end;
 };
 
-static void put(struct sim_checks *checks, struct lack *lack)
+static void schedule(struct sim_checks *checks, struct watch *watch)
 {
-    struct lacks *lacks = checks->state[CHECK_COMPLETE];
-    lack->look_ns = check_now(checks) + LOOK_NS;
-    lack->next = NULL;
-    if (lacks->first == NULL) {
-        lacks->end = &lacks->first;
+    struct watches *watches = checks->state[CHECK_COMPLETE];
+    watch->due_ns = check_now(checks) + CHECK_INTERVAL_NS;
+    watch->next = NULL;
+    if (watches->first == NULL) {
+        watches->end = &watches->first;
     }
-    *lacks->end = lack;
-    lacks->end = &lack->next;
+    *watches->end = watch;
+    watches->end = &watch->next;
 }
 
-static void add(struct sim_checks *checks, struct check_pod *pod, const struct sim_truth_file *file)
+static void start_watch(struct sim_checks *checks, struct check_pod *pod,
+                        const struct sim_truth_file *file)
 {
-    struct lack *lack = sim_allocate(checks->alloc, sizeof *lack);
-    lack->pod = pod;
-    lack->since_ns = RP_TIME_NEVER;
-    lack->lsn = file->lsn;
-    lack->file = file;
-    put(checks, lack);
+    struct watch *watch = sim_allocate(checks->alloc, sizeof *watch);
+    watch->pod = pod;
+    watch->since_ns = RP_TIME_NEVER;
+    watch->lsn = file->lsn;
+    watch->file = file;
+    schedule(checks, watch);
 }
 
-/* Bytes that rot under a file of the right size are found by the daily scrub. */
-static bool is_rotten(struct check_pod *pod, const struct sim_truth_file *file)
+/* Corrupt bytes in a file of the right size are left to the daily scrub. */
+static bool is_silently_corrupt(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_content *content = check_stored(pod, file->path);
     return content != NULL && content->length_bytes == (uint64_t)file->size_bytes &&
@@ -61,13 +61,13 @@ static bool is_lacking(struct check_pod *pod, const struct sim_truth_file *file)
 {
     return pod->process.is_ready && !pod->process.is_stopping &&
            pod->config->is_replication_enabled &&
-           !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, file) && !is_rotten(pod, file);
+           !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, file) && !is_silently_corrupt(pod, file);
 }
 
-/* How long it has been so, while it could have been otherwise. */
-static void judge(struct lack *lack, const struct sim_truth_file *file)
+/* Reports a file that has been missing for too long while it could have been fetched. */
+static void check_duration(struct watch *watch, const struct sim_truth_file *file)
 {
-    struct check_pod *pod = lack->pod;
+    struct check_pod *pod = watch->pod;
     struct sim_world *world = pod->checks->world;
     rp_time_ns now_ns = check_now(pod->checks);
     uint64_t rate = 0;
@@ -75,44 +75,44 @@ static void judge(struct lack *lack, const struct sim_truth_file *file)
     bool can_know = pod->process.applied_index >= file->lsn ||
                     sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
     if (!can_know || !sim_recover_is_within_reach(world, pod->pod, file, &rate)) {
-        lack->since_ns = RP_TIME_NEVER;
+        watch->since_ns = RP_TIME_NEVER;
         return;
     }
-    lack->since_ns = lack->since_ns == RP_TIME_NEVER ? now_ns : lack->since_ns;
-    rp_time_ns passed_ns = now_ns - lack->since_ns;
+    watch->since_ns = watch->since_ns == RP_TIME_NEVER ? now_ns : watch->since_ns;
+    rp_time_ns passed_ns = now_ns - watch->since_ns;
     if (passed_ns > NOTICED_NS && passed_ns > NOTICED_NS + sim_world_converge_at(world, rate)) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, "missing",
                       "the node has answered for %llu min without %.*s, which it could fetch",
-                      (unsigned long long)(passed_ns / LOOK_NS), CHECK_TEXT(file->path));
-        lack->since_ns = now_ns;
+                      (unsigned long long)(passed_ns / CHECK_INTERVAL_NS), CHECK_TEXT(file->path));
+        watch->since_ns = now_ns;
     }
 }
 
-static void look(struct sim_checks *checks, struct lack *lack)
+static void check_watch(struct sim_checks *checks, struct watch *watch)
 {
-    const struct sim_truth_file *file = lack->file;
-    bool is_owed = file->is_registered && file->lsn == lack->lsn;
-    if (is_owed && lack->pod != NULL && is_lacking(lack->pod, file)) {
-        judge(lack, file);
-        put(checks, lack);
+    const struct sim_truth_file *file = watch->file;
+    bool is_owed = file->is_registered && file->lsn == watch->lsn;
+    if (is_owed && watch->pod != NULL && is_lacking(watch->pod, file)) {
+        check_duration(watch, file);
+        schedule(checks, watch);
         return;
     }
-    for (struct check_pod *pod = checks->pods; is_owed && lack->pod == NULL && pod != NULL;
+    for (struct check_pod *pod = checks->pods; is_owed && watch->pod == NULL && pod != NULL;
          pod = pod->next) {
         if (is_lacking(pod, file)) {
-            add(checks, pod, file);
+            start_watch(checks, pod, file);
         }
     }
-    rp_release(checks->alloc, lack);
+    rp_release(checks->alloc, watch);
 }
 
 static void on_step(struct check_pod *pod)
 {
-    struct lacks *lacks = pod->checks->state[CHECK_COMPLETE];
-    while (lacks->first != NULL && lacks->first->look_ns <= check_now(pod->checks)) {
-        struct lack *lack = lacks->first;
-        lacks->first = lack->next;
-        look(pod->checks, lack);
+    struct watches *watches = pod->checks->state[CHECK_COMPLETE];
+    while (watches->first != NULL && watches->first->due_ns <= check_now(pod->checks)) {
+        struct watch *watch = watches->first;
+        watches->first = watch->next;
+        check_watch(pod->checks, watch);
     }
 }
 
@@ -120,7 +120,7 @@ static void on_vanished(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     if (file != NULL && file->is_registered && is_lacking(pod, file)) {
-        add(pod->checks, pod, file);
+        start_watch(pod->checks, pod, file);
     }
 }
 
@@ -129,7 +129,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     const struct sim_truth_file *files[MISSING_MAX];
     size_t count = seen->value == 1 ? check_list_missing(pod, files, MISSING_MAX) : 0;
     for (size_t row = 0; row < count; row += 1) {
-        add(pod->checks, pod, files[row]);
+        start_watch(pod->checks, pod, files[row]);
     }
 }
 
@@ -137,12 +137,12 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
-        add(pod->checks, NULL, sim_truth_file(truth, seen->path));
+        start_watch(pod->checks, NULL, sim_truth_file(truth, seen->path));
     }
 }
 
 const struct checker checker_complete = {
-    .cluster_bytes = sizeof(struct lacks),
+    .cluster_bytes = sizeof(struct watches),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .vanished = on_vanished,

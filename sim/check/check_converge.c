@@ -1,11 +1,11 @@
-/* What every node comes to: converges, becomes-ready; of what it has instead, intact-bytes. */
+/* Checks the final state of every node: converges, becomes-ready, and intact-bytes for files with the wrong content. */
 #include "protocol/limits.h"
 #include "sim/check/files/files.h"
 
-/* Looked at per node and rest; the rest of a longer list says nothing new. */
+/* At most this many missing files of a node are examined in one check. */
 #define MISSING_MAX 4096u
 
-/* To ask the others for what is lost. */
+/* A node gets this long to ask its peers for lost files. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
 /* A node's knowledge of damage to a copy. */
@@ -78,7 +78,7 @@ static bool has_holder(struct check_pod *pod, const struct sim_truth_file *file)
     return false;
 }
 
-/* It, or one whose volume has moved on to a new identity. */
+/* Returns true if the writer was this pod, or a pod whose volume has passed to a new identity. */
 static bool may_have_written(struct check_pod *pod, uint64_t origin_pod)
 {
     struct sim_world *world = pod->checks->world;
@@ -90,10 +90,10 @@ static bool may_have_written(struct check_pod *pod, uint64_t origin_pod)
     return is_gone || origin_pod == sim_pod_number(pod->pod);
 }
 
-/* The node wrote over the only copy, and died before that was registered: what the manifest names
- * exists no more, and what is there is nobody's damage. */
-static bool is_written_over(struct check_pod *pod, const struct sim_truth_file *file,
-                            const struct sim_content *content)
+/* Returns true if the node overwrote the only copy and died before registering the new version. The version in the
+ * manifest no longer exists then, and the file on the disk is not damaged. */
+static bool is_overwritten(struct check_pod *pod, const struct sim_truth_file *file,
+                           const struct sim_content *content)
 {
     char sha256[RP_SHA256_HEX];
     if (has_holder(pod, file) || sim_content_sha256(content, sha256) != 0) {
@@ -111,17 +111,17 @@ static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file 
 }
 
 /* The disk has an earlier version, and no leader is possible that would let the node catch up. */
-static bool cannot_know_better(struct check_pod *pod, const struct check_idle *rest,
+static bool cannot_know_better(struct check_pod *pod, const struct check_idle *idle,
                                const struct sim_truth_file *file, const struct sim_content *content)
 {
-    if (rest->is_live || (pod->process.has_barrier && pod->process.applied_index >= file->lsn)) {
+    if (idle->is_live || (pod->process.has_barrier && pod->process.applied_index >= file->lsn)) {
         return false;
     }
     const struct sim_version *shown = CHECK_SHOWN(pod, file->path, content);
     return shown != NULL && shown->was_registered;
 }
 
-static void check_missing_file(struct check_pod *pod, const struct check_idle *rest,
+static void check_missing_file(struct check_pod *pod, const struct check_idle *idle,
                                const struct sim_truth_file *file)
 {
     if (damage_of(pod, file->path) == DAMAGE_REPORTED) {
@@ -137,25 +137,25 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *r
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
-        !is_written_over(pod, file, content) && !is_admitted_loss(pod, file) &&
-        !cannot_know_better(pod, rest, file, content)) {
+        !is_overwritten(pod, file, content) && !is_admitted_loss(pod, file) &&
+        !cannot_know_better(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
                       CHECK_TEXT(file->path));
     }
-    if (rest->is_live && has_holder(pod, file)) {
+    if (idle->is_live && has_holder(pod, file)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/missing",
                       "%.*s is missing though another node that is up holds it",
                       CHECK_TEXT(file->path));
     }
 }
 
-static void check_missing(struct check_pod *pod, const struct check_idle *rest)
+static void check_missing(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct sim_truth_file *files[MISSING_MAX];
     size_t count = check_list_missing(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
-        check_missing_file(pod, rest, files[row]);
+        check_missing_file(pod, idle, files[row]);
     }
 }
 
@@ -199,13 +199,13 @@ static rp_time_ns waiting_since(const struct check_pod *pod)
     return since_ns;
 }
 
-/* invariants.md, becomes-ready: what nobody has is waited for a while only. */
-static bool has_all_there_is(struct check_pod *pod, const struct check_idle *rest)
+/* invariants.md, becomes-ready: a node waits only a limited time for files that no node has. */
+static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct sim_truth_file *files[MISSING_MAX];
     rp_time_ns age_ns = check_now(pod->checks) - waiting_since(pod);
-    if (rest->missing_count == 0 || rest->missing_count > MISSING_MAX) {
-        return rest->missing_count == 0;
+    if (idle->missing_count == 0 || idle->missing_count > MISSING_MAX) {
+        return idle->missing_count == 0;
     }
     size_t count = check_list_missing(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
@@ -217,21 +217,21 @@ static bool has_all_there_is(struct check_pod *pod, const struct check_idle *res
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
-static void rest(struct check_pod *pod, struct check_idle *rest)
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    const struct rp_node_inspection *inspection = &rest->inspection;
-    check_missing(pod, rest);
-    if (!rest->is_live) {
+    const struct rp_node_inspection *inspection = &idle->inspection;
+    check_missing(pod, idle);
+    if (!idle->is_live) {
         return;
     }
     check_reached(pod, SIM_PROP_CONVERGES);
     check_reached(pod, SIM_PROP_BECOMES_READY);
     check_log(pod, inspection);
-    if (!inspection->is_ready && has_all_there_is(pod, rest)) {
+    if (!inspection->is_ready && has_all_existing_files(pod, idle)) {
         check_violate(pod, SIM_PROP_BECOMES_READY, "rest/not-ready",
                       "the node holds every file that there is and does not report ready");
     }
-    if (!inspection->is_idle && rest->is_late) {
+    if (!inspection->is_idle && idle->is_late) {
         check_violate(
             pod, SIM_PROP_CONVERGES, "rest/not-idle",
             "the node still has work to do after the time within which it must have finished");
@@ -244,5 +244,5 @@ const struct checker checker_converge = {
     .on[RP_SEE_ABSENT] = on_absent,
     .on[RP_SEE_PUBLISHED] = on_published,
     .on[RP_SEE_LEADER] = on_leader,
-    .idle = rest,
+    .idle = on_idle,
 };

@@ -1,4 +1,5 @@
-/* On whose disks committed rows are: last-copy; of what a stop leaves unregistered also registers-all. */
+/* Checks last-copy: committed rows stay on at least one disk. Also checks registers-all for the files that a stop
+ * leaves unregistered. */
 #include "protocol/limits.h"
 #include "sim/check/files/files.h"
 #include "sim/check/log/log.h"
@@ -25,12 +26,12 @@ static bool has_copy(struct check_pod *pod, const struct sim_rows *rows)
     return row < rows->holder_count;
 }
 
-/* On a disk that a pod has, whether it runs or not; `but`: not on this one's (NULL: on any). */
-static bool exists(const struct sim_checks *checks, const struct sim_rows *rows,
-                   const struct check_pod *but)
+/* Returns true if the disk of any pod except `excluded`, which may be NULL, has the rows. The pod need not be running. */
+static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim_rows *rows,
+                               const struct check_pod *excluded)
 {
     struct check_pod *pod = checks->pods;
-    while (pod != NULL && (pod == but || sim_pod_is_gone(pod->pod) || !has_copy(pod, rows))) {
+    while (pod != NULL && (pod == excluded || sim_pod_is_gone(pod->pod) || !has_copy(pod, rows))) {
         pod = pod->next;
     }
     return pod != NULL;
@@ -38,16 +39,16 @@ static bool exists(const struct sim_checks *checks, const struct sim_rows *rows,
 
 /* ---- Graceful stops ------------------------------------------------------------------------------- */
 
-/* State of a process. Times are true virtual time, unless they say otherwise. */
+/* State for one process. Times are true virtual time, unless noted otherwise. */
 struct stop {
-    rp_time_ns started_ns, began_ns; /* of the process, and of its stop */
-    rp_time_ns deadline_ns;          /* of the handover, by check_clock */
+    rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
+    rp_time_ns deadline_ns;          /* the handover's deadline, by check_clock */
     rp_time_ns busy_ns,
-        free_ns;            /* when a handover was last seen held up or at work, and when not */
+        free_ns; /* when the handover was last seen busy or blocked, and when unhindered */
     rp_time_ns verified_ns; /* end of the time for verification, by check_clock */
     bool has_used_its_time;
     bool has_given_time;  /* the handover lasted until verified_ns */
-    bool was_stranded;    /* at its deadline; see is_stranded */
+    bool was_stranded;    /* the result of is_stranded at the deadline */
     bool had_taker;       /* when the stop began, a peer could take the files */
     bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
 };
@@ -57,12 +58,13 @@ static bool hands_over(const struct check_pod *pod)
     return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
 }
 
-/* Whether `other` was stopping already when the stop of `pod` began. */
+/* Returns true if `other` was already stopping when the stop of `pod` began. */
 static bool was_leaving(const struct check_pod *other, const struct check_pod *pod)
 {
     const struct stop *own = pod->process_state[CHECK_COPIES];
-    const struct stop *its = other->process_state[CHECK_COPIES];
-    return other->process.is_open && other->process.is_stopping && its->began_ns <= own->began_ns;
+    const struct stop *other_stop = other->process_state[CHECK_COPIES];
+    return other->process.is_open && other->process.is_stopping &&
+           other_stop->began_ns <= own->began_ns;
 }
 
 /* A node that was stopping already may have relied on the copies of this one. */
@@ -83,13 +85,13 @@ static void note_end_of_peer(const struct check_pod *ended)
 static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
                              const struct stop *stop)
 {
-    const struct stop *its = other->process_state[CHECK_COPIES];
+    const struct stop *other_stop = other->process_state[CHECK_COPIES];
     unsigned weight = 0;
     for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
          row += 1) {
         struct rp_view path = rows->holders[row]->path;
         const struct check_damage *damage = check_store_damage(other, path);
-        if (damage != NULL && damage->at_ns >= its->started_ns) {
+        if (damage != NULL && damage->at_ns >= other_stop->started_ns) {
             weight = damage->at_ns > stop->began_ns
                          ? 2
                          : stop->has_given_time && check_store_is_exempt(other, path);
@@ -104,7 +106,7 @@ static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
     const struct stop *stop = pod->process_state[CHECK_COPIES];
     unsigned damage_weight = 0;
     if (!hands_over(pod)) {
-        return exists(pod->checks, rows, pod);
+        return exists_on_any_disk(pod->checks, rows, pod);
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other == pod || sim_pod_is_gone(other->pod) || was_leaving(other, pod)) {
@@ -171,7 +173,7 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
         check_clock(pod) + (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
 
-/* Whether all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
+/* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
 static bool is_cluster_free(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
@@ -217,9 +219,10 @@ static bool has_waited_idly(const struct check_pod *pod)
 static bool is_stranded(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        const struct stop *its = other->process_state[CHECK_COPIES];
+        const struct stop *other_stop = other->process_state[CHECK_COPIES];
         if (other->process.is_open && !other->process.is_stopping && hands_over(other) &&
-            check_has_catchup(other) && its->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
+            check_has_catchup(other) &&
+            other_stop->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
             sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
             return check_consensus_is_lost_gracefully(pod->checks);
         }
@@ -237,7 +240,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
                          pod->config->shutdown_timeout_ns >= IDLE_MAX_NS && is_stranded(pod);
 }
 
-/* Returns true after a violation: rows are lost if the disk goes with the pod. */
+/* Reports a file whose rows would be lost if the disk went with the pod. Returns true after a violation. */
 static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
@@ -286,7 +289,7 @@ static bool has_left_early(struct check_pod *pod)
                : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
-static void life_ends(struct check_pod *pod, bool is_crash)
+static void process_ends(struct check_pod *pod, bool is_crash)
 {
     struct rp_view names[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
@@ -362,7 +365,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         check_reached(pod, SIM_PROP_LAST_COPY);
         if (sim_rows_are_owed(version->parts[part]) &&
-            !exists(pod->checks, version->parts[part], NULL)) {
+            !exists_on_any_disk(pod->checks, version->parts[part], NULL)) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
                           "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
             return;
@@ -382,6 +385,6 @@ const struct checker checker_copies = {
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
-    .process_ends = life_ends,
+    .process_ends = process_ends,
     .removed = on_removed,
 };

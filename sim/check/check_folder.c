@@ -1,11 +1,13 @@
-/* own-folder: a node on another cluster's volume takes no part, nor does a copy while the original runs; and no other
- * data folder is refused. check_consensus.c judges the consensus messages of such a node. */
+/* Checks own-folder. A node on another cluster's volume must not take part, and neither may a node on a copied
+ * volume while the original runs. No other data folder may be refused. check_consensus.c judges the consensus
+ * messages of such nodes. */
 #include "sim/check/log/log.h"
 
-/* State for a life. */
+/* State for one process. */
 struct copied {
-    const struct sim_pod *original; /* it ran undisturbed when this life began; or NULL */
-    uint64_t original_life;
+    const struct sim_pod
+        *original; /* the owner of the copied volume, if it ran when this process began */
+    uint64_t original_incarnation;
 };
 
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen)
@@ -48,7 +50,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     const struct copied *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *original = copied->original;
     check_reached(pod, SIM_PROP_OWN_FOLDER);
-    if (seen->value != 0 && original != NULL && sim_pod_life(original) == copied->original_life &&
+    if (seen->value != 0 && original != NULL &&
+        sim_pod_life(original) == copied->original_incarnation &&
         sim_pod_running_original(pod->pod) == original) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "copy/ready",
                       "the node reports ready on a copy of the volume of %.*s, which still runs",

@@ -1,4 +1,4 @@
-/* Files that were flushed and that no manifest names: nothing-forgotten. */
+/* Checks nothing-forgotten: flushed files that no manifest lists. */
 #include "sim/check/files/files.h"
 
 static bool is_unregistered(const struct sim_rows *rows)
@@ -17,14 +17,14 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* State of a pod: it was looked at in this rest. */
-static void rest(struct check_pod *pod, struct check_idle *rest)
+/* The pod's state is a flag, which says that the pod takes part in the current check. */
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    bool *is_at_rest = pod->state[CHECK_FORGOTTEN];
-    *is_at_rest = rest->is_live;
+    bool *is_checked = pod->state[CHECK_FORGOTTEN];
+    *is_checked = idle->is_live;
 }
 
-static bool is_named(struct sim_checks *checks, const struct sim_rows *rows)
+static bool is_in_manifest(struct sim_checks *checks, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         const struct sim_version *holder = rows->holders[row];
@@ -43,11 +43,11 @@ static bool is_stranded(const struct check_pod *pod, const struct sim_version *v
     return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;
 }
 
-/* What the present life flushed is a matter of registers-all; what a hand put there, of nobody. */
+/* Flushes of the current process belong to registers-all. Files that the scenario put on the disk are ignored. */
 static bool is_forgotten(struct check_pod *pod, const struct sim_version *version)
 {
-    const bool *is_at_rest = pod->state[CHECK_FORGOTTEN];
-    return *is_at_rest && !is_stranded(pod, version) &&
+    const bool *is_checked = pod->state[CHECK_FORGOTTEN];
+    return *is_checked && !is_stranded(pod, version) &&
            check_store_holds(pod, version->path, version->sha256) &&
            sim_store_is_durable(sim_pod_store(pod->pod), version->path) &&
            !check_flush_is_owed(pod, version->path) && !check_store_is_exempt(pod, version->path);
@@ -64,7 +64,7 @@ static void check_forgotten(struct sim_checks *checks, const struct sim_version 
     }
 }
 
-static void rest_all(struct sim_checks *checks, bool is_live)
+static void on_all_idle(struct sim_checks *checks, bool is_live)
 {
     size_t cursor = 0;
     const struct sim_version *version;
@@ -72,7 +72,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     while (is_live && (version = sim_truth_next_version(truth, &cursor)) != NULL) {
         size_t part = 0;
         while (part < version->part_count &&
-               (version->parts[part]->is_deleted || is_named(checks, version->parts[part]))) {
+               (version->parts[part]->is_deleted || is_in_manifest(checks, version->parts[part]))) {
             part += 1;
         }
         if (part < version->part_count) {
@@ -80,14 +80,14 @@ static void rest_all(struct sim_checks *checks, bool is_live)
         }
     }
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        bool *is_at_rest = pod->state[CHECK_FORGOTTEN];
-        *is_at_rest = false;
+        bool *is_checked = pod->state[CHECK_FORGOTTEN];
+        *is_checked = false;
     }
 }
 
 const struct checker checker_forgotten = {
     .pod_bytes = sizeof(bool),
-    .idle = rest,
-    .idle_all = rest_all,
+    .idle = on_idle,
+    .idle_all = on_all_idle,
     .removed = on_removed,
 };

@@ -1,27 +1,27 @@
-/* What comes in on the connection of a pull, as the node's port sees it: what the ack really says, for
- * check_transfer.c, and how much of the body the node holds in memory (bounded-state). */
+/* Reads the bytes that arrive on the connection of a pull. It decodes the ack for check_transfer.c, and checks how
+ * much of the body the node holds in memory (bounded-state). */
 #include "protocol/limits.h"
 #include "sim/check/ack.h"
 #include "sim/check/common/checker.h"
 
-/* A longer ack is not read. An honest one has less than half of it. */
+/* A longer ack is not decoded. An honest one is less than half as long. */
 #define ACK_BYTES_MAX ((size_t)384)
-/* Received and not staged: an ack, and what waits for one write. */
+/* The limit for received bytes that are not staged yet: an ack, and the data of one write. */
 #define UNSTAGED_BYTES_MAX (UINT64_C(2) * RP_FRAME_LENGTH_MAX)
 
-/* The connection of one try. */
+/* The connection of one fetch. */
 struct intake {
     struct check_link link;
     struct rp_view path; /* borrowed from the paths of the run */
     uint64_t received_bytes;
-    uint8_t first[ACK_BYTES_MAX]; /* bytes that came */
+    uint8_t first[ACK_BYTES_MAX]; /* the first bytes received */
 };
 
-/* State for a life of a pod. */
+/* State for one process. */
 struct intakes {
     struct check_numbered conns;    /* struct intake */
-    struct rp_view dialed_path;     /* of the try whose connection is opened next; empty: none */
-    const struct intake *receiving; /* whose bytes came last; NULL: no try's */
+    struct rp_view dialed_path;     /* the path of the fetch that connects next, or empty */
+    const struct intake *receiving; /* the fetch that received bytes last, or NULL */
 };
 
 /* ---- Connections ------------------------------------------------------------------------------ */
@@ -64,7 +64,7 @@ static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node
 
 /* ---- The body --------------------------------------------------------------------------------- */
 
-/* invariants.md, bounded-state: a body goes to the disk as it comes. */
+/* invariants.md, bounded-state: a body is written to the disk as it arrives. */
 static void check_unstaged(struct check_pod *pod, const struct intake *intake)
 {
     const struct check_pull *pull = check_pull_of(pod, intake->path);
@@ -74,12 +74,12 @@ static void check_unstaged(struct check_pod *pod, const struct intake *intake)
     const struct sim_content *staged = sim_store_staged(sim_pod_store(pod->pod), intake->path,
                                                         rp_view_make(pull->sha256, RP_SHA256_HEX));
     uint64_t staged_bytes = staged == NULL ? 0 : staged->length_bytes;
-    uint64_t came_bytes = pull->offset_bytes + intake->received_bytes;
+    uint64_t arrived_bytes = pull->offset_bytes + intake->received_bytes;
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
-    if (came_bytes > staged_bytes + UNSTAGED_BYTES_MAX) {
+    if (arrived_bytes > staged_bytes + UNSTAGED_BYTES_MAX) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "received/not-staged",
                       "%llu bytes of %.*s were received and are not on the disk",
-                      (unsigned long long)(came_bytes - staged_bytes), CHECK_TEXT(intake->path));
+                      (unsigned long long)(arrived_bytes - staged_bytes), CHECK_TEXT(intake->path));
     }
 }
 
@@ -91,7 +91,7 @@ static struct rp_view first_bytes(const struct intake *intake)
     return rp_view_make(intake->first, is_full ? ACK_BYTES_MAX : (size_t)intake->received_bytes);
 }
 
-/* The bytes of a body are made only when somebody looks at them, so nothing is kept once the ack is whole. */
+/* Reading a body forces its bytes to be generated, so nothing is kept after the ack is complete. */
 static void keep_first(struct intake *intake, struct rp_chunk bytes)
 {
     struct rp_view kept = first_bytes(intake);
@@ -118,20 +118,20 @@ static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk
     intake->received_bytes += bytes.length_bytes;
 }
 
-/* wire.md 7 */
-static enum check_ack_says refusal_says(const struct rp_fetch_file_ack *ack)
+/* wire.md 7: two error texts mean that the peer does not have the file. */
+static enum check_ack_says classify_refusal(const struct rp_fetch_file_ack *ack)
 {
     bool is_absent = CHECK_IS_TEXT(ack->error, "file not in manifest") ||
                      CHECK_IS_TEXT(ack->error, "file not found on local backend");
     return is_absent ? CHECK_ACK_ABSENT : CHECK_ACK_REFUSED;
 }
 
-/* behaviour.md 6.2 */
-static enum check_ack_says ack_says(const struct check_pull *pull,
-                                    const struct rp_fetch_file_ack *ack)
+/* behaviour.md 6.2: an ok ack must repeat the requested offset, size and hash. */
+static enum check_ack_says classify_ack(const struct check_pull *pull,
+                                        const struct rp_fetch_file_ack *ack)
 {
     if (!CHECK_IS_TEXT(ack->status, "ok")) {
-        return refusal_says(ack);
+        return classify_refusal(ack);
     }
     bool is_as_asked = (uint64_t)ack->byte_offset == pull->offset_bytes &&
                        (uint64_t)ack->size_bytes == pull->size_bytes - pull->offset_bytes &&
@@ -162,7 +162,7 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
     if (check_ack_read(first_bytes(intakes->receiving), &arena, &ack)) {
-        pull->ack_says = ack_says(pull, &ack);
+        pull->ack_says = classify_ack(pull, &ack);
     }
     rp_arena_clear(&arena);
 }

@@ -1,22 +1,22 @@
-/* What an idle or stopped node keeps: no-leaks; of its staging files also atomic-publish, and of its
- * announcements outcome-accounting. */
+/* Checks no-leaks on idle and stopped nodes. Also checks atomic-publish for their staging files, and
+ * outcome-accounting for their announcements. */
 #include "sim/check/wire/wire.h"
 
-/* State for a pod, over all its lives. */
+/* State for a pod, across its processes. */
 struct staging {
     enum rp_release last_release;
-    size_t inherited_count; /* visible staging files that lives of another release left */
-    size_t leftover_count;  /* staging objects that lives before the present one left */
+    size_t inherited_count; /* visible staging files left by another release */
+    size_t leftover_count;  /* staging objects left by earlier processes */
 };
 
-/* State for a life of a pod: the fewest connections. */
+/* State for one process: the lowest number of open connections. */
 struct connections {
     bool has_low;
-    rp_time_ns since_ns;    /* when the present interval of samples began */
-    size_t low, low_before; /* in it, and in the one before */
+    rp_time_ns since_ns;    /* when the current sampling interval began */
+    size_t low, low_before; /* the minimum in this interval and in the previous one */
 };
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
     struct staging *staging = pod->state[CHECK_LEAKS];
     const struct sim_store *store = sim_pod_store(pod->pod);
@@ -29,9 +29,8 @@ static void life_begins(struct check_pod *pod)
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
-/* The fewest connections over a health interval or two: what comes and goes drops out, what nobody
- * closes stays. One-shot requests have a connection each until they end or time out; a node that has
- * seen many rotations always has some under way to peers that are gone. */
+/* Samples the minimum over one or two health intervals, which hides transient connections and keeps leaked ones.
+ * One-shot requests are subtracted, because after many rotations some are always under way to peers that are gone. */
 static void sample_connections(struct check_pod *pod)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
@@ -58,8 +57,8 @@ static size_t fewest_connections(const struct connections *connections)
     return connections->low < connections->low_before ? connections->low : connections->low_before;
 }
 
-/* A heartbeat to each of the others in every health interval, and one from each: a dial and an answer take
- * two round trips, so on a slow network some are always under way. */
+/* Each health interval has a heartbeat to and from each peer. A dial and an answer take two round trips, so on a
+ * slow network some are always under way. */
 static size_t exchange_bound(const struct check_pod *pod)
 {
     const struct sim_world *world = pod->checks->world;
@@ -68,12 +67,12 @@ static size_t exchange_bound(const struct check_pod *pod)
                     (pod->config->health_check_interval_ns + 1));
 }
 
-/* One forward connection of its own, and of each other member where it may have been taken for the
- * leader; all others are of exchanges, which come and go. */
+/* A node has one forwarding connection of its own. A current or former leader may also have one from each other
+ * member. All other connections are transient. */
 static size_t connection_bound(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
-    size_t bound = 2; /* one to a leader that was: it closes within its idle limit */
+    size_t bound = 2; /* One more may lead to a former leader, until its idle timeout. */
     bound += exchange_bound(pod);
     for (size_t index = 0; pod->process.was_leader && index < sim_world_pod_count(world);
          index += 1) {
@@ -97,7 +96,7 @@ static void check_connections(struct check_pod *pod)
 
 /* ---- Staging ---------------------------------------------------------------------------------- */
 
-/* `kept_count`: those that the node accounts for. */
+/* `kept_count` is the number of partial files that the node keeps on purpose. */
 static void check_staged(struct check_pod *pod, const char *what, uint64_t kept_count)
 {
     const struct staging *staging = pod->state[CHECK_LEAKS];
@@ -108,9 +107,9 @@ static void check_staged(struct check_pod *pod, const char *what, uint64_t kept_
     }
 }
 
-/* invariants.md, atomic-publish: what is staged is never listed. While a pull runs it may only be a
- * matter of time; on an idle node it stays. */
-static void check_shown(struct check_pod *pod)
+/* invariants.md, atomic-publish: staged files are never listed. The check waits for an idle node, where a visible
+ * one is permanent. */
+static void check_staging_hidden(struct check_pod *pod)
 {
     const struct staging *staging = pod->state[CHECK_LEAKS];
     size_t count = sim_store_plain_count(sim_pod_store(pod->pod));
@@ -120,9 +119,10 @@ static void check_shown(struct check_pod *pod)
     }
 }
 
-/* ---- When they are counted ---------------------------------------------------------------------- */
+/* ---- Idle and stopped nodes ------------------------------------------------------------------ */
 
-/* After STOPPED, before the node is freed. A stop that gave up a stuck disk has calls left. */
+/* Runs after RP_SEE_STOPPED and before the node is freed. A stop that gave up on a stuck disk still has open
+ * requests. */
 static void check_stopped(struct check_pod *pod)
 {
     struct rp_node *node = sim_pod_node(pod->pod);
@@ -144,7 +144,7 @@ static void check_stopped(struct check_pod *pod)
     }
 }
 
-static void life_ends(struct check_pod *pod, bool is_crash)
+static void process_ends(struct check_pod *pod, bool is_crash)
 {
     if (pod->process.is_open && !is_crash && pod->process.is_stopped) {
         check_stopped(pod);
@@ -157,10 +157,10 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     sample_connections(pod);
 }
 
-/* What waits for the next pull of a file is no leak as long as that file is missing. */
-static void rest(struct check_pod *pod, struct check_idle *rest)
+/* A partial download is not a leak as long as its file is missing. */
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    const struct rp_node_inspection *inspection = &rest->inspection;
+    const struct rp_node_inspection *inspection = &idle->inspection;
     uint64_t kept_count = inspection->kept_count;
     if (!inspection->is_idle) {
         return;
@@ -171,8 +171,8 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
         check_message_idle(pod);
     }
     check_staged(pod, "rest/staging",
-                 kept_count < rest->missing_count ? kept_count : rest->missing_count);
-    check_shown(pod);
+                 kept_count < idle->missing_count ? kept_count : idle->missing_count);
+    check_staging_hidden(pod);
     if (inspection->request_count != 0) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/requests",
                       "%zu requests are in flight on an idle node", inspection->request_count);
@@ -200,8 +200,8 @@ const struct checker checker_leaks = {
     .pod_bytes = sizeof(struct staging),
     .process_bytes = sizeof(struct connections),
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
-    .process_begins = life_begins,
-    .process_ends = life_ends,
-    .idle = rest,
+    .process_begins = process_begins,
+    .process_ends = process_ends,
+    .idle = on_idle,
     .finish = finish,
 };

@@ -1,39 +1,40 @@
-/* Whom the nodes list, and whom of them as healthy: lists-members.
+/* Checks lists-members: which members each node lists, and which of them it considers healthy.
  *
- * Who runs is known to the simulator. Who has left in good order counts as soon as the leader has heard its
- * goodbye: then the others can know as well. */
+ * The simulator knows which pods run. A graceful departure counts once the leader has received the leave notice,
+ * because then the other nodes can learn of it. */
 #include "protocol/limits.h"
 #include "sim/check/common/checker.h"
 
-/* For the leader to tell all others. */
+/* The leader gets this long to inform all other nodes. */
 #define SPREAD_NS (30 * RP_NS_PER_S)
 
-/* State for a life of a pod: whose goodbyes it took, and of whom it hears nothing. */
+/* State for one process: the leave notices that it accepted, and the peers that are silent. */
 struct members {
-    struct rp_table goodbyes; /* -> struct goodbye */
-    struct rp_table silences; /* -> struct silence */
+    struct rp_table leave_notices; /* struct leave_notice by node id */
+    struct rp_table silences;      /* struct silence by node id */
 };
 
-/* From the first heartbeat that did not reach a peer to the next news of it. */
+/* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
 struct silence {
     struct rp_view id;
     rp_time_ns since_ns; /* by check_clock */
 };
 
-struct goodbye {
+struct leave_notice {
     struct rp_view id;
     char nonce[RP_NONCE_HEX];
 };
 
-/* State for a pod: the goodbyes of its present or last life. Those of the life before may arrive during this one. */
-struct said {
-    struct rp_table nonces; /* -> struct rp_view */
+/* State for a pod: the leave notices that its current or last process sent. Notices of an earlier process may still
+ * arrive, and do not count. */
+struct sent_notices {
+    struct rp_table nonces; /* a set of struct rp_view */
 };
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
-    struct said *said = pod->state[CHECK_MEMBERS];
-    check_forget_all(&said->nonces);
+    struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
+    check_forget_all(&sent_notices->nonces);
 }
 
 /* ---- Silence ---------------------------------------------------------------------------------- */
@@ -46,14 +47,15 @@ static void end_silence(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-/* behaviour.md 9.4: the last heartbeat counts for some intervals, then checks fail; one more for where they fall. */
+/* behaviour.md 9.4: the last heartbeat stays valid for some intervals, and then health checks fail. One more
+ * interval allows for their phase. */
 static rp_time_ns silence_limit(const struct check_pod *pod)
 {
     return (RP_HEARTBEAT_INTERVALS + (rp_time_ns)pod->config->unhealthy_threshold + 1) *
            pod->config->health_check_interval_ns;
 }
 
-/* Releases that do not sign heartbeats are left out: no observation tells when one of theirs comes. */
+/* Releases that do not sign heartbeats are ignored, because no observation reports the arrival of their heartbeats. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0 || check_traits(pod)->heartbeat_auth != RP_HEARTBEAT_SIGNED ||
@@ -75,29 +77,30 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
-/* ---- Goodbyes --------------------------------------------------------------------------------- */
+/* ---- Leave notices --------------------------------------------------------------------------- */
 
-static bool is_goodbye(const struct rp_observation *seen)
+static bool is_leave_notice(const struct rp_observation *seen)
 {
     return CHECK_IS_TEXT(seen->code, "leave") && seen->sha256.length_bytes == RP_NONCE_HEX;
 }
 
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (is_goodbye(seen)) {
-        struct said *said = pod->state[CHECK_MEMBERS];
-        (void)check_record(&said->nonces, pod->checks->alloc, seen->sha256, sizeof(struct rp_view));
+    if (is_leave_notice(seen)) {
+        struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
+        (void)check_record(&sent_notices->nonces, pod->checks->alloc, seen->sha256,
+                           sizeof(struct rp_view));
     }
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     end_silence(pod, seen);
-    if (is_goodbye(seen)) {
+    if (is_leave_notice(seen)) {
         struct members *members = pod->process_state[CHECK_MEMBERS];
-        struct goodbye *goodbye =
-            check_record(&members->goodbyes, &pod->memory.alloc, seen->peer_id, sizeof *goodbye);
-        memcpy(goodbye->nonce, seen->sha256.bytes, sizeof goodbye->nonce);
+        struct leave_notice *leave_notice = check_record(
+            &members->leave_notices, &pod->memory.alloc, seen->peer_id, sizeof *leave_notice);
+        memcpy(leave_notice->nonce, seen->sha256.bytes, sizeof leave_notice->nonce);
     }
 }
 
@@ -107,7 +110,7 @@ static struct check_pod *leader_of(const struct sim_checks *checks)
     return leader == NULL ? NULL : check_pod_numbered(checks, sim_pod_number(leader));
 }
 
-/* The last life of the pod said goodbye to the present leader, and no other life came. */
+/* Returns true if the pod's last process sent a leave notice to the current leader, and the pod has stayed down. */
 static bool has_left(const struct check_pod *leader, const struct check_pod *pod)
 {
     if (leader == NULL || sim_pod_state(pod->pod) != SIM_POD_DOWN || pod->was_killed ||
@@ -115,16 +118,17 @@ static bool has_left(const struct check_pod *leader, const struct check_pod *pod
         return false;
     }
     const struct members *members = leader->process_state[CHECK_MEMBERS];
-    const struct said *said = pod->state[CHECK_MEMBERS];
+    const struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
     struct rp_view name = sim_pod_goes_by(pod->pod);
-    const struct goodbye *goodbye = rp_table_get(&members->goodbyes, name);
-    return goodbye != NULL && sim_pod_means(leader->pod, name) == pod->pod &&
-           rp_table_get(&said->nonces, rp_view_make(goodbye->nonce, RP_NONCE_HEX)) != NULL;
+    const struct leave_notice *leave_notice = rp_table_get(&members->leave_notices, name);
+    return leave_notice != NULL && sim_pod_means(leader->pod, name) == pod->pod &&
+           rp_table_get(&sent_notices->nonces, rp_view_make(leave_notice->nonce, RP_NONCE_HEX)) !=
+               NULL;
 }
 
-/* ---- At rest ---------------------------------------------------------------------------------- */
+/* ---- Idle nodes ------------------------------------------------------------------------------ */
 
-static bool is_there(struct check_pod *pod, struct check_pod *other)
+static bool is_reachable(struct check_pod *pod, struct check_pod *other)
 {
     return sim_pod_state(other->pod) == SIM_POD_UP && check_manifest_of(other) != NULL &&
            !sim_world_is_outside(pod->checks->world, other->pod) &&
@@ -137,16 +141,16 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
     struct rp_view id = sim_pod_goes_by(other->pod);
     enum rp_peer_state state = rp_node_lists(sim_pod_node(pod->pod), id);
     bool is_listed = state != RP_PEER_UNKNOWN && state != RP_PEER_LEAVING;
-    if (!is_listed && is_there(pod, other)) {
+    if (!is_listed && is_reachable(pod, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unlisted",
                       "%.*s runs, and is not in the list of members", CHECK_TEXT(id));
-    } else if (sim_pod_has_twin(other->pod) && is_there(pod, other) &&
+    } else if (sim_pod_has_twin(other->pod) && is_reachable(pod, other) &&
                (sim_pod_means(pod->pod, id) != other->pod ||
                 rp_view_equal(id, sim_pod_goes_by(pod->pod)))) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/namesake",
                       "%.*s runs, and its name stands for another pod in the list of members",
                       CHECK_TEXT(sim_pod_name(other->pod)));
-    } else if (state != RP_PEER_HEALTHY && is_there(pod, other)) {
+    } else if (state != RP_PEER_HEALTHY && is_reachable(pod, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
                       "%.*s runs, and does not count as healthy", CHECK_TEXT(id));
     } else if (is_listed && has_left(leader, other)) {
@@ -156,7 +160,8 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
     }
 }
 
-/* behaviour.md 9.2: where there is room, `current` knows each node of its table, also one that it once had to leave out. */
+/* behaviour.md 9.2: if its registry has room, `current` knows each node of the manifest, even one that did not fit
+ * earlier. */
 static void check_all_known(struct check_pod *pod, size_t peer_count)
 {
     size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
@@ -167,15 +172,15 @@ static void check_all_known(struct check_pod *pod, size_t peer_count)
     }
 }
 
-/* A full registry leaves some out (behaviour.md 9.2). */
-static void rest(struct check_pod *pod, struct check_idle *rest)
+/* Large clusters are skipped, because a full registry omits some nodes (behaviour.md 9.2). */
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    if (!rest->is_live || rp_manifest_node_count(check_manifest_of(pod)) >= RP_PEER_COUNT_MAX) {
+    if (!idle->is_live || rp_manifest_node_count(check_manifest_of(pod)) >= RP_PEER_COUNT_MAX) {
         return;
     }
     const struct check_pod *leader = leader_of(pod->checks);
     check_reached(pod, SIM_PROP_LISTS_MEMBERS);
-    check_all_known(pod, rest->inspection.peer_count);
+    check_all_known(pod, idle->inspection.peer_count);
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other != pod) {
             check_other(pod, leader, other);
@@ -185,11 +190,11 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 
 const struct checker checker_members = {
     .process_bytes = sizeof(struct members),
-    .pod_bytes = sizeof(struct said),
+    .pod_bytes = sizeof(struct sent_notices),
     .on[RP_SEE_PEER] = end_silence,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-    .process_begins = life_begins,
-    .idle = rest,
+    .process_begins = process_begins,
+    .idle = on_idle,
 };

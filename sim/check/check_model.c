@@ -1,28 +1,29 @@
-/* Manifests against the model (model.h): manifest-agreement, callback-order, apply-deterministic.
+/* Compares manifests with the model (model.h): manifest-agreement, callback-order and apply-deterministic.
  *
- * Each release has a model. It applies a command with the first node that does, and that node's manifest is compared
- * with it where the command has touched it. What came of the command is kept, and held against each later node: the
- * verdict and the callbacks. Their manifests have the digest of the first (check_manifest.c).
+ * Each release has a model. It applies a command together with the first node that does, and that node's manifest is
+ * compared with it wherever the command made changes. The verdict and the callbacks are kept, and compared with
+ * those of each later node. check_manifest.c ensures that later nodes have the digest of the first.
  *
- * A model cannot follow where its release skips a part of the log: by the snapshot of another release, or in another
- * history. It then begins anew from the manifest of a node. */
+ * A model cannot follow when its release skips part of the log, through a snapshot of another release or in a new
+ * history. It then restarts from the manifest of a node. */
 #include "protocol/base/error.h"
 #include "sim/check/common/checker.h"
 #include "sim/check/model.h"
 
-/* The state of a manifest, in short. */
-struct footing {
+/* A summary of a manifest's state. */
+struct summary {
     uint64_t index;
     struct rp_digest digest;
-    uint64_t heritage; /* a hash of what the digest leaves out because releases differ in it */
+    uint64_t
+        release_hash; /* a hash of the state that differs between releases, which the digest omits */
 };
 
-/* What came of a command on the footing of the outcome before it. */
+/* The result of a command that was applied to the state of the previous outcome. */
 struct outcome {
-    struct footing footing;
-    size_t change_end; /* in the model's changes */
+    struct summary summary;
+    size_t change_end; /* end of its callbacks in the model's `changes` */
     bool is_refused;
-    bool is_beginning; /* of no command: the model began with this state */
+    bool is_beginning; /* the model started from this state, without a command */
 };
 
 struct history {
@@ -36,35 +37,35 @@ struct histories {
     struct history of[RP_RELEASE_COUNT];
 };
 
-/* State for a life of a pod: the command that it applies. */
+/* State for one process: the command that it is applying. */
 struct applying {
     bool is_open;
     struct model_command command; /* its bytes are borrowed until it is applied */
-    struct footing before;
-    struct model_change *told; /* its callbacks so far */
-    size_t told_count, told_max;
+    struct summary before;
+    struct model_change *callbacks; /* its callbacks so far */
+    size_t callback_count, callback_max;
 };
 
 /* ---- Histories -------------------------------------------------------------------------------- */
 
-static struct footing footing_of(const struct rp_manifest *manifest)
+static struct summary summarize(const struct rp_manifest *manifest)
 {
     const struct rp_node_record *compactor = rp_manifest_active_compactor(manifest);
     uint64_t forgotten_index = rp_manifest_forgotten_index(manifest);
-    return (struct footing){
+    return (struct summary){
         .index = rp_manifest_applied_index(manifest),
         .digest = rp_manifest_digest(manifest),
-        .heritage =
+        .release_hash =
             compactor == NULL ? forgotten_index : model_hash_on(forgotten_index, compactor->id),
     };
 }
 
-static bool is_same_footing(const struct check_pod *pod, const struct footing *left,
-                            const struct footing *right)
+static bool is_same_summary(const struct check_pod *pod, const struct summary *left,
+                            const struct summary *right)
 {
     bool is_mixed = (pod->checks->releases & (pod->checks->releases - 1)) != 0;
     return left->index == right->index && check_is_same_digest(left->digest, right->digest) &&
-           (!is_mixed || left->heritage == right->heritage);
+           (!is_mixed || left->release_hash == right->release_hash);
 }
 
 static void add_outcome(struct history *history, struct outcome outcome)
@@ -85,26 +86,26 @@ static struct history *history_of(struct check_pod *pod)
     return history;
 }
 
-static const struct footing *present_footing(const struct history *history)
+static const struct summary *current_summary(const struct history *history)
 {
-    return &history->outcomes[history->count - 1].footing;
+    return &history->outcomes[history->count - 1].summary;
 }
 
-/* NULL: the model never stood there. */
+/* Returns NULL if the model has never been in this state. */
 static const struct outcome *outcome_at(const struct check_pod *pod, const struct history *history,
-                                        const struct footing *footing)
+                                        const struct summary *summary)
 {
     size_t low = 0, high = history->count - 1;
     while (low < high) {
         size_t middle = low + (high - low) / 2;
-        if (history->outcomes[middle].footing.index < footing->index) {
+        if (history->outcomes[middle].summary.index < summary->index) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
     const struct outcome *outcome = &history->outcomes[low];
-    return is_same_footing(pod, &outcome->footing, footing) ? outcome : NULL;
+    return is_same_summary(pod, &outcome->summary, summary) ? outcome : NULL;
 }
 
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
@@ -113,9 +114,9 @@ static void on_history_changed(struct check_pod *pod, const struct rp_manifest *
     memset(pod->checks->state[CHECK_MODEL], 0, sizeof(struct histories));
 }
 
-/* ---- Beginning anew --------------------------------------------------------------------------- */
+/* ---- Restarting from a manifest -------------------------------------------------------------- */
 
-static void take_files(struct model *model, const struct rp_manifest *manifest)
+static void load_files(struct model *model, const struct rp_manifest *manifest)
 {
     struct check_files files;
     check_files_begin(&files, manifest);
@@ -124,43 +125,44 @@ static void take_files(struct model *model, const struct rp_manifest *manifest)
     }
 }
 
-/* NULL: the role is vacant. */
+/* Returns NULL if the role is vacant. */
 static const struct model_node *holder_in(const struct model *model,
                                           const struct rp_node_record *holder)
 {
     return holder == NULL ? NULL : rp_table_get(&model->nodes.by_id, holder->id);
 }
 
-static void take_nodes(struct model *model, const struct rp_manifest *manifest)
+static void load_nodes(struct model *model, const struct rp_manifest *manifest)
 {
     const struct rp_node_record *record = NULL;
     struct rp_view cursor = rp_view_make(NULL, 0);
     while (rp_manifest_node_page(manifest, cursor, &record, 1) == 1) {
         model_take_node(model, record);
-        cursor = record->id; /* the manifest keeps it through this call */
+        cursor = record->id; /* The manifest keeps the record alive. */
         rp_node_record_release(record);
     }
     model->nodes.primary_writer = holder_in(model, rp_manifest_primary_writer(manifest));
     model->nodes.active_compactor = holder_in(model, rp_manifest_active_compactor(manifest));
 }
 
-/* Not in the middle of a merge, since a manifest does not say how many files an output waits for. */
+/* Restarts the model from the manifest. That is impossible during a merge, because a manifest does not say how many
+ * files an output waits for. */
 static void catch_up(struct history *history, const struct rp_manifest *manifest)
 {
-    const struct footing footing = footing_of(manifest);
-    if (footing.index > present_footing(history)->index &&
+    const struct summary summary = summarize(manifest);
+    if (summary.index > current_summary(history)->index &&
         rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0)) == NULL) {
-        model_begin_anew(&history->model);
-        take_files(&history->model, manifest);
-        take_nodes(&history->model, manifest);
-        history->model.nodes.changed_index = footing.index;
-        add_outcome(history, (struct outcome){.footing = footing, .is_beginning = true});
+        model_reset(&history->model);
+        load_files(&history->model, manifest);
+        load_nodes(&history->model, manifest);
+        history->model.nodes.changed_index = summary.index;
+        add_outcome(history, (struct outcome){.summary = summary, .is_beginning = true});
     }
 }
 
 /* ---- States ----------------------------------------------------------------------------------- */
 
-/* A manifest that is compared, and what is broken if it differs. */
+/* A manifest under comparison, and the violation to report if it differs. */
 struct comparison {
     struct check_pod *pod;
     const struct rp_manifest *manifest;
@@ -169,7 +171,8 @@ struct comparison {
     const char *what;
 };
 
-static void differs(const struct comparison *comparison, const char *how, struct rp_view name)
+static void report_difference(const struct comparison *comparison, const char *how,
+                              struct rp_view name)
 {
     check_violate(comparison->pod, comparison->property, comparison->what,
                   "at log entry %llu the manifest is not what the commands give: %s%.*s",
@@ -177,7 +180,7 @@ static void differs(const struct comparison *comparison, const char *how, struct
                   CHECK_TEXT(name));
 }
 
-/* NULL: they agree. */
+/* Describes the difference, or returns NULL if the entries agree. */
 static const char *entry_difference(const struct model_file *file,
                                     const struct rp_file_entry *entry)
 {
@@ -191,8 +194,8 @@ static const char *entry_difference(const struct model_file *file,
     return entry->lsn != file->lsn ? "it has another LSN for " : NULL;
 }
 
-static const char *fate_difference(const struct comparison *comparison,
-                                   const struct model_file *file, struct rp_view path)
+static const char *merge_state_difference(const struct comparison *comparison,
+                                          const struct model_file *file, struct rp_view path)
 {
     const struct rp_manifest *manifest = comparison->manifest;
     const struct rp_view successor =
@@ -213,9 +216,9 @@ static void compare_file(const struct comparison *comparison, const struct sim_p
 {
     const struct model_file *file = model_file(comparison->model, path);
     const char *how = entry_difference(file, rp_manifest_file(comparison->manifest, path->text));
-    how = how != NULL ? how : fate_difference(comparison, file, path->text);
+    how = how != NULL ? how : merge_state_difference(comparison, file, path->text);
     if (how != NULL) {
-        differs(comparison, how, path->text);
+        report_difference(comparison, how, path->text);
     }
 }
 
@@ -237,21 +240,21 @@ static void compare_nodes(const struct comparison *comparison)
     size_t cursor = 0;
     for (const struct model_node *node; (node = rp_table_next(&model->nodes.by_id, &cursor));) {
         if (!is_node(node, rp_manifest_node(manifest, node->id))) {
-            differs(comparison, "it has another record, or none, of ", node->id);
+            report_difference(comparison, "it has another record, or none, of ", node->id);
         }
     }
     if (rp_manifest_node_count(manifest) != rp_table_count(&model->nodes.by_id) ||
         holder_in(model, rp_manifest_primary_writer(manifest)) != model->nodes.primary_writer ||
         holder_in(model, rp_manifest_active_compactor(manifest)) != model->nodes.active_compactor) {
-        differs(comparison, "it has other nodes or roles", rp_view_text(""));
+        report_difference(comparison, "it has other nodes or roles", rp_view_text(""));
     }
 }
 
-static void compare_memory(const struct comparison *comparison)
+static void compare_deletions(const struct comparison *comparison)
 {
     if (model_remembers(comparison->model) &&
         rp_manifest_forgotten_index(comparison->manifest) != 0) {
-        differs(comparison, "it has forgotten deletions", rp_view_text(""));
+        report_difference(comparison, "it has forgotten deletions", rp_view_text(""));
     }
 }
 
@@ -265,17 +268,17 @@ static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, str
     applying->is_open = manifest != NULL;
     if (applying->is_open) {
         applying->command = (struct model_command){.index = index, .bytes = command};
-        applying->before = footing_of(manifest);
-        applying->told_count = 0;
+        applying->before = summarize(manifest);
+        applying->callback_count = 0;
     }
 }
 
-static void on_told(struct check_pod *pod, const struct rp_observation *seen)
+static void on_callback(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct applying *applying = pod->process_state[CHECK_MODEL];
     if (applying->is_open) {
-        *SIM_APPEND_IN(&pod->memory.alloc, applying->told, applying->told_count,
-                       applying->told_max) = (struct model_change){
+        *SIM_APPEND_IN(&pod->memory.alloc, applying->callbacks, applying->callback_count,
+                       applying->callback_max) = (struct model_change){
             seen->kind, check_path_number(pod, seen->path), model_hash(seen->sha256), seen->lsn};
     }
 }
@@ -290,19 +293,20 @@ static void check_callbacks(struct check_pod *pod, const struct model *model,
                             const struct outcome *outcome)
 {
     const struct applying *applying = pod->process_state[CHECK_MODEL];
-    size_t told = 0, owed = outcome[-1].change_end;
-    while (told < applying->told_count && owed < outcome->change_end &&
-           is_same_change(&applying->told[told], &model->changes[owed])) {
-        told += 1;
-        owed += 1;
+    size_t made = 0, expected = outcome[-1].change_end;
+    while (made < applying->callback_count && expected < outcome->change_end &&
+           is_same_change(&applying->callbacks[made], &model->changes[expected])) {
+        made += 1;
+        expected += 1;
     }
-    bool is_untold = owed < outcome->change_end;
-    if (is_untold || told < applying->told_count) {
-        uint32_t number = is_untold ? model->changes[owed].path : applying->told[told].path;
+    bool is_missed = expected < outcome->change_end;
+    if (is_missed || made < applying->callback_count) {
+        uint32_t number =
+            is_missed ? model->changes[expected].path : applying->callbacks[made].path;
         check_violate(pod, SIM_PROP_CALLBACK_ORDER, "applied/callbacks",
-                      is_untold ? "log entry %llu changes %.*s, and the node is not told so in turn"
+                      is_missed ? "log entry %llu changes %.*s, and the node is not told so in turn"
                                 : "log entry %llu does less to %.*s than the node is told",
-                      (unsigned long long)outcome->footing.index,
+                      (unsigned long long)outcome->summary.index,
                       CHECK_TEXT(sim_paths_at(pod->checks->paths, number)->text));
     }
 }
@@ -318,7 +322,7 @@ static void check_outcome(struct check_pod *pod, const struct model *model,
         check_violate(pod, SIM_PROP_MANIFEST_AGREEMENT, "applied/verdict",
                       outcome->is_refused ? "the node takes log entry %llu, which is to be refused"
                                           : "the node refuses log entry %llu, which is valid",
-                      (unsigned long long)outcome->footing.index);
+                      (unsigned long long)outcome->summary.index);
     }
 }
 
@@ -333,12 +337,12 @@ static void check_touched(struct check_pod *pod, const struct rp_manifest *manif
         }
     }
     if (rp_manifest_file_count(manifest) != model->counts.file_count) {
-        differs(&comparison, "it has another number of files", rp_view_text(""));
+        report_difference(&comparison, "it has another number of files", rp_view_text(""));
     }
     if (model->nodes.changed_index == rp_manifest_applied_index(manifest)) {
         compare_nodes(&comparison);
     }
-    compare_memory(&comparison);
+    compare_deletions(&comparison);
 }
 
 static void apply_first(struct check_pod *pod, const struct rp_manifest *manifest,
@@ -346,8 +350,7 @@ static void apply_first(struct check_pod *pod, const struct rp_manifest *manifes
 {
     const struct applying *applying = pod->process_state[CHECK_MODEL];
     bool is_taken = model_apply(&history->model, &applying->command);
-    add_outcome(history,
-                (struct outcome){.footing = footing_of(manifest), .is_refused = !is_taken});
+    add_outcome(history, (struct outcome){.summary = summarize(manifest), .is_refused = !is_taken});
     check_outcome(pod, &history->model, &history->outcomes[history->count - 1]);
     check_touched(pod, manifest, &history->model);
     if (is_taken && history->model.has_replay && history->model.rules->has_merges) {
@@ -357,15 +360,15 @@ static void apply_first(struct check_pod *pod, const struct rp_manifest *manifes
     }
 }
 
-/* A node on another footing has diverged, which is told by its digest. */
+/* A node in another state has diverged, which check_manifest.c reports from its digest. */
 static void apply_again(struct check_pod *pod, const struct rp_manifest *manifest,
                         const struct history *history)
 {
     const struct applying *applying = pod->process_state[CHECK_MODEL];
-    const struct footing after = footing_of(manifest);
+    const struct summary after = summarize(manifest);
     const struct outcome *outcome = outcome_at(pod, history, &after);
     if (outcome != NULL && !outcome->is_beginning &&
-        is_same_footing(pod, &outcome[-1].footing, &applying->before)) {
+        is_same_summary(pod, &outcome[-1].summary, &applying->before)) {
         check_outcome(pod, &history->model, outcome);
     }
 }
@@ -380,11 +383,11 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
         return;
     }
     struct history *history = history_of(pod);
-    const struct footing *present = present_footing(history);
+    const struct summary *present = current_summary(history);
     applying->command.is_refused_by_node = seen->error != 0;
     if (applying->command.index <= present->index) {
         apply_again(pod, manifest, history);
-    } else if (is_same_footing(pod, present, &applying->before)) {
+    } else if (is_same_summary(pod, present, &applying->before)) {
         apply_first(pod, manifest, history);
     } else if (applying->before.index > present->index) {
         catch_up(history, manifest);
@@ -393,7 +396,7 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- Snapshots -------------------------------------------------------------------------------- */
 
-/* The model may be ahead of the snapshot: what has not changed since is compared. */
+/* The model may be ahead of the snapshot, so only the parts that have not changed since are compared. */
 static void check_restored(struct check_pod *pod, const struct rp_manifest *manifest,
                            const struct model *model)
 {
@@ -410,7 +413,7 @@ static void check_restored(struct check_pod *pod, const struct rp_manifest *mani
     if (model->nodes.changed_index <= index) {
         compare_nodes(&comparison);
     }
-    compare_memory(&comparison);
+    compare_deletions(&comparison);
 }
 
 static void on_restored(struct check_pod *pod, const struct rp_observation *seen)
@@ -420,8 +423,8 @@ static void on_restored(struct check_pod *pod, const struct rp_observation *seen
         return;
     }
     struct history *history = history_of(pod);
-    const struct footing footing = footing_of(manifest);
-    if (footing.index != 0 && outcome_at(pod, history, &footing) != NULL) {
+    const struct summary summary = summarize(manifest);
+    if (summary.index != 0 && outcome_at(pod, history, &summary) != NULL) {
         check_restored(pod, manifest, &history->model);
     } else {
         catch_up(history, manifest);
@@ -431,9 +434,9 @@ static void on_restored(struct check_pod *pod, const struct rp_observation *seen
 const struct checker checker_model = {
     .cluster_bytes = sizeof(struct histories),
     .process_bytes = sizeof(struct applying),
-    .on[RP_SEE_FILE_WAITS] = on_told,
-    .on[RP_SEE_FILE_REGISTERED] = on_told,
-    .on[RP_SEE_FILE_DELETED] = on_told,
+    .on[RP_SEE_FILE_WAITS] = on_callback,
+    .on[RP_SEE_FILE_REGISTERED] = on_callback,
+    .on[RP_SEE_FILE_DELETED] = on_callback,
     .on[RP_SEE_APPLIED] = on_applied,
     .on[RP_SEE_RESTORED] = on_restored,
     .command = on_command,

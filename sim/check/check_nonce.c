@@ -1,31 +1,31 @@
-/* How many nonces a node of `current` remembers (wire.md 8.5): no-replay, bounded-state.
+/* Checks the size of the nonce cache of `current` (wire.md 8.5): no-replay and bounded-state.
  *
- * It needs one for each accepted request whose stamp is still good. With fewer, a replay would pass, whether or not
- * anybody tries one; with more, its memory grows with its age. */
+ * The node needs one nonce for each accepted request whose timestamp is still valid. With fewer, a replay would
+ * succeed, whether or not an attacker tries one. With more, its memory would grow without bound. */
 #include "sim/check/wire/wire.h"
 
-/* For so long a nonce may outlast its stamp. */
+/* A nonce may be kept this long after its timestamp has expired. */
 #define SWEEP_S 60
-/* The nonces are counted after so many requests, plus half as many as are remembered. */
+/* The nonces are counted after this many requests, plus half the size of the cache. */
 #define PAUSE_COUNT 16u
 
-/* Requests that were accepted one after the other, with one stamp. */
+/* Consecutive accepted requests with the same timestamp. */
 struct run {
     int64_t stamp_s;
     uint64_t count;
 };
 
-/* State for a life of a pod. */
+/* State for one process. */
 struct nonces {
-    struct run *runs; /* of the life's memory */
+    struct run *runs; /* in the memory of the process */
     size_t run_count, run_max;
     uint64_t due_count;    /* requests until the next count */
-    uint32_t count_max;    /* as configured when this life began */
-    int64_t latest_wall_s; /* the highest that its clock showed at a request */
+    uint32_t count_max;    /* as configured when the process began */
+    int64_t latest_wall_s; /* the latest time that the node's clock showed at a request */
     bool was_set_back;
 };
 
-static int64_t look_at_clock(struct check_pod *pod)
+static int64_t sample_wall_clock(struct check_pod *pod)
 {
     struct nonces *nonces = pod->process_state[CHECK_NONCE];
     int64_t wall_s = sim_pod_wall_s(pod->pod);
@@ -68,25 +68,25 @@ static uint64_t count_since(const struct nonces *nonces, int64_t stamp_s)
     return count;
 }
 
-/* What was too old once may be forgotten, though the clock was set back since. */
+/* A nonce that has expired once may be forgotten, even if the clock was set back since. */
 static void check_count(struct check_pod *pod, const struct rp_node *node, int64_t wall_s)
 {
     struct nonces *nonces = pod->process_state[CHECK_NONCE];
     drop_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
-    uint64_t least = count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
+    uint64_t count_min = count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
     uint64_t recent = count_since(nonces, INT64_MIN);
-    uint64_t most = recent < nonces->count_max ? recent : nonces->count_max;
+    uint64_t count_limit = recent < nonces->count_max ? recent : nonces->count_max;
     size_t count = rp_node_nonce_count(node);
-    nonces->due_count = PAUSE_COUNT + most / 2;
+    nonces->due_count = PAUSE_COUNT + count_limit / 2;
     check_reached(pod, SIM_PROP_BOUNDED_STATE);
-    if (count < least) {
+    if (count < count_min) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "nonces/forgotten",
                       "%zu nonces are remembered of %llu accepted requests that are still fresh",
-                      count, (unsigned long long)least);
-    } else if (count > most) {
+                      count, (unsigned long long)count_min);
+    } else if (count > count_limit) {
         check_violate(pod, SIM_PROP_BOUNDED_STATE, "nonces/kept",
                       "%zu nonces are remembered; the limit is %llu", count,
-                      (unsigned long long)most);
+                      (unsigned long long)count_limit);
     }
 }
 
@@ -97,7 +97,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     if (node == NULL || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
         return;
     }
-    int64_t wall_s = look_at_clock(pod);
+    int64_t wall_s = sample_wall_clock(pod);
     add_stamp(pod, (int64_t)seen->value);
     nonces->due_count -= 1;
     if (nonces->due_count == 0) {
@@ -108,7 +108,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    (void)look_at_clock(pod);
+    (void)sample_wall_clock(pod);
 }
 
 bool check_nonce_may_refuse(const struct check_pod *pod)
@@ -118,7 +118,7 @@ bool check_nonce_may_refuse(const struct check_pod *pod)
                                                            SWEEP_S) >= nonces->count_max;
 }
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
     struct nonces *nonces = pod->process_state[CHECK_NONCE];
     nonces->count_max = pod->config->nonce_count_max;
@@ -130,5 +130,5 @@ const struct checker checker_nonce = {
     .process_bytes = sizeof(struct nonces),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,
-    .process_begins = life_begins,
+    .process_begins = process_begins,
 };

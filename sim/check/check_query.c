@@ -1,24 +1,24 @@
-/* The number of files that a node of `current` says it lacks, as in its metrics: query-complete.
+/* Checks query-complete for the number of missing files that a node of `current` reports, as in its metrics.
  *
- * The node is asked when its walk has ended, at each query of the story, and at rest. Its answer must lie between two
- * counts over its own manifest: of the files whose rows it cannot believe to have, and of those whose rows it need not
- * know to have. Where nothing is under way or damaged, the two are equal. */
+ * The node is asked when its walk ends, at each query of the scenario, and when the cluster is idle. Its answer must
+ * lie between two counts over its own manifest: the files that it certainly knows to be missing, and those that it
+ * may believe to be missing. The two are equal unless a file is being fetched or is damaged. */
 #include "sim/check/files/files.h"
 
-/* State for a life of a pod. */
-struct asking {
-    bool is_due;          /* before the node's next step */
-    uint64_t ready_index; /* applied when it first became ready */
-    uint32_t damage_rank; /* of the pod by then */
+/* State for one process. */
+struct query_state {
+    bool is_due;          /* ask before the node's next step */
+    uint64_t ready_index; /* the applied index when the node first became ready */
+    uint32_t damage_rank; /* the pod's damage rank at that time */
 };
 
 struct bounds {
-    uint64_t least_count, most_count;
+    uint64_t count_min, count_max;
 };
 
-/* ---- What the node can know -------------------------------------------------------------------- */
+/* ---- The node's knowledge -------------------------------------------------------------------- */
 
-/* Neither the file is on the disk nor all that was merged into it, and no hand took them unseen. */
+/* Returns true if the disk has neither the file nor all of its sources, and no fault removed them unnoticed. */
 static bool is_surely_missing(struct check_pod *pod, const struct sim_version *version)
 {
     if (check_stored(pod, version->path) != NULL || check_store_is_exempt(pod, version->path)) {
@@ -32,7 +32,7 @@ static bool is_surely_missing(struct check_pod *pod, const struct sim_version *v
     return version->source_count == 0;
 }
 
-/* Intact, and the node is not about to look at it. */
+/* Returns true if the file is intact and the node is not about to verify it. */
 static bool is_surely_here(struct check_pod *pod, const struct sim_version *version)
 {
     const struct check_path *record = check_path_find(pod, version->path);
@@ -41,18 +41,18 @@ static bool is_surely_here(struct check_pod *pod, const struct sim_version *vers
            check_store_holds(pod, version->path, version->sha256);
 }
 
-/* Catch-up looks at no file that is merged away by its end. After damage the node may have given a copy up for a merged
- * file that is gone again. */
+/* Catch-up skips files that are merged away before it ends. After damage, the node may have dropped a copy in favour
+ * of a merged file that is gone again. */
 static bool may_stand_in(struct check_pod *pod, const struct sim_version *source)
 {
-    const struct asking *asking = pod->process_state[CHECK_QUERY];
+    const struct query_state *query_state = pod->process_state[CHECK_QUERY];
     const struct rp_file_entry *replaced =
         rp_manifest_replaced(check_manifest_of(pod), source->path);
-    return replaced != NULL && replaced->lsn > asking->ready_index &&
-           pod->damage_rank == asking->damage_rank;
+    return replaced != NULL && replaced->lsn > query_state->ready_index &&
+           pod->damage_rank == query_state->damage_rank;
 }
 
-/* behaviour.md 12.1: in the file itself, or in all that were merged into it. */
+/* behaviour.md 12.1: queries read the rows from the file itself, or from all files that were merged into it. */
 static bool is_surely_read(struct check_pod *pod, const struct sim_version *version)
 {
     if (is_surely_here(pod, version)) {
@@ -67,7 +67,7 @@ static bool is_surely_read(struct check_pod *pod, const struct sim_version *vers
     return sim_version_is_merge(version);
 }
 
-/* Has it looked at each file of its manifest, but for those in its queue? */
+/* Returns true if the node has checked each file of its manifest, except those in its queue. */
 static bool knows_its_disk(struct check_pod *pod)
 {
     struct rp_node_inspection inspection;
@@ -90,11 +90,11 @@ static void count_entry(struct check_pod *pod, const struct rp_file_entry *entry
     const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
     bool is_known = version != NULL && version->is_known &&
                     version->length_bytes == (uint64_t)entry->size_bytes;
-    bounds->least_count += is_known && is_surely_missing(pod, version);
-    bounds->most_count += !(is_known && knows_disk && is_surely_read(pod, version));
+    bounds->count_min += is_known && is_surely_missing(pod, version);
+    bounds->count_max += !(is_known && knows_disk && is_surely_read(pod, version));
 }
 
-/* behaviour.md 1.8: no query reads a file that waits. */
+/* behaviour.md 1.8: no query reads a merge output that still waits for its sources. */
 static struct bounds bounds_of(struct check_pod *pod, struct rp_view prefix)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
@@ -126,17 +126,18 @@ static void ask(struct check_pod *pod, struct rp_view prefix)
         return;
     }
     struct bounds bounds = bounds_of(pod, prefix);
-    bool is_low = answer.missing_count < bounds.least_count;
-    if (is_low || answer.missing_count > bounds.most_count) {
+    bool is_low = answer.missing_count < bounds.count_min;
+    if (is_low || answer.missing_count > bounds.count_max) {
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, is_low ? "answer/too-few" : "answer/too-many",
                       "the node counts %llu missing files under \"%.*s\", and lacks at %s %llu",
                       (unsigned long long)answer.missing_count, CHECK_TEXT(prefix),
                       is_low ? "least" : "most",
-                      (unsigned long long)(is_low ? bounds.least_count : bounds.most_count));
+                      (unsigned long long)(is_low ? bounds.count_min : bounds.count_max));
     }
 }
 
-/* About all files, and about the first alone. A gate would count the question as a refused query. */
+/* Asks about all files, and then about the first one only. A gated node is not asked, because it would count a
+ * refused query. */
 static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
@@ -154,9 +155,9 @@ static void on_query(struct check_pod *pod)
 
 static void on_step(struct check_pod *pod)
 {
-    struct asking *asking = pod->process_state[CHECK_QUERY];
-    if (asking->is_due) {
-        asking->is_due = false;
+    struct query_state *query_state = pod->process_state[CHECK_QUERY];
+    if (query_state->is_due) {
+        query_state->is_due = false;
         on_query(pod);
     }
 }
@@ -165,31 +166,31 @@ static void on_step(struct check_pod *pod)
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct asking *asking = pod->process_state[CHECK_QUERY];
-    asking->is_due = true;
+    struct query_state *query_state = pod->process_state[CHECK_QUERY];
+    query_state->is_due = true;
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    struct asking *asking = pod->process_state[CHECK_QUERY];
-    if (asking->ready_index == 0) {
-        asking->ready_index = pod->process.applied_index;
-        asking->damage_rank = pod->damage_rank;
+    struct query_state *query_state = pod->process_state[CHECK_QUERY];
+    if (query_state->ready_index == 0) {
+        query_state->ready_index = pod->process.applied_index;
+        query_state->damage_rank = pod->damage_rank;
     }
 }
 
-static void rest(struct check_pod *pod, struct check_idle *rest)
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
-    (void)rest;
+    (void)idle;
     on_query(pod);
 }
 
 const struct checker checker_query = {
-    .process_bytes = sizeof(struct asking),
+    .process_bytes = sizeof(struct query_state),
     .on[RP_SEE_WALK_END] = on_walk_end,
     .on[RP_SEE_READY] = on_ready,
-    .idle = rest,
+    .idle = on_idle,
     .step = on_step,
     .query = on_query,
 };

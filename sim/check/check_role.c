@@ -1,19 +1,19 @@
-/* Checks roles-hold. A command that a leader proposes right after it has accepted a forwarded request,
- * before it answers anybody, belongs to the sender of that request. One that follows its own proposal belongs to itself.
+/* Checks roles-hold. If a leader proposes a command after accepting a forwarded request and before sending any
+ * answer, the command belongs to the request's sender. A command that follows the leader's own proposal belongs to
+ * the leader.
  *
- * The sender is the node that the request names. Whether another member signed in that name no leader can know
- * (wire.md 8.11), so it does not count here. */
+ * The sender is the node that the request names. A leader cannot know whether another member signed in that name
+ * (wire.md 8.11), so that case is ignored here. */
 #include "protocol/limits.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/membership/alias.h"
 #include "sim/check/common/checker.h"
 
-/* State for a life of a pod. */
+/* State for one process. */
 struct forwarded {
-    bool is_open; /* a request was accepted, and nothing has come of it yet */
-    bool is_own;  /* likewise, a proposal of the leader itself */
-    rp_time_ns
-        held_until_ns; /* until then the leader may propose a request that it has held back */
+    bool is_open;             /* an accepted request has had no effect yet */
+    bool is_own;              /* the same for a proposal of the leader itself */
+    rp_time_ns held_until_ns; /* until then the leader may still propose a deferred request */
     size_t sender_bytes;
     char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
 };
@@ -30,7 +30,7 @@ static bool is_about_files(uint8_t type)
            type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
 }
 
-/* Does a pod with that id go by the alias, or did it? */
+/* Returns true if a pod with this id uses the alias, or has used it. */
 static bool is_alias_of(const struct sim_checks *checks, struct rp_view alias, struct rp_view id)
 {
     for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
@@ -96,7 +96,7 @@ static void on_proposes(struct check_pod *pod, struct rp_view bytes)
     sim_must_succeed(rp_command_decode(pod->checks->alloc, 0, bytes, &command));
     if (is_own) {
         check_origins(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
-    } else if (command->type != RP_CMD_BARRIER) { /* it changes nothing, so all may ask for one */
+    } else if (command->type != RP_CMD_BARRIER) { /* Any member may ask for a barrier. */
         check_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes), command);
     }
     rp_command_release(command);

@@ -1,9 +1,9 @@
-/* Rows, through merges and rewrites: rows-stay, merge-is-current. Judged by the versions that were really read for a
- * merge, and by what a query on the node would read. */
+/* Follows rows through merges and rewrites: rows-stay and merge-is-current. The checks use the versions that a merge
+ * really read, and the files that a query on the node would read. */
 #include "sim/check/files/files.h"
 #include "sim/cluster/reads.h"
 
-/* ---- What a query shows ------------------------------------------------------------------------ */
+/* ---- The rows that queries read -------------------------------------------------------------- */
 
 static bool is_answering(const struct check_pod *pod)
 {
@@ -16,7 +16,8 @@ static const struct sim_version *version_of(struct check_pod *pod, struct rp_vie
     return CHECK_SHOWN(pod, path, content);
 }
 
-/* Older compactors merge without regard for others: what comes of it is their doing. */
+/* Returns the pod to blame. Compactors of older releases merge without regard for other nodes, so they are
+ * responsible for the result. */
 static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct sim_version *latest = rows->holders[rows->holder_count - 1];
@@ -29,8 +30,8 @@ static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
     return is_answering(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
 }
 
-static void check_once(struct check_pod *pod, struct rp_view path,
-                       const struct sim_version *version)
+static void check_read_once(struct check_pod *pod, struct rp_view path,
+                            const struct sim_version *version)
 {
     for (size_t part = 0; version != NULL && is_answering(pod) && part < version->part_count;
          part += 1) {
@@ -46,7 +47,7 @@ static void check_once(struct check_pod *pod, struct rp_view path,
 }
 
 /* The scenario has damaged or removed another file with these rows, and the node still counts on that one. */
-static bool were_taken_by_hand(const struct check_pod *pod, struct rp_view path,
+static bool were_lost_to_fault(const struct check_pod *pod, struct rp_view path,
                                const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
@@ -66,7 +67,7 @@ static void check_still_here(struct check_pod *pod, struct rp_view path,
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
         if (sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
-            !were_taken_by_hand(pod, path, rows)) {
+            !were_lost_to_fault(pod, path, rows)) {
             check_violate(cause_of(pod, rows), SIM_PROP_ROWS_STAY, "gone",
                           "queries lose the rows of %.*s, which nobody has deleted",
                           CHECK_TEXT(path));
@@ -95,12 +96,12 @@ static void on_published(struct check_pod *pod, struct rp_view path,
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? version_of(pod, path, content) : NULL;
     if (version != NULL) {
-        check_once(pod, path, version);
+        check_read_once(pod, path, version);
         check_not_overwritten(pod, version);
     }
 }
 
-/* Is no other file with these rows on the disk? */
+/* Returns true if no other file on the disk has these rows. */
 static bool is_only_holder(struct check_pod *pod, struct rp_view path, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
@@ -112,7 +113,8 @@ static bool is_only_holder(struct check_pod *pod, struct rp_view path, const str
     return true;
 }
 
-/* behaviour.md 12.1, by truth alone: what queries read is asked of the manifest, whose answer may be wrong. */
+/* behaviour.md 12.1: returns true if the file stands in for a merge output. This uses only the true state, because
+ * the node's manifest may be wrong. */
 static bool stands_in(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
@@ -132,14 +134,15 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* Another entry makes queries read other files, though nothing has changed on the disk. An output that never came
- * into force was not read before either. A node that lags may apply an old deletion of a name that it has flushed anew.
- * A merge that a forced cluster has undone takes its rows away by force, until the sources are fetched again. */
+/* A changed entry makes queries read other files, although the disk is unchanged. Three cases do not count as lost
+ * rows: an output that never came into force was never read; a lagging node may apply an old deletion of a name that
+ * it has flushed again; and a merge that a forced cluster has undone loses its rows until the sources are fetched
+ * again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_version *version = version_of(pod, seen->path, check_stored(pod, seen->path));
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    check_once(pod, seen->path, version);
+    check_read_once(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
         file->lsn <= seen->value && file->departure != SIM_UNDONE) {
         check_still_here(pod, seen->path, version);
@@ -148,7 +151,7 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
 
 /* The path was empty before this registration, so queries did not read the old copy. A snapshot of an older release
  * does not say that. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
-static void check_not_back(struct check_pod *pod, const struct rp_observation *seen)
+static void check_not_resurrected(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || !file->version->has_others ||
@@ -167,9 +170,9 @@ static void check_not_back(struct check_pod *pod, const struct rp_observation *s
     }
 }
 
-/* ---- What a merge replaces --------------------------------------------------------------------- */
+/* ---- The files that a merge replaces --------------------------------------------------------- */
 
-/* In the manifest until this merge, or another one, took its place. */
+/* Returns true if the version was in the manifest until a merge replaced it. */
 static bool is_replaced_now(struct sim_checks *checks, const struct sim_version *version)
 {
     const struct sim_truth_file *file =
@@ -178,7 +181,7 @@ static bool is_replaced_now(struct sim_checks *checks, const struct sim_version 
            (file->is_registered || file->departure == SIM_MERGED);
 }
 
-/* Rewritten outputs are still that merge's. */
+/* Returns the merge from which the version descends through rewrites. */
 static const struct sim_version *merge_of(const struct sim_version *version)
 {
     while (version->source_count > 0 && !sim_version_is_merge(version)) {
@@ -205,7 +208,7 @@ static void violate_merge(struct check_pod *pod, const struct sim_version *merge
                   text, CHECK_TEXT(path));
 }
 
-/* The cluster has gone on from a log that lacks a version of which this one was made. */
+/* Returns true if the cluster continued from a log that lacks a source of this version. */
 static bool has_undone_source(const struct sim_version *version)
 {
     while (version->undoing.cause == SIM_LOSS_NONE && version->source_count > 0) {
@@ -220,15 +223,16 @@ static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *fi
     const struct sim_version *version = file->version;
     if (sim_version_is_stale(version, file->former) && !has_undone_source(version)) {
         struct check_pod *maker = check_pod_numbered(pod->checks, version->origin_pod);
-        bool is_makers = maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
-        check_violate(is_makers ? maker : pod, SIM_PROP_MERGE_IS_CURRENT, "rewrite",
+        bool is_maker_to_blame =
+            maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
+        check_violate(is_maker_to_blame ? maker : pod, SIM_PROP_MERGE_IS_CURRENT, "rewrite",
                       "a rewrite of %.*s is registered, though the version that it read was "
                       "replaced or deleted",
                       CHECK_TEXT(version->path));
     }
 }
 
-/* The output is in force: all that was read for it was still there. */
+/* When an output comes into force, all of its sources must still be current. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
@@ -251,7 +255,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
     }
 }
 
-/* What is merged away was read in this very version. */
+/* A merge must have read exactly the version that it replaces. */
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
@@ -277,7 +281,7 @@ static void on_file(struct check_pod *pod, const struct rp_observation *seen)
         on_entry_changed(pod, seen);
     }
     if (seen->kind == RP_SEE_FILE_REGISTERED) {
-        check_not_back(pod, seen);
+        check_not_resurrected(pod, seen);
     }
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
         (seen->kind == RP_SEE_FILE_REGISTERED ? on_registered : on_deleted)(pod, seen);

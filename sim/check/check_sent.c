@@ -1,18 +1,18 @@
-/* What a node sends, as a reader of wire.md would take it: exact-stream, mac-binds-all.
+/* Checks the frames that a node sends against wire.md: exact-stream and mac-binds-all.
  *
- * Of each frame the length and the type are judged. Keys and MACs are judged in the first frame of each form, that is
- * of each release, type and length: a mistake of the code that all nodes share is in all such frames. */
+ * The length and type of every frame are checked. Keys and MACs are checked only in the first frame of each
+ * combination of release, type and length, because a bug in the shared code affects all such frames. */
 #include "protocol/wire/message.h"
 #include "sim/check/wire/wire.h"
 #include "sim/check/hashes.h"
 
 #define NONCE_HEX 64u
 
-/* wire.md 2 and 3 */
+/* The frame types of wire.md 2 and 3. */
 static const struct kind {
     uint8_t type;
-    uint8_t request;      /* that it answers; 0: it is one */
-    const char *keys[10]; /* that it always has, and a NULL */
+    uint8_t request;      /* the type that it answers, or 0 for a request */
+    const char *keys[10]; /* its mandatory keys, followed by NULL */
 } KINDS[] = {
     {CHECK_HEARTBEAT, 0, {"node_id", "state", "is_leader", "timestamp"}},
     {CHECK_HEARTBEAT_ACK, CHECK_HEARTBEAT, {"node_id", "timestamp"}},
@@ -31,8 +31,8 @@ static const struct kind {
     {CHECK_LEAVE, 0, {"node_id"}},
 };
 
-/* State for a life of a pod: the addressee of the last request that had one, since its frame does not name it. The
- * state for the cluster is the set of the forms that were read. */
+/* State for one process: the addressee of the last request that had one, because the frame does not name it. The
+ * cluster's state is the set of frame forms that were already checked. */
 struct addressed {
     char nonce[NONCE_HEX];
     struct rp_buffer addressee;
@@ -82,14 +82,14 @@ static void check_macs(struct check_pod *pod, uint8_t type, const struct check_m
 
 /* ---- Frames ----------------------------------------------------------------------------------- */
 
-static void break_off(struct check_pod *pod, struct check_stream *stream, const char *what,
-                      const char *detail)
+static void reject_stream(struct check_pod *pod, struct check_stream *stream, const char *what,
+                          const char *detail)
 {
     stream->is_unread = true;
     check_violate(pod, SIM_PROP_EXACT_STREAM, what, "the node sends %s", detail);
 }
 
-/* NULL: there is no such type. */
+/* Returns NULL for an unknown type. */
 static const struct kind *kind_of(uint8_t type)
 {
     for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
@@ -104,7 +104,8 @@ static bool is_new_form(struct check_pod *pod, const struct check_frame *frame)
 {
     uint64_t form = (uint64_t)frame->json.length_bytes << 16 | (uint64_t)frame->type << 8 |
                     sim_pod_release(pod->pod);
-    uint64_t spread = form * UINT64_C(0x9e3779b97f4a7c15) >> 20; /* a set goes by the low bits */
+    uint64_t spread =
+        form * UINT64_C(0x9e3779b97f4a7c15) >> 20; /* The set indexes by the low bits. */
     return check_hashes_add(pod->checks->state[CHECK_SENT], pod->checks->alloc, spread);
 }
 
@@ -113,7 +114,8 @@ static void check_members(struct check_pod *pod, struct check_stream *stream,
 {
     struct check_members members;
     if (!check_members_read(json, &members)) {
-        break_off(pod, stream, "sent/json", "a frame whose length is not that of one JSON object");
+        reject_stream(pod, stream, "sent/json",
+                      "a frame whose length is not that of one JSON object");
         return;
     }
     for (const char *const *key = kind->keys; *key != NULL; key += 1) {
@@ -129,9 +131,9 @@ static void check_members(struct check_pod *pod, struct check_stream *stream,
     }
 }
 
-/* wire.md 1.3: only forwarding repeats. 5.4: a body follows its ack without a frame. */
-static void check_whole(struct check_pod *pod, struct check_stream *stream,
-                        const struct check_frame *frame)
+/* wire.md 1.3: only forwarding sends several frames on a connection. wire.md 5.4: a body follows its ack unframed. */
+static void check_complete_frame(struct check_pod *pod, struct check_stream *stream,
+                                 const struct check_frame *frame)
 {
     const struct kind *kind = kind_of(frame->type);
     bool is_repeated = stream->last_type != 0;
@@ -140,7 +142,7 @@ static void check_whole(struct check_pod *pod, struct check_stream *stream,
     check_reached(pod, SIM_PROP_EXACT_STREAM);
     if (kind == NULL || stream->is_answer != (kind->request != 0) ||
         kind->request != stream->request || (is_repeated && !may_repeat)) {
-        break_off(pod, stream, "sent/type", "a frame of a type that has no place there");
+        reject_stream(pod, stream, "sent/type", "a frame of a type that has no place there");
         return;
     }
     stream->last_type = frame->type;
@@ -150,7 +152,7 @@ static void check_whole(struct check_pod *pod, struct check_stream *stream,
     }
 }
 
-/* A connection may take a frame in pieces. But when its JSON is complete, nothing is left to come. */
+/* A frame may be sent in pieces, but it must not announce more bytes than its complete JSON has. */
 static void check_partial(struct check_pod *pod, struct check_stream *stream)
 {
     const size_t head_bytes = CHECK_PREFIX_BYTES + 1;
@@ -159,7 +161,7 @@ static void check_partial(struct check_pod *pod, struct check_stream *stream)
     if (begun.length_bytes > head_bytes && begun.bytes[begun.length_bytes - 1] == '}' &&
         check_members_read(rp_view_make(begun.bytes + head_bytes, begun.length_bytes - head_bytes),
                            &members)) {
-        break_off(pod, stream, "sent/length", "a frame that is shorter than its length says");
+        reject_stream(pod, stream, "sent/length", "a frame that is shorter than its length says");
     }
 }
 
@@ -173,18 +175,18 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
         struct check_frame frame;
         switch (check_frame_take(&stream->begun, &input, &frame)) {
         case CHECK_FRAME_WHOLE:
-            check_whole(pod, stream, &frame);
+            check_complete_frame(pod, stream, &frame);
             rp_buffer_reset(&stream->begun);
             break;
         case CHECK_FRAME_PARTIAL: check_partial(pod, stream); break;
         case CHECK_FRAME_BAD_LENGTH:
-            break_off(pod, stream, "sent/length", "a length that no frame has");
+            reject_stream(pod, stream, "sent/length", "a length that no frame has");
             break;
         }
     }
 }
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
     struct addressed *last = pod->process_state[CHECK_SENT];
     rp_buffer_init(&last->addressee, &pod->memory.alloc, SIZE_MAX);
@@ -195,5 +197,5 @@ const struct checker checker_sent = {
     .cluster_bytes = sizeof(struct check_hashes),
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_JOIN_SAID] = on_join_said,
-    .process_begins = life_begins,
+    .process_begins = process_begins,
 };

@@ -1,5 +1,5 @@
-/* When a node that has caught up may and must be unready: stays-ready, stays-complete, and rows-stay for rows that it
- * gives up meanwhile.
+/* Checks when a node that has caught up may and must be unready: stays-ready, stays-complete, and rows-stay for rows
+ * that it removes meanwhile.
  *
  * A node with max_staleness is sampled once a second. It is judged by the committed log and by its disk. */
 #include "sim/check/files/files.h"
@@ -11,7 +11,7 @@
 #define SAMPLE_NS RP_NS_PER_S
 /* Covers the sampling, and the time in which a follower notices that its leader is gone. */
 #define SLACK_NS (10 * RP_NS_PER_S)
-/* Only this many missing files are looked at. */
+/* At most this many missing files are examined. */
 #define MISSING_MAX 256u
 
 /* Rows that the node removed from its disk while it was stale. */
@@ -24,10 +24,10 @@ struct removal {
 struct staleness {
     bool has_leader, was_full;
     rp_time_ns sampled_ns, leader_clock_ns;
-    uint64_t awaited_index; /* was committed at `awaited_clock_ns` */
+    uint64_t awaited_index; /* the last committed index at `awaited_clock_ns` */
     rp_time_ns awaited_clock_ns;
-    const struct sim_rows *lacked; /* have been missing since `lacked_clock_ns`; NULL: none */
-    rp_time_ns lacked_clock_ns;
+    const struct sim_rows *missing_rows; /* rows missing since `missing_clock_ns`, or NULL */
+    rp_time_ns missing_clock_ns;
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
     struct check_marks given_up;
@@ -41,8 +41,8 @@ static rp_time_ns bound_of(const struct check_pod *pod)
                                                                      : 0;
 }
 
-/* Do queries lack these rows, although the node can know of them and has not found them lost? */
-static bool is_lacked(struct check_pod *pod, const struct sim_rows *rows)
+/* Returns true if queries miss these rows, although the node can know of them and has not found them lost. */
+static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct staleness *staleness = pod->process_state[CHECK_STALE];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
@@ -56,10 +56,10 @@ static bool is_lacked(struct check_pod *pod, const struct sim_rows *rows)
 }
 
 /* Returns NULL if queries lack none of the rows of this version. */
-static const struct sim_rows *lacked_part(struct check_pod *pod, const struct sim_version *version)
+static const struct sim_rows *missing_part(struct check_pod *pod, const struct sim_version *version)
 {
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
-        if (is_lacked(pod, version->parts[part])) {
+        if (are_rows_missing(pod, version->parts[part])) {
             return version->parts[part];
         }
     }
@@ -72,18 +72,18 @@ static const struct sim_rows *lacked_part(struct check_pod *pod, const struct si
 static void follow_rows(struct check_pod *pod, struct staleness *staleness)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    if (staleness->lacked != NULL && is_lacked(pod, staleness->lacked)) {
+    if (staleness->missing_rows != NULL && are_rows_missing(pod, staleness->missing_rows)) {
         return;
     }
     size_t count = check_has_catchup(pod) ? check_list_missing(pod, files, MISSING_MAX) : 0;
     rp_time_ns oldest_ns = RP_TIME_NEVER;
-    staleness->lacked = NULL;
-    staleness->lacked_clock_ns = check_clock(pod);
+    staleness->missing_rows = NULL;
+    staleness->missing_clock_ns = check_clock(pod);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_rows *rows =
-            files[row]->commit_ns < oldest_ns ? lacked_part(pod, files[row]->version) : NULL;
+            files[row]->commit_ns < oldest_ns ? missing_part(pod, files[row]->version) : NULL;
         if (rows != NULL) {
-            staleness->lacked = rows;
+            staleness->missing_rows = rows;
             oldest_ns = files[row]->commit_ns;
         }
     }
@@ -140,15 +140,15 @@ static void on_step(struct check_pod *pod)
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
     judge_age(pod, staleness->leader_clock_ns, "stale/leader", "without a leader");
     judge_age(pod, staleness->awaited_clock_ns, "stale/log", "behind the log");
-    if (staleness->lacked != NULL) {
-        judge_age(pod, staleness->lacked_clock_ns, "stale/rows", "without committed rows");
+    if (staleness->missing_rows != NULL) {
+        judge_age(pod, staleness->missing_clock_ns, "stale/rows", "without committed rows");
     }
 }
 
 /* ---- Unready without a cause ------------------------------------------------------------------- */
 
 /* A merge or a rewrite may hold rows that are older than its commit. */
-static bool lacks_file_that_excuses(struct check_pod *pod)
+static bool is_excused_by_missing_file(struct check_pod *pod)
 {
     const struct staleness *staleness = pod->process_state[CHECK_STALE];
     const struct sim_truth_file *files[MISSING_MAX];
@@ -176,13 +176,13 @@ static bool was_hindered(const struct check_pod *pod)
 
 void check_stale_unready(struct check_pod *pod)
 {
-    if (!was_hindered(pod) && !lacks_file_that_excuses(pod)) {
+    if (!was_hindered(pod) && !is_excused_by_missing_file(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node was ready and is not any more");
     }
 }
 
-/* ---- Rows that make room ----------------------------------------------------------------------- */
+/* ---- Rows that are removed to make room ------------------------------------------------------ */
 
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
@@ -202,7 +202,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     struct staleness *staleness = pod->process_state[CHECK_STALE];
     while (seen->value == 1 && staleness->removals != NULL) {
         struct removal *removal = staleness->removals;
-        if (lacked_part(pod, removal->version) != NULL) {
+        if (missing_part(pod, removal->version) != NULL) {
             check_violate(pod, SIM_PROP_ROWS_STAY, "gone",
                           "the node is ready again without the rows of %.*s, which it has removed",
                           CHECK_TEXT(removal->version->path));
@@ -214,7 +214,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 /* ---- Observations ------------------------------------------------------------------------------ */
 
-static void life_begins(struct check_pod *pod)
+static void process_begins(struct check_pod *pod)
 {
     struct staleness *staleness = pod->process_state[CHECK_STALE];
     staleness->sampled_ns = staleness->hindered_first_ns = check_now(pod->checks);
@@ -264,7 +264,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_ANNOUNCED] = on_announced,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
     .on[RP_SEE_GIVEN_UP] = on_given_up,
-    .process_begins = life_begins,
+    .process_begins = process_begins,
     .removed = on_removed,
     .step = on_step,
 };

@@ -1,17 +1,17 @@
-/* The counts that a node keeps of connections and slots, each against the things that it counts (no-leaks) and
- * against its limit (bounded-state).
+/* Compares a node's counts of connections and slots with the real numbers (no-leaks) and with their limits
+ * (bounded-state).
  *
- * The things are counted at the node's ports. A count that has drifted stays wrong, so it is enough to compare at rest
- * and after a stop. */
+ * The real numbers are taken at the node's ports. A count that has drifted stays wrong, so it is enough to compare
+ * when the node is idle and after a stop. */
 #include "protocol/limits.h"
 #include "sim/check/wire/wire.h"
 
-static void compare(struct check_pod *pod, const char *place, const char *things, size_t count,
+static void compare(struct check_pod *pod, const char *place, const char *label, size_t count,
                     size_t count_min, size_t count_max)
 {
     if (count < count_min || count > count_max) {
         check_violate(pod, SIM_PROP_NO_LEAKS, place, "the node counts %zu %s, and there are %s %zu",
-                      count, things, count < count_min ? "at least" : "at most",
+                      count, label, count < count_min ? "at least" : "at most",
                       count < count_min ? count_min : count_max);
     }
 }
@@ -32,7 +32,7 @@ static void compare_connections(struct check_pod *pod, const struct rp_node_tall
             pod->process.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
 }
 
-/* Between two calls of the store a file is open for a transfer, for a pull, or as a kept partial download. */
+/* Between store calls, a file is open only for a transfer, for a pull, or as a kept partial download. */
 static void compare_files(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct sim_store *store = sim_pod_store(pod->pod);
@@ -44,8 +44,8 @@ static void compare_files(struct check_pod *pod, const struct rp_node_tally *tal
     }
 }
 
-/* behaviour.md 9.2: `current` knows itself, and others from the log alone. More than any node may know
- * is for bounded-state. */
+/* behaviour.md 9.2: `current` knows only itself and the nodes in the log. Exceeding the registry's limit is left to
+ * bounded-state. */
 static void compare_peers(struct check_pod *pod, size_t peer_count)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
@@ -57,7 +57,7 @@ static void compare_peers(struct check_pod *pod, size_t peer_count)
     }
 }
 
-static void rest(struct check_pod *pod, struct check_idle *rest)
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     struct rp_node_tally tally;
     if (!rp_node_tally(sim_pod_node(pod->pod), &tally)) {
@@ -67,13 +67,13 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     compare_connections(pod, &tally);
     compare(pod, "count/greetings", "greetings without an answer", tally.greeting_count, 0,
             tally.exchange_count);
-    compare_peers(pod, rest->inspection.peer_count);
-    if (rest->inspection.is_idle) {
+    compare_peers(pod, idle->inspection.peer_count);
+    if (idle->inspection.is_idle) {
         compare_files(pod, &tally);
     }
 }
 
-static void life_ends(struct check_pod *pod, bool is_crash)
+static void process_ends(struct check_pod *pod, bool is_crash)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
     struct rp_node_tally tally;
@@ -84,7 +84,7 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
-/* The slots fill up only for a while, so they are looked at with each heartbeat. */
+/* The slots are full only briefly, so they are checked at each heartbeat. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
@@ -102,6 +102,6 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 
 const struct checker checker_tally = {
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
-    .process_ends = life_ends,
-    .idle = rest,
+    .process_ends = process_ends,
+    .idle = on_idle,
 };

@@ -2,7 +2,7 @@
 
 #include "sim/base/memory.h"
 
-/* wire.md 1.1: of type and JSON. */
+/* wire.md 1.1: the limit for the type byte and the JSON together. */
 #define LENGTH_MAX 1048576u
 
 /* ---- Frames ----------------------------------------------------------------------------------- */
@@ -35,7 +35,7 @@ static struct rp_view cut_front(struct rp_view *input, size_t length_bytes)
     return front;
 }
 
-/* False: the input ends before `begun` has that size. */
+/* Moves input to `begun` until it has that size. Returns false if the input ends first. */
 static bool fill(struct rp_buffer *begun, struct rp_view *input, size_t size_bytes)
 {
     if (begun->length_bytes < size_bytes && input->length_bytes > 0) {
@@ -76,7 +76,7 @@ static bool take_byte(struct rp_view *rest, char byte)
     return is_next;
 }
 
-static bool is_of_key(uint8_t byte)
+static bool is_key_byte(uint8_t byte)
 {
     return (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') || byte == '_';
 }
@@ -87,14 +87,15 @@ static bool take_key(struct rp_view *rest, struct rp_view *key_out)
     if (!take_byte(rest, '"')) {
         return false;
     }
-    while (length_bytes < rest->length_bytes && is_of_key(rest->bytes[length_bytes])) {
+    while (length_bytes < rest->length_bytes && is_key_byte(rest->bytes[length_bytes])) {
         length_bytes += 1;
     }
     *key_out = cut_front(rest, length_bytes);
     return take_byte(rest, '"') && take_byte(rest, ':');
 }
 
-/* Up to the comma or brace that ends the value. 0: nothing does, or there is a space outside strings. */
+/* Returns the length up to the comma or brace that ends the value. Returns 0 if there is none, or if there is
+ * whitespace outside strings. */
 static size_t value_length(struct rp_view rest)
 {
     size_t depth = 0;
@@ -127,8 +128,8 @@ static bool take_value(struct rp_view *rest, struct rp_view *value_out)
     return value.length_bytes > 0;
 }
 
-/* The count of the members: there is no such key. */
-static size_t row_of(const struct check_members *members, struct rp_view key)
+/* Returns the index of the key, or the number of members if it is absent. */
+static size_t find_key(const struct check_members *members, struct rp_view key)
 {
     size_t row = 0;
     while (row < members->count && !rp_view_equal(members->rows[row].key, key)) {
@@ -146,7 +147,7 @@ bool check_members_read(struct rp_view json, struct check_members *members_out)
     do {
         size_t row = members_out->count;
         if (row == CHECK_MEMBERS_MAX || !take_key(&json, &members_out->rows[row].key) ||
-            row_of(members_out, members_out->rows[row].key) != row ||
+            find_key(members_out, members_out->rows[row].key) != row ||
             !take_value(&json, &members_out->rows[row].value)) {
             return false;
         }
@@ -157,11 +158,11 @@ bool check_members_read(struct rp_view json, struct check_members *members_out)
 
 bool check_members_have(const struct check_members *members, const char *key)
 {
-    return row_of(members, rp_view_text(key)) < members->count;
+    return find_key(members, rp_view_text(key)) < members->count;
 }
 
 struct rp_view check_members_get(const struct check_members *members, const char *key)
 {
-    size_t row = row_of(members, rp_view_text(key));
+    size_t row = find_key(members, rp_view_text(key));
     return row < members->count ? members->rows[row].value : rp_view_text("");
 }

@@ -1,7 +1,7 @@
-/* Frames and their members, read as wire.md 1.1 and 4.5 say that they are written.
+/* An independent reader of frames and their JSON members, written from wire.md 1.1 and 4.5.
  *
- * All nodes of a run write and read with the same code, so they agree on its mistakes. This reader shares none of it, nor
- * its constants. Out of memory is a panic. */
+ * All nodes of a run write and read with the same code, so they agree on its mistakes. This reader shares none of
+ * that code or its constants. */
 #ifndef REPLISIM_SIM_CHECK_FRAMES_H
 #define REPLISIM_SIM_CHECK_FRAMES_H
 
@@ -10,7 +10,7 @@
 #define CHECK_PREFIX_BYTES 4u
 #define CHECK_MEMBERS_MAX  24u
 
-/* wire.md 2 */
+/* The frame types of wire.md 2. */
 enum check_frame_type {
     CHECK_JOIN = 0x01,
     CHECK_JOIN_RESPONSE = 0x02,
@@ -29,15 +29,15 @@ struct check_frame {
     struct rp_view json; /* borrowed */
 };
 
-/* The bytes of the frame that begins so, the prefix included. 0: no frame has such a length. */
+/* Returns the size of the frame including this prefix, or 0 if the length is invalid. */
 size_t check_frame_size(const uint8_t prefix[CHECK_PREFIX_BYTES]);
-/* False: the bytes are more or less than one frame. */
+/* Returns false unless the bytes are exactly one frame. */
 bool check_frame_of(struct rp_view bytes, struct check_frame *frame_out);
 
 enum check_frame_step { CHECK_FRAME_PARTIAL, CHECK_FRAME_WHOLE, CHECK_FRAME_BAD_LENGTH };
 
-/* Takes the next frame of a stream off the front of `input`. `begun` holds what came of it before. After WHOLE the frame
- * may lie in `begun`, which the caller then empties. */
+/* Takes the next frame of a stream from the front of `input`. `begun` buffers an incomplete frame between calls.
+ * After CHECK_FRAME_WHOLE the frame may point into `begun`, which the caller must then empty. */
 enum check_frame_step check_frame_take(struct rp_buffer *begun, struct rp_view *input,
                                        struct check_frame *frame_out);
 
@@ -50,10 +50,10 @@ struct check_members {
     } rows[CHECK_MEMBERS_MAX];
 };
 
-/* False: it is not one object without spaces, whose keys are in lower case and differ. */
+/* Returns false unless the JSON is one object without whitespace, whose keys are lower case and unique. */
 bool check_members_read(struct rp_view json, struct check_members *members_out);
 bool check_members_have(const struct check_members *members, const char *key);
-/* Empty: there is no such key. */
+/* Returns an empty view if the key is absent. */
 struct rp_view check_members_get(const struct check_members *members, const char *key);
 
 #endif

@@ -3,10 +3,10 @@
 #include "sim/base/memory.h"
 
 #define SLOT_COUNT_MIN 64u
-/* Set in each slot that is used. */
+/* This bit is set in each used slot. */
 #define USED (UINT64_C(1) << 63)
 
-/* The slot of the hash, or the free one where it would go. */
+/* Returns the slot that holds the hash, or the free slot where it belongs. */
 static uint64_t *find(const struct check_hashes *hashes, uint64_t hash)
 {
     size_t mask = hashes->slot_count - 1;

@@ -1,25 +1,24 @@
-/* The MACs of release `current`, computed from the members of a frame as wire.md 8 tells it.
+/* An independent computation of the MACs of release `current` from the members of a frame, written from wire.md 8.
  *
- * A field that signer and verifier both leave out goes unnoticed by them. Of their code only SHA-256 is used here. Out of
- * memory is a panic. */
+ * If signer and verifier both omit a field, neither notices. This code shares only SHA-256 with them. */
 #ifndef REPLISIM_SIM_CHECK_MACS_H
 #define REPLISIM_SIM_CHECK_MACS_H
 
 #include "sim/check/frames.h"
 
-/* What MACs depend on besides the message. */
+/* The inputs of a MAC other than the message. */
 struct check_signer {
-    const struct rp_alloc *alloc; /* borrowed: for scratch */
+    const struct rp_alloc *alloc; /* borrowed; provides scratch memory */
     struct rp_view secret, cluster;
-    struct rp_view addressee; /* of second MACs */
+    struct rp_view addressee; /* only second MACs cover it */
 };
 
 enum check_mac { CHECK_MAC_FIRST, CHECK_MAC_SECOND };
 enum check_mac_verdict {
     CHECK_MAC_RIGHT,
-    CHECK_MAC_WRONG,    /* or missing */
-    CHECK_MAC_UNNEEDED, /* such a message has none */
-    CHECK_MAC_UNKNOWN   /* one of its strings has an escape, and these are not decoded */
+    CHECK_MAC_WRONG,    /* the MAC is wrong or missing */
+    CHECK_MAC_UNNEEDED, /* this message type has no such MAC */
+    CHECK_MAC_UNKNOWN   /* a string contains an escape, which is not decoded here */
 };
 
 enum check_mac_verdict check_mac_judge(const struct check_signer *signer, enum check_mac mac,

@@ -1,5 +1,5 @@
-/* What commands do to the files of the model. Each operation is carried out at once; a refusal puts back what the
- * command has touched. */
+/* Applies commands to the files of the model. Each operation takes effect at once, and a refusal rolls back all
+ * changes of the command. */
 #include "sim/check/model.h"
 
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/arena.h"
 
-/* behaviour.md 1.1, 1.7 */
+/* The limits of behaviour.md 1.1 and 1.7. */
 #define TOKEN_BYTES_MAX 128u
 #define REMEMBERED_MAX  65536u
 
@@ -17,7 +17,7 @@ struct model_former {
     uint64_t registration, identity;
 };
 
-/* A command while it is applied. */
+/* The command that is being applied. */
 struct step {
     struct model *model;
     uint64_t index;
@@ -85,33 +85,33 @@ bool model_remembers(const struct model *model)
     return !model->has_gaps && model->counts.former_count <= REMEMBERED_MAX;
 }
 
-/* Valid until a path is made known that was not. */
-static struct model_file *place_of(struct model *model, const struct sim_path *path)
+/* Returns the path's record, which stays valid until a new path is added. */
+static struct model_file *file_slot(struct model *model, const struct sim_path *path)
 {
     model->files = sim_dense_reserve(model->alloc, model->files, &model->files_max,
                                      (size_t)path->number + 1, sizeof *model->files);
     return &model->files[path->number];
 }
 
-/* The file, to be changed. */
+/* Saves the file's state for a rollback, and returns the file for modification. */
 static struct model_file *touch(const struct step *step, const struct sim_path *path)
 {
     struct model *model = step->model;
-    struct model_file *file = place_of(model, path);
+    struct model_file *file = file_slot(model, path);
     *SIM_APPEND_IN(model->alloc, model->touches, model->touch_count, model->touches_max) =
         (struct model_touch){path, *file};
     file->changed_index = step->index;
     return file;
 }
 
-static void tell(struct model *model, enum rp_observation_kind kind, const struct sim_path *path,
-                 uint64_t lsn)
+static void add_callback(struct model *model, enum rp_observation_kind kind,
+                         const struct sim_path *path, uint64_t lsn)
 {
     *SIM_APPEND_IN(model->alloc, model->changes, model->counts.change_count, model->changes_max) =
         (struct model_change){kind, path->number, model_file(model, path)->version.sha256, lsn};
 }
 
-void model_begin_anew(struct model *model)
+void model_reset(struct model *model)
 {
     model->request_count = 0;
     for (size_t number = 0; number < model->files_max; number += 1) {
@@ -130,7 +130,7 @@ void model_begin_anew(struct model *model)
 void model_take_file(struct model *model, const struct rp_file_entry *entry)
 {
     const struct rp_file_record record = model_record_of(entry);
-    *place_of(model, sim_paths_get(model->paths, entry->path)) = (struct model_file){
+    *file_slot(model, sim_paths_get(model->paths, entry->path)) = (struct model_file){
         .is_registered = true, .version = model_version_of(&record), .lsn = entry->lsn};
     model->counts.file_count += 1;
 }
@@ -144,7 +144,7 @@ static bool has_named(const struct model *model, const struct sim_path *source,
     return file->is_registered && file->successor == output;
 }
 
-/* behaviour.md 1.8: a source no longer counts for its output, and an output lets go of its sources. */
+/* behaviour.md 1.8: a source no longer counts for its output, and an output releases its sources. */
 static void leave_merge(const struct step *step, const struct sim_path *path)
 {
     struct model *model = step->model;
@@ -162,7 +162,7 @@ static void leave_merge(const struct step *step, const struct sim_path *path)
     file->awaited_count = file->named_count = 0;
 }
 
-/* behaviour.md 1.7 */
+/* behaviour.md 1.7: unregisters the file, and remembers its registration. */
 static void retire(const struct step *step, const struct sim_path *path)
 {
     struct model *model = step->model;
@@ -188,7 +188,7 @@ static void delete_file(const struct step *step, const struct sim_path *path,
     struct model_file *file = touch(step, path);
     file->deleted_index = step->model->rules->has_merges ? step->index : 0;
     file->successor = successor;
-    tell(step->model, RP_SEE_FILE_DELETED, path, file->lsn);
+    add_callback(step->model, RP_SEE_FILE_DELETED, path, file->lsn);
 }
 
 /* ---- Registrations ---------------------------------------------------------------------------- */
@@ -202,10 +202,11 @@ static bool is_former(const struct model_file *file, uint64_t registration)
     return former != NULL;
 }
 
-/* `is_so` is what the model remembers, and a reason to refuse. Where its memory has gaps, the node is believed. */
-static bool recalls(const struct step *step, bool is_so)
+/* Returns the reason to refuse that the model remembers. If the model's history has gaps, the node's verdict is
+ * trusted instead. */
+static bool is_refused_by_history(const struct step *step, bool is_remembered)
 {
-    return model_remembers(step->model) ? is_so : step->is_refused_by_node;
+    return model_remembers(step->model) ? is_remembered : step->is_refused_by_node;
 }
 
 static uint64_t identity_of(const struct rp_file_record *file)
@@ -225,7 +226,7 @@ static bool is_listed(struct rp_view list, size_t item_bytes, uint64_t hash)
     return at + item_bytes <= list.length_bytes;
 }
 
-/* behaviour.md 1.9 */
+/* behaviour.md 1.9: a rewrite is stale if the version that it read was replaced or deleted. */
 static bool is_stale_rewrite(const struct step *step, const struct model_file *file,
                              const struct rp_lineage *lineage)
 {
@@ -238,14 +239,15 @@ static bool is_stale_rewrite(const struct step *step, const struct model_file *f
            !is_listed(lineage->identities.view, RP_STATE_IDENTITY_BYTES, former->identity)) {
         former = former->next;
     }
-    return lineage->identities.view.length_bytes == 0 || recalls(step, former != NULL);
+    return lineage->identities.view.length_bytes == 0 ||
+           is_refused_by_history(step, former != NULL);
 }
 
-/* behaviour.md 1.8: an output neither hides a file in force, nor comes back. */
+/* behaviour.md 1.8: a merge output may neither hide a file in force, nor repeat a former registration. */
 static bool may_wait(const struct step *step, const struct model_file *file, uint64_t registration)
 {
     bool is_in_force = file->is_registered && file->awaited_count == 0;
-    return !is_in_force && !recalls(step, is_former(file, registration));
+    return !is_in_force && !is_refused_by_history(step, is_former(file, registration));
 }
 
 static void begin_version(const struct step *step, const struct sim_path *path,
@@ -263,7 +265,7 @@ static void begin_version(const struct step *step, const struct sim_path *path,
     step->model->counts.waiting_count += awaited_count != 0;
 }
 
-/* behaviour.md 1.10. `is_change`: the operation replaces, adds or removes contents. */
+/* behaviour.md 1.10: detects replays. `is_change` says that the operation replaces, adds or removes content. */
 static void note_request(struct model *model, uint64_t request_id, bool is_change)
 {
     if (request_id == 0) {
@@ -292,22 +294,22 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
     const struct sim_path *path = sim_paths_get(model->paths, payload.file.record.path);
     const struct model_version version = model_version_of(&payload.file.record);
     const struct model_file *held = model_file(model, path);
-    bool is_again = held->is_registered && held->version.registration == version.registration;
+    bool is_repeated = held->is_registered && held->version.registration == version.registration;
     if (is_stale_rewrite(step, held, &payload.file.record.lineage) ||
-        (payload.replaces != 0 && !is_again && !may_wait(step, held, version.registration))) {
+        (payload.replaces != 0 && !is_repeated && !may_wait(step, held, version.registration))) {
         return false;
     }
     note_request(model, payload.file.record.request_id,
                  !held->is_registered || held->version.sha256 != version.sha256);
-    if (!is_again) {
+    if (!is_repeated) {
         begin_version(step, path, payload.replaces);
     }
     struct model_file *file = touch(step, path);
     file->version = version;
     file->version.identity = identity_of(&payload.file.record);
     file->lsn = step->index;
-    tell(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
-         file->lsn);
+    add_callback(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
+                 file->lsn);
     return true;
 }
 
@@ -339,7 +341,7 @@ static bool name_output(const struct step *step, const struct sim_path *source,
     return true;
 }
 
-/* `output_out`: the output that it names, if any. */
+/* Sets `output_out` to the merge output that the deletion names, if any. */
 static bool apply_deletion(const struct step *step, struct rp_view bytes,
                            const struct sim_path **output_out)
 {
@@ -374,7 +376,7 @@ static int compare_paths(const void *left, const void *right)
     return rp_view_compare((*a)->text, (*b)->text);
 }
 
-/* behaviour.md 1.8: the output is told of first, then its sources in the order of their paths. */
+/* behaviour.md 1.8: the output's callback comes first, followed by those of its sources in path order. */
 static void finish_merge(const struct step *step, const struct sim_path *output)
 {
     struct model *model = step->model;
@@ -382,7 +384,7 @@ static void finish_merge(const struct step *step, const struct sim_path *output)
     if (file->awaited_count == 0 || file->named_count < file->awaited_count) {
         return;
     }
-    tell(model, RP_SEE_FILE_REGISTERED, output, step->index);
+    add_callback(model, RP_SEE_FILE_REGISTERED, output, step->index);
     qsort((void *)model->sources, model->counts.source_count, sizeof(void *), compare_paths);
     for (size_t row = 0; row < model->counts.source_count; row += 1) {
         if (has_named(model, model->sources[row], output)) {
@@ -414,7 +416,7 @@ static bool apply_operation(const struct step *step, const struct rp_command_env
     }
 }
 
-/* Merges come into force after the last operation, so nothing is refused after one did. */
+/* Merges come into force after the last operation, so a finished merge never needs a rollback. */
 static bool apply_operations(const struct step *step, const struct rp_command_envelope *operations,
                              size_t count)
 {

@@ -1,4 +1,4 @@
-/* What commands do to the nodes and roles of the model (behaviour.md 1.1). */
+/* Applies commands to the nodes and roles of the model (behaviour.md 1.1). */
 #include "sim/base/memory.h"
 #include "sim/check/model.h"
 
@@ -23,7 +23,7 @@ struct model_node model_node_of(const struct rp_node_record *record)
                                .born_index = record->born_index};
 }
 
-/* A node that is known keeps its place in memory, and with that its roles. */
+/* Updates a known node in place, so that the roles keep pointing to it. */
 void model_take_node(struct model *model, const struct rp_node_record *record)
 {
     struct model_node *node = rp_table_get(&model->nodes.by_id, record->id);
@@ -57,7 +57,7 @@ static bool put_node(struct model *model, uint64_t index, struct rp_view bytes)
 
 /* ---- Commands that name a node ---------------------------------------------------------------- */
 
-/* `node`: the one that is named; NULL: it is not known. False: the command is refused. */
+/* Applies a command to the node that it names, which is NULL if unknown. Returns false if the command is refused. */
 typedef bool act_fn(struct model_nodes *nodes, struct model_node *node,
                     const struct rp_node_id_payload *payload);
 

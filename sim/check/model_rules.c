@@ -1,12 +1,12 @@
-/* What each release admits into its manifest (behaviour.md 1.1, 1.4). The table of traits is not asked, since it is
- * judged too. */
+/* The rules by which each release admits entries to its manifest (behaviour.md 1.1, 1.4). They do not use the table
+ * of traits, because that is under test too. */
 #include "sim/check/model.h"
 
 #include <string.h>
 
 #define PATH_BYTES_MAX 4096u
 #define HASH_DIGITS    64u
-/* 0001-01-01T00:00:00Z, the time of a field that is left out. */
+/* An omitted time field decodes as 0001-01-01T00:00:00Z. */
 #define ZERO_TIME_S INT64_C(-62135596800)
 
 const struct model_rules *model_rules_of(enum rp_release release)
@@ -31,7 +31,7 @@ static bool has_byte(struct rp_view path, int byte)
     return memchr(path.bytes, byte, path.length_bytes) != NULL;
 }
 
-/* The bounds of the path count as a slash. */
+/* Returns a slash for positions outside the path. */
 static uint8_t byte_at(struct rp_view path, size_t at)
 {
     return at < path.length_bytes ? path.bytes[at] : '/';
@@ -42,14 +42,14 @@ static bool is_any_slash(uint8_t byte)
     return byte == '/' || byte == '\\';
 }
 
-static bool leads_up(struct rp_view path, size_t at)
+static bool is_parent_segment(struct rp_view path, size_t at)
 {
     return is_any_slash(byte_at(path, at - 1)) && byte_at(path, at) == '.' &&
            byte_at(path, at + 1) == '.' && is_any_slash(byte_at(path, at + 2));
 }
 
-/* An empty segment, or ".". */
-static bool leads_nowhere(struct rp_view path, size_t at)
+/* Returns true at an empty segment or a "." segment. */
+static bool is_empty_segment(struct rp_view path, size_t at)
 {
     return byte_at(path, at - 1) == '/' &&
            (byte_at(path, at) == '/' || (byte_at(path, at) == '.' && byte_at(path, at + 1) == '/'));
@@ -66,15 +66,15 @@ static bool is_path(const struct model_rules *rules, struct rp_view path)
     }
     for (size_t at = 0; at <= path.length_bytes; at += 1) {
         bool is_plain = byte_at(path, at) > '/';
-        if (!is_plain &&
-            (leads_up(path, at) || (rules->wants_canonical && leads_nowhere(path, at)))) {
+        if (!is_plain && (is_parent_segment(path, at) ||
+                          (rules->wants_canonical && is_empty_segment(path, at)))) {
             return false;
         }
     }
     return true;
 }
 
-/* Without an early end, so that the compiler looks at many digits at once. */
+/* The loop has no early exit, so that the compiler can vectorize it. */
 static bool is_hash(struct rp_view text)
 {
     if (text.length_bytes != HASH_DIGITS) {

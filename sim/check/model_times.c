@@ -1,5 +1,5 @@
-/* Which moments the times of a registration stand for (wire.md 4.6). The nodes' reader has found them well formed; what
- * they mean is worked out here once more, without their calendar. */
+/* Converts the timestamps of a registration (wire.md 4.6) independently of the nodes' calendar code. The nodes'
+ * decoder has already validated their syntax. */
 #include "sim/check/model.h"
 
 #define DAYS_BEFORE_1970 719528 /* since 0000-01-01 */
@@ -27,14 +27,15 @@ static const struct rp_json_shape PAYLOAD_SHAPE =
 struct reader {
     struct rp_view text;
     size_t at;
-    uint8_t mark; /* the byte behind the last number; 0: the text ends there */
+    uint8_t separator; /* the byte after the last number, or 0 at the end of the text */
 };
 
-/* Moves on by a byte. False: it was no digit, but a mark. */
+/* Consumes one byte. Returns false if it is not a digit. */
 static bool take_digit(struct reader *reader, int32_t *digit_out)
 {
-    reader->mark = reader->at < reader->text.length_bytes ? reader->text.bytes[reader->at++] : 0;
-    *digit_out = reader->mark - '0';
+    reader->separator =
+        reader->at < reader->text.length_bytes ? reader->text.bytes[reader->at++] : 0;
+    *digit_out = reader->separator - '0';
     return *digit_out >= 0 && *digit_out <= 9;
 }
 
@@ -50,13 +51,14 @@ static int32_t take_number(struct reader *reader)
 static int32_t take_nanoseconds(struct reader *reader)
 {
     int32_t nsec = 0;
-    for (int32_t digit = 0, worth = 100000000; take_digit(reader, &digit); worth /= 10) {
-        nsec += digit * worth;
+    for (int32_t digit = 0, place_value = 100000000; take_digit(reader, &digit);
+         place_value /= 10) {
+        nsec += digit * place_value;
     }
     return nsec;
 }
 
-/* Counted from 1970. */
+/* Reads a date, and returns the days since 1970. */
 static int64_t take_days(struct reader *reader)
 {
     static const int32_t DAYS_BEFORE[] = {0, 31, 59, 90, 120, 151, 181, 212, 243, 273, 304, 334};
@@ -69,14 +71,14 @@ static int64_t take_days(struct reader *reader)
     return year * 365 + leap_days + DAYS_BEFORE[(month + 11) % 12] + day - 1 - DAYS_BEFORE_1970;
 }
 
-/* Hours and minutes, in seconds. */
+/* Reads hours and minutes, and returns them in seconds. */
 static int32_t take_clock(struct reader *reader)
 {
     const int32_t hours = take_number(reader);
     return (hours * 60 + take_number(reader)) * 60;
 }
 
-/* A time that was left out stays as it is. */
+/* An omitted time keeps its value. */
 static void read_time(struct rp_view text, struct rp_wall_time *time)
 {
     if (text.length_bytes == 0) {
@@ -86,9 +88,9 @@ static void read_time(struct rp_view text, struct rp_wall_time *time)
     int64_t local_s = take_days(&reader) * 86400;
     local_s += take_clock(&reader);
     local_s += take_number(&reader);
-    time->nsec = reader.mark == '.' || reader.mark == ',' ? take_nanoseconds(&reader) : 0;
-    const int32_t sign = reader.mark == '-' ? -1 : 1;
-    time->offset_s = sign * take_clock(&reader); /* nothing follows a Z */
+    time->nsec = reader.separator == '.' || reader.separator == ',' ? take_nanoseconds(&reader) : 0;
+    const int32_t sign = reader.separator == '-' ? -1 : 1;
+    time->offset_s = sign * take_clock(&reader); /* The offset after a Z reads as 0. */
     time->unix_s = local_s - time->offset_s;
 }
 

@@ -1,5 +1,4 @@
-/* Records that are found by the number of a connection, and walked in the order in which they were added. Out of memory
- * is a panic. */
+/* A table of records that are found by connection number and iterated in insertion order. */
 #ifndef REPLISIM_SIM_CHECK_NUMBERED_H
 #define REPLISIM_SIM_CHECK_NUMBERED_H
 
@@ -7,23 +6,23 @@
 
 /* The first member of each record. */
 struct check_link {
-    struct rp_handle handle; /* first */
+    struct rp_handle handle; /* must stay the first member */
     struct check_link *previous, *next;
 };
 
-/* All zero: empty. It has no end: its memory goes with that of the allocator. */
+/* A table that is all zero is empty. It needs no clean-up, because its memory is released with the allocator's. */
 struct check_numbered {
     struct rp_handles handles;
     struct check_link *first, *last;
 };
 
-/* NULL: there is none. */
+/* Returns NULL if no record has this number. */
 static inline void *check_numbered_find(const struct check_numbered *table, uint64_t number)
 {
     return rp_handles_find(&table->handles, number);
 }
 
-/* A new record, zeroed but for its link. No other may have that number. */
+/* Adds and returns a record that is zeroed except for its link. The number must not be in use. */
 void *check_numbered_add(struct check_numbered *table, const struct rp_alloc *alloc,
                          uint64_t number, size_t size_bytes);
 /* Releases the record. */
