@@ -21,4 +21,25 @@ static inline struct rp_view sim_arena_copy(struct rp_arena *arena, struct rp_vi
     return rp_view_make(copy, view.length_bytes);
 }
 
+/* Returns the table's record for the key, and creates a zeroed one if there is none. The first member of each record is
+ * a struct rp_view, which holds a copy of the key. */
+static inline void *sim_arena_record(struct rp_arena *arena, struct rp_table *table,
+                                     struct rp_view key, size_t size_bytes)
+{
+    struct rp_view *record = rp_table_get(table, key);
+    if (record == NULL) {
+        record = sim_arena_allocate(arena, size_bytes);
+        *record = sim_arena_copy(arena, key);
+        sim_table_put(table, *record, record);
+    }
+    return record;
+}
+
+/* Returns the table's copy of the text, which is followed by a zero byte. */
+static inline struct rp_view sim_arena_intern(struct rp_arena *arena, struct rp_table *table,
+                                              struct rp_view text)
+{
+    return *(struct rp_view *)sim_arena_record(arena, table, text, sizeof text);
+}
+
 #endif

@@ -3,14 +3,20 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
+void *sim_array_grow(const struct rp_alloc *alloc, void *items, size_t *capacity, size_t needed,
+                     size_t item_bytes)
+{
+    RP_ASSERT(needed > *capacity);
+    *capacity = *capacity * 2 > needed ? *capacity * 2 : needed + 7;
+    return sim_must(rp_resize(alloc, items, *capacity * item_bytes));
+}
+
 void *sim_dense_grow(const struct rp_alloc *alloc, void *items, size_t *max, size_t needed,
                      size_t item_bytes)
 {
-    RP_ASSERT(needed > *max);
-    size_t more = *max * 2 > needed ? *max * 2 : needed + 7;
-    items = sim_must(rp_resize(alloc, items, more * item_bytes));
-    memset((char *)items + *max * item_bytes, 0, (more - *max) * item_bytes);
-    *max = more;
+    size_t kept = *max;
+    items = sim_array_grow(alloc, items, max, needed, item_bytes);
+    memset((char *)items + kept * item_bytes, 0, (*max - kept) * item_bytes);
     return items;
 }
 

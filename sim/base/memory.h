@@ -52,11 +52,17 @@ __attribute__((returns_nonnull)) void *sim_calloc(size_t count, size_t item_byte
 __attribute__((returns_nonnull)) char *sim_copy_view(struct rp_view view); /* NUL-terminated */
 __attribute__((returns_nonnull)) char *sim_copy_text(const char *text);
 
+/* Enlarges an array to at least `needed` items. The new items are not initialized, so they occupy no pages yet. */
+void *sim_array_grow(const struct rp_alloc *alloc, void *items, size_t *capacity, size_t needed,
+                     size_t item_bytes);
+
 /* Appends a zeroed item to the array `items` and returns its address. Earlier addresses become invalid. `count` and
  * `capacity` are size_t variables, initially zero. The arguments are evaluated more than once. */
 #define SIM_APPEND_IN(alloc, items, count, capacity)                                               \
-    ((items) = sim_dense_reserve(alloc, (void *)(items), &(capacity), (count) + 1,                 \
-                                 sizeof *(items)),        /* NOLINT(bugprone-sizeof-expression) */ \
+    ((items) = (count) < (capacity)                                                                \
+                   ? (void *)(items)                                                               \
+                   : sim_array_grow(alloc, (void *)(items), &(capacity), (count) + 1,              \
+                                    sizeof *(items)),     /* NOLINT(bugprone-sizeof-expression) */ \
      memset((void *)&(items)[count], 0, sizeof *(items)), /* NOLINT(bugprone-sizeof-expression) */ \
      &(items)[(count)++])
 
