@@ -37,12 +37,9 @@ static const char *intern_server(struct sim_lag_copies *copies, const struct lag
     }
     memcpy(label, node->label.bytes, node->scope_bytes);
     memcpy(label + node->scope_bytes, id.bytes, id.length_bytes);
-    char *name = rp_table_get(&copies->servers, rp_view_make(label, length));
-    if (name == NULL) {
-        name = memcpy(sim_arena_allocate(&copies->arena, length + 1), label, length);
-        sim_table_put(&copies->servers, rp_view_make(name, length), name);
-    }
-    return name;
+    return (const char *)sim_arena_intern(&copies->arena, &copies->servers,
+                                          rp_view_make(label, length))
+        .bytes;
 }
 
 static void on_fetch_end(struct sim_lag_copies *copies, const struct lag_node *node,

@@ -6,8 +6,8 @@
 #include "sim/base/arena.h"
 
 struct pair {
-    struct sim_lag_transfer sums; /* without names */
     struct rp_view server_id;
+    struct sim_lag_transfer sums; /* without names */
 };
 
 /* The byte range of a file that one attempt delivered. */
@@ -34,7 +34,6 @@ struct sim_transfers {
     struct sim_paths *paths;      /* borrowed */
     struct rp_arena arena;        /* owns the pullers, pairs and names */
     struct sim_dense pullers;     /* by node number */
-    size_t pair_count;
 };
 
 struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths)
@@ -102,14 +101,7 @@ static uint32_t path_number(const struct sim_transfers *transfers,
 static struct pair *pair_of(struct sim_transfers *transfers, struct puller *puller,
                             struct rp_view server)
 {
-    struct pair *pair = rp_table_get(&puller->pairs, server);
-    if (pair == NULL) {
-        pair = sim_arena_allocate(&transfers->arena, sizeof *pair);
-        pair->server_id = sim_arena_copy(&transfers->arena, server);
-        sim_table_put(&puller->pairs, pair->server_id, pair);
-        transfers->pair_count += 1;
-    }
-    return pair;
+    return sim_arena_record(&transfers->arena, &puller->pairs, server, sizeof(struct pair));
 }
 
 /* Discards the received bytes from offset `end` on, and counts them as wasted. */
@@ -242,8 +234,11 @@ static void sum_up_rest(struct sim_lag_transfer *rest, size_t count, struct sim_
 void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report *report)
 {
     size_t cursor = 0, count = 0;
-    struct sim_lag_transfer *rows =
-        sim_lag_report_rows(report, transfers->pair_count, sizeof *rows);
+    for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
+        count += rp_table_count(&puller->pairs);
+    }
+    struct sim_lag_transfer *rows = sim_lag_report_rows(report, count, sizeof *rows);
+    cursor = count = 0;
     for (struct puller *puller; (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
         count += report_puller(puller, rows + count, report);
     }

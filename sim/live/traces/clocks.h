@@ -1,32 +1,35 @@
-/* How far the clocks of real nodes are apart, from what they say of the same fetches.
+/* Estimates the clock offsets of real nodes from their observations of the same fetches.
  *
- * A reader dials, then the server begins to serve, then the reader has the answer: so the server's moment lies between the
- * two others, and each fetch limits the difference of two clocks from both sides. Servers do not say whom they serve: of
- * several readers of one file the first and the last moment are taken, which still holds. An eighth of the fetches may be
- * wrong, since killed nodes leave lines out. */
+ * A reader dials, then the server begins to serve, and then the reader receives the ack. The server's timestamp lies
+ * between the reader's two, so each fetch bounds the offset of two clocks from both sides. Servers do not record
+ * whom they serve, so the first and the last timestamp of a file are used, which still gives valid bounds. An eighth
+ * of the fetches may be outliers, because killed nodes lose lines. */
 #ifndef REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 #define REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 
 #include "protocol/observe.h"
+#include "sim/base/arena.h"
 
-struct lag_clocks;
+struct trace_clocks {
+    struct rp_arena *arena; /* borrowed; owns the spans */
+    struct rp_table spans;
+    uint64_t stride; /* only every stride-th file is sampled, which bounds the memory */
+};
 
-/* Every `stride`th file is looked at, so that memory stays bounded. Errors: RP_ERR_NOMEM; later, that is a panic. */
-RP_MUST_USE int lag_clocks_new(const struct rp_alloc *alloc, uint64_t stride,
-                               struct lag_clocks **clocks_out);
-void lag_clocks_free(struct lag_clocks *clocks);
+void trace_clocks_init(struct trace_clocks *clocks, struct rp_arena *arena, uint64_t stride);
+void trace_clocks_clear(struct trace_clocks *clocks);
 
-/* Nodes one after the other, each in the order of its trace. */
-void lag_clocks_see(struct lag_clocks *clocks, struct rp_view node,
-                    const struct rp_observation *seen, rp_time_ns time_ns);
+/* Takes the observations node by node, each in the order of its trace. */
+void trace_clocks_see(struct trace_clocks *clocks, struct rp_view node,
+                      const struct rp_observation *seen, rp_time_ns time_ns);
 
-/* A clock against the time on which most nodes may agree: ahead by something from `low_ns` to `high_ns`. */
-struct lag_clock {
+/* A clock is between `low_ns` and `high_ns` ahead of the time on which most nodes can agree. */
+struct clock_offset {
     bool is_known;
     int64_t low_ns, high_ns;
 };
-/* `clocks_out`: a row for each name. */
-void lag_clocks_compare(const struct lag_clocks *clocks, const struct rp_view *names, size_t count,
-                        struct lag_clock *clocks_out);
+/* Fills `clocks_out` with one row for each name. */
+void trace_clocks_compare(const struct trace_clocks *clocks, const struct rp_view *names,
+                          size_t count, struct clock_offset *clocks_out);
 
 #endif

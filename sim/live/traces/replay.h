@@ -1,10 +1,10 @@
-/* Tells the recorders of sim/lag what a trace says, as the simulator tells them what it sees. So lag is computed in one way,
- * whether a cluster was simulated or real.
+/* Feeds a trace to the recorders of sim/lag, as the simulator feeds them its own observations. So lag is computed in
+ * the same way for simulated and real clusters.
  *
- * The trace of a simulated run says what each disk showed. Real nodes say only what they found when they looked: for them
- * the replay asks `disks`, which has read the traces before.
+ * The trace of a simulated run records every change of a disk. Real nodes report only what they found when they
+ * checked a file, so for them the replay also asks `disks`, which has read the traces in advance.
  *
- * Times never go back. Texts are copied. Out of memory is a panic. */
+ * Times must never decrease. Strings are copied. */
 #ifndef REPLISIM_SIM_LIVE_TRACES_REPLAY_H
 #define REPLISIM_SIM_LIVE_TRACES_REPLAY_H
 
@@ -15,47 +15,46 @@
 
 struct sim_replay;
 
-/* What a node found of a version when it first looked for it in one of its lives, counted from 1. */
+/* The result of a process's first check for a version of a file. A node's processes are numbered from 1. */
 enum sim_disk { SIM_DISK_UNKNOWN, SIM_DISK_HAD, SIM_DISK_LACKED };
 struct sim_replay_disks {
     const void *context;
-    enum sim_disk (*look)(const void *context, struct rp_view node, uint64_t life,
-                          struct rp_view path, uint64_t version);
+    enum sim_disk (*first_probe)(const void *context, struct rp_view node, uint64_t incarnation,
+                                 struct rp_view path, uint64_t version);
 };
-/* The name of a version here. */
+/* Returns the number that identifies the version with this hash. */
 uint64_t sim_replay_version(struct rp_view sha256);
 
-/* A copy that real nodes had not got at the end of their traces is missing if it was later than this; else nobody knows. */
+/* A copy that is still open when the traces of real nodes end counts as missing only if it is older than this. */
 #define SIM_REPLAY_GRACE_NS (10 * RP_NS_PER_S)
 
-/* `disks`: of real nodes, its context is borrowed; NULL: of a simulated run. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_replay_new(const struct rp_alloc *alloc, const struct sim_replay_disks *disks,
-                               struct sim_replay **replay_out);
+/* `disks` is NULL for a simulated run. Its context is borrowed. */
+struct sim_replay *sim_replay_new(const struct sim_replay_disks *disks);
 void sim_replay_free(struct sim_replay *replay);
 
-/* A line. Those of a simulated run say themselves when the story begins and ends. */
+/* Takes one line. The lines of a simulated run also mark the beginning and end of the scenario. */
 void sim_replay_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
                       rp_time_ns now_ns);
 
-/* ---- Of real nodes, whose traces do not say it. */
+/* ---- Facts that the traces of real nodes do not contain. */
 void sim_replay_begins(struct sim_replay *replay, rp_time_ns now_ns);
-/* A file that was registered before that, by a command of the log. In its order, and before any line. */
+/* Adds a file that was registered before the traces began. Call it in log order, before the first line. */
 void sim_replay_registered_before(struct sim_replay *replay, const struct rp_observation *seen);
-void sim_replay_life_ends(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns);
+void sim_replay_process_ends(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns);
 
-/* ---- The end. A simulated run that was cut off ends here, too. False: no story had begun. */
+/* ---- The end. Ends the replay, also of a truncated run. Returns false if the scenario had not begun. */
 bool sim_replay_ends(struct sim_replay *replay, rp_time_ns now_ns);
 
-/* ---- After it. */
+/* ---- The results, which are available after the end. */
 struct sim_replay_totals {
     size_t nodes, files;
     uint32_t releases; /* one bit for each release that the traces name; older traces name none */
-    uint64_t bytes;    /* that nodes downloaded */
-    double seconds;    /* from the beginning of the story to its end */
+    uint64_t bytes;    /* the bytes that all nodes downloaded */
+    double seconds;    /* the duration of the scenario */
 };
 void sim_replay_report(struct sim_replay *replay, struct sim_lag_report *report,
                        struct sim_replay_totals *totals_out);
-/* lag.csv, staleness.csv, lanes.csv and faults.csv (docs/results.md). Errors: RP_ERR_IO, RP_ERR_NOMEM. */
+/* The tables are lag.csv, staleness.csv, lanes.csv and faults.csv (docs/results.md). Errors: RP_ERR_IO. */
 #define SIM_REPLAY_TABLES 4
 const char *sim_replay_table_name(size_t table);
 RP_MUST_USE int sim_replay_write_table(const struct sim_replay *replay, size_t table, FILE *file);

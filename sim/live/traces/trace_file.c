@@ -4,54 +4,52 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "protocol/base/error.h"
 #include "protocol/limits.h"
+#include "sim/base/memory.h"
 
-/* The longest line has a path, each byte of it as four signs, and less than as much again. */
+/* The longest line holds a path with four characters for each byte, and less than that for everything else. */
 #define BUFFER_BYTES   (UINT64_C(16) * RP_PATH_BYTES_MAX)
 #define NODE_BYTES_MAX 512u
 
-static int refuse(const struct lag_trace_file *trace, int error,
-                  char note_out[SIM_TRACE_NOTE_BYTES])
+static int io_error(const struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
 {
     snprintf(note_out, SIM_TRACE_NOTE_BYTES, "%.300s: %s", trace->path, strerror(errno));
-    return error;
+    return RP_ERR_IO;
 }
 
-int lag_trace_open(struct lag_trace_file *trace, const char *path, const struct rp_alloc *alloc,
-                   char note_out[SIM_TRACE_NOTE_BYTES])
+int trace_file_open(struct trace_file *trace, const char *path, char note_out[SIM_TRACE_NOTE_BYTES])
 {
-    struct stat about;
-    *trace = (struct lag_trace_file){.path = path, .file = fopen(path, "r")};
-    rp_arena_init(&trace->arena, alloc);
-    if (trace->file == NULL || fstat(fileno(trace->file), &about) != 0) {
-        return refuse(trace, RP_ERR_IO, note_out);
+    struct stat status;
+    *trace = (struct trace_file){.path = path, .file = fopen(path, "r")};
+    rp_arena_init(&trace->arena, sim_libc_alloc());
+    if (trace->file == NULL || fstat(fileno(trace->file), &status) != 0) {
+        return io_error(trace, note_out);
     }
     (void)setvbuf(trace->file, NULL, _IONBF, 0);
-    trace->size_bytes = trace->left_bytes = (uint64_t)about.st_size;
-    trace->buffer = malloc(BUFFER_BYTES);
-    return trace->buffer == NULL ? RP_ERR_NOMEM : 0;
+    trace->size_bytes = trace->left_bytes = (uint64_t)status.st_size;
+    trace->buffer = sim_must(malloc(BUFFER_BYTES));
+    return 0;
 }
 
-void lag_trace_close(struct lag_trace_file *trace)
+void trace_file_close(struct trace_file *trace)
 {
     if (trace->file != NULL) {
         (void)fclose(trace->file);
     }
     free(trace->buffer);
     rp_arena_clear(&trace->arena);
-    *trace = (struct lag_trace_file){.file = NULL};
+    *trace = (struct trace_file){.file = NULL};
 }
 
-int lag_trace_rewind(struct lag_trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+int trace_file_rewind(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
 {
     trace->begin = trace->end = 0;
     trace->left_bytes = trace->size_bytes;
-    trace->line_number = trace->cut_count = 0;
-    return fseek(trace->file, 0, SEEK_SET) == 0 ? 0 : refuse(trace, RP_ERR_IO, note_out);
+    trace->line_number = trace->truncated_count = 0;
+    return fseek(trace->file, 0, SEEK_SET) == 0 ? 0 : io_error(trace, note_out);
 }
 
-static int fill(struct lag_trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+static int fill(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
 {
     memmove(trace->buffer, trace->buffer + trace->begin, trace->end - trace->begin);
     trace->end -= trace->begin;
@@ -60,15 +58,16 @@ static int fill(struct lag_trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES
     size_t wanted = trace->left_bytes < room ? (size_t)trace->left_bytes : room;
     size_t count = fread(trace->buffer + trace->end, 1, wanted, trace->file);
     if (ferror(trace->file)) {
-        return refuse(trace, RP_ERR_IO, note_out);
+        return io_error(trace, note_out);
     }
     trace->end += count;
-    trace->left_bytes = count < wanted ? 0 : trace->left_bytes - count; /* cut down meanwhile */
+    trace->left_bytes =
+        count < wanted ? 0 : trace->left_bytes - count; /* The file may have shrunk. */
     return 0;
 }
 
-/* 1: a line without its end. The last one may have none. */
-static int next_line(struct lag_trace_file *trace, struct rp_view *line_out,
+/* Returns 1 and the next line without its newline, or 0 at the end. The last line may lack a newline. */
+static int next_line(struct trace_file *trace, struct rp_view *line_out,
                      char note_out[SIM_TRACE_NOTE_BYTES])
 {
     char *end = memchr(trace->buffer + trace->begin, '\n', trace->end - trace->begin);
@@ -87,7 +86,7 @@ static int next_line(struct lag_trace_file *trace, struct rp_view *line_out,
     return end != NULL || length > 0;
 }
 
-/* After a power loss a file may have zeros where a line should be. */
+/* After a power loss, a file may have zero bytes in place of a line. */
 static struct rp_view without_zeros(struct rp_view line)
 {
     while (line.length_bytes > 0 && line.bytes[0] == '\0') {
@@ -96,15 +95,15 @@ static struct rp_view without_zeros(struct rp_view line)
     return line;
 }
 
-static bool begins_as_line(struct rp_view line)
+static bool has_line_prefix(struct rp_view line)
 {
     static const char begin[] = "{\"time_ns\":";
     size_t length = line.length_bytes < sizeof begin - 1 ? line.length_bytes : sizeof begin - 1;
     return memcmp(line.bytes, begin, length) == 0;
 }
 
-int lag_trace_next(struct lag_trace_file *trace, struct sim_trace_entry *entry_out,
-                   char note_out[SIM_TRACE_NOTE_BYTES])
+int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
+                    char note_out[SIM_TRACE_NOTE_BYTES])
 {
     struct rp_view line;
     int status;
@@ -119,15 +118,15 @@ int lag_trace_next(struct lag_trace_file *trace, struct sim_trace_entry *entry_o
             return 1;
         }
         if (error == RP_ERR_NOMEM) {
-            return error;
+            sim_out_of_memory();
         }
-        if (error != RP_ERR_SYNTAX || !begins_as_line(line)) {
+        if (error != RP_ERR_SYNTAX || !has_line_prefix(line)) {
             snprintf(note_out, SIM_TRACE_NOTE_BYTES,
                      "%.300s:%llu: is no line of a trace, as `replisim node --trace` writes them",
                      trace->path, (unsigned long long)trace->line_number);
             return RP_ERR_TYPE;
         }
-        trace->cut_count += 1;
+        trace->truncated_count += 1;
     }
     return status;
 }

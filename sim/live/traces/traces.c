@@ -2,44 +2,41 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
-#include "sim/base/alloc.h"
 #include "sim/live/traces/clocks.h"
 #include "sim/live/traces/survey.h"
 
-/* Real nodes write a line every 10 s at least: one that is silent for longer does not run. */
+/* Real nodes write a line at least every 10 s. A node that is silent for this long is not running. */
 #define SILENT_NS (15 * RP_NS_PER_S)
-/* Of so many bytes the fetches of all files are compared for the clocks; of more, those of fewer files. */
-#define CLOCK_BYTES (UINT64_C(64) << 20)
-/* Earlier than this no wall clock is, and later no virtual one. */
+/* Up to this trace size, all fetches are used to compare clocks. Larger traces are sampled. */
+#define CLOCK_SAMPLE_BYTES (UINT64_C(64) << 20)
+/* Timestamps below this one are virtual, and those above it come from a wall clock. */
 #define WALL_NS_MIN    (UINT64_C(100000000) * RP_NS_PER_S)
 #define PROGRESS_LINES 16384u
 
-/* One file. */
+/* One trace file. */
 struct source {
-    struct lag_trace_file file;
-    char *node; /* owned; NULL: of a simulated run, or without a line */
+    struct trace_file file;
+    char *node; /* owned; NULL for a simulated run or an empty file */
     bool is_simulated;
     rp_time_ns first_ns, last_ns, back_ns; /* by its own clock */
-    bool is_stopping;                      /* in order, in its last life */
+    bool is_stopping;                      /* its last process began a graceful stop */
     rp_time_ns stop_ns;
-    int64_t ahead_ns;             /* what its clock is corrected by */
-    struct sim_trace_entry entry; /* that comes next */
+    int64_t ahead_ns;             /* the correction of its clock */
+    struct sim_trace_entry entry; /* the next line */
     bool has_entry;
-    rp_time_ns at_ns;    /* of that, corrected */
+    rp_time_ns at_ns;    /* the corrected time of that line */
     struct source *next; /* a later file of the same node */
 };
 
-struct reading {
-    const struct rp_alloc *alloc;
+struct reader {
+    struct rp_arena arena;  /* owns the records of the survey and the clocks */
     struct source *sources; /* owned */
     size_t source_count;
-    struct source *
-        *heads; /* owned; the first file of each node, then a heap: the earliest line first */
+    /* The current file of each node, as an owned array. In the second pass it is a heap, ordered by the next line. */
+    struct source **heads;
     size_t head_count;
-    struct lag_survey survey;
-    struct lag_clocks *clocks;
+    struct trace_survey survey;
+    struct trace_clocks clocks;
     struct sim_replay *replay;
     const struct sim_traces_progress *progress;
     uint64_t size_bytes, done_bytes, line_count;
@@ -50,121 +47,111 @@ struct reading {
 
 /* ---- Lines ------------------------------------------------------------------------------------ */
 
-static void tell_progress(struct reading *reading, const struct source *source)
+static void report_progress(struct reader *reader, const struct source *source)
 {
-    const struct sim_traces_progress *progress = reading->progress;
-    if (progress != NULL && progress->read != NULL && ++reading->line_count % PROGRESS_LINES == 0) {
-        uint64_t done = reading->done_bytes + source->file.size_bytes - source->file.left_bytes;
-        progress->read(progress->context, (double)done / (2 * (double)reading->size_bytes + 1));
+    const struct sim_traces_progress *progress = reader->progress;
+    if (progress != NULL && progress->read != NULL && ++reader->line_count % PROGRESS_LINES == 0) {
+        uint64_t done = reader->done_bytes + source->file.size_bytes - source->file.left_bytes;
+        progress->read(progress->context, (double)done / (2 * (double)reader->size_bytes + 1));
     }
 }
 
-static bool is_process(const struct sim_trace_entry *entry)
+static bool is_process_start(const struct sim_trace_entry *entry)
 {
     return rp_view_equal(entry->mark, rp_view_text("process"));
 }
 
-static char *copy_text(struct rp_view text)
-{
-    char *copy = calloc(text.length_bytes + 1, 1);
-    RP_ASSERT(copy != NULL);
-    if (text.length_bytes != 0) {
-        memcpy(copy, text.bytes, text.length_bytes);
-    }
-    return copy;
-}
+/* ---- The first pass -------------------------------------------------------------------------- */
 
-/* ---- The first reading ------------------------------------------------------------------------ */
-
-static int open_all(struct reading *reading, const char *const *paths)
+static int open_all(struct reader *reader, const char *const *paths)
 {
     int error = 0;
-    for (size_t row = 0; row < reading->source_count && error == 0; row += 1) {
-        struct lag_trace_file *file = &reading->sources[row].file;
-        error = lag_trace_open(file, paths[row], reading->alloc, reading->note);
-        reading->size_bytes += file->size_bytes;
+    for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
+        struct trace_file *file = &reader->sources[row].file;
+        error = trace_file_open(file, paths[row], reader->note);
+        reader->size_bytes += file->size_bytes;
     }
     return error;
 }
 
-static int refuse(const struct reading *reading, const struct source *source, const char *why)
+static int refuse(const struct reader *reader, const struct source *source, const char *why)
 {
-    snprintf(reading->note, SIM_TRACE_NOTE_BYTES, "%.200s:%llu: %.250s", source->file.path,
+    snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.200s:%llu: %.250s", source->file.path,
              (unsigned long long)source->file.line_number, why);
     return RP_ERR_TYPE;
 }
 
-static int take_first(struct reading *reading, struct source *source,
+static int take_first(struct reader *reader, struct source *source,
                       const struct sim_trace_entry *entry)
 {
     source->first_ns = source->last_ns = entry->time_ns;
-    source->is_simulated = entry->time_ns < WALL_NS_MIN && !is_process(entry);
-    if (source->is_simulated && reading->source_count > 1) {
-        return refuse(reading, source,
+    source->is_simulated = entry->time_ns < WALL_NS_MIN && !is_process_start(entry);
+    if (source->is_simulated && reader->source_count > 1) {
+        return refuse(reader, source,
                       "is of a simulated run, which has all nodes in one file; name it alone");
     }
     if (!source->is_simulated && entry->node.length_bytes == 0) {
-        return refuse(reading, source, "does not say which node it is of");
+        return refuse(reader, source, "does not say which node it is of");
     }
-    source->node = source->is_simulated ? NULL : copy_text(entry->node);
+    source->node = source->is_simulated ? NULL : sim_copy_view(entry->node);
     return 0;
 }
 
-static int survey_line(struct reading *reading, struct source *source,
-                       const struct sim_trace_entry *entry, uint64_t *life)
+static int survey_line(struct reader *reader, struct source *source,
+                       const struct sim_trace_entry *entry, uint64_t *incarnation)
 {
     if (!rp_view_equal(entry->node, rp_view_text(source->node))) {
-        return refuse(reading, source, "is of another node than the lines above; one file a node");
+        return refuse(reader, source, "is of another node than the lines above; one file a node");
     }
-    *life += is_process(entry) || *life == 0;
+    *incarnation += is_process_start(entry) || *incarnation == 0;
     if (entry->time_ns < source->last_ns) {
         rp_time_ns back_ns = source->last_ns - entry->time_ns;
         source->back_ns = back_ns > source->back_ns ? back_ns : source->back_ns;
     }
     source->last_ns = entry->time_ns;
-    if (is_process(entry)) {
+    if (is_process_start(entry)) {
         source->is_stopping = false;
     } else if (entry->is_observation && entry->seen.kind == RP_SEE_STOP_BEGIN) {
         source->is_stopping = true;
         source->stop_ns = entry->time_ns;
     }
-    lag_survey_see(&reading->survey, entry, *life, source->first_ns);
+    trace_survey_see(&reader->survey, entry, *incarnation, source->first_ns);
     if (entry->is_observation) {
-        lag_clocks_see(reading->clocks, entry->node, &entry->seen, entry->time_ns);
+        trace_clocks_see(&reader->clocks, entry->node, &entry->seen, entry->time_ns);
     }
     return 0;
 }
 
-/* `life`: of its node, after the files before. */
-static int survey_file(struct reading *reading, struct source *source, uint64_t *life)
+/* `incarnation` continues the count of processes from the node's earlier files. */
+static int survey_file(struct reader *reader, struct source *source, uint64_t *incarnation)
 {
     struct sim_trace_entry entry;
     int status;
-    while ((status = lag_trace_next(&source->file, &entry, reading->note)) == 1) {
-        int error = survey_line(reading, source, &entry, life);
+    while ((status = trace_file_next(&source->file, &entry, reader->note)) == 1) {
+        int error = survey_line(reader, source, &entry, incarnation);
         if (error != 0) {
             return error;
         }
-        tell_progress(reading, source);
+        report_progress(reader, source);
     }
-    reading->about->cut_lines += source->file.cut_count;
-    reading->done_bytes += source->file.size_bytes;
+    reader->about->cut_lines += source->file.truncated_count;
+    reader->done_bytes += source->file.size_bytes;
     return status;
 }
 
-static int peek(struct reading *reading, struct source *source)
+static int peek(struct reader *reader, struct source *source)
 {
     struct sim_trace_entry entry;
-    int status = lag_trace_next(&source->file, &entry, reading->note);
-    int error = status == 1 ? take_first(reading, source, &entry) : status;
-    if (status == 0 && reading->about->empty == NULL) {
-        reading->about->empty = copy_text(rp_view_text(source->file.path));
+    int status = trace_file_next(&source->file, &entry, reader->note);
+    int error = status == 1 ? take_first(reader, source, &entry) : status;
+    if (status == 0 && reader->about->empty == NULL) {
+        reader->about->empty = sim_copy_text(source->file.path);
     }
-    return error == 0 ? lag_trace_rewind(&source->file, reading->note) : error;
+    return error == 0 ? trace_file_rewind(&source->file, reader->note) : error;
 }
 
-/* By node, then by time; files without a line last. */
-static int order_of_sources(const void *left_pointer, const void *right_pointer)
+/* Sorts by node and then by time. Empty files come last. */
+static int compare_sources(const void *left_pointer, const void *right_pointer)
 {
     const struct source *left = left_pointer, *right = right_pointer;
     if (left->node == NULL || right->node == NULL) {
@@ -175,20 +162,20 @@ static int order_of_sources(const void *left_pointer, const void *right_pointer)
                       : (left->first_ns > right->first_ns) - (left->first_ns < right->first_ns);
 }
 
-static int survey_all(struct reading *reading)
+static int survey_all(struct reader *reader)
 {
-    uint64_t life = 0;
+    uint64_t incarnation = 0;
     int error = 0;
-    qsort(reading->sources, reading->source_count, sizeof reading->sources[0], order_of_sources);
-    for (size_t row = 0; row < reading->source_count && error == 0; row += 1) {
-        struct source *source = &reading->sources[row], *last = row > 0 ? source - 1 : NULL;
+    qsort(reader->sources, reader->source_count, sizeof reader->sources[0], compare_sources);
+    for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
+        struct source *source = &reader->sources[row], *last = row > 0 ? source - 1 : NULL;
         if (source->node == NULL) {
             break;
         }
         bool is_next = last != NULL && strcmp(last->node, source->node) == 0;
-        life = is_next ? life : 0;
+        incarnation = is_next ? incarnation : 0;
         if (is_next && source->first_ns < last->last_ns) {
-            snprintf(reading->note, SIM_TRACE_NOTE_BYTES,
+            snprintf(reader->note, SIM_TRACE_NOTE_BYTES,
                      "%.180s and %.180s are both of node %.40s at the same time; a folder has the "
                      "traces of one cluster",
                      last->file.path, source->file.path, source->node);
@@ -197,9 +184,9 @@ static int survey_all(struct reading *reading)
         if (is_next) {
             last->next = source;
         } else {
-            reading->heads[reading->head_count++] = source;
+            reader->heads[reader->head_count++] = source;
         }
-        error = survey_file(reading, source, &life);
+        error = survey_file(reader, source, &incarnation);
     }
     return error;
 }
@@ -219,7 +206,7 @@ static struct source *last_of(struct source *source)
     return source;
 }
 
-static void take_clock(const struct lag_clock *clock, struct source *head,
+static void take_clock(const struct clock_offset *clock, struct source *head,
                        struct sim_traces_node *node)
 {
     bool is_off = clock->is_known && (clock->low_ns > 0 || clock->high_ns < 0);
@@ -237,98 +224,99 @@ static void take_clock(const struct lag_clock *clock, struct source *head,
     }
 }
 
-static void add_untraced(struct reading *reading)
+static void add_untraced(struct reader *reader)
 {
-    struct sim_traces_about *about = reading->about;
+    struct sim_traces_about *about = reader->about;
     size_t cursor = 0, traced = about->node_count;
-    for (const char *name; (name = rp_table_next(&reading->survey.names, &cursor)) != NULL;) {
+    for (const struct rp_view *name;
+         (name = rp_table_next(&reader->survey.names, &cursor)) != NULL;) {
         size_t row = 0;
-        while (row < traced && strcmp(about->nodes[row].name, name) != 0) {
+        while (row < traced && strcmp(about->nodes[row].name, (const char *)name->bytes) != 0) {
             row += 1;
         }
         if (row == traced) {
-            about->nodes[about->node_count++].name = copy_text(rp_view_text(name));
+            about->nodes[about->node_count++].name = sim_copy_view(*name);
         }
     }
 }
 
-static void compare_clocks(struct reading *reading)
+static void compare_clocks(struct reader *reader)
 {
-    size_t count = reading->head_count;
-    struct rp_view *names = calloc(count + 1, sizeof *names);
-    struct lag_clock *clocks = calloc(count + 1, sizeof *clocks);
+    size_t count = reader->head_count;
+    struct rp_view *names = sim_calloc(count + 1, sizeof *names);
+    struct clock_offset *clocks = sim_calloc(count + 1, sizeof *clocks);
     struct sim_traces_node *nodes =
-        calloc(count + rp_table_count(&reading->survey.names) + 1, sizeof *nodes);
-    RP_ASSERT(names != NULL && clocks != NULL && nodes != NULL);
+        sim_calloc(count + rp_table_count(&reader->survey.names) + 1, sizeof *nodes);
     for (size_t row = 0; row < count; row += 1) {
-        names[row] = rp_view_text(reading->heads[row]->node);
+        names[row] = rp_view_text(reader->heads[row]->node);
     }
-    lag_clocks_compare(reading->clocks, names, count, clocks);
-    reading->about->nodes = nodes;
-    reading->about->node_count = count;
+    trace_clocks_compare(&reader->clocks, names, count, clocks);
+    reader->about->nodes = nodes;
+    reader->about->node_count = count;
     for (size_t row = 0; row < count; row += 1) {
-        nodes[row] = (struct sim_traces_node){.name = copy_text(names[row]), .has_trace = true};
-        take_clock(&clocks[row], reading->heads[row], &nodes[row]);
+        nodes[row] = (struct sim_traces_node){.name = sim_copy_view(names[row]), .has_trace = true};
+        take_clock(&clocks[row], reader->heads[row], &nodes[row]);
     }
-    add_untraced(reading);
+    add_untraced(reader);
     free(names);
     free(clocks);
 }
 
-/* When all nodes were stopped in order at the end, what came after the first stop is no more than that. */
-static rp_time_ns find_stop(const struct reading *reading)
+/* Returns the end of the measured time. If all nodes were stopped gracefully at the end, that is the first of those
+ * stops. */
+static rp_time_ns find_stop(const struct reader *reader)
 {
-    rp_time_ns first_ns = reading->end_ns;
-    for (size_t row = 0; row < reading->head_count; row += 1) {
-        const struct source *last = last_of(reading->heads[row]);
+    rp_time_ns first_ns = reader->end_ns;
+    for (size_t row = 0; row < reader->head_count; row += 1) {
+        const struct source *last = last_of(reader->heads[row]);
         rp_time_ns stop_ns = corrected(last, last->stop_ns);
-        bool has_left = corrected(last, last->last_ns) + SILENT_NS < reading->end_ns;
+        bool has_left = corrected(last, last->last_ns) + SILENT_NS < reader->end_ns;
         if (!has_left && !last->is_stopping) {
-            return reading->end_ns;
+            return reader->end_ns;
         }
         first_ns = !has_left && stop_ns < first_ns ? stop_ns : first_ns;
     }
     return first_ns;
 }
 
-static void find_span(struct reading *reading)
+static void find_span(struct reader *reader)
 {
-    reading->zero_ns = RP_TIME_NEVER;
-    for (size_t row = 0; row < reading->head_count; row += 1) {
-        struct source *head = reading->heads[row], *last = last_of(head);
+    reader->zero_ns = RP_TIME_NEVER;
+    for (size_t row = 0; row < reader->head_count; row += 1) {
+        struct source *head = reader->heads[row], *last = last_of(head);
         rp_time_ns first_ns = corrected(head, head->first_ns);
         rp_time_ns last_ns = corrected(last, last->last_ns);
-        reading->zero_ns = first_ns < reading->zero_ns ? first_ns : reading->zero_ns;
-        reading->end_ns = last_ns > reading->end_ns ? last_ns : reading->end_ns;
+        reader->zero_ns = first_ns < reader->zero_ns ? first_ns : reader->zero_ns;
+        reader->end_ns = last_ns > reader->end_ns ? last_ns : reader->end_ns;
     }
-    for (size_t row = 0; row < reading->head_count; row += 1) {
-        const struct source *last = last_of(reading->heads[row]);
-        rp_time_ns silent_ns = reading->end_ns - corrected(last, last->last_ns);
+    for (size_t row = 0; row < reader->head_count; row += 1) {
+        const struct source *last = last_of(reader->heads[row]);
+        rp_time_ns silent_ns = reader->end_ns - corrected(last, last->last_ns);
         bool is_gone = silent_ns > SILENT_NS && !last->is_stopping;
-        reading->about->nodes[row].gone_s = is_gone ? (double)silent_ns / 1e9 : 0;
+        reader->about->nodes[row].gone_s = is_gone ? (double)silent_ns / 1e9 : 0;
     }
-    reading->over_ns = find_stop(reading);
+    reader->over_ns = find_stop(reader);
 }
 
-/* ---- The second reading ----------------------------------------------------------------------- */
+/* ---- The second pass ------------------------------------------------------------------------- */
 
-/* To the next line of the node, maybe in its next file. */
-static int advance(struct reading *reading, struct source **head)
+/* Advances to the node's next line, which may be in its next file. */
+static int advance(struct reader *reader, struct source **head)
 {
     struct source *source = *head;
     rp_time_ns before_ns = source->at_ns;
-    int status = lag_trace_next(&source->file, &source->entry, reading->note);
+    int status = trace_file_next(&source->file, &source->entry, reader->note);
     while (status == 0 && source->next != NULL) {
-        reading->done_bytes += source->file.size_bytes;
+        reader->done_bytes += source->file.size_bytes;
         source = source->next;
-        status = lag_trace_next(&source->file, &source->entry, reading->note);
+        status = trace_file_next(&source->file, &source->entry, reader->note);
     }
     *head = source;
     source->has_entry = status == 1;
     if (status == 1) {
         rp_time_ns at_ns = corrected(source, source->entry.time_ns);
-        source->at_ns = at_ns > before_ns ? at_ns : before_ns; /* clocks are set back */
-        tell_progress(reading, source);
+        source->at_ns = at_ns > before_ns ? at_ns : before_ns; /* Clocks can jump backwards. */
+        report_progress(reader, source);
     } else {
         source->at_ns = before_ns;
     }
@@ -341,201 +329,197 @@ static bool is_before(const struct source *left, const struct source *right)
                                        : strcmp(left->node, right->node) < 0;
 }
 
-static void sift(struct reading *reading, size_t place)
+static void sift_down(struct reader *reader, size_t index)
 {
-    struct source **heads = reading->heads;
-    for (size_t child; (child = 2 * place + 1) < reading->head_count; place = child) {
-        child += child + 1 < reading->head_count && is_before(heads[child + 1], heads[child]);
-        if (!is_before(heads[child], heads[place])) {
+    struct source **heads = reader->heads;
+    for (size_t child; (child = 2 * index + 1) < reader->head_count; index = child) {
+        child += child + 1 < reader->head_count && is_before(heads[child + 1], heads[child]);
+        if (!is_before(heads[child], heads[index])) {
             return;
         }
-        struct source *head = heads[place];
-        heads[place] = heads[child];
+        struct source *head = heads[index];
+        heads[index] = heads[child];
         heads[child] = head;
     }
 }
 
-/* A life ends with its last line, which is followed by another life or by a long silence. */
-static bool is_life_over(const struct reading *reading, const struct source *head,
-                         rp_time_ns line_ns)
+/* Returns true if the line was the last of its process: a new process or a long silence follows. */
+static bool is_process_over(const struct reader *reader, const struct source *head,
+                            rp_time_ns line_ns)
 {
-    return head->has_entry ? is_process(&head->entry)
-                           : head->is_stopping || line_ns + SILENT_NS < reading->end_ns;
+    return head->has_entry ? is_process_start(&head->entry)
+                           : head->is_stopping || line_ns + SILENT_NS < reader->end_ns;
 }
 
-static int take_line(struct reading *reading)
+static int take_line(struct reader *reader)
 {
-    struct source **head = &reading->heads[0];
+    struct source **head = &reader->heads[0];
     rp_time_ns line_ns = (*head)->at_ns;
-    sim_replay_entry(reading->replay, &(*head)->entry, line_ns);
-    int error = advance(reading, head);
-    if (error == 0 && is_life_over(reading, *head, line_ns)) {
-        sim_replay_life_ends(reading->replay, rp_view_text((*head)->node), line_ns);
+    sim_replay_entry(reader->replay, &(*head)->entry, line_ns);
+    int error = advance(reader, head);
+    if (error == 0 && is_process_over(reader, *head, line_ns)) {
+        sim_replay_process_ends(reader->replay, rp_view_text((*head)->node), line_ns);
     }
     if (!(*head)->has_entry) {
-        reading->heads[0] = reading->heads[--reading->head_count];
+        reader->heads[0] = reader->heads[--reader->head_count];
     }
-    sift(reading, 0);
+    sift_down(reader, 0);
     return error;
 }
 
-static bool is_former(const void *context, const struct lag_former *former)
+static bool precedes_traces(const void *context, const struct old_registration *registration)
 {
-    const struct reading *reading = context;
+    const struct reader *reader = context;
     int64_t ahead_ns = 0;
-    for (size_t row = 0; row < reading->head_count; row += 1) {
-        if (rp_view_equal(rp_view_text(reading->heads[row]->node), former->origin)) {
-            ahead_ns = reading->heads[row]->ahead_ns;
+    for (size_t row = 0; row < reader->head_count; row += 1) {
+        if (rp_view_equal(rp_view_text(reader->heads[row]->node), registration->origin)) {
+            ahead_ns = reader->heads[row]->ahead_ns;
         }
     }
-    return former->stamp_unix_ns - ahead_ns < (int64_t)reading->zero_ns;
+    return registration->stamp_unix_ns - ahead_ns < (int64_t)reader->zero_ns;
 }
 
-static void begin(struct reading *reading)
+static void begin_replay(struct reader *reader)
 {
     size_t count = 0;
-    const struct lag_former **formers =
-        lag_survey_formers(&reading->survey, is_former, reading, &count);
-    sim_replay_begins(reading->replay, reading->zero_ns);
+    const struct old_registration **registrations =
+        trace_survey_old_registrations(&reader->survey, precedes_traces, reader, &count);
+    sim_replay_begins(reader->replay, reader->zero_ns);
     for (size_t row = 0; row < count; row += 1) {
         const struct rp_observation seen = {.kind = RP_SEE_FILE_REGISTERED,
-                                            .path = formers[row]->path,
-                                            .sha256 = formers[row]->sha256,
-                                            .peer_id = formers[row]->origin,
-                                            .value = formers[row]->index};
-        sim_replay_registered_before(reading->replay, &seen);
+                                            .path = registrations[row]->path,
+                                            .sha256 = registrations[row]->sha256,
+                                            .peer_id = registrations[row]->origin,
+                                            .value = registrations[row]->index};
+        sim_replay_registered_before(reader->replay, &seen);
     }
-    free((void *)formers);
+    free((void *)registrations);
 }
 
-static int replay_nodes(struct reading *reading)
+static int replay_nodes(struct reader *reader)
 {
     int error = 0;
-    for (size_t row = 0; row < reading->source_count && error == 0; row += 1) {
-        error = lag_trace_rewind(&reading->sources[row].file, reading->note);
+    for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
+        error = trace_file_rewind(&reader->sources[row].file, reader->note);
     }
-    for (size_t row = 0; row < reading->head_count && error == 0; row += 1) {
-        error = advance(reading, &reading->heads[row]);
+    for (size_t row = 0; row < reader->head_count && error == 0; row += 1) {
+        error = advance(reader, &reader->heads[row]);
     }
-    begin(reading);
-    for (size_t row = reading->head_count; row > 0; row -= 1) {
-        sift(reading, row - 1);
+    begin_replay(reader);
+    for (size_t row = reader->head_count; row > 0; row -= 1) {
+        sift_down(reader, row - 1);
     }
-    while (error == 0 && reading->head_count > 0 && reading->heads[0]->at_ns <= reading->over_ns) {
-        error = take_line(reading);
+    while (error == 0 && reader->head_count > 0 && reader->heads[0]->at_ns <= reader->over_ns) {
+        error = take_line(reader);
     }
-    (void)sim_replay_ends(reading->replay, reading->over_ns);
+    (void)sim_replay_ends(reader->replay, reader->over_ns);
     return error;
 }
 
 /* ---- Simulated runs --------------------------------------------------------------------------- */
 
-static int replay_run(struct reading *reading, struct source *source)
+static int replay_run(struct reader *reader, struct source *source)
 {
     struct sim_trace_entry entry;
     rp_time_ns now_ns = 0;
     int status;
-    reading->done_bytes = source->file.size_bytes; /* read once only */
-    while ((status = lag_trace_next(&source->file, &entry, reading->note)) == 1) {
+    reader->done_bytes = source->file.size_bytes; /* There is no first pass. */
+    while ((status = trace_file_next(&source->file, &entry, reader->note)) == 1) {
         now_ns = entry.time_ns > now_ns ? entry.time_ns : now_ns;
-        sim_replay_entry(reading->replay, &entry, now_ns);
-        tell_progress(reading, source);
+        sim_replay_entry(reader->replay, &entry, now_ns);
+        report_progress(reader, source);
     }
-    reading->about->cut_lines = source->file.cut_count;
-    if (status == 0 && !sim_replay_ends(reading->replay, now_ns)) {
-        return refuse(reading, source, "the trace ends before the story of its run begins");
+    reader->about->cut_lines = source->file.truncated_count;
+    if (status == 0 && !sim_replay_ends(reader->replay, now_ns)) {
+        return refuse(reader, source, "the trace ends before the story of its run begins");
     }
     return status;
 }
 
-/* ---- The whole -------------------------------------------------------------------------------- */
+/* ---- Entry points ---------------------------------------------------------------------------- */
 
-static int read_nodes(struct reading *reading)
+static int read_nodes(struct reader *reader)
 {
     static const char empty[] = "%.300s: has no line of a trace yet";
-    int error = survey_all(reading);
-    if (error == 0 && reading->head_count == 0) {
-        snprintf(reading->note, SIM_TRACE_NOTE_BYTES, empty, reading->sources[0].file.path);
+    int error = survey_all(reader);
+    if (error == 0 && reader->head_count == 0) {
+        snprintf(reader->note, SIM_TRACE_NOTE_BYTES, empty, reader->sources[0].file.path);
         return RP_ERR_TYPE;
     }
     if (error != 0) {
         return error;
     }
-    compare_clocks(reading);
-    find_span(reading);
-    reading->about->began_unix_s = (double)reading->zero_ns / 1e9;
-    reading->about->lost_lines = reading->survey.lost_lines;
-    return replay_nodes(reading);
+    compare_clocks(reader);
+    find_span(reader);
+    reader->about->began_unix_s = (double)reader->zero_ns / 1e9;
+    reader->about->lost_lines = reader->survey.lost_lines;
+    return replay_nodes(reader);
 }
 
-static int read_open(struct reading *reading)
+static int read_open(struct reader *reader)
 {
-    const struct sim_replay_disks disks = {&reading->survey, lag_survey_look};
+    const struct sim_replay_disks disks = {&reader->survey, trace_survey_look};
     int error = 0;
-    for (size_t row = 0; row < reading->source_count && error == 0; row += 1) {
-        error = peek(reading, &reading->sources[row]);
+    for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
+        error = peek(reader, &reader->sources[row]);
     }
-    bool is_simulated = reading->sources[0].is_simulated;
-    reading->about->is_simulated = is_simulated;
-    error = error == 0 ? lag_clocks_new(reading->alloc, 1 + reading->size_bytes / CLOCK_BYTES,
-                                        &reading->clocks)
-                       : error;
-    error = error == 0
-                ? sim_replay_new(reading->alloc, is_simulated ? NULL : &disks, &reading->replay)
-                : error;
+    bool is_simulated = reader->sources[0].is_simulated;
+    reader->about->is_simulated = is_simulated;
     if (error != 0) {
         return error;
     }
-    return is_simulated ? replay_run(reading, &reading->sources[0]) : read_nodes(reading);
+    reader->replay = sim_replay_new(is_simulated ? NULL : &disks);
+    return is_simulated ? replay_run(reader, &reader->sources[0]) : read_nodes(reader);
 }
 
 int sim_traces_read(const char *const *paths, size_t path_count,
                     const struct sim_traces_progress *progress, struct sim_replay **replay_out,
                     struct sim_traces_about *about_out, char note_out[SIM_TRACE_NOTE_BYTES])
 {
-    struct reading reading = {
-        .alloc = sim_libc_alloc(),
-        .sources = calloc(path_count + 1, sizeof(struct source)),
+    struct reader reader = {
+        .sources = sim_calloc(path_count + 1, sizeof(struct source)),
         .source_count = path_count,
-        .heads = calloc(path_count + 1, sizeof(struct source *)),
+        .heads = (struct source **)sim_calloc(path_count + 1, sizeof(struct source *)),
         .progress = progress,
         .about = about_out,
         .note = note_out,
     };
     *about_out = (struct sim_traces_about){0};
     note_out[0] = '\0';
-    lag_survey_init(&reading.survey, reading.alloc);
-    int error =
-        reading.sources == NULL || reading.heads == NULL ? RP_ERR_NOMEM : open_all(&reading, paths);
-    error = error == 0 ? read_open(&reading) : error;
-    for (size_t row = 0; reading.sources != NULL && row < path_count; row += 1) {
-        const struct source *source = &reading.sources[row];
+    rp_arena_init(&reader.arena, sim_libc_alloc());
+    trace_survey_init(&reader.survey, &reader.arena);
+    int error = open_all(&reader, paths);
+    trace_clocks_init(&reader.clocks, &reader.arena, 1 + reader.size_bytes / CLOCK_SAMPLE_BYTES);
+    error = error == 0 ? read_open(&reader) : error;
+    for (size_t row = 0; row < path_count; row += 1) {
+        const struct source *source = &reader.sources[row];
         uint64_t words[4] = {about_out->digest, source->file.size_bytes, source->first_ns,
                              source->last_ns};
         about_out->digest = rp_table_hash(rp_view_make(words, sizeof words));
-        lag_trace_close(&reading.sources[row].file);
-        free(reading.sources[row].node);
+        trace_file_close(&reader.sources[row].file);
+        free(reader.sources[row].node);
     }
     if (error != 0) {
-        sim_replay_free(reading.replay);
-        reading.replay = NULL;
+        sim_replay_free(reader.replay);
+        reader.replay = NULL;
     }
-    lag_survey_clear(&reading.survey);
-    lag_clocks_free(reading.clocks);
-    free(reading.sources);
-    free((void *)reading.heads);
-    *replay_out = reading.replay;
+    trace_survey_clear(&reader.survey);
+    trace_clocks_clear(&reader.clocks);
+    rp_arena_clear(&reader.arena);
+    free(reader.sources);
+    free((void *)reader.heads);
+    *replay_out = reader.replay;
     return error;
 }
 
 bool sim_traces_is_one(const char *path)
 {
-    struct lag_trace_file file;
+    struct trace_file file;
     struct sim_trace_entry entry;
     char note[SIM_TRACE_NOTE_BYTES];
-    bool is_one = lag_trace_open(&file, path, sim_libc_alloc(), note) == 0 &&
-                  lag_trace_next(&file, &entry, note) == 1;
-    lag_trace_close(&file);
+    bool is_one =
+        trace_file_open(&file, path, note) == 0 && trace_file_next(&file, &entry, note) == 1;
+    trace_file_close(&file);
     return is_one;
 }
 
