@@ -154,7 +154,7 @@ static void block_signals(void)
 
 static int calibrate_command(void)
 {
-    struct calibration calibration;
+    struct calibration calibration = {0};
     struct cli_file file = {.file = NULL};
     block_signals();
     int code = given.out == NULL || cli_file_open(&file, given.out) ? measure(&calibration)

@@ -53,11 +53,11 @@ function matrix.declared(out, document)
   local header = "release  must violate           result   violated"
   out.raw("%s", out.paint("bold", column("scenario") .. header))
   for _, row in ipairs(rows) do
-    local result = row.as_declared and out.paint("green", "ok      ") or out.paint("red", "WRONG   ")
+    local result = out.paint("red", "WRONG   ")
+    if row.as_declared then result = out.paint("green", "ok      ") else wrong = wrong + 1 end
     out.write(column(row.is_first and row.scenario or ""))
     out.write(("%-8s %-22s %s "):format(row.release, row.property or "nothing", result))
     print_violations(out, row)
-    if not row.as_declared then wrong = wrong + 1 end
   end
   out.raw("\n%d runs with seed %s: %d ended as their scenarios declare, %d did not",
     #rows, document.seed, #rows - wrong, wrong)

@@ -8,8 +8,8 @@
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
 
-#define FIRST_S 2.0
-#define EVERY_S 0.2
+#define DELAY_S 2.0
+#define INTERVAL_S 0.2
 
 bool cli_has_terminal(void)
 {
@@ -25,7 +25,7 @@ void cli_run_progress_hide(struct cli_run_progress *progress)
     }
 }
 
-/* What the scenario prints takes the place of the line, which comes again below it. */
+/* Erases the progress line before the scenario's output. The next update draws it again below. */
 static ssize_t write_log(void *context, const char *bytes, size_t length)
 {
     cli_run_progress_hide(context);
@@ -45,11 +45,11 @@ void cli_run_progress_begin(struct cli_run_progress *progress, bool is_quiet)
     }
 }
 
-static void on_life(void *context, const struct sim_world *world)
+static void on_progress(void *context, const struct sim_world *world)
 {
     struct cli_run_progress *progress = context;
     double now_s = cli_watch_now();
-    if (now_s < progress->began_s + FIRST_S || now_s < progress->told_s + EVERY_S) {
+    if (now_s < progress->began_s + DELAY_S || now_s < progress->told_s + INTERVAL_S) {
         return;
     }
     char real_time[32], virtual_time[32];
@@ -64,7 +64,7 @@ static void on_life(void *context, const struct sim_world *world)
 
 void cli_run_progress_watch(struct cli_run_progress *progress, struct sim_world *world)
 {
-    const struct sim_run_watch watch = {.context = progress, .lives = on_life};
+    const struct sim_run_watch watch = {.context = progress, .lives = on_progress};
     if (progress->is_shown) {
         sim_world_watch_run(world, &watch);
     }
