@@ -10,7 +10,8 @@ replisim_library(replisim_import FOLDERS import DEPENDS replisim_sim replisim_lu
 
 # These libraries start processes, read clocks and write files.
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
-replisim_library(replisim_shrink FOLDERS search/shrink DEPENDS replisim_script replisim_process replisim_reports)
+replisim_library(replisim_shrink FOLDERS search/shrink search/explain
+    DEPENDS replisim_script replisim_process replisim_lua replisim_reports)
 replisim_library(replisim_sweep FOLDERS search/sweep
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)

@@ -12,7 +12,7 @@
 #include "sim/search/shrink/retell.h"
 #include "sim/search/shrink/text.h"
 #include "sim/search/shrink/weaken.h"
-#include "sim/search/shrink/witness.h"
+#include "sim/search/explain/witness.h"
 
 #define PASSES    "passes"
 #define LINES_MAX (SHRINK_LINES_MAX + SHRINK_RANK_COUNT)

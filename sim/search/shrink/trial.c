@@ -11,8 +11,8 @@
 #include "sim/result/failure_message.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
-#include "sim/search/shrink/picture.h"
-#include "sim/search/shrink/witness.h"
+#include "sim/search/explain/picture.h"
+#include "sim/search/explain/witness.h"
 
 struct shrink_known {
     uint64_t hash, length;

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "sim/result/failure_message.h"
-#include "sim/search/shrink/witness_internal.h"
+#include "sim/search/explain/witness_internal.h"
 
 #define REST_MAX  6 /* lines that are about something else, when there are others */
 #define FEW_NODES 6

@@ -1,9 +1,9 @@
 /* What the files of the witness share; nobody else includes it. */
-#ifndef REPLISIM_SIM_SEARCH_SHRINK_WITNESS_INTERNAL_H
-#define REPLISIM_SIM_SEARCH_SHRINK_WITNESS_INTERNAL_H
+#ifndef REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
+#define REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
 
 #include "sim/net/net.h"
-#include "sim/search/shrink/witness.h"
+#include "sim/search/explain/witness.h"
 
 #define WITNESS_PENDING_MAX  4096 /* messages on their way */
 #define WITNESS_STRUCK_MAX   512

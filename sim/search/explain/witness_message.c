@@ -5,8 +5,8 @@
 #include "sim/cluster/pod.h"
 #include "sim/cluster/world.h"
 #include "sim/consensus/raft_wire.h"
-#include "sim/search/shrink/matters.h"
-#include "sim/search/shrink/witness_internal.h"
+#include "sim/search/explain/matters.h"
+#include "sim/search/explain/witness_internal.h"
 
 #define LATE_S 0.25 /* what is on its way for so long at the end is told as lost */
 

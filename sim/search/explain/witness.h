@@ -3,8 +3,8 @@
  * rest, each with a count of what was left out.
  *
  * The run is known: another of the same text told how it fails. */
-#ifndef REPLISIM_SIM_SEARCH_SHRINK_WITNESS_H
-#define REPLISIM_SIM_SEARCH_SHRINK_WITNESS_H
+#ifndef REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_H
+#define REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_H
 
 #include "sim/engine/trace.h"
 #include "sim/search/shrink/trial.h"

@@ -1,4 +1,4 @@
-#include "sim/search/shrink/picture.h"
+#include "sim/search/explain/picture.h"
 
 #include <stdlib.h>
 #include <string.h>

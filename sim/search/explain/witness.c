@@ -3,9 +3,9 @@
 
 #include "sim/result/expect.h"
 #include "sim/run/run.h"
-#include "sim/search/shrink/matters.h"
+#include "sim/search/explain/matters.h"
 #include "sim/search/shrink/text.h"
-#include "sim/search/shrink/witness_internal.h"
+#include "sim/search/explain/witness_internal.h"
 
 #define COMMON_MIN 3   /* nodes whose lines go bad together */
 #define ALIKE_MAX  16u /* events back */

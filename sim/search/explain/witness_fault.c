@@ -5,7 +5,7 @@
 #include "sim/cluster/loss.h"
 #include "sim/cluster/world.h"
 #include "sim/engine/fault_record.h"
-#include "sim/search/shrink/witness_internal.h"
+#include "sim/search/explain/witness_internal.h"
 
 /* ---- Faults -------------------------------------------------------------------------------------------- */
 

@@ -1,6 +1,6 @@
 /* Which observations tell something about which property, and what they mean in words. */
-#ifndef REPLISIM_SIM_SEARCH_SHRINK_MATTERS_H
-#define REPLISIM_SIM_SEARCH_SHRINK_MATTERS_H
+#ifndef REPLISIM_SIM_SEARCH_EXPLAIN_MATTERS_H
+#define REPLISIM_SIM_SEARCH_EXPLAIN_MATTERS_H
 
 #include "protocol/observe.h"
 

@@ -1,4 +1,4 @@
-#include "sim/search/shrink/matters.h"
+#include "sim/search/explain/matters.h"
 
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
