@@ -51,8 +51,9 @@ replisim_add_test(sim.script SOURCES script/test_script.c LINK replisim_script L
 replisim_add_test(sim.script_calls SOURCES script/test_script_calls.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.second_secret SOURCES cluster/test_second_secret.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.shown SOURCES result/test_shown.c LINK replisim_script LABELS sim TIMEOUT 300)
-replisim_add_test(sim.shrink SOURCES search/test_shrink.c LINK replisim_shrink LABELS unit)
-replisim_add_test(sim.shrink_record SOURCES search/test_shrink_record.c LINK replisim_shrink LABELS sim TIMEOUT 120)
+replisim_add_test(sim.shrink SOURCES search/test_shrink.c search/shrink_lua.c LINK replisim_shrink LABELS unit)
+replisim_add_test(sim.shrink_record SOURCES search/test_shrink_record.c search/shrink_lua.c
+    LINK replisim_shrink LABELS sim TIMEOUT 120)
 replisim_add_test(sim.spawn SOURCES base/test_spawn.c LINK replisim_process LABELS unit)
 replisim_add_test(sim.staleness SOURCES lag/test_staleness.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.store SOURCES store/test_store.c LINK replisim_sim LABELS unit)
@@ -69,7 +70,8 @@ replisim_add_test(sim.heap SOURCES engine/test_heap.c LINK replisim_sim LABELS u
 replisim_add_test(sim.trace SOURCES engine/test_trace.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.trace_chrome SOURCES engine/test_trace_chrome.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.transfers SOURCES lag/test_transfers.c LINK replisim_script LABELS sim)
-replisim_add_test(sim.twins SOURCES cluster/test_twins.c LINK replisim_shrink LABELS sim TIMEOUT 120)
+replisim_add_test(sim.twins SOURCES cluster/test_twins.c search/shrink_lua.c
+    LINK replisim_shrink LABELS sim TIMEOUT 120)
 replisim_add_test(sim.watching SOURCES engine/test_watching.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.world SOURCES cluster/test_world.c LINK replisim_script LABELS sim TIMEOUT 300)
 add_test(NAME sim.world_whole COMMAND test_sim_world whole)

@@ -6,6 +6,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/json_value.h"
 #include "sim/base/lua/modules_internal.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
@@ -116,6 +117,46 @@ void sim_lua_push_json(lua_State *lua, json_t *value)
     case JSON_FALSE:
     case JSON_NULL: lua_pushboolean(lua, false); break;
     }
+}
+
+/* Converts the table on top of the stack, and leaves it there. */
+static json_t *table_to_json(lua_State *lua)
+{
+    const int table = lua_gettop(lua);
+    sim_lua_push_function(lua, "sim.base.lua.json", "keys");
+    lua_pushvalue(lua, table);
+    lua_call(lua, 1, 1);
+    const bool is_object = lua_rawgeti(lua, -1, 1) == LUA_TSTRING;
+    json_t *converted = is_object ? json_object() : json_array();
+    for (lua_Integer index = 1; lua_rawgeti(lua, table + 1, index) != LUA_TNIL; index++) {
+        const char *key = is_object ? lua_tostring(lua, -1) : NULL;
+        (void)lua_rawget(lua, table);
+        json_t *value = sim_lua_to_json(lua);
+        (void)(is_object ? json_object_set_new_nocheck(converted, key, value)
+                         : json_array_append_new(converted, value));
+    }
+    lua_settop(lua, table);
+    return converted;
+}
+
+json_t *sim_lua_to_json(lua_State *lua)
+{
+    luaL_checkstack(lua, 8, "the value is nested too deeply");
+    json_t *value = NULL;
+    switch (lua_type(lua, -1)) {
+    case LUA_TTABLE: value = table_to_json(lua); break;
+    case LUA_TSTRING:
+        value = json_stringn_nocheck(lua_tostring(lua, -1), lua_rawlen(lua, -1));
+        break;
+    case LUA_TBOOLEAN: value = json_boolean(lua_toboolean(lua, -1)); break;
+    case LUA_TNUMBER:
+        value = lua_isinteger(lua, -1) ? json_integer(lua_tointeger(lua, -1))
+                                       : sim_json_real(lua_tonumber(lua, -1));
+        break;
+    default: value = json_null(); break;
+    }
+    lua_pop(lua, 1);
+    return value;
 }
 
 static int run_body(lua_State *lua)

@@ -1,12 +1,8 @@
 #include "sim/cli/commands/shrink_common.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "sim/result/property.h"
-#include "sim/script/script.h"
-#include "sim/cli/views/view.h"
-#include "sim/search/shrink/text.h"
 
 #define TRIES_DEFAULT 3000
 
@@ -117,75 +113,26 @@ int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)
     if (cli_watch_is_interrupted()) {
         return CLI_EXIT_INTERRUPTED;
     }
-    switch (found->end) {
-    case SHRINK_PASSES:
+    if (found->end == SHRINK_PASSES) {
         return cli_error(
             "%s: passes with seed %llu: there is no failure to %s%s", path, seed, small->command,
             found->first.lost_count > 0 ? ", but files are lost: --no-loss makes that one" : "");
-    case SHRINK_ERROR: return cli_error("%s", found->error);
-    case SHRINK_UNLIKE:
-    case SHRINK_CUT_SHORT:
-    case SHRINK_DONE: break;
+    }
+    if (found->end == SHRINK_ERROR) {
+        return cli_error("%s", found->error);
     }
     cli_error("%s: %s at %s with seed %llu: %s", path, found->failure.property,
-              found->failure.place, seed,
-              found->error[0] != '\0'
-                  ? found->error
-                  : "no scenario that stands alone was found to fail in the same way");
+              found->failure.place, seed, found->error);
     return CLI_EXIT_BROKEN;
 }
 
-void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out)
+int cli_small_print_json(const json_t *object, size_t flags)
 {
-    json_t *object = json_loads(report->remarks, 0, NULL);
-    *remarks_out = (struct report_remarks){.run_count = 0};
-    if (object != NULL) {
-        report_remarks_add(remarks_out, "", object);
+    char *text = json_dumps(object, JSON_COMPACT | JSON_ENSURE_ASCII | flags);
+    if (text == NULL) {
+        return CLI_EXIT_BROKEN;
     }
-    json_decref(object);
-}
-
-void cli_small_remarks_print(const struct shrink_small *found, FILE *file)
-{
-    struct report_remarks remarks;
-    cli_small_remarks(&found->first, &remarks);
-    cli_view(file, "verdict.remarks",
-             json_pack("{so}", "remarks", report_remarks_document(&remarks)));
-    report_remarks_clear(&remarks);
-}
-
-void cli_small_remarks_json(const struct shrink_small *found, json_t *object)
-{
-    struct report_remarks remarks;
-    cli_small_remarks(&found->first, &remarks);
-    report_remarks_json(&remarks, object);
-    report_remarks_clear(&remarks);
-}
-
-char *cli_small_command(const struct cli_small *small, const char *command, const char *path,
-                        bool has_sets, const char *rest)
-{
-    static const char opening[] = "replisim run ";
-    struct shrink_text line = {.bytes = NULL};
-    char *repeat = cli_small_repeat(small, path, has_sets);
-    bool is_run = strncmp(repeat, opening, sizeof opening - 1) == 0;
-    bool has_property = small->request.property != NULL && strcmp(command, "run") != 0;
-    shrink_say(&line, "replisim %s %s%s%s%s", command, repeat + (is_run ? sizeof opening - 1 : 0),
-               has_property ? " --property " : "", has_property ? small->request.property : "",
-               rest);
-    free(repeat);
-    return shrink_take(&line);
-}
-
-char *cli_small_repeat(const struct cli_small *small, const char *path, bool has_sets)
-{
-    const struct script_options options = {
-        .path = path,
-        .seed = small->request.seed,
-        .sets = small->sets.list,
-        .set_count = has_sets ? small->sets.count : 0,
-        .is_no_loss = has_sets && small->request.is_no_loss,
-    };
-    char *repeat = script_repeat(&options);
-    return repeat != NULL ? repeat : shrink_copy("", 0);
+    (void)puts(text);
+    free(text);
+    return CLI_EXIT_PASS;
 }

@@ -2,7 +2,6 @@
 #ifndef REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
 #define REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
 
-#include "reports/run/remarks.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/search/shrink/shrink.h"
 
@@ -38,17 +37,7 @@ bool cli_small_begin(struct cli_small *small, const char *plan);
 int cli_small_refuse(struct cli_small *small, const struct shrink_small *found);
 /* Ends the line of the progress, if one is open. */
 void cli_small_end_line(struct cli_small *small);
-/* "run", "explain" or "shrink" of that path with that seed, and with the parameters or without; the property, if
- * one was asked for, and `rest` follow. Owned by the caller. */
-char *cli_small_command(const struct cli_small *small, const char *command, const char *path,
-                        bool has_sets, const char *rest);
-/* The line that runs `path` with that seed, and with the parameters or without. Owned by the caller. */
-char *cli_small_repeat(const struct cli_small *small, const char *path, bool has_sets);
-
-/* Reads the releases and warnings of a run; the caller clears them. */
-void cli_small_remarks(const struct shrink_report *report, struct report_remarks *remarks_out);
-/* These print those of the failing run, and add them to an object. */
-void cli_small_remarks_print(const struct shrink_small *found, FILE *file);
-void cli_small_remarks_json(const struct shrink_small *found, json_t *object);
+/* Prints an object on one line. Returns the exit code, which reports a text that JSON cannot hold. */
+int cli_small_print_json(const json_t *object, size_t flags);
 
 #endif

@@ -1,16 +1,28 @@
-#include <stdlib.h>
-#include <string.h>
+#define _DEFAULT_SOURCE /* MAP_ANONYMOUS */
 
+#include <ctype.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#include "sim/base/json_value.h"
 #include "sim/result/expect.h"
 #include "sim/run/run.h"
-#include "sim/search/explain/matters.h"
-#include "sim/search/shrink/text.h"
+#include "sim/search/explain/topics.h"
 #include "sim/search/explain/witness_internal.h"
 
-#define COMMON_MIN 3   /* nodes whose lines go bad together */
-#define ALIKE_MAX  16u /* events back */
+#define MERGE_WINDOW 16 /* An event may merge with one of this many before it. */
 
-/* ---- Words --------------------------------------------------------------------------------------- */
+static const struct {
+    const char *name;
+    size_t capacity;
+} relevances[RELEVANCE_COUNT] = {
+    [RELEVANCE_FILE] = {"file", 1024},
+    [RELEVANCE_PROPERTY] = {"property", WITNESS_EVENTS_MAX},
+    [RELEVANCE_OTHER] = {"other", 1024},
+    [RELEVANCE_ROUTINE] = {"routine", 64},
+};
+
+/* ---- Names ------------------------------------------------------------------------------------ */
 
 void witness_copy(char *target, size_t size, struct rp_view view)
 {
@@ -23,15 +35,15 @@ void witness_copy(char *target, size_t size, struct rp_view view)
 
 static bool is_name_byte(char byte)
 {
-    return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
-           (byte >= 'A' && byte <= 'Z') || byte == '_' || byte == '-' || byte == '/';
+    return isalnum((unsigned char)byte) || byte == '_' || byte == '-' || byte == '/';
 }
 
-/* As a word: "reader-1" is not in "reader-12". */
-bool witness_is_named(const char *text, const char *name)
+/* Returns whether the failure's message has this whole path. */
+static bool failure_names(const struct witness *witness, const char *path)
 {
-    size_t length = strlen(name);
-    for (const char *at = text; length > 0 && (at = strstr(at, name)) != NULL; at += 1) {
+    const char *text = witness->known.detail;
+    size_t length = strlen(path);
+    for (const char *at = text; length > 0 && (at = strstr(at, path)) != NULL; at += 1) {
         if ((at == text || !is_name_byte(at[-1])) && !is_name_byte(at[length])) {
             return true;
         }
@@ -39,92 +51,21 @@ bool witness_is_named(const char *text, const char *name)
     return false;
 }
 
-/* ---- Events -------------------------------------------------------------------------------------- */
-
-enum shrink_rank witness_rank(const struct shrink_witness *witness, const char *path,
-                              unsigned subjects)
-{
-    if ((subjects & SHRINK_ROUTINE) != 0) {
-        return SHRINK_OF_ROUTINE;
-    }
-    if (path[0] != '\0' && witness_is_named(witness->known.detail, path)) {
-        return SHRINK_OF_FILE;
-    }
-    if (witness->is_loss) {
-        return SHRINK_OF_ROUTINE;
-    }
-    return (subjects & witness->subjects) != 0 ? SHRINK_OF_PROPERTY : SHRINK_OF_REST;
-}
-
-static bool is_alike(const struct shrink_event *left, const struct shrink_event *right)
-{
-    return left->is_message == right->is_message && left->is_lost == right->is_lost &&
-           strcmp(left->node, right->node) == 0 && strcmp(left->peer, right->peer) == 0 &&
-           strcmp(left->words, right->words) == 0 && strcmp(left->path, right->path) == 0;
-}
-
-/* An event of the same kind with nothing else on the node that it reaches since; NULL: there is none. Requests
- * stay apart: each may be answered in its own way. */
-static struct shrink_event *find_alike(const struct shrink_events *events,
-                                       const struct shrink_event *event)
-{
-    const char *reached = event->is_message ? event->peer : event->node;
-    for (uint64_t back = 1; back <= ALIKE_MAX && back <= events->count && event->request == 0;
-         back += 1) {
-        struct shrink_event *before = &events->list[(events->count - back) % events->max];
-        if (is_alike(before, event)) {
-            return before;
-        }
-        if (strcmp(before->node, reached) == 0 || strcmp(before->peer, reached) == 0) {
-            return NULL;
-        }
-    }
-    return NULL;
-}
-
-/* A limit is judged on the whole run, so the run goes on after it is exceeded. Later events do not
- * explain the failure. */
-static bool is_past_limit(const struct shrink_witness *witness, double time_s)
-{
-    return sim_limit_at(witness->known.failure.place) != NULL && time_s > witness->known.time_s;
-}
-
-void witness_add(struct shrink_witness *witness, enum shrink_rank rank,
-                 const struct shrink_event *event)
-{
-    if (is_past_limit(witness, event->time_s)) {
-        return;
-    }
-    struct shrink_events *events = &witness->events[rank];
-    witness->number += 1;
-    struct shrink_event *alike = find_alike(events, event);
-    if (alike != NULL) {
-        alike->count += 1;
-        alike->last_s = event->time_s;
-        return;
-    }
-    struct shrink_event *added = &events->list[events->count % events->max];
-    *added = *event;
-    added->number = witness->number;
-    added->count = 1;
-    events->count += 1;
-}
-
 uint64_t witness_digest(struct rp_view text)
 {
-    uint64_t hash = UINT64_C(14695981039346656037);
+    uint64_t hash = UINT64_C(14695981039346656037); /* FNV-1a */
     for (size_t at = 0; at < text.length_bytes; at += 1) {
         hash = (hash ^ text.bytes[at]) * UINT64_C(1099511628211);
     }
     return text.length_bytes == 0 ? 0 : hash;
 }
 
-unsigned witness_version(struct shrink_witness *witness, const char *path, struct rp_view sha256)
+unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256)
 {
-    if (witness->file[0] == '\0') {
-        (void)snprintf(witness->file, sizeof witness->file, "%s", path);
+    if (witness->first_file[0] == '\0') {
+        witness_copy(witness->first_file, sizeof witness->first_file, rp_view_text(path));
     }
-    witness->has_files = witness->has_files || strcmp(witness->file, path) != 0;
+    witness->has_several_files |= strcmp(witness->first_file, path) != 0;
     uint64_t digest = witness_digest(sha256);
     unsigned version = 0;
     if (digest == 0) {
@@ -139,261 +80,267 @@ unsigned witness_version(struct shrink_witness *witness, const char *path, struc
     return version + 1;
 }
 
-/* A writer has a file by writing it: that is told once. */
-static bool replaces_last(struct shrink_witness *witness, const struct rp_observation *seen,
-                          const struct shrink_event *event, enum shrink_rank rank)
+/* ---- Events ----------------------------------------------------------------------------------- */
+
+static size_t kept_count(const struct witness_ring *ring)
 {
-    struct shrink_events *events = &witness->events[rank];
-    const struct shrink_event *last =
-        events->count == 0 ? NULL : &events->list[(events->count - 1) % events->max];
-    return seen->kind == RP_SEE_FLUSH_QUEUED && last != NULL && last->time_s == event->time_s &&
-           strcmp(last->node, event->node) == 0 && strcmp(last->path, event->path) == 0;
+    return ring->count < ring->capacity ? (size_t)ring->count : ring->capacity;
 }
 
-void witness_see(struct shrink_witness *witness, const struct sim_trace_record *record)
+/* Returns the index of a kept event. The latest has the age 1. */
+static size_t index_at_age(const struct witness_ring *ring, size_t age)
 {
-    const struct rp_observation *seen = &record->observation;
-    struct shrink_event event = {.time_s = sim_world_seconds(witness->world, record->time_ns)};
-    witness_copy(event.node, sizeof event.node, record->node_id);
-    witness_copy(event.path, sizeof event.path, seen->path);
-    (void)snprintf(event.words, sizeof event.words, "%s", shrink_words_seen(seen));
-    enum shrink_rank rank = witness_rank(witness, event.path, shrink_subjects_seen(seen));
-    event.is_origin = seen->kind == RP_SEE_FLUSH_QUEUED || seen->kind == RP_SEE_COMPACTION ||
-                      seen->kind == RP_SEE_RECONCILE_DELETE;
-    event.is_copy =
-        seen->kind == RP_SEE_FLUSH_QUEUED || (seen->kind == RP_SEE_PUBLISHED && seen->error == 0);
-    event.is_trouble = shrink_is_given_up(seen);
-    event.is_arrival = seen->kind == RP_SEE_FILE_REGISTERED || seen->kind == RP_SEE_PUBLISHED;
-    event.version = rank == SHRINK_OF_FILE ? witness_version(witness, event.path, seen->sha256) : 0;
-    if (seen->kind == RP_SEE_FLUSH_QUEUED) {
-        witness->flushed.time_s = event.time_s;
-        memcpy(witness->flushed.node, event.node, sizeof event.node);
-        memcpy(witness->flushed.path, event.path, sizeof event.path);
+    RP_ASSERT(age >= 1 && age <= kept_count(ring));
+    return (size_t)((ring->count - age) % ring->capacity);
+}
+
+enum relevance witness_relevance(const struct witness *witness, const char *path, unsigned topics)
+{
+    if ((topics & TOPIC_ROUTINE) != 0) {
+        return RELEVANCE_ROUTINE;
     }
-    witness->events[rank].count -= replaces_last(witness, seen, &event, rank);
-    witness_add(witness, rank, &event);
-}
-
-/* ---- The trace ------------------------------------------------------------------------------------------ */
-
-static void observation(struct shrink_witness *witness, const struct sim_trace_record *record)
-{
-    switch (record->observation.kind) {
-    case RP_SEE_SIGNED: witness_signed(witness, record); break;
-    case RP_SEE_REQUEST_ACCEPTED:
-    case RP_SEE_REQUEST_REFUSED: witness_judged(witness, record); break;
-    case RP_SEE_SERVE_BEGIN: witness_offered(witness, record); break;
-    case RP_SEE_ACK: witness_answered(witness, record); break;
-    default: witness_see(witness, record); break;
+    if (failure_names(witness, path)) {
+        return RELEVANCE_FILE;
     }
-}
-
-/* A lost file is judged when the run is over, which may be now: what follows the loss has nothing to do with it. */
-static bool is_afterwards(const struct shrink_witness *witness,
-                          const struct sim_trace_record *record)
-{
-    return witness->is_loss &&
-           sim_world_seconds(witness->world, record->time_ns) > witness->known.time_s;
-}
-
-static void on_record(void *context, const struct sim_trace_record *record)
-{
-    struct shrink_witness *witness = context;
-    if (is_afterwards(witness, record)) {
-        sim_world_interrupt(witness->world);
-        return;
+    if (witness->is_loss) {
+        return RELEVANCE_ROUTINE;
     }
-    if (is_past_limit(witness, sim_world_seconds(witness->world, record->time_ns))) {
-        return;
-    }
-    switch (record->sort) {
-    case SIM_TRACE_EVENT: /* about to run: what the one before did is done */
-        witness_settle(witness);
-        witness->event_s = sim_world_seconds(witness->world, record->time_ns);
-        witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
-                                    ? record->argument & UINT32_MAX
-                                    : WITNESS_NO_SITE;
-        break;
-    case SIM_TRACE_OBSERVATION: observation(witness, record); break;
-    case SIM_TRACE_NOTE: witness_note(witness, record); break;
-    case SIM_TRACE_MARK: witness_mark(witness, record); break;
-    }
+    return (topics & witness->topics) != 0 ? RELEVANCE_PROPERTY : RELEVANCE_OTHER;
 }
 
-/* ---- Birth and end -------------------------------------------------------------------------------------- */
-
-struct shrink_witness *shrink_witness_new(const struct shrink_report *known)
+static bool is_repetition(const struct witness_event *left, const struct witness_event *right)
 {
-    static const size_t kept[SHRINK_RANK_COUNT] = {1024, 8192, 1024, 64};
-    struct shrink_witness *witness = shrink_grow(NULL, sizeof *witness);
-    memset(witness, 0, sizeof *witness);
-    witness->known = *known;
-    witness->is_loss = sim_is_loss(known->failure.place);
-    witness->subjects = shrink_subjects_of(known->failure.property);
-    witness->message_site = WITNESS_NO_SITE;
-    witness->pending = shrink_grow(NULL, WITNESS_PENDING_MAX * sizeof *witness->pending);
-    for (int rank = 0; rank < SHRINK_RANK_COUNT; rank += 1) {
-        witness->events[rank].max = kept[rank];
-        witness->events[rank].list = shrink_grow(NULL, kept[rank] * sizeof(struct shrink_event));
-    }
-    return witness;
+    return left->is_message == right->is_message && left->is_lost == right->is_lost &&
+           strcmp(left->node, right->node) == 0 && strcmp(left->peer, right->peer) == 0 &&
+           strcmp(left->description, right->description) == 0 &&
+           strcmp(left->path, right->path) == 0;
 }
 
-void shrink_witness_free(struct shrink_witness *witness)
+/* Returns an equal event after which nothing else happened on the node that it reaches, or NULL. Requests are never
+ * merged, because each may get a different answer. */
+static struct witness_event *find_repeated(struct witness_ring *ring,
+                                           const struct witness_event *event)
 {
-    for (int rank = 0; rank < SHRINK_RANK_COUNT; rank += 1) {
-        free(witness->events[rank].list);
-    }
-    free(witness->pending);
-    free(witness);
-}
-
-void shrink_witness_begin(struct shrink_witness *witness, struct sim_world *world)
-{
-    const struct sim_trace_listener listener = {witness, on_record};
-    witness->world = world;
-    witness->tap = (struct sim_net_tap){.context = witness,
-                                        .left = SIM_SITE_NONE,
-                                        .right = SIM_SITE_NONE,
-                                        .passes = witness_passes};
-    sim_trace_listen(sim_world_trace(world), &listener);
-    sim_net_tap(sim_world_net(world), &witness->tap);
-}
-
-/* What the failing node did with the file at that very moment matters, were it the most ordinary thing. */
-static void raise_last(struct shrink_witness *witness)
-{
-    struct shrink_events *routine = &witness->events[SHRINK_OF_ROUTINE];
-    uint64_t kept = routine->count < routine->max ? routine->count : routine->max;
-    for (uint64_t back = kept; back > 0; back -= 1) {
-        const struct shrink_event *event = &routine->list[(routine->count - back) % routine->max];
-        if (event->time_s == witness->known.time_s && event->path[0] != '\0' &&
-            strcmp(event->node, witness->known.node) == 0 &&
-            witness_is_named(witness->known.detail, event->path)) {
-            witness_add(witness, SHRINK_OF_FILE, event);
+    const char *reached = event->is_message ? event->peer : event->node;
+    for (size_t age = 1; age <= MERGE_WINDOW && age <= ring->count && event->request == 0;
+         age += 1) {
+        struct witness_event *before = &ring->events[index_at_age(ring, age)];
+        if (is_repetition(before, event)) {
+            return before;
         }
-    }
-}
-
-/* Did a node get the file, or to know it, after all? What was lost is added when the run is over: times tell. */
-static bool is_mended(const struct shrink_events *events, const struct shrink_event *trouble)
-{
-    uint64_t kept = events->count < events->max ? events->count : events->max;
-    for (uint64_t back = 1; back <= kept; back += 1) {
-        const struct shrink_event *event = &events->list[(events->count - back) % events->max];
-        if (event->is_arrival && event->time_s > trouble->time_s &&
-            strcmp(event->path, trouble->path) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The latest file that something went wrong with for good; NULL: there is none. */
-static const char *find_lost(const struct shrink_witness *witness)
-{
-    const struct shrink_events *events = &witness->events[SHRINK_OF_PROPERTY];
-    uint64_t kept = events->count < events->max ? events->count : events->max;
-    for (uint64_t back = 1; back <= kept; back += 1) {
-        const struct shrink_event *event = &events->list[(events->count - back) % events->max];
-        if (event->is_trouble && !is_mended(events, event)) {
-            return event->path;
+        if (strcmp(before->node, reached) == 0 || strcmp(before->peer, reached) == 0) {
+            return NULL;
         }
     }
     return NULL;
 }
 
-/* The file that the failure names, or else that of the last event before it on the failing node. A failure that
- * names neither is about a file that was lost, if about any. */
-static void find_subject(struct shrink_witness *witness)
+/* A limit is judged on the whole run, so the run goes on after it is exceeded. Later events do not
+ * explain the failure. */
+static bool is_past_limit(const struct witness *witness, double time_s)
 {
-    if (witness->known.node[0] == '\0' && witness->events[SHRINK_OF_FILE].count == 0) {
-        const char *lost = find_lost(witness);
-        if (lost != NULL) {
-            memcpy(witness->subject, lost, sizeof witness->subject);
-        }
+    return sim_limit_at(witness->known.failure.place) != NULL && time_s > witness->known.time_s;
+}
+
+void witness_add(struct witness *witness, enum relevance relevance,
+                 const struct witness_event *event)
+{
+    if (is_past_limit(witness, event->time_s)) {
         return;
     }
-    for (int rank = SHRINK_OF_FILE; rank <= SHRINK_OF_PROPERTY; rank += 1) {
-        const struct shrink_events *events = &witness->events[rank];
-        const struct shrink_event *last =
-            events->count == 0 ? NULL : &events->list[(events->count - 1) % events->max];
-        bool is_failing = last != NULL && (strcmp(last->node, witness->known.node) == 0 ||
-                                           strcmp(last->peer, witness->known.node) == 0);
-        if (last != NULL && (rank == SHRINK_OF_FILE || is_failing)) {
-            memcpy(witness->subject, last->path, sizeof witness->subject);
-            return;
-        }
+    struct witness_ring *ring = &witness->rings[relevance];
+    witness->event_number += 1;
+    struct witness_event *repeated = find_repeated(ring, event);
+    if (repeated != NULL) {
+        repeated->count += 1;
+        repeated->last_s = event->time_s;
+        return;
+    }
+    ring->count += 1;
+    struct witness_event *added = &ring->events[index_at_age(ring, 1)];
+    *added = *event;
+    added->number = witness->event_number;
+    added->count = 1;
+}
+
+struct witness_event witness_event_of(const struct witness *witness,
+                                      const struct sim_trace_record *record)
+{
+    struct witness_event event = {.time_s = sim_world_seconds(witness->world, record->time_ns)};
+    witness_copy(event.node, sizeof event.node, record->node_id);
+    witness_copy(event.path, sizeof event.path, record->observation.path);
+    return event;
+}
+
+/* A writer has a file as soon as it writes it, so the flush replaces the event that says so. */
+static void drop_own_arrival(struct witness_ring *ring, const struct witness_event *flush)
+{
+    const struct witness_event *last =
+        ring->count > 0 ? &ring->events[index_at_age(ring, 1)] : NULL;
+    if (last != NULL && last->time_s == flush->time_s && strcmp(last->node, flush->node) == 0 &&
+        strcmp(last->path, flush->path) == 0) {
+        ring->count -= 1;
     }
 }
 
-void shrink_witness_end(struct shrink_witness *witness)
+void witness_add_observation(struct witness *witness, const struct sim_trace_record *record)
 {
-    witness->node_count = witness->world == NULL ? 0 : sim_world_node_count(witness->world);
-    raise_last(witness);
+    const struct rp_observation *seen = &record->observation;
+    const bool is_flush = seen->kind == RP_SEE_FLUSH_QUEUED;
+    struct witness_event event = witness_event_of(witness, record);
+    enum relevance relevance = witness_relevance(witness, event.path, observation_topics(seen));
+    (void)snprintf(event.description, sizeof event.description, "%s", observation_describe(seen));
+    event.is_origin =
+        is_flush || seen->kind == RP_SEE_COMPACTION || seen->kind == RP_SEE_RECONCILE_DELETE;
+    event.changes_copy = is_flush || (seen->kind == RP_SEE_PUBLISHED && seen->error == 0);
+    event.is_failure = observation_gives_up(seen);
+    event.is_arrival = seen->kind == RP_SEE_FILE_REGISTERED || seen->kind == RP_SEE_PUBLISHED;
+    if (relevance == RELEVANCE_FILE) {
+        event.version = witness_version(witness, event.path, seen->sha256);
+    }
+    if (is_flush) {
+        witness->last_flush = event;
+        drop_own_arrival(&witness->rings[relevance], &event);
+    }
+    witness_add(witness, relevance, &event);
+}
+
+/* ---- The run ---------------------------------------------------------------------------------- */
+
+static void on_observation(struct witness *witness, const struct sim_trace_record *record)
+{
+    switch (record->observation.kind) {
+    case RP_SEE_SIGNED: witness_request_sent(witness, record); break;
+    case RP_SEE_REQUEST_ACCEPTED:
+    case RP_SEE_REQUEST_REFUSED: witness_request_received(witness, record); break;
+    case RP_SEE_SERVE_BEGIN: witness_response_sent(witness, record); break;
+    case RP_SEE_ACK: witness_response_received(witness, record); break;
+    default: witness_add_observation(witness, record); break;
+    }
+}
+
+static void on_record(void *context, const struct sim_trace_record *record)
+{
+    struct witness *witness = context;
+    const double now_s = sim_world_seconds(witness->world, record->time_ns);
+    if (witness->is_loss && now_s > witness->known.time_s) {
+        /* Nothing after a loss can explain it, and a loss is judged whenever the run ends. */
+        sim_world_interrupt(witness->world);
+        return;
+    }
+    if (is_past_limit(witness, now_s)) {
+        return;
+    }
+    switch (record->sort) {
+    case SIM_TRACE_EVENT: /* This event is about to run, so the previous one has ended. */
+        witness_settle(witness);
+        witness->event_s = now_s;
+        witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
+                                    ? record->argument & UINT32_MAX
+                                    : WITNESS_NO_SITE;
+        break;
+    case SIM_TRACE_OBSERVATION: on_observation(witness, record); break;
+    case SIM_TRACE_NOTE: witness_note(witness, record); break;
+    case SIM_TRACE_MARK: witness_mark(witness, record); break;
+    }
+}
+
+struct witness *witness_new(const struct shrink_report *known)
+{
+    struct witness *witness =
+        mmap(NULL, sizeof *witness, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (witness == MAP_FAILED) {
+        sim_out_of_memory();
+    }
+    witness->known = *known;
+    witness->is_loss = sim_is_loss(known->failure.place);
+    witness->topics = property_topics(known->failure.property);
+    witness->message_site = WITNESS_NO_SITE;
+    for (size_t relevance = 0; relevance < RELEVANCE_COUNT; relevance += 1) {
+        witness->rings[relevance].capacity = relevances[relevance].capacity;
+    }
+    return witness;
+}
+
+void witness_free(struct witness *witness)
+{
+    (void)munmap(witness, sizeof *witness);
+}
+
+void witness_begin(void *context, struct sim_world *world)
+{
+    struct witness *witness = context;
+    const struct sim_trace_listener listener = {witness, on_record};
+    witness->world = world;
+    witness->tap = (struct sim_net_tap){
+        .context = witness, .left = SIM_SITE_NONE, .right = SIM_SITE_NONE, .passes = witness_tap};
+    sim_trace_listen(sim_world_trace(world), &listener);
+    sim_net_tap(sim_world_net(world), &witness->tap);
+}
+
+void witness_end(void *context)
+{
+    struct witness *witness = context;
+    const struct witness_ring *routine = &witness->rings[RELEVANCE_ROUTINE];
+    RP_ASSERT(!witness->is_complete);
+    /* Even a routine event matters if the failing node handled the file at the moment of the failure. */
+    for (size_t age = kept_count(routine); age > 0; age -= 1) {
+        const struct witness_event *event = &routine->events[index_at_age(routine, age)];
+        if (event->time_s == witness->known.time_s &&
+            strcmp(event->node, witness->known.node) == 0 && failure_names(witness, event->path)) {
+            witness_add(witness, RELEVANCE_FILE, event);
+        }
+    }
     witness_settle(witness);
-    witness_lose_late(witness);
-    find_subject(witness);
-    witness_find_between(witness);
+    witness_add_overdue(witness);
+    witness->node_count = witness->world == NULL ? 0 : sim_world_node_count(witness->world);
+    witness->is_complete = true;
 }
 
-/* ---- Answers to who asks -------------------------------------------------------------------------------- */
+/* ---- The result ------------------------------------------------------------------------------- */
 
-const struct shrink_report *shrink_witness_failure(const struct shrink_witness *witness)
+static json_t *event_json(const struct witness_event *event)
 {
-    return &witness->known;
+    const bool has_arrived = event->is_message && !event->is_lost;
+    return json_pack(
+        "{so sf so? sb sb sb sb sb so so so so si si sf}", "number", sim_json_count(event->number),
+        "time_s", event->time_s, "arrived_s", has_arrived ? json_real(event->arrived_s) : NULL,
+        "is_message", event->is_message, "is_origin", event->is_origin, "is_arrival",
+        event->is_arrival, "changes_copy", event->changes_copy, "is_failure", event->is_failure,
+        "node", json_string_nocheck(event->node), "peer", json_string_nocheck(event->peer), "path",
+        json_string_nocheck(event->path), "description", json_string_nocheck(event->description),
+        "version", (int)event->version, "count", (int)event->count, "last_s", event->last_s);
 }
 
-const struct shrink_event *shrink_witness_event(const struct shrink_witness *witness,
-                                                enum shrink_rank rank, size_t index)
+static json_t *fault_json(const struct fault_interval *fault)
 {
-    const struct shrink_events *events = &witness->events[rank];
-    uint64_t oldest = events->count > events->max ? events->count - events->max : 0;
-    return oldest + index < events->count ? &events->list[(oldest + index) % events->max] : NULL;
+    return json_pack("{ss so so sf so sb}", "kind", fault->band, "node",
+                     json_string_nocheck(fault->node), "description",
+                     json_string_nocheck(fault->description), "begin_s", fault->begin_s, "end_s",
+                     sim_json_real(fault->end_s), "is_link", fault->link_count > 0);
 }
 
-uint64_t shrink_witness_count(const struct shrink_witness *witness, enum shrink_rank rank)
+json_t *witness_json(const struct witness *witness)
 {
-    return witness->events[rank].count;
-}
-
-size_t shrink_witness_node_count(const struct shrink_witness *witness)
-{
-    return witness->node_count;
-}
-
-const char *shrink_witness_file(const struct shrink_witness *witness)
-{
-    return witness->subject;
-}
-
-const struct shrink_struck *shrink_witness_struck(const struct shrink_witness *witness,
-                                                  size_t index)
-{
-    return index < witness->struck_count ? &witness->struck[index] : NULL;
-}
-
-bool shrink_witness_is_common(const struct shrink_witness *witness,
-                              const struct shrink_struck *struck)
-{
-    size_t count = 0;
-    for (size_t at = 0; at < witness->struck_count; at += 1) {
-        const struct shrink_struck *other = &witness->struck[at];
-        count += other->link_count > 0 && other->begin_s == struck->begin_s;
+    if (!witness->is_complete) {
+        return NULL;
     }
-    return struck->link_count > 0 && count >= COMMON_MIN;
-}
-
-bool shrink_witness_involves(const struct shrink_witness *witness, const char *node)
-{
-    if (strcmp(node, witness->known.node) == 0 || witness_is_named(witness->known.detail, node)) {
-        return true;
-    }
-    for (size_t at = 0; at < witness->struck_count; at += 1) {
-        const struct shrink_struck *struck = &witness->struck[at];
-        if (strcmp(struck->node, node) == 0 && !shrink_witness_is_common(witness, struck)) {
-            return true;
+    json_t *events = json_object(), *faults = json_array();
+    uint64_t event_count = 0;
+    for (size_t relevance = 0; relevance < RELEVANCE_COUNT; relevance += 1) {
+        const struct witness_ring *ring = &witness->rings[relevance];
+        json_t *kept = json_array();
+        for (size_t age = kept_count(ring); age > 0; age -= 1) {
+            (void)json_array_append_new(kept, event_json(&ring->events[index_at_age(ring, age)]));
         }
+        (void)json_object_set_new(events, relevances[relevance].name, kept);
+        event_count += ring->count;
     }
-    return false;
+    for (size_t index = 0; index < witness->fault_count; index += 1) {
+        (void)json_array_append_new(faults, fault_json(&witness->faults[index]));
+    }
+    return json_pack("{so so so so sb si}", "events", events, "event_count",
+                     sim_json_count(event_count), "faults", faults, "node_count",
+                     sim_json_count(witness->node_count), "has_several_files",
+                     witness->has_several_files, "version_count", (int)witness->version_count);
 }

@@ -1,3 +1,4 @@
+/* Turns the faults of a run into intervals on nodes, and the losses of a copy into events. */
 #include <math.h>
 #include <string.h>
 
@@ -7,37 +8,36 @@
 #include "sim/engine/fault_record.h"
 #include "sim/search/explain/witness_internal.h"
 
-/* ---- Faults -------------------------------------------------------------------------------------------- */
-
-static struct shrink_struck *strike(struct shrink_witness *witness, const char *mark,
-                                    enum shrink_harm harm, double now_s, struct rp_view node,
-                                    const char *words)
+/* Returns NULL if the list is full, and during the final checks, whose restarts are not faults. */
+static struct fault_interval *begin_interval(struct witness *witness, const char *mark,
+                                             const char *band, double now_s, struct rp_view node,
+                                             const char *description)
 {
-    if (witness->struck_count == WITNESS_STRUCK_MAX || witness->is_closing) {
+    if (witness->fault_count == WITNESS_FAULTS_MAX || witness->is_in_final_checks) {
         return NULL;
     }
-    struct shrink_struck *struck = &witness->struck[witness->struck_count++];
-    *struck =
-        (struct shrink_struck){.mark = mark, .harm = harm, .begin_s = now_s, .end_s = HUGE_VAL};
-    witness_copy(struck->node, sizeof struck->node, node);
-    (void)snprintf(struck->words, sizeof struck->words, "%s", words);
-    return struck;
+    struct fault_interval *interval = &witness->faults[witness->fault_count++];
+    *interval =
+        (struct fault_interval){.mark = mark, .band = band, .begin_s = now_s, .end_s = HUGE_VAL};
+    witness_copy(interval->node, sizeof interval->node, node);
+    (void)snprintf(interval->description, sizeof interval->description, "%s", description);
+    return interval;
 }
 
-static void recover(struct shrink_witness *witness, const char *mark, double now_s,
-                    struct rp_view node)
+static void end_intervals(struct witness *witness, const char *mark, double now_s,
+                          struct rp_view node)
 {
-    for (size_t at = 0; at < witness->struck_count; at += 1) {
-        struct shrink_struck *struck = &witness->struck[at];
-        if (strcmp(struck->mark, mark) == 0 && struck->end_s == HUGE_VAL &&
-            rp_view_equal(node, rp_view_text(struck->node))) {
-            struck->end_s = now_s;
+    for (size_t at = 0; at < witness->fault_count; at += 1) {
+        struct fault_interval *interval = &witness->faults[at];
+        if (strcmp(interval->mark, mark) == 0 && interval->end_s == HUGE_VAL &&
+            rp_view_equal(node, rp_view_text(interval->node))) {
+            interval->end_s = now_s;
         }
     }
 }
 
 /* Adds the partition to each node of its smaller side. */
-static void begin_partition(struct shrink_witness *witness, double now_s,
+static void begin_partition(struct witness *witness, double now_s,
                             const struct sim_fault_record *fault)
 {
     bool is_first_smaller = fault->sides[0].count <= fault->sides[1].count;
@@ -49,11 +49,11 @@ static void begin_partition(struct shrink_witness *witness, double now_s,
         sim_builder_append(&others, larger.nodes[row]);
     }
     for (size_t row = 0; row < smaller.count; row += 1) {
-        struct shrink_struck *struck =
-            strike(witness, "partition", SHRINK_HARM_CUT, now_s, smaller.nodes[row], "");
-        if (struck != NULL) {
-            struck->partition_id = fault->id;
-            (void)snprintf(struck->words, sizeof struck->words, "%s %.90s%s",
+        struct fault_interval *interval =
+            begin_interval(witness, "partition", "cut", now_s, smaller.nodes[row], "");
+        if (interval != NULL) {
+            interval->partition_id = fault->id;
+            (void)snprintf(interval->description, sizeof interval->description, "%s %.90s%s",
                            !fault->is_oneway  ? "cut off from"
                            : is_first_smaller ? "cannot reach"
                                               : "hears nothing of",
@@ -64,146 +64,145 @@ static void begin_partition(struct shrink_witness *witness, double now_s,
 }
 
 /* Ends the partition that the record refers to, or all of them when the network heals. */
-static void end_partitions(struct shrink_witness *witness, double now_s,
+static void end_partitions(struct witness *witness, double now_s,
                            const struct sim_fault_record *fault)
 {
-    for (size_t at = 0; at < witness->struck_count; at += 1) {
-        struct shrink_struck *struck = &witness->struck[at];
-        if (struck->partition_id != 0 && struck->end_s == HUGE_VAL &&
-            (fault->kind == SIM_FAULT_NETWORK || fault->id == struck->partition_id)) {
-            struck->end_s = now_s;
+    for (size_t at = 0; at < witness->fault_count; at += 1) {
+        struct fault_interval *interval = &witness->faults[at];
+        if (interval->partition_id != 0 && interval->end_s == HUGE_VAL &&
+            (fault->kind == SIM_FAULT_NETWORK || fault->id == interval->partition_id)) {
+            interval->end_s = now_s;
         }
     }
 }
 
-/* The other faults that an explanation shows. Kills and stops come from the notes of the trace. */
+/* An explanation also shows these faults. Kills and stops come from the notes of the trace. */
 static const struct {
-    const char *words;
-    enum shrink_harm harm;
+    const char *description, *band;
 } kinds[SIM_FAULT_KIND_COUNT] = {
-    [SIM_FAULT_ISOLATE] = {"cut off from all others", SHRINK_HARM_CUT},
-    [SIM_FAULT_INBOUND] = {"nobody can connect to it", SHRINK_HARM_CUT},
-    [SIM_FAULT_LINK] = {"a slow or bad link to", SHRINK_HARM_CUT},
-    [SIM_FAULT_FIREWALL] = {"a firewall forgets its idle connections:", SHRINK_HARM_CUT},
-    [SIM_FAULT_DISK] = {"its disk is bad", SHRINK_HARM_DISK},
-    [SIM_FAULT_CLOCK] = {"its clock is wrong", SHRINK_HARM_CLOCK},
-    [SIM_FAULT_PAUSE] = {"is paused", SHRINK_HARM_PAUSE},
-    [SIM_FAULT_HOSTILE] = {"sends forged data", SHRINK_HARM_HOSTILE},
-    [SIM_FAULT_REMOVE] = {"somebody removes", SHRINK_HARM_MOMENT},
-    [SIM_FAULT_CORRUPT] = {"somebody damages", SHRINK_HARM_MOMENT},
+    [SIM_FAULT_ISOLATE] = {"cut off from all others", "cut"},
+    [SIM_FAULT_INBOUND] = {"nobody can connect to it", "cut"},
+    [SIM_FAULT_LINK] = {"a slow or bad link to", "cut"},
+    [SIM_FAULT_FIREWALL] = {"a firewall forgets its idle connections:", "cut"},
+    [SIM_FAULT_DISK] = {"its disk is bad", "disk"},
+    [SIM_FAULT_CLOCK] = {"its clock is wrong", "clock"},
+    [SIM_FAULT_PAUSE] = {"is paused", "paused"},
+    [SIM_FAULT_HOSTILE] = {"sends forged data", "hostile"},
+    [SIM_FAULT_REMOVE] = {"somebody removes", "instant"},
+    [SIM_FAULT_CORRUPT] = {"somebody damages", "instant"},
 };
 
-/* Lines of a node that go bad together are told together. */
-static bool joins_links(struct shrink_witness *witness, double now_s, struct rp_view node)
+/* Counts a degraded link in the interval of the node's other links, if they degraded at the same time. */
+static bool merge_link(struct witness *witness, double now_s, struct rp_view node)
 {
-    for (size_t at = witness->struck_count; at > 0; at -= 1) {
-        struct shrink_struck *struck = &witness->struck[at - 1];
-        if (struck->begin_s != now_s) {
+    for (size_t at = witness->fault_count; at > 0; at -= 1) {
+        struct fault_interval *interval = &witness->faults[at - 1];
+        if (interval->begin_s != now_s) {
             return false;
         }
-        if (struck->link_count > 0 && rp_view_equal(node, rp_view_text(struck->node))) {
-            struck->link_count += 1;
-            (void)snprintf(struck->words, sizeof struck->words, "slow or bad links to %u nodes",
-                           struck->link_count);
+        if (interval->link_count > 0 && rp_view_equal(node, rp_view_text(interval->node))) {
+            interval->link_count += 1;
+            (void)snprintf(interval->description, sizeof interval->description,
+                           "slow or bad links to %u nodes", interval->link_count);
             return true;
         }
     }
     return false;
 }
 
-static void begin_fault(struct shrink_witness *witness, double now_s,
-                        const struct sim_fault_record *fault)
+static void begin_fault(struct witness *witness, double now_s, const struct sim_fault_record *fault)
 {
     bool is_link = fault->kind == SIM_FAULT_LINK;
-    if (is_link && joins_links(witness, now_s, fault->node)) {
+    if (is_link && merge_link(witness, now_s, fault->node)) {
         return;
     }
-    struct sim_builder words = {0};
-    sim_builder_text(&words, kinds[fault->kind].words);
+    struct sim_builder description = {0};
+    sim_builder_text(&description, kinds[fault->kind].description);
     if (fault->setting_count == 0 && fault->text.length_bytes != 0) {
         char text[121];
         witness_copy(text, sizeof text, fault->text);
-        sim_builder_format(&words, " %s", text);
+        sim_builder_format(&description, " %s", text);
     }
     const char *separator = ": ";
     for (size_t row = 0; row < fault->setting_count; row += 1) {
         if (fault->settings[row].value.length_bytes != 0) {
-            sim_builder_text(&words, separator);
-            sim_builder_append(&words, fault->settings[row].key);
-            sim_builder_text(&words, " = ");
-            sim_builder_append(&words, fault->settings[row].value);
+            sim_builder_text(&description, separator);
+            sim_builder_append(&description, fault->settings[row].key);
+            sim_builder_text(&description, " = ");
+            sim_builder_append(&description, fault->settings[row].value);
             separator = ", ";
         }
     }
-    struct shrink_struck *struck = strike(witness, sim_fault_mark(fault->kind, false),
-                                          kinds[fault->kind].harm, now_s, fault->node, words.bytes);
-    if (struck != NULL) {
-        struck->link_count = is_link;
+    struct fault_interval *interval =
+        begin_interval(witness, sim_fault_mark(fault->kind, false), kinds[fault->kind].band, now_s,
+                       fault->node, description.bytes);
+    if (interval != NULL) {
+        interval->link_count = is_link;
     }
-    sim_builder_clear(&words);
+    sim_builder_clear(&description);
 }
 
-static void see_fault(struct shrink_witness *witness, double now_s,
-                      const struct sim_fault_record *fault)
+static void on_fault(struct witness *witness, double now_s, const struct sim_fault_record *fault)
 {
-    /* When a file was lost, `see_loss` reports the damage to that file only. */
-    bool is_shown = kinds[fault->kind].words != NULL &&
-                    !(witness->is_loss && kinds[fault->kind].harm == SHRINK_HARM_MOMENT);
+    /* When a file was lost, `on_lost_copy` reports the damage to that file only. */
+    bool is_shown = kinds[fault->kind].description != NULL &&
+                    !(witness->is_loss && strcmp(kinds[fault->kind].band, "instant") == 0);
     if (fault->kind == SIM_FAULT_PARTITION || fault->kind == SIM_FAULT_NETWORK) {
         (fault->is_end ? end_partitions : begin_partition)(witness, now_s, fault);
     } else if (is_shown && fault->is_end) {
-        recover(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
+        end_intervals(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
     } else if (is_shown) {
         begin_fault(witness, now_s, fault);
     }
 }
 
-/* A disk does not have the lost file any more. */
-static void see_loss(struct shrink_witness *witness, const struct sim_trace_record *record)
+/* Adds an event when a disk loses its copy of the lost file. */
+static void on_lost_copy(struct witness *witness, const struct sim_trace_record *record)
 {
     static const struct {
-        const char *mark, *words;
-    } ways[] = {
+        const char *mark, *description;
+    } causes[] = {
         {SIM_LOSS_MARK "volume", "loses the file with its volume"},
         {SIM_LOSS_MARK "power", "loses the file, which was not synced"},
         {SIM_LOSS_MARK "damaged", "has the file damaged"},
         {SIM_LOSS_MARK "removed", "has the file removed behind its back"},
         {SIM_LOSS_MARK "deleted", "deletes the file"},
     };
-    for (size_t row = 0; row < sizeof ways / sizeof ways[0]; row += 1) {
-        if (strcmp(record->name, ways[row].mark) == 0) {
-            struct shrink_event event = {
-                .time_s = sim_world_seconds(witness->world, record->time_ns), .is_copy = true};
+    for (size_t row = 0; row < sizeof causes / sizeof causes[0]; row += 1) {
+        if (strcmp(record->name, causes[row].mark) == 0) {
+            struct witness_event event = {
+                .time_s = sim_world_seconds(witness->world, record->time_ns), .changes_copy = true};
             witness_copy(event.node, sizeof event.node, record->node_id);
             witness_copy(event.path, sizeof event.path, record->data);
-            (void)snprintf(event.words, sizeof event.words, "%s", ways[row].words);
-            if (witness_rank(witness, event.path, 0) == SHRINK_OF_FILE) {
-                witness_add(witness, SHRINK_OF_FILE, &event);
+            (void)snprintf(event.description, sizeof event.description, "%s",
+                           causes[row].description);
+            if (witness_relevance(witness, event.path, 0) == RELEVANCE_FILE) {
+                witness_add(witness, RELEVANCE_FILE, &event);
             }
         }
     }
 }
 
-void witness_mark(struct shrink_witness *witness, const struct sim_trace_record *record)
+void witness_mark(struct witness *witness, const struct sim_trace_record *record)
 {
     if (record->fault != NULL) {
-        see_fault(witness, sim_world_seconds(witness->world, record->time_ns), record->fault);
+        on_fault(witness, sim_world_seconds(witness->world, record->time_ns), record->fault);
     } else if (strcmp(record->name, "phase") == 0) {
-        witness->is_closing |= rp_view_equal(record->data, rp_view_text("closing"));
+        witness->is_in_final_checks |= rp_view_equal(record->data, rp_view_text("closing"));
     } else if (witness->is_loss) {
-        see_loss(witness, record);
+        on_lost_copy(witness, record);
     }
 }
 
-void witness_note(struct shrink_witness *witness, const struct sim_trace_record *record)
+void witness_note(struct witness *witness, const struct sim_trace_record *record)
 {
     double now_s = witness->event_s;
     if (strcmp(record->name, "life-begins") == 0) {
-        recover(witness, "down", now_s, record->data);
-        recover(witness, "pause", now_s, record->data);
+        end_intervals(witness, "down", now_s, record->data);
+        end_intervals(witness, "pause", now_s, record->data);
     } else if (strcmp(record->name, "life-killed") == 0) {
-        (void)strike(witness, "down", SHRINK_HARM_DOWN, now_s, record->data, "killed");
+        (void)begin_interval(witness, "down", "down", now_s, record->data, "killed");
     } else if (strcmp(record->name, "life-stopped") == 0) {
-        (void)strike(witness, "down", SHRINK_HARM_DOWN, now_s, record->data, "stopped");
+        (void)begin_interval(witness, "down", "down", now_s, record->data, "stopped");
     }
 }

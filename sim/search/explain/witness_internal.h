@@ -1,98 +1,144 @@
-/* What the files of the witness share; nobody else includes it. */
+/* Declares the state that the files of the witness share. */
 #ifndef REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
 #define REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
 
+#include "sim/engine/trace.h"
 #include "sim/net/net.h"
 #include "sim/search/explain/witness.h"
 
-#define WITNESS_PENDING_MAX  4096 /* messages on their way */
-#define WITNESS_STRUCK_MAX   512
+#define WITNESS_ID_BYTES     64
+#define WITNESS_PATH_BYTES   200
+#define WITNESS_EVENTS_MAX   8192
+#define WITNESS_PENDING_MAX  4096
+#define WITNESS_FAULTS_MAX   512
 #define WITNESS_VERSIONS_MAX 8
-#define WITNESS_SENT_MAX     256 /* latest frames on connections */
+#define WITNESS_FRAMES_MAX   256
 #define WITNESS_NO_SITE      UINT64_MAX
 
-/* A message whose arrival was not seen yet. */
-struct pending {
-    struct shrink_event event;
-    enum shrink_rank rank;
-    struct rp_block *block; /* of a consensus message: one reference; else NULL */
-    uint32_t to;            /* its site */
-    uint64_t stamp;         /* of a request: a refusal names no nonce */
-    bool is_accepted;       /* it may come again, by somebody else's hand */
-    double judged_s;        /* when it was accepted */
+enum relevance {
+    RELEVANCE_FILE,     /* The event concerns a file that the failure names. */
+    RELEVANCE_PROPERTY, /* The event shares a topic with the property that failed. */
+    RELEVANCE_OTHER,
+    RELEVANCE_ROUTINE, /* The event occurs in any run, like a heartbeat. */
+    RELEVANCE_COUNT
 };
 
-struct shrink_witness {
+/* An event is something that a node did, or a message from `node` to `peer`. Unknown strings are empty. */
+struct witness_event {
+    uint64_t number; /* Events are numbered in the order in which they ended. */
+    double time_s, arrived_s;
+    bool is_message, is_lost;
+    bool is_origin;    /* The node created the file or decided to delete it. */
+    bool is_arrival;   /* The node learned of the file or received it. */
+    bool changes_copy; /* The node's disk gained or lost a copy of the file. */
+    bool
+        is_failure; /* A message about the file was lost or refused, or a node gave up on the file. */
+    char node[WITNESS_ID_BYTES], peer[WITNESS_ID_BYTES], path[WITNESS_PATH_BYTES];
+    char description[96];
+    uint64_t request; /* A request is identified by the digest of its nonce. Other events have 0. */
+    unsigned version; /* Versions of the failure's file count from 1. An event without one has 0. */
+    unsigned count;   /* Equal events in a row are merged; `last_s` is the time of the last. */
+    double last_s;
+};
+
+/* A ring keeps the latest `capacity` of the `count` events that were added. */
+struct witness_ring {
+    struct witness_event events[WITNESS_EVENTS_MAX];
+    size_t capacity;
+    uint64_t count;
+};
+
+/* A fault interval is one fault on one node. */
+struct fault_interval {
+    const char *band;      /* constant; the kind of band in the diagram, or "instant" */
+    const char *mark;      /* constant; the name that the fault's end refers to */
+    double begin_s, end_s; /* The end is HUGE_VAL while the fault lasts. */
+    char node[WITNESS_ID_BYTES], description[160];
+    uint64_t partition_id; /* Faults other than partitions have 0. */
+    unsigned link_count;   /* Links of a node that degrade together share one interval. */
+};
+
+/* A pending message was sent, and may still arrive or be replayed. */
+struct pending {
+    struct witness_event event;
+    enum relevance relevance;
+    struct rp_block *block; /* owned reference to a consensus message; NULL for other messages */
+    sim_site to;
+    uint64_t
+        stamp; /* The timestamp identifies a refused request, because a refusal names no nonce. */
+    bool has_arrived;
+    double arrived_s;
+};
+
+struct sent_frame {
+    uint64_t request;
+    double time_s;
+    sim_site from;
+};
+
+struct witness {
     struct shrink_report known;
-    struct sim_world *world; /* borrowed */
+    unsigned topics; /* the topics of the property that failed (topics.h) */
+    bool is_loss;    /* The failure is a lost file. */
+    bool is_in_final_checks, is_complete;
+    struct sim_world *world; /* borrowed; valid only in the process of the run */
     struct sim_net_tap tap;
-    unsigned subjects;
-    bool is_loss; /* the failure is a lost file: only who held it has a part in that */
-    struct shrink_events events[SHRINK_RANK_COUNT];
-    uint64_t number;
-    struct pending *pending; /* owned; in the order in which they were sent */
-    size_t pending_count;
-    struct sent {
-        uint64_t request;
-        double time_s;
-        sim_site from;
-    } sent[WITNESS_SENT_MAX]; /* a ring */
-    uint64_t sent_count;
-    struct {
-        double time_s;
-        char node[SHRINK_ID_MAX], path[SHRINK_PATH_MAX];
-    } flushed; /* the latest file that a writer made */
     size_t node_count;
-    bool has_between; /* a message about the file between two nodes that are involved */
-    char subject[SHRINK_PATH_MAX]; /* the file that it is about, if any */
-    char file[SHRINK_PATH_MAX];    /* the first that was seen of those that the failure names */
-    bool has_files;                /* and there are others: events name theirs */
-    uint64_t versions[WITNESS_VERSIONS_MAX]; /* of the failure's file: digests of their hashes */
+
+    struct witness_ring rings[RELEVANCE_COUNT];
+    uint64_t event_number;
+    struct fault_interval faults[WITNESS_FAULTS_MAX];
+    size_t fault_count;
+
+    struct pending pending[WITNESS_PENDING_MAX]; /* in the order in which they were sent */
+    size_t pending_count;
+    struct sent_frame frames[WITNESS_FRAMES_MAX]; /* a ring of the latest requests on the wire */
+    uint64_t frame_count;
+    struct witness_event last_flush;
+
+    char
+        first_file[WITNESS_PATH_BYTES]; /* the first file seen among those that the failure names */
+    bool has_several_files;
+    uint64_t versions[WITNESS_VERSIONS_MAX]; /* the digest of each version's hash */
     unsigned version_count;
-    struct shrink_struck struck[WITNESS_STRUCK_MAX];
-    size_t struck_count;
-    /* Of the event that runs, when it brings a consensus message; else WITNESS_NO_SITE. */
-    uint64_t message_site;
+
+    /* These describe the simulator event that is running. It has a site if it delivers a consensus message. */
     double event_s;
-    bool is_closing;
+    uint64_t message_site;
 };
 
 /* ---- witness.c ---- */
 
+/* Copies a view into a character array, truncating it if necessary. */
 void witness_copy(char *target, size_t size, struct rp_view view);
-/* As a word: "reader-1" is not in "reader-12". */
-bool witness_is_named(const char *text, const char *name);
-/* 0 of nothing. */
+/* Returns an event with the time, the node and the path of an observation. */
+struct witness_event witness_event_of(const struct witness *witness,
+                                      const struct sim_trace_record *record);
+/* Returns 0 for an empty view. */
 uint64_t witness_digest(struct rp_view text);
-/* Of the failure's file, from 1; 0: no hash. */
-unsigned witness_version(struct shrink_witness *witness, const char *path, struct rp_view sha256);
-/* `subjects`: matters.h. */
-enum shrink_rank witness_rank(const struct shrink_witness *witness, const char *path,
-                              unsigned subjects);
-void witness_add(struct shrink_witness *witness, enum shrink_rank rank,
-                 const struct shrink_event *event);
-void witness_see(struct shrink_witness *witness, const struct sim_trace_record *record);
+/* Numbers the versions of the failure's file from 1. Returns 0 if the hash is empty. */
+unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256);
+enum relevance witness_relevance(const struct witness *witness, const char *path, unsigned topics);
+void witness_add(struct witness *witness, enum relevance relevance,
+                 const struct witness_event *event);
+/* Adds an observation as an event on its node. */
+void witness_add_observation(struct witness *witness, const struct sim_trace_record *record);
 
-/* ---- witness_message.c: who sent what to whom, from what both ends see of it ---- */
+/* ---- witness_message.c reconstructs messages from what their two ends observe. ---- */
 
-void witness_signed(struct shrink_witness *witness, const struct sim_trace_record *record);
-void witness_judged(struct shrink_witness *witness, const struct sim_trace_record *record);
-void witness_offered(struct shrink_witness *witness, const struct sim_trace_record *record);
-void witness_answered(struct shrink_witness *witness, const struct sim_trace_record *record);
-/* A tap of the network. */
-void witness_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
-/* After each event: consensus messages that came, or were lost, in it. */
-void witness_settle(struct shrink_witness *witness);
-/* At the end: what has been on its way for long. */
-void witness_lose_late(struct shrink_witness *witness);
+void witness_request_sent(struct witness *witness, const struct sim_trace_record *record);
+void witness_request_received(struct witness *witness, const struct sim_trace_record *record);
+void witness_response_sent(struct witness *witness, const struct sim_trace_record *record);
+void witness_response_received(struct witness *witness, const struct sim_trace_record *record);
+void witness_tap(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
+/* Adds the consensus messages that were delivered or lost in the simulator event that has just ended. */
+void witness_settle(struct witness *witness);
+/* Adds as lost the messages that are overdue at the end of the run. */
+void witness_add_overdue(struct witness *witness);
 
 /* ---- witness_fault.c ---- */
 
-void witness_mark(struct shrink_witness *witness, const struct sim_trace_record *record);
-void witness_note(struct shrink_witness *witness, const struct sim_trace_record *record);
-
-/* ---- witness_text.c ---- */
-
-void witness_find_between(struct shrink_witness *witness);
+void witness_mark(struct witness *witness, const struct sim_trace_record *record);
+void witness_note(struct witness *witness, const struct sim_trace_record *record);
 
 #endif

@@ -1,3 +1,4 @@
+/* Reconstructs the messages between nodes from what their two ends observe, and from a tap on the network. */
 #include <string.h>
 
 #include "protocol/base/error.h"
@@ -5,14 +6,14 @@
 #include "sim/cluster/pod.h"
 #include "sim/cluster/world.h"
 #include "sim/consensus/raft_wire.h"
-#include "sim/search/explain/matters.h"
+#include "sim/search/explain/topics.h"
 #include "sim/search/explain/witness_internal.h"
 
-#define LATE_S 0.25 /* what is on its way for so long at the end is told as lost */
+#define OVERDUE_S 0.25 /* A message that is in flight this long at the end counts as lost. */
 
 /* ---- Messages ------------------------------------------------------------------------------------ */
 
-static void forget(struct shrink_witness *witness, size_t index)
+static void remove_pending(struct witness *witness, size_t index)
 {
     rp_block_release(witness->pending[index].block);
     witness->pending_count -= 1;
@@ -20,67 +21,65 @@ static void forget(struct shrink_witness *witness, size_t index)
             (witness->pending_count - index) * sizeof *witness->pending);
 }
 
-static struct pending *send(struct shrink_witness *witness, double now_s)
+static struct pending *add_pending(struct witness *witness, struct witness_event event)
 {
     if (witness->pending_count == WITNESS_PENDING_MAX) {
-        forget(witness, 0);
+        remove_pending(witness, 0);
     }
     struct pending *pending = &witness->pending[witness->pending_count++];
-    memset(pending, 0, sizeof *pending);
-    pending->event.time_s = now_s;
+    *pending = (struct pending){.event = event};
     pending->event.is_message = true;
     return pending;
 }
 
-static void arrive(struct shrink_witness *witness, const struct pending *pending, double arrived_s,
-                   bool is_lost)
+static void add_message(struct witness *witness, const struct pending *pending, double arrived_s,
+                        bool is_lost)
 {
-    struct shrink_event event = pending->event;
+    struct witness_event event = pending->event;
     event.arrived_s = arrived_s;
     event.is_lost = is_lost;
-    event.is_trouble = event.path[0] != '\0' && (is_lost || event.is_trouble);
-    bool is_raised = event.is_trouble && pending->rank == SHRINK_OF_REST &&
-                     (witness->subjects & SHRINK_FILES) != 0;
-    witness_add(witness, is_raised ? SHRINK_OF_PROPERTY : pending->rank, &event);
+    event.is_failure = event.path[0] != '\0' && (is_lost || event.is_failure);
+    bool is_promoted = event.is_failure && pending->relevance == RELEVANCE_OTHER &&
+                       (witness->topics & TOPIC_FILES) != 0;
+    witness_add(witness, is_promoted ? RELEVANCE_PROPERTY : pending->relevance, &event);
 }
 
-static const char *request_words(struct rp_view code)
+static const char *describe_request(struct rp_view code)
 {
-    static const char *const words[][2] = {
+    static const char *const description[][2] = {
         {"fetch", "asks for the file"},   {"forward", "asks the leader to register"},
         {"heartbeat", "heartbeat"},       {"join", "asks to join"},
         {"leave", "says that it leaves"}, {"reconcile", "asks what it holds"}};
-    for (size_t row = 0; row < sizeof words / sizeof words[0]; row += 1) {
-        if (rp_view_equal(code, rp_view_text(words[row][0]))) {
-            return words[row][1];
+    for (size_t row = 0; row < sizeof description / sizeof description[0]; row += 1) {
+        if (rp_view_equal(code, rp_view_text(description[row][0]))) {
+            return description[row][1];
         }
     }
     return "request";
 }
 
-void witness_signed(struct shrink_witness *witness, const struct sim_trace_record *record)
+void witness_request_sent(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
-    struct pending *pending = send(witness, sim_world_seconds(witness->world, record->time_ns));
-    struct shrink_event *event = &pending->event;
-    witness_copy(event->node, sizeof event->node, record->node_id);
+    struct pending *pending = add_pending(witness, witness_event_of(witness, record));
+    struct witness_event *event = &pending->event;
     witness_copy(event->peer, sizeof event->peer, seen->peer_id);
-    witness_copy(event->path, sizeof event->path, seen->path);
-    /* A command that goes to the leader names no file here: it is that of the flush in the same instant. */
+    /* A forwarded command names no file, so take the file that the node flushed at the same instant. */
     if (rp_view_equal(seen->code, rp_view_text("forward")) &&
-        witness->flushed.time_s == event->time_s &&
-        strcmp(witness->flushed.node, event->node) == 0) {
-        memcpy(event->path, witness->flushed.path, sizeof event->path);
+        witness->last_flush.time_s == event->time_s &&
+        strcmp(witness->last_flush.node, event->node) == 0) {
+        memcpy(event->path, witness->last_flush.path, sizeof event->path);
     }
-    (void)snprintf(event->words, sizeof event->words, "%s", request_words(seen->code));
+    (void)snprintf(event->description, sizeof event->description, "%s",
+                   describe_request(seen->code));
     event->request = witness_digest(seen->sha256);
     pending->stamp = seen->value;
-    pending->rank = witness_rank(witness, event->path, shrink_subjects_seen(seen));
+    pending->relevance = witness_relevance(witness, event->path, observation_topics(seen));
 }
 
-/* Frames are JSON, and each has a nonce of its own. */
-static void note_sent(struct shrink_witness *witness, const struct sim_net_passage *passage,
-                      struct rp_chunk chunk)
+/* Records who put a request on the wire. A request is a JSON frame with a unique nonce. */
+static void record_frame(struct witness *witness, const struct sim_net_passage *passage,
+                         struct rp_chunk chunk)
 {
     static const char key[] = "\"nonce\":\"";
     size_t key_bytes = sizeof key - 1;
@@ -89,19 +88,20 @@ static void note_sent(struct shrink_witness *witness, const struct sim_net_passa
         if (memcmp(sent.bytes + at, key, key_bytes) == 0) {
             struct rp_view nonce = rp_view_make(sent.bytes + at + key_bytes, RP_NONCE_HEX);
             double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
-            witness->sent[witness->sent_count % WITNESS_SENT_MAX] =
-                (struct sent){witness_digest(nonce), now_s, passage->from};
-            witness->sent_count += 1;
+            witness->frames[witness->frame_count % WITNESS_FRAMES_MAX] =
+                (struct sent_frame){witness_digest(nonce), now_s, passage->from};
+            witness->frame_count += 1;
             return;
         }
     }
 }
 
-/* The latest time that this request went out, whoever sent it. */
-static const struct sent *find_sent(const struct shrink_witness *witness, uint64_t request)
+/* Returns the latest transmission of a request by any sender, or NULL. */
+static const struct sent_frame *find_frame(const struct witness *witness, uint64_t request)
 {
-    for (uint64_t back = 1; back <= WITNESS_SENT_MAX && back <= witness->sent_count; back += 1) {
-        const struct sent *sent = &witness->sent[(witness->sent_count - back) % WITNESS_SENT_MAX];
+    for (uint64_t age = 1; age <= WITNESS_FRAMES_MAX && age <= witness->frame_count; age += 1) {
+        const struct sent_frame *sent =
+            &witness->frames[(witness->frame_count - age) % WITNESS_FRAMES_MAX];
         if (sent->request == request) {
             return sent;
         }
@@ -109,9 +109,8 @@ static const struct sent *find_sent(const struct shrink_witness *witness, uint64
     return NULL;
 }
 
-/* A refused request is known by its sender's name and stamp alone. */
-static struct pending *find_request(struct shrink_witness *witness,
-                                    const struct rp_observation *seen)
+/* Finds an accepted request by its nonce, and a refused one by its sender and timestamp. */
+static struct pending *find_request(struct witness *witness, const struct rp_observation *seen)
 {
     bool is_refused = seen->kind == RP_SEE_REQUEST_REFUSED;
     uint64_t request = witness_digest(seen->sha256);
@@ -127,70 +126,70 @@ static struct pending *find_request(struct shrink_witness *witness,
     return NULL;
 }
 
-/* The second time it was somebody else who sent it. */
-void witness_judged(struct shrink_witness *witness, const struct sim_trace_record *record)
+/* A request that arrives a second time is a replay, perhaps by another sender. */
+void witness_request_received(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
     struct pending *pending = find_request(witness, seen);
     double now_s = sim_world_seconds(witness->world, record->time_ns);
     if (pending == NULL) {
-        witness_see(witness, record);
+        witness_add_observation(witness, record);
         return;
     }
-    if (pending->is_accepted && pending->judged_s == now_s) {
-        return; /* known to be genuine, and refused for another reason: the asker will hear it */
+    if (pending->has_arrived && pending->arrived_s == now_s) {
+        return; /* The request was authentic and then refused. Its response shows why. */
     }
-    struct pending judged = *pending;
-    witness_copy(judged.event.peer, sizeof judged.event.peer, record->node_id);
+    struct pending received = *pending;
+    witness_copy(received.event.peer, sizeof received.event.peer, record->node_id);
     if (seen->kind == RP_SEE_REQUEST_REFUSED) {
-        judged.event.is_trouble = true;
-        (void)snprintf(judged.event.words, sizeof judged.event.words, "%.40s: refused%s",
-                       pending->event.words, seen->error == RP_ERR_TIME ? ", its time is off" : "");
+        received.event.is_failure = true;
+        (void)snprintf(received.event.description, sizeof received.event.description,
+                       "%.40s: refused%s", pending->event.description,
+                       seen->error == RP_ERR_TIME ? ", its time is off" : "");
     }
-    if (pending->is_accepted) {
-        const struct sent *sent = find_sent(witness, pending->event.request);
-        judged.event.is_message = sent != NULL;
-        judged.event.time_s = sent != NULL ? sent->time_s : now_s;
+    if (pending->has_arrived) {
+        const struct sent_frame *sent = find_frame(witness, pending->event.request);
+        received.event.is_message = sent != NULL;
+        received.event.time_s = sent != NULL ? sent->time_s : now_s;
         if (sent != NULL) {
-            witness_copy(judged.event.node, sizeof judged.event.node,
+            witness_copy(received.event.node, sizeof received.event.node,
                          sim_net_site_id(sim_world_net(witness->world), sent->from));
         } else {
-            memcpy(judged.event.node, judged.event.peer, sizeof judged.event.node);
+            memcpy(received.event.node, received.event.peer, sizeof received.event.node);
         }
-        (void)snprintf(judged.event.words, sizeof judged.event.words,
+        (void)snprintf(received.event.description, sizeof received.event.description,
                        "%s %.30s's request of %.3f s%s", sent != NULL ? "repeats" : "gets again",
                        pending->event.node, pending->event.time_s,
                        seen->kind == RP_SEE_REQUEST_REFUSED ? ": refused" : "");
     }
-    arrive(witness, &judged, now_s, false);
-    memcpy(pending->event.peer, judged.event.peer, sizeof judged.event.peer);
-    pending->is_accepted = true;
-    pending->judged_s = now_s;
+    add_message(witness, &received, now_s, false);
+    memcpy(pending->event.peer, received.event.peer, sizeof received.event.peer);
+    pending->has_arrived = true;
+    pending->arrived_s = now_s;
 }
 
-/* ---- Answers: told by what both ends see of one transfer --------------------------------------------- */
+/* ---- Responses to fetches ------------------------------------------------------------------------ */
 
-/* To whom will be known when the answer is there. */
-void witness_offered(struct shrink_witness *witness, const struct sim_trace_record *record)
+/* The recipient is unknown until the response arrives. */
+void witness_response_sent(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
-    struct pending *pending = send(witness, sim_world_seconds(witness->world, record->time_ns));
-    struct shrink_event *event = &pending->event;
-    witness_copy(event->node, sizeof event->node, record->node_id);
-    witness_copy(event->path, sizeof event->path, seen->path);
-    (void)snprintf(event->words, sizeof event->words, "sends the file");
-    pending->rank = witness_rank(witness, event->path, SHRINK_FILES);
-    event->version =
-        pending->rank == SHRINK_OF_FILE ? witness_version(witness, event->path, seen->sha256) : 0;
+    struct pending *pending = add_pending(witness, witness_event_of(witness, record));
+    struct witness_event *event = &pending->event;
+    (void)snprintf(event->description, sizeof event->description, "sends the file");
+    pending->relevance = witness_relevance(witness, event->path, TOPIC_FILES);
+    event->version = pending->relevance == RELEVANCE_FILE
+                         ? witness_version(witness, event->path, seen->sha256)
+                         : 0;
 }
 
-/* The request that this answers: the latest of the asker's for that file that the other end accepted. */
-static bool find_question(const struct shrink_witness *witness,
-                          const struct sim_trace_record *record, size_t *index_out)
+/* Finds the node's latest request for the file that reached the responding peer. */
+static bool find_answered_request(const struct witness *witness,
+                                  const struct sim_trace_record *record, size_t *index_out)
 {
     for (size_t at = witness->pending_count; at > 0; at -= 1) {
         const struct pending *pending = &witness->pending[at - 1];
-        if (pending->is_accepted &&
+        if (pending->has_arrived &&
             rp_view_equal(record->node_id, rp_view_text(pending->event.node)) &&
             rp_view_equal(record->observation.peer_id, rp_view_text(pending->event.peer)) &&
             rp_view_equal(record->observation.path, rp_view_text(pending->event.path))) {
@@ -201,29 +200,30 @@ static bool find_question(const struct shrink_witness *witness,
     return false;
 }
 
-void witness_answered(struct shrink_witness *witness, const struct sim_trace_record *record)
+void witness_response_received(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
     size_t from = 0;
-    if (find_question(witness, record, &from)) {
+    if (find_answered_request(witness, record, &from)) {
         for (size_t at = from; at < witness->pending_count; at += 1) {
             struct pending *pending = &witness->pending[at];
             if (pending->event.request == 0 && pending->block == NULL &&
                 rp_view_equal(seen->path, rp_view_text(pending->event.path)) &&
                 rp_view_equal(seen->peer_id, rp_view_text(pending->event.node))) {
-                witness_copy(pending->event.peer, SHRINK_ID_MAX, record->node_id);
-                arrive(witness, pending, sim_world_seconds(witness->world, record->time_ns), false);
-                forget(witness, at);
+                witness_copy(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
+                add_message(witness, pending, sim_world_seconds(witness->world, record->time_ns),
+                            false);
+                remove_pending(witness, at);
                 return;
             }
         }
     }
-    witness_see(witness, record);
+    witness_add_observation(witness, record);
 }
 
 /* ---- Consensus messages ------------------------------------------------------------------------------- */
 
-static bool is_within(struct rp_view bytes, const char *text)
+static bool contains(struct rp_view bytes, const char *text)
 {
     size_t length = strlen(text);
     for (size_t at = 0; length > 0 && at + length <= bytes.length_bytes; at += 1) {
@@ -234,21 +234,21 @@ static bool is_within(struct rp_view bytes, const char *text)
     return false;
 }
 
-/* The first path in the failure's words that the entries hold. */
-static bool names_file(const struct shrink_witness *witness, const struct sim_raft_message *message,
-                       char path_out[SHRINK_PATH_MAX])
+/* Finds the first path in the failure's message that occurs in one of the log entries. */
+static bool find_named_file(const struct witness *witness, const struct sim_raft_message *message,
+                            char path_out[WITNESS_PATH_BYTES])
 {
     const char *detail = witness->known.detail;
     while (*detail != '\0') {
         size_t length = strcspn(detail, " ,;()");
         path_out[0] = '\0';
-        if (length > 0 && length < SHRINK_PATH_MAX && memchr(detail, '/', length) != NULL) {
+        if (length > 0 && length < WITNESS_PATH_BYTES && memchr(detail, '/', length) != NULL) {
             memcpy(path_out, detail, length);
             path_out[length] = '\0';
         }
         for (size_t entry = 0; path_out[0] != '\0' && entry < sim_raft_entry_count(message);
              entry += 1) {
-            if (is_within(sim_raft_entry_at(message, entry).bytes, path_out)) {
+            if (contains(sim_raft_entry_at(message, entry).bytes, path_out)) {
                 return true;
             }
         }
@@ -258,64 +258,70 @@ static bool names_file(const struct shrink_witness *witness, const struct sim_ra
     return false;
 }
 
-/* What goes on while nothing happens is routine. */
-static unsigned subjects_sent(const struct sim_raft_message *message, char *words,
-                              size_t words_bytes)
+/* Describes a message and returns its topics. The messages of an idle cluster are routine. */
+static unsigned describe_consensus(const struct sim_raft_message *message, char *description,
+                                   size_t description_bytes)
 {
     size_t count = sim_raft_entry_count(message);
     switch (sim_raft_message_kind(message)) {
     case RP_RAFT_APPEND:
-        (void)snprintf(words, words_bytes, "sends %zu log entr%s", count, count == 1 ? "y" : "ies");
-        return count == 0 ? SHRINK_ROUTINE : SHRINK_CONSENSUS | SHRINK_CATCH_UP;
-    case RP_RAFT_VOTE: (void)snprintf(words, words_bytes, "asks for a vote"); break;
-    case RP_RAFT_VOTE_RESULT: (void)snprintf(words, words_bytes, "answers with a vote"); break;
+        (void)snprintf(description, description_bytes, "sends %zu log entr%s", count,
+                       count == 1 ? "y" : "ies");
+        return count == 0 ? TOPIC_ROUTINE : TOPIC_CONSENSUS | TOPIC_CATCH_UP;
+    case RP_RAFT_VOTE: (void)snprintf(description, description_bytes, "asks for a vote"); break;
+    case RP_RAFT_VOTE_RESULT:
+        (void)snprintf(description, description_bytes, "answers with a vote");
+        break;
     case RP_RAFT_SNAPSHOT:
-        (void)snprintf(words, words_bytes, "sends a snapshot");
-        return SHRINK_CONSENSUS | SHRINK_CATCH_UP;
-    case RP_RAFT_TIMEOUT_NOW: (void)snprintf(words, words_bytes, "hands over the lead"); break;
+        (void)snprintf(description, description_bytes, "sends a snapshot");
+        return TOPIC_CONSENSUS | TOPIC_CATCH_UP;
+    case RP_RAFT_TIMEOUT_NOW:
+        (void)snprintf(description, description_bytes, "hands over the lead");
+        break;
     case RP_RAFT_APPEND_RESULT:
     case RP_RAFT_AUX:
-    case RP_RAFT_LEAVE: return SHRINK_ROUTINE;
+    case RP_RAFT_LEAVE: return TOPIC_ROUTINE;
     }
-    return SHRINK_CONSENSUS;
+    return TOPIC_CONSENSUS;
 }
 
-void witness_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk)
+void witness_tap(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk)
 {
-    struct shrink_witness *witness = context;
+    struct witness *witness = context;
     if (passage->connection != 0) {
-        note_sent(witness, passage, *chunk);
+        record_frame(witness, passage, *chunk);
         return;
     }
     const struct sim_raft_message *message = sim_pod_raft_message(*chunk);
-    char words[64] = "", path[SHRINK_PATH_MAX] = "";
-    unsigned subjects =
-        message == NULL ? SHRINK_ROUTINE : subjects_sent(message, words, sizeof words);
-    if (subjects == SHRINK_ROUTINE) {
+    char description[64] = "", path[WITNESS_PATH_BYTES] = "";
+    unsigned topics = message == NULL
+                          ? TOPIC_ROUTINE
+                          : describe_consensus(message, description, sizeof description);
+    if (topics == TOPIC_ROUTINE) {
         return;
     }
     struct sim_net *net = sim_world_net(witness->world);
-    bool is_of_file = names_file(witness, message, path);
-    struct pending *pending =
-        send(witness, sim_world_seconds(witness->world, sim_world_true_now(witness->world)));
-    witness_copy(pending->event.node, SHRINK_ID_MAX, sim_net_site_id(net, passage->from));
-    witness_copy(pending->event.peer, SHRINK_ID_MAX, sim_net_site_id(net, passage->to));
+    bool is_about_file = find_named_file(witness, message, path);
+    double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
+    struct pending *pending = add_pending(witness, (struct witness_event){.time_s = now_s});
+    witness_copy(pending->event.node, WITNESS_ID_BYTES, sim_net_site_id(net, passage->from));
+    witness_copy(pending->event.peer, WITNESS_ID_BYTES, sim_net_site_id(net, passage->to));
     memcpy(pending->event.path, path, sizeof path);
-    (void)snprintf(pending->event.words, sizeof pending->event.words, "%s",
-                   is_of_file ? "log entry about the file" : words);
-    /* A scenario's own check says nothing of the log: what is replicated all the time is routine for it. */
-    bool is_judgement = witness->known.failure.what[0] != '\0';
-    bool is_of_property = (subjects & witness->subjects) != 0 &&
-                          !(is_judgement && sim_raft_message_kind(message) == RP_RAFT_APPEND);
-    pending->rank = is_of_file       ? SHRINK_OF_FILE
-                    : is_of_property ? SHRINK_OF_PROPERTY
-                                     : SHRINK_OF_ROUTINE;
+    (void)snprintf(pending->event.description, sizeof pending->event.description, "%s",
+                   is_about_file ? "log entry about the file" : description);
+    /* Log replication is routine when the failure is a check of the script, which cannot see the log. */
+    bool is_script_check = witness->known.failure.what[0] != '\0';
+    bool is_about_property = (topics & witness->topics) != 0 &&
+                             !(is_script_check && sim_raft_message_kind(message) == RP_RAFT_APPEND);
+    pending->relevance = is_about_file       ? RELEVANCE_FILE
+                         : is_about_property ? RELEVANCE_PROPERTY
+                                             : RELEVANCE_ROUTINE;
     pending->block = rp_block_retain(chunk->block);
     pending->to = passage->to;
 }
 
-/* The network lets go of a message when it delivers it, and when it loses it. */
-void witness_settle(struct shrink_witness *witness)
+/* The network releases its reference to a message when it delivers or loses the message. */
+void witness_settle(struct witness *witness)
 {
     for (size_t at = 0; at < witness->pending_count;) {
         struct pending *pending = &witness->pending[at];
@@ -323,20 +329,20 @@ void witness_settle(struct shrink_witness *witness)
             at += 1;
             continue;
         }
-        bool is_here =
+        bool is_delivered =
             witness->message_site == pending->to && witness->event_s > pending->event.time_s;
-        arrive(witness, pending, witness->event_s, !is_here);
-        forget(witness, at);
+        add_message(witness, pending, witness->event_s, !is_delivered);
+        remove_pending(witness, at);
     }
 }
 
-void witness_lose_late(struct shrink_witness *witness)
+void witness_add_overdue(struct witness *witness)
 {
     for (size_t at = 0; at < witness->pending_count; at += 1) {
         const struct pending *pending = &witness->pending[at];
-        bool is_awaited = !pending->is_accepted && pending->event.peer[0] != '\0';
-        if (is_awaited && witness->event_s - pending->event.time_s > LATE_S) {
-            arrive(witness, pending, witness->event_s, true);
+        bool is_awaited = !pending->has_arrived && pending->event.peer[0] != '\0';
+        if (is_awaited && witness->event_s - pending->event.time_s > OVERDUE_S) {
+            add_message(witness, pending, witness->event_s, true);
         }
     }
 }

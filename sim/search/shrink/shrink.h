@@ -1,12 +1,10 @@
 /* Makes a failing scenario small: what does not matter for the failure is taken out, what is left is
  * made weaker, and every step is a run that failed alike.
- *
- * First the story is told again as it went, call by call (retell.h); when that does not fail alike (its
- * failure is a judgement of the script's own, say), the file's own text is taken, with what it requires
- * and what random trouble decided written out (flatten.h). Either is a text that is then made smaller
- * as such (lua_tree.h): faults first, then everything else, then fields, then numbers. */
+ * search.lua chooses the candidates, and trial.h runs them. */
 #ifndef REPLISIM_SIM_SEARCH_SHRINK_SHRINK_H
 #define REPLISIM_SIM_SEARCH_SHRINK_SHRINK_H
+
+#include <jansson.h>
 
 #include "sim/search/shrink/trial.h"
 
@@ -35,7 +33,7 @@ enum shrink_end {
     SHRINK_CUT_SHORT, /* by an interrupt, the budget or the tries: what is there is smaller, and fails */
     SHRINK_PASSES, /* the run does not fail */
     SHRINK_ERROR,  /* the scenario is wrong, or the system refused; `error` tells */
-    SHRINK_UNLIKE  /* no text of its own fails alike */
+    SHRINK_UNLIKE  /* no text of its own fails alike; `error` has the details */
 };
 
 struct shrink_small {
@@ -44,27 +42,22 @@ struct shrink_small {
     struct shrink_failure failure; /* what it is about */
     struct shrink_report first, last;
     size_t fault_count, kept_count; /* decisions of trouble in the first run; in the last */
-    bool is_told;                   /* call by call; else the file's own text */
     uint64_t try_count, run_count;
     double wall_s;
-    struct shrink_story *story; /* owned; the first run's, which names the text's files */
+    char *record; /* owned; the record of the first run (recording.lua) */
     char error[1024];
 };
 
 void shrink_make_small(const struct shrink_request *request, struct shrink_small *small_out);
 void shrink_small_clear(struct shrink_small *small);
 
-/* ---- Shared with explain ---------------------------------------------------------------------- */
+/* These return the records that native.lua declares. Their strings may hold any bytes. The caller owns them. */
+json_t *shrink_report_json(const struct shrink_report *report);
+json_t *shrink_small_json(const struct shrink_request *request, const struct shrink_small *small);
+/* Returns the arguments (sim/base/arguments.h) that run the small scenario, or the original if `small_path` is NULL. */
+json_t *shrink_arguments(const struct shrink_request *request, const char *small_path);
 
-/* What can be left out of the text: [begin, end). */
-struct shrink_span {
-    size_t begin, end;
-    size_t statement; /* where the statement begins that it is in, or is */
-};
-/* Calls that are trouble and nothing else. */
-/* Owned by the caller. */
-struct shrink_span *shrink_fault_spans(const char *text, size_t *count_out);
-char *shrink_without(const char *text, const struct shrink_span *spans, const bool *kept,
-                     size_t count);
+/* Runs the scenario file with a new process of this program, and returns whether it fails in the same way. */
+bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure);
 
 #endif

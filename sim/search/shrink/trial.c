@@ -11,8 +11,7 @@
 #include "sim/result/failure_message.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
-#include "sim/search/explain/picture.h"
-#include "sim/search/explain/witness.h"
+#include "sim/search/shrink/passes.h"
 
 struct shrink_known {
     uint64_t hash, length;
@@ -54,7 +53,7 @@ struct watched {
     const struct shrink_failure *target; /* NULL: the run goes to its end */
     struct sim_world *world;
     uint64_t record_count, record_max;
-    struct shrink_witness *witness; /* NULL: not wanted */
+    const struct shrink_observer *observer; /* may be NULL */
 };
 
 static bool is_target(const struct shrink_failure *target, const struct sim_violation *violation)
@@ -95,8 +94,8 @@ static void world_begins(void *context, struct sim_world *world)
     watched->world = world;
     watched->record_count = 0;
     sim_trace_listen(sim_world_trace(world), &listener);
-    if (watched->witness != NULL) {
-        shrink_witness_begin(watched->witness, world);
+    if (watched->observer != NULL) {
+        watched->observer->begin(watched->observer->context, world);
     }
     if (watched->target != NULL) {
         struct sim_run_watch watch = {.context = watched, .violated = on_violated};
@@ -233,20 +232,9 @@ struct job {
     const char *const *sets;
     size_t set_count;
     FILE *record;
-    bool is_cut;                    /* ends at the target */
-    struct shrink_witness *witness; /* NULL: not wanted */
-    FILE *lines, *picture;          /* what it writes to */
+    bool is_cut;                            /* ends at the target */
+    const struct shrink_observer *observer; /* may be NULL */
 };
-
-static void write_witness(const struct job *job)
-{
-    shrink_witness_end(job->witness);
-    shrink_witness_write(job->witness, job->lines);
-    if (job->picture != NULL) {
-        (void)shrink_picture_write(job->witness, job->picture);
-        (void)fflush(job->picture);
-    }
-}
 
 /* In this process. */
 static void run_text(const struct shrink_trials *trials, const struct job *job,
@@ -255,7 +243,7 @@ static void run_text(const struct shrink_trials *trials, const struct job *job,
     struct script_outcome outcome;
     struct watched watched = {.target = job->is_cut ? &trials->target : NULL,
                               .record_max = job->is_cut ? trials->record_max : 0,
-                              .witness = job->witness};
+                              .observer = job->observer};
     struct script_options options = {
         .path = trials->path,
         .text = job->text,
@@ -282,8 +270,8 @@ static void run_text(const struct shrink_trials *trials, const struct job *job,
         note_remarks(outcome.result, report_out);
     }
     report_out->record_count = watched.record_count;
-    if (job->witness != NULL) {
-        write_witness(job);
+    if (job->observer != NULL) {
+        job->observer->end(job->observer->context);
     }
     if (trials->control_count > 0) {
         script_outcome_clear(&outcome); /* others follow; else the process is over */
@@ -301,11 +289,20 @@ static enum shrink_standing standing_of(const struct shrink_trials *trials,
     return report->end == SCRIPT_END_PASS ? SHRINK_STANDS_PASSING : SHRINK_STANDS_OTHER;
 }
 
+static char *make_control(const char *name, const char *text)
+{
+    json_t *made =
+        shrink_lua_call("sim.search.shrink.control", name, json_string_nocheck(text), NULL);
+    char *copy = sim_copy_text(json_string_value(made));
+    json_decref(made);
+    return copy;
+}
+
 /* Does this control of the text end as well as that of the first text? Equal texts need no run. */
 static bool holds_control(const struct shrink_trials *trials, const struct shrink_control *control,
                           const char *text, uint64_t *run_count)
 {
-    char *other = control->make(text);
+    char *other = make_control(control->name, text);
     bool is_same = strcmp(other, text) == 0; /* it fails, as is known */
     bool is_holding = !is_same && strcmp(other, control->text) == 0;
     if (!is_same && !is_holding) {
@@ -386,10 +383,10 @@ static bool run_alone(const struct shrink_trials *trials, struct job *job,
                       struct shrink_report *report_out)
 {
     struct runs runs = {.trials = trials, .report = report_out};
-    char note[PROCESS_NOTE_BYTES] = "out of memory";
+    char note[PROCESS_NOTE_BYTES] = "";
     struct process_pool *pool = new_pool(&runs, 1, end_alone);
     memset(report_out, 0, sizeof *report_out);
-    bool is_started = pool != NULL && process_pool_start(pool, job, note) == 0;
+    bool is_started = process_pool_start(pool, job, note) == 0;
     (void)snprintf(report_out->error, sizeof report_out->error, "%s",
                    is_started ? "ended from outside" : note);
     while (is_started && process_pool_running(pool) > 0 && !is_interrupted(trials)) {
@@ -406,24 +403,15 @@ bool shrink_trial_run(const struct shrink_trials *trials, const char *text, cons
     return run_alone(trials, &job, report_out);
 }
 
-bool shrink_trial_witness(const struct shrink_trials *trials, const char *text,
-                          const struct shrink_report *known, FILE *lines, FILE *picture,
-                          struct shrink_report *report_out)
+void shrink_trial_observe(const struct shrink_trials *trials, const char *text,
+                          const struct shrink_observer *observer, struct shrink_report *report_out)
 {
-    struct shrink_trials alone = *trials;
-    alone.control_count = 0;
-    alone.record_max = 0;
-    struct shrink_report failing = *known;
-    failing.failure = trials->target; /* others may have come before it */
-    struct shrink_witness *witness = shrink_witness_new(&failing);
-    struct job job = {
-        .text = text, .is_cut = true, .witness = witness, .lines = lines, .picture = picture};
-    bool is_run = run_alone(&alone, &job, report_out);
-    shrink_witness_free(witness);
-    return is_run;
+    RP_ASSERT(trials->control_count == 0);
+    struct job job = {.text = text, .is_cut = true, .observer = observer};
+    (void)run_alone(trials, &job, report_out);
 }
 
-enum shrink_standing shrink_trial_standing(struct shrink_trials *trials, const char *text)
+static enum shrink_standing run_control(struct shrink_trials *trials, const char *text)
 {
     struct shrink_trials alone = *trials;
     struct job job = {.text = text, .is_cut = true};
@@ -431,6 +419,23 @@ enum shrink_standing shrink_trial_standing(struct shrink_trials *trials, const c
     alone.control_count = 0;
     trials->run_count += 1;
     return run_alone(&alone, &job, &report) ? standing_of(trials, &report) : SHRINK_STANDS_BAD;
+}
+
+void shrink_trials_add_controls(struct shrink_trials *trials, const char *text)
+{
+    static const char *const names[SHRINK_CONTROLS_MAX] = {"as_current", "without_faults"};
+    RP_ASSERT(trials->control_count == 0);
+    for (size_t row = 0; row < SHRINK_CONTROLS_MAX; row += 1) {
+        char *other = make_control(names[row], text);
+        enum shrink_standing least =
+            strcmp(other, text) == 0 ? SHRINK_STANDS_BAD : run_control(trials, other);
+        if (least != SHRINK_STANDS_BAD) {
+            trials->controls[trials->control_count++] =
+                (struct shrink_control){names[row], other, least};
+        } else {
+            free(other);
+        }
+    }
 }
 
 /* ---- Known texts ------------------------------------------------------------------------------ */
@@ -447,8 +452,8 @@ static struct shrink_known hash_of(const char *text)
 static const struct shrink_known *find_known(const struct shrink_trials *trials, const char *text)
 {
     struct shrink_known wanted = hash_of(text);
-    for (size_t row = 0; row < trials->known_count; row += 1) {
-        const struct shrink_known *known = &trials->known[row];
+    for (size_t row = 0; row < trials->known.count; row += 1) {
+        const struct shrink_known *known = &trials->known.items[row];
         if (known->hash == wanted.hash && known->length == wanted.length) {
             return known;
         }
@@ -456,20 +461,11 @@ static const struct shrink_known *find_known(const struct shrink_trials *trials,
     return NULL;
 }
 
-/* Out of memory: it is not remembered, and may be tried again. */
 static void remember(struct shrink_trials *trials, const char *text, bool is_alike)
 {
-    if (trials->known_count == trials->known_max) {
-        size_t max = trials->known_max == 0 ? 256 : trials->known_max * 2;
-        struct shrink_known *grown = realloc(trials->known, max * sizeof *grown);
-        if (grown == NULL) {
-            return;
-        }
-        trials->known = grown;
-        trials->known_max = max;
-    }
-    trials->known[trials->known_count] = hash_of(text);
-    trials->known[trials->known_count++].is_alike = is_alike;
+    struct shrink_known *known = SIM_APPEND(trials->known);
+    *known = hash_of(text);
+    known->is_alike = is_alike;
 }
 
 void shrink_trials_clear(struct shrink_trials *trials)
@@ -478,9 +474,8 @@ void shrink_trials_clear(struct shrink_trials *trials)
         free(trials->controls[row].text);
     }
     trials->control_count = 0;
-    free(trials->known);
-    trials->known = NULL;
-    trials->known_count = trials->known_max = 0;
+    free(trials->known.items);
+    memset(&trials->known, 0, sizeof trials->known);
 }
 
 /* ---- Side by side ----------------------------------------------------------------------------- */
@@ -501,7 +496,7 @@ struct race {
     struct runs runs; /* first: the pool's context is either */
     struct shrink_trials *trials;
     struct process_pool *pool;
-    char *const *texts;
+    const char *const *texts;
     size_t next;      /* to be started */
     size_t first;     /* that fails alike, so far */
     struct job *jobs; /* owned; one a text */
@@ -561,15 +556,11 @@ static bool is_late(void *context, const void *job)
     return (size_t)((const struct job *)job - race->jobs) > race->first;
 }
 
-size_t shrink_trials_first(struct shrink_trials *trials, char *const *texts, size_t count)
+size_t shrink_trials_first(struct shrink_trials *trials, const char *const *texts, size_t count)
 {
     struct race race = {.runs.trials = trials, .trials = trials, .texts = texts, .first = count};
-    race.jobs = calloc(count, sizeof *race.jobs);
-    race.pool = race.jobs == NULL ? NULL : new_pool(&race.runs, trials->jobs, end_one);
-    if (race.pool == NULL) {
-        free(race.jobs);
-        return count;
-    }
+    race.jobs = sim_calloc(count, sizeof *race.jobs);
+    race.pool = new_pool(&race.runs, trials->jobs, end_one);
     start_some(&race);
     while (process_pool_running(race.pool) > 0 && !is_stopped(trials)) {
         (void)process_pool_wait(race.pool, 0.2);

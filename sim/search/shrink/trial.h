@@ -8,6 +8,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "sim/base/memory.h"
+
 #define SHRINK_JOBS_MAX 64
 #define SHRINK_NAME_MAX 256
 
@@ -52,11 +54,10 @@ enum shrink_standing {
     SHRINK_STANDS_PASSING
 };
 
-/* control.h */
 struct shrink_control {
-    char *(*make)(const char *text); /* the control's text, of one that is tried */
-    char *text;                      /* owned; of the first text */
-    enum shrink_standing least;      /* how that one ended */
+    const char *name;           /* the function of control.lua that makes it */
+    char *text;                 /* owned; of the first text */
+    enum shrink_standing least; /* how that one ended */
 };
 #define SHRINK_CONTROLS_MAX 2
 
@@ -82,23 +83,29 @@ struct shrink_trials {
     double run_s; /* real seconds that the first run took up to its failure; 0: it is not over */
     /* Kept here. */
     uint64_t try_count, run_count;
-    struct shrink_known *known; /* owned: texts that were tried */
-    size_t known_count, known_max;
+    SIM_ARRAY(struct shrink_known) known; /* owned: texts that were tried */
 };
 
 /* Runs once to the end; `text` NULL: the file itself, with the parameters. `record`: sim/script/record/script_record.h.
  * A crash is told in `failure`. False: the system refused, told in report->error. */
 bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
                       size_t set_count, FILE *record, struct shrink_report *report_out);
-/* Runs the text until it fails as the target, and tells what happened before (witness.h): lines for readers
- * to `lines`, a diagram to `picture` (picture.h; NULL: none wanted). `known`: how the text fails. */
-bool shrink_trial_witness(const struct shrink_trials *trials, const char *text,
-                          const struct shrink_report *known, FILE *lines, FILE *picture,
-                          struct shrink_report *report_out);
-/* Runs the text once, with what bounds a trial. */
-enum shrink_standing shrink_trial_standing(struct shrink_trials *trials, const char *text);
+
+/* Watches a run from within its process. */
+struct sim_world;
+struct shrink_observer {
+    void *context;
+    void (*begin)(void *context, struct sim_world *world);
+    void (*end)(void *context);
+};
+/* Runs the text until it fails as the target. */
+void shrink_trial_observe(const struct shrink_trials *trials, const char *text,
+                          const struct shrink_observer *observer, struct shrink_report *report_out);
+
+/* Runs the controls of the text (control.lua), and requires from now on those that do not fail as it does. */
+void shrink_trials_add_controls(struct shrink_trials *trials, const char *text);
 /* The number of the first text that fails as the target; `count`: none. */
-size_t shrink_trials_first(struct shrink_trials *trials, char *const *texts, size_t count);
+size_t shrink_trials_first(struct shrink_trials *trials, const char *const *texts, size_t count);
 /* Interrupted, out of time or of tries. */
 bool shrink_trials_are_over(const struct shrink_trials *trials);
 bool shrink_is_alike(const struct shrink_failure *left, const struct shrink_failure *right);

@@ -74,3 +74,24 @@ TEST(render_appends_the_text_or_the_error)
     sim_builder_clear(&text);
     json_decref(number);
 }
+
+static void convert_both_ways(lua_State *lua, void *context)
+{
+    json_t **value = context;
+    sim_lua_push_json(lua, *value);
+    json_decref(*value);
+    *value = sim_lua_to_json(lua);
+    ck_assert_int_eq(lua_gettop(lua), 0);
+}
+
+TEST(json_keeps_its_order_and_types_through_lua)
+{
+    static const char text[] = "{\"z\":[1,2.0,[],\"a\"],\"none\":null,\"a\":{\"b\":false}}";
+    json_t *value = json_loads(text, 0, NULL);
+    struct sim_builder message = {0};
+    ck_assert_int_eq(sim_lua_run(convert_both_ways, (void *)&value, 0, &message), RP_OK);
+    char converted[sizeof text] = "";
+    ck_assert_uint_eq(json_dumpb(value, converted, sizeof text - 1, JSON_COMPACT), sizeof text - 1);
+    ck_assert_str_eq(converted, text);
+    json_decref(value);
+}

@@ -4,9 +4,8 @@
 #include <string.h>
 
 #include "sim/script/script.h"
-#include "sim/search/shrink/retell.h"
-#include "sim/search/shrink/shrink.h"
 #include "tests/lib/test.h"
+#include "tests/sim/search/shrink_lua.h"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
@@ -195,7 +194,6 @@ TEST(random_trouble_names_either_twin)
 TEST(recording_names_either_twin)
 {
     struct script_outcome outcome;
-    struct shrink_story story;
     FILE *record = tmpfile();
     ck_assert_ptr_nonnull(record);
     run_story("",
@@ -203,17 +201,14 @@ TEST(recording_names_either_twin)
               "old:pause('1s') c.net:isolate(new, { for_ = '1s' }) c:sleep('5s')",
               record, &outcome);
     script_outcome_clear(&outcome);
-    rewind(record);
-    shrink_story_read(&story, record, "", "");
-    ck_assert_int_eq(fclose(record), 0);
-    const struct shrink_telling telling = {.cut_ns = UINT64_MAX};
-    char *text = shrink_story_tell(&story, &telling);
+    char *calls = shrink_take_record(record);
+    char *text = shrink_evaluate(calls, "return retell.scenario(recording.read(text), {})");
     ck_assert_msg(strstr(text, "c:node(\"reader-2#1\"):pause") != NULL, "%s", text);
     ck_assert_msg(strstr(text, "isolate(\"reader-2#2\"") != NULL, "%s", text);
     run_text(text, NULL, &outcome);
     expect_pass("told again", &outcome);
     free(text);
-    shrink_story_clear(&story);
+    free(calls);
     script_outcome_clear(&outcome);
 }
 

@@ -1,20 +1,13 @@
 /* Tests of what makes a text smaller, without a run: the search over parts, the shape of Lua, what may be
  * taken out, what is weaker. */
 #include <dirent.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/search/shrink/control.h"
-#include "sim/search/shrink/fold.h"
-#include "sim/search/shrink/lua_tree.h"
-#include "sim/search/shrink/reduce.h"
-#include "sim/search/shrink/text.h"
-#include "sim/search/shrink/units.h"
-#include "sim/search/shrink/weaken.h"
 #include "tests/lib/test.h"
-
-#define ELEMENTS_MAX 64
+#include "tests/sim/search/shrink_lua.h"
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
@@ -38,91 +31,71 @@ static const struct reduction_row reductions[] = {
     {"the smaller of two", 32, {0x00FF0000, 0x2}, false, 1},
 };
 
-struct oracle {
-    const struct reduction_row *row;
-    size_t asked;
-};
-
-static size_t first_part(void *context, const bool *parts, size_t part_count, size_t count)
+/* Reduces the bits of a row, and returns the Lua expression `result`. It sees `left` and `asked`. */
+static char *reduce_row(const struct reduction_row *row, const char *result)
 {
-    struct oracle *oracle = context;
-    for (size_t part = 0; part < part_count; part += 1) {
-        uint64_t bits = 0;
-        oracle->asked += 1;
-        for (size_t at = 0; at < count; at += 1) {
-            bits |= (uint64_t)parts[part * count + at] << at;
-        }
-        bool does_it = oracle->row->is_needless;
-        for (int set = 0; set < 2; set += 1) {
-            uint64_t needed = oracle->row->needed[set];
-            does_it = does_it || (needed != 0 && (bits & needed) == needed);
-        }
-        if (does_it) {
-            return part;
-        }
-    }
-    return part_count;
-}
-
-static size_t reduce_row(const struct reduction_row *row, bool kept[ELEMENTS_MAX], size_t *asked)
-{
-    struct oracle oracle = {row, 0};
-    struct shrink_question question = {&oracle, first_part, NULL};
-    size_t left = 0;
-    memset(kept, true, ELEMENTS_MAX * sizeof *kept);
-    ck_assert(shrink_reduce(&question, kept, row->count));
-    for (size_t at = 0; at < row->count; at += 1) {
-        left += kept[at];
-    }
-    *asked = oracle.asked;
-    return left;
+    return shrink_evaluate(
+        "",
+        "local count, sets, is_needless = %zu, { 0x%llx, 0x%llx }, %s "
+        "local function does_it(part) "
+        "  local bits = 0 "
+        "  for _, bit in ipairs(part) do bits = bits | 1 << bit end "
+        "  for _, set in ipairs(sets) do if set ~= 0 and bits & set == set then return true end "
+        "end "
+        "  return is_needless "
+        "end "
+        "local function run() "
+        "  local bits, asked = {}, 0 "
+        "  for bit = 1, count do bits[bit] = bit - 1 end "
+        "  local left = reduce(bits, function(parts) "
+        "    for index, part in ipairs(parts) do "
+        "      asked = asked + 1 "
+        "      if does_it(part) then return index end "
+        "    end "
+        "  end, function() return false end) "
+        "  assert(does_it(left)) "
+        "  return left, asked "
+        "end "
+        "local left, asked = run() "
+        "local again, asked_again = run() "
+        "assert(table.concat(left, ' ') == table.concat(again, ' ') and asked == asked_again) "
+        "return %s",
+        row->count, (unsigned long long)row->needed[0], (unsigned long long)row->needed[1],
+        row->is_needless ? "true" : "false", result);
 }
 
 /* What is left does it, and nothing of it can go; the same answers give the same part. */
 TEST(what_is_left_is_needed, .end = ROWS(reductions))
 {
     const struct reduction_row *row = &reductions[_i];
-    bool kept[ELEMENTS_MAX], again[ELEMENTS_MAX];
-    size_t asked = 0, asked_again = 0;
-    ck_assert_msg(reduce_row(row, kept, &asked) == row->left, "%s: another number left", row->name);
-    ck_assert_uint_eq(reduce_row(row, again, &asked_again), row->left);
-    ck_assert_int_eq(memcmp(kept, again, sizeof kept), 0);
-    ck_assert_uint_eq(asked, asked_again);
-    struct oracle oracle = {row, 0};
-    ck_assert_uint_eq(first_part(&oracle, kept, 1, row->count), 0);
+    char *left = reduce_row(row, "#left");
+    ck_assert_msg(strtoul(left, NULL, 10) == row->left, "%s: %s are left", row->name, left);
+    free(left);
 }
 
 /* A kill and its start: neither goes alone. */
-static size_t first_even(void *context, const bool *parts, size_t part_count, size_t count)
-{
-    (void)context;
-    for (size_t part = 0; part < part_count; part += 1) {
-        const bool *kept = parts + part * count;
-        if (kept[0] == kept[5] && kept[2]) {
-            return part;
-        }
-    }
-    return part_count;
-}
-
 TEST(what_only_goes_in_pairs_goes)
 {
-    bool kept[6] = {true, false, true, false, false, true};
-    struct shrink_question question = {NULL, first_even, NULL};
-    ck_assert(shrink_reduce(&question, kept, 6));
-    ck_assert(!kept[0] && kept[2] && !kept[5]);
+    shrink_expect("",
+                  "return table.concat(reduce({ 'kill', 'flush', 'start' }, function(parts) "
+                  "  for index, part in ipairs(parts) do "
+                  "    if #part == 3 or table.concat(part) == 'flush' then return index end "
+                  "  end "
+                  "end, function() return false end))",
+                  "flush");
 }
 
 /* One of forty is found with few questions, or a failing night of trouble is never made small. */
 TEST(one_of_many_is_found_soon)
 {
-    bool kept[ELEMENTS_MAX];
-    size_t asked = 0;
-    ck_assert_uint_eq(reduce_row(&reductions[2], kept, &asked), 1);
-    ck_assert_uint_lt(asked, 20);
+    char *is_soon = reduce_row(&reductions[2], "#left == 1 and asked < 20");
+    ck_assert_str_eq(is_soon, "true");
+    free(is_soon);
 }
 
 /* ---- Shape ------------------------------------------------------------------------------------ */
+
+#define IS_PARSED "return lua_tree.parse(text) ~= nil"
 
 struct shape_row {
     const char *name, *text;
@@ -150,22 +123,18 @@ static const struct shape_row shapes[] = {
 
 TEST(a_text_that_lua_takes_is_parsed, .end = ROWS(shapes))
 {
-    struct shrink_tree tree;
-    bool is_parsed = shrink_tree_parse(shapes[_i].text, &tree);
-    ck_assert_msg(is_parsed == shapes[_i].is_parsed, "%s", shapes[_i].name);
-    shrink_tree_clear(&tree);
+    shrink_expect(shapes[_i].text, IS_PARSED, shapes[_i].is_parsed ? "true" : "false");
 }
 
 /* Depth is bounded: such a text is refused, and no stack overflows. */
 TEST(a_text_too_deep_is_refused)
 {
     static char text[100002];
-    struct shrink_tree tree;
     memset(text, '(', sizeof text - 1);
-    ck_assert(!shrink_tree_parse(text, &tree));
+    shrink_expect(text, IS_PARSED, "false");
     memset(text, '{', sizeof text - 1);
     memcpy(text, "return ", 7);
-    ck_assert(!shrink_tree_parse(text, &tree));
+    shrink_expect(text, IS_PARSED, "false");
 }
 
 static void parse_folder(const char *folder, size_t *count)
@@ -178,14 +147,12 @@ static void parse_folder(const char *folder, size_t *count)
         (void)snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
         if (length > 4 && strcmp(entry->d_name + length - 4, ".lua") == 0) {
             static char text[1 << 18];
-            struct shrink_tree tree;
             FILE *file = fopen(path, "rb");
             ck_assert_ptr_nonnull(file);
             size_t bytes = fread(text, 1, sizeof text - 1, file);
             ck_assert_int_eq(fclose(file), 0);
             text[bytes] = '\0';
-            ck_assert_msg(shrink_tree_parse(text, &tree), "%s is not parsed", path);
-            shrink_tree_clear(&tree);
+            shrink_expect(text, "return #tree.nodes > 0", "true");
             *count += 1;
         } else if (entry->d_name[0] != '.' && strchr(entry->d_name, '.') == NULL) {
             parse_folder(path, count);
@@ -206,54 +173,48 @@ TEST(every_scenario_is_parsed)
 
 struct unit_row {
     const char *name, *text;
-    enum shrink_unit unit;
+    const char *unit; /* a function of units.lua */
     size_t depth;
     const char *without; /* all of them */
 };
 
 static const struct unit_row units[] = {
-    {"faults alone", "n:kill() c:flush() c.net:heal()", SHRINK_UNIT_FAULTS, 0, "c:flush()"},
+    {"faults alone", "n:kill() c:flush() c.net:heal()", "faults", 0, "c:flush()"},
     {"a fault with its end", "c:at(1, function() n:kill() c:sleep(1) n:start() end)\nc:flush()",
-     SHRINK_UNIT_FAULTS, 0, "c:flush()"},
-    {"a fault among work", "if a then c:flush() n:kill() end", SHRINK_UNIT_FAULTS, 0,
+     "faults", 0, "c:flush()"},
+    {"a fault among work", "if a then c:flush() n:kill() end", "faults", 0,
      "if a then c:flush() end"},
-    {"what a judgement asks", "local function f() n:kill() end c:check(c:now() > 1)",
-     SHRINK_UNIT_FAULTS, 0, "c:check(c:now() > 1)"},
-    {"inside a judgement", "c:always('x', function() g() return c:now() end)",
-     SHRINK_UNIT_STATEMENTS, 1, "c:always('x', function() g() return c:now() end)"},
-    {"table.remove is none", "table.remove(t) c:check(1)", SHRINK_UNIT_FAULTS, 0,
+    {"what a judgement asks", "local function f() n:kill() end c:check(c:now() > 1)", "faults", 0,
+     "c:check(c:now() > 1)"},
+    {"inside a judgement", "c:always('x', function() g() return c:now() end)", "statements", 1,
+     "c:always('x', function() g() return c:now() end)"},
+    {"table.remove is none", "table.remove(t) c:check(1)", "faults", 0,
      "table.remove(t) c:check(1)"},
     {"a fault whose result is kept", "local n = c:node(1):replace{ a = 1 }\nm = n:replace() n:up()",
-     SHRINK_UNIT_FAULTS, 0, "local n = c:node(1)\nm = n n:up()"},
-    {"a fault in a function that is called", "f(function() n:kill() end)", SHRINK_UNIT_FAULTS, 0,
-     ""},
-    {"no blank before it", "c:flush();n:kill() c:flush()", SHRINK_UNIT_FAULTS, 0,
-     "c:flush(); c:flush()"},
-    {"random trouble", "c:nemesis{ max_down = 1 }\nc:flush()", SHRINK_UNIT_FAULTS, 0, "c:flush()"},
-    {"statements outside", "local a = 1\nreturn { name = 'x' }", SHRINK_UNIT_STATEMENTS, 0,
+     "faults", 0, "local n = c:node(1)\nm = n n:up()"},
+    {"a fault in a function that is called", "f(function() n:kill() end)", "faults", 0, ""},
+    {"no blank before it", "c:flush();n:kill() c:flush()", "faults", 0, "c:flush(); c:flush()"},
+    {"random trouble", "c:nemesis{ max_down = 1 }\nc:flush()", "faults", 0, "c:flush()"},
+    {"statements outside", "local a = 1\nreturn { name = 'x' }", "statements", 0,
      "return { name = 'x' }"},
-    {"a name that is used", "local a, b\nlocal d\nb = 1", SHRINK_UNIT_STATEMENTS, 0,
-     "local a, b\n"},
-    {"a table that is filled", "local a = {}\nlocal d = {}\na[1] = 1", SHRINK_UNIT_STATEMENTS, 0,
+    {"a name that is used", "local a, b\nlocal d\nb = 1", "statements", 0, "local a, b\n"},
+    {"a table that is filled", "local a = {}\nlocal d = {}\na[1] = 1", "statements", 0,
      "local a = {}\n"},
-    {"statements inside", "return function()\n  a()\n  b()\nend", SHRINK_UNIT_STATEMENTS, 1,
+    {"statements inside", "return function()\n  a()\n  b()\nend", "statements", 1,
      "return function()\nend"},
-    {"fields", "return { name = 'x', limit = 1, run = f }", SHRINK_UNIT_FIELDS, 0,
+    {"fields", "return { name = 'x', limit = 1, run = f }", "fields", 0,
      "return { name = 'x', run = f }"},
-    {"fields inside", "return { name = 'x', cluster = { writers = 1 } }", SHRINK_UNIT_FIELDS, 1,
+    {"fields inside", "return { name = 'x', cluster = { writers = 1 } }", "fields", 1,
      "return { name = 'x', cluster = { } }"},
 };
 
 TEST(what_may_go_goes_without_a_trace, .end = ROWS(units))
 {
     const struct unit_row *row = &units[_i];
-    bool kept[16] = {false};
-    size_t count = 0;
-    struct shrink_span *spans = shrink_units(row->text, row->unit, row->depth, &count);
-    char *without = shrink_without(row->text, spans, kept, count);
+    char *without = shrink_evaluate(row->text, "return edit.apply(text, units.%s(tree, %zu))",
+                                    row->unit, row->depth);
     ck_assert_msg(strcmp(without, row->without) == 0, "%s: %s", row->name, without);
     free(without);
-    free(spans);
 }
 
 struct current_row {
@@ -273,7 +234,7 @@ static const struct current_row currents[] = {
 
 TEST(each_release_that_is_set_becomes_current, .end = ROWS(currents))
 {
-    char *changed = shrink_as_current(currents[_i].text);
+    char *changed = shrink_evaluate(currents[_i].text, "return control.as_current(text)");
     ck_assert_msg(strcmp(changed, currents[_i].as_current) == 0, "%s: %s", currents[_i].name,
                   changed);
     free(changed);
@@ -312,50 +273,45 @@ static const struct weaker_row weaker[] = {
 TEST(weaker_values_come_boldest_first, .end = ROWS(weaker))
 {
     const struct weaker_row *row = &weaker[_i];
-    size_t count = 0;
-    bool is_last = false;
-    char **texts = shrink_weaker(row->text, row->literal, &count, &is_last);
-    ck_assert(!is_last);
-    ck_assert_msg((count > 0) == (row->first != NULL), "%s: %zu texts", row->name, count);
-    if (count > 0) {
-        ck_assert_str_eq(texts[0], row->first);
-        ck_assert_str_eq(texts[count - 1], row->last);
-    }
-    shrink_texts_free(texts, count);
-    texts = shrink_weaker(row->text, 9, &count, &is_last);
-    ck_assert(is_last);
-    ck_assert_uint_eq(count, 0);
-    shrink_texts_free(texts, count);
+    char *first =
+        shrink_evaluate(row->text, "return weaken.literal(tree, %zu)[1]", row->literal + 1);
+    char *last = shrink_evaluate(row->text, "return table.remove(weaken.literal(tree, %zu))",
+                                 row->literal + 1);
+    ck_assert_str_eq(first, row->first != NULL ? row->first : "nil");
+    ck_assert_str_eq(last, row->last != NULL ? row->last : "nil");
+    free(first);
+    free(last);
+    shrink_expect(row->text, "return weaken.literal(tree, 10)", "nil");
 }
 
 /* What comes later comes as much earlier, whatever the order of the lines. */
 TEST(later_moments_follow_an_earlier_one)
 {
-    size_t count = 0;
-    bool is_last = false;
-    char **texts = shrink_earlier("c:at(30, f) c:at(10, g) c:at(31.5, h)", 1, &count, &is_last);
-    ck_assert(!is_last);
-    ck_assert_uint_ge(count, 2);
-    ck_assert_str_eq(texts[1], "c:at(11, f) c:at(10, g) c:at(12.5, h)");
-    shrink_texts_free(texts, count);
+    shrink_expect("c:at(30, f) c:at(10, g) c:at(31.5, h)", "return weaken.gap(tree, 2)[2]",
+                  "c:at(11, f) c:at(10, g) c:at(12.5, h)");
 }
 
 TEST(a_guard_goes_and_leaves_what_it_guarded)
 {
-    size_t count = 0;
-    bool is_last = false;
-    char **texts =
-        shrink_plainer("pcall(function() c:flush() end)\nc:sleep(1)", 0, &count, &is_last);
-    ck_assert_uint_eq(count, 1);
-    ck_assert_str_eq(texts[0], "c:flush()\nc:sleep(1)");
-    shrink_texts_free(texts, count);
+    shrink_expect("pcall(function() c:flush() end)\nc:sleep(1)",
+                  "return table.concat(weaken.guard(tree, 1), '|')", "c:flush()\nc:sleep(1)");
 }
 
 TEST(what_removals_leave_is_swept)
 {
-    char *tidy = shrink_tidy("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n");
-    ck_assert_str_eq(tidy, "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
-    free(tidy);
+    shrink_expect("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n", "return tidy(text)",
+                  "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
+}
+
+/* Scenarios may hold numbers that are not valid times or indexes, in code that never runs. */
+TEST(extreme_numbers_raise_no_error)
+{
+    shrink_expect(
+        "    local f = {}\nc:at(1e999, g) c:at(9e9, g) x(f[99999999999999999999], f[1e3])\n"
+        "x(0xffffffffffffffff, 1e300, '16000PiB', '-5s')",
+        "for number = 1, 8 do weaken.literal(tree, number) weaken.gap(tree, number) end "
+        "return #fold.loops(text) > 0",
+        "true");
 }
 
 /* ---- Loops ------------------------------------------------------------------------------------- */
@@ -365,7 +321,7 @@ struct fold_row {
 };
 
 #define FLUSH "c:flush() c:sleep(\"2s\") "
-#define FILES SHRINK_FILES_BEGIN
+#define FILES "    local f = {}\n"
 
 static const struct fold_row folds[] = {
     {"pairs of steps", FLUSH FLUSH FLUSH "c:settle()",
@@ -398,25 +354,25 @@ static const struct fold_row folds[] = {
 TEST(repeated_steps_become_a_loop, .end = ROWS(folds))
 {
     const struct fold_row *row = &folds[_i];
-    char *folded = shrink_fold(row->text);
+    char *folded = shrink_evaluate(row->text, "return fold.loops(text)");
     ck_assert_msg(strcmp(folded, row->folded) == 0, "%s:\n%s", row->name, folded);
     free(folded);
 }
 
 TEST(sleeps_in_a_row_become_one)
 {
-    char *joined = shrink_join_sleeps("c:sleep(\"2s\")\nc:sleep(\"1500ms\") c:sleep(\"1s\")\n"
-                                      "g() c:sleep(\"1s\")\nc:sleep(t)");
-    ck_assert_str_eq(joined, "c:sleep(\"4500ms\")\ng() c:sleep(\"1s\")\nc:sleep(t)");
-    free(joined);
+    shrink_expect(
+        "c:sleep(\"2s\")\nc:sleep(\"1500ms\") c:sleep(\"1s\")\ng() c:sleep(\"1s\")\nc:sleep(t)",
+        "return fold.sleeps(tree)", "c:sleep(\"4500ms\")\ng() c:sleep(\"1s\")\nc:sleep(t)");
 }
 
 TEST(calls_on_lost_files_go)
 {
-    char *live =
-        shrink_drop_lost("f[2] = g()\npcall(function() c:delete(f[1][1]) end)\n"
-                         "c:at(1, function() pcall(function() c:delete(f[3][1]) end) end)\n"
-                         "pcall(function() c:delete(f[2][1]) end)");
-    ck_assert_str_eq(live, "f[2] = g()\npcall(function() c:delete(f[2][1]) end)");
-    free(live);
+    shrink_expect("f[2] = g()\npcall(function() c:delete(f[1][1]) end)\n"
+                  "c:at(1, function() pcall(function() c:delete(f[3][1]) end) end)\n"
+                  "pcall(function() c:delete(f[2][1]) end)",
+                  "return fold.drop_dead_calls(tree)",
+                  "f[2] = g()\npcall(function() c:delete(f[2][1]) end)");
 }
+
+TEST_DEFAULTS(.timeout_s = 60)

@@ -7,11 +7,8 @@
 #include "sim/script/script.h"
 #include "sim/script/script_call_kinds.h"
 #include "sim/script/scheduler/script_story.h"
-#include "sim/search/shrink/fold.h"
-#include "sim/search/shrink/retell.h"
-#include "sim/search/shrink/shrink.h"
-#include "sim/search/shrink/text.h"
 #include "tests/lib/test.h"
+#include "tests/sim/search/shrink_lua.h"
 
 #define STORY REPLISIM_SOURCE_DIR "/tests/sim/stories/every_call.lua"
 
@@ -46,13 +43,25 @@ TEST(every_call_is_known)
     ck_assert_int_eq(script_call_named("stop", 4), SCRIPT_CALL_FAULT);
 }
 
-static bool is_recorded(const struct shrink_story *story, const char *object, const char *method)
+static char *retell(const char *record, bool is_absolute)
+{
+    return shrink_evaluate(record,
+                           "return retell.scenario(recording.read(text), { is_absolute = %s })",
+                           is_absolute ? "true" : "false");
+}
+
+static bool is_recorded(const char *record, const char *object, const char *method)
 {
     char words[64];
     (void)snprintf(words, sizeof words, ":%s", method);
     size_t length = strlen(words);
-    for (size_t row = 0; row < story->call_count; row += 1) {
-        const char *lua = story->calls[row].lua;
+    char *calls = shrink_evaluate(record, "local sources = {} "
+                                          "for _, call in ipairs(recording.read(text).calls) do "
+                                          "  sources[#sources + 1] = call.task and call.source "
+                                          "end "
+                                          "return table.concat(sources, '\\n')");
+    bool is_found = false;
+    for (const char *lua = strtok(calls, "\n"); lua != NULL; lua = strtok(NULL, "\n")) {
         const char *at = strstr(lua, words);
         bool is_whole = at != NULL && strchr("({", at[length]) != NULL;
         bool is_net = strstr(lua, ".net:") != NULL;
@@ -62,14 +71,13 @@ static bool is_recorded(const struct shrink_story *story, const char *object, co
                          : strcmp(object, "n") == 0   ? is_node
                          : strcmp(object, "a") == 0   ? is_attacker
                                                       : !is_net && !is_node && !is_attacker;
-        if (is_whole && is_object && !story->calls[row].is_decision) {
-            return true;
-        }
+        is_found = is_found || (is_whole && is_object);
     }
-    return false;
+    free(calls);
+    return is_found;
 }
 
-static void check_recorded(const struct shrink_story *story)
+static void check_recorded(const char *story)
 {
     for (const struct script_method_table *table = script_method_tables; table->object != NULL;
          table += 1) {
@@ -87,25 +95,21 @@ static void check_recorded(const struct shrink_story *story)
 TEST(what_is_told_again_is_the_same_run)
 {
     struct script_outcome plain, recorded, told;
-    struct shrink_story story;
     FILE *record = tmpfile();
     ck_assert_ptr_nonnull(record);
     run(NULL, NULL, &plain);
     run(NULL, record, &recorded);
     ck_assert_uint_eq(plain.result->fingerprint.low, recorded.result->fingerprint.low);
-    rewind(record);
-    shrink_story_read(&story, record, "", "");
-    ck_assert_int_eq(fclose(record), 0);
-    check_recorded(&story);
-    const struct shrink_telling telling = {.cut_ns = UINT64_MAX};
-    char *text = shrink_story_tell(&story, &telling);
+    char *story = shrink_take_record(record);
+    check_recorded(story);
+    char *text = retell(story, false);
     run(text, NULL, &told);
     ck_assert_uint_eq(told.result->files, plain.result->files);
     ck_assert_uint_eq(told.result->nodes, plain.result->nodes);
     double apart_s = told.result->virtual_seconds - plain.result->virtual_seconds;
     ck_assert_msg(apart_s > -1 && apart_s < 1, "%f s apart", apart_s);
     free(text);
-    shrink_story_clear(&story);
+    free(story);
     script_outcome_clear(&plain);
     script_outcome_clear(&recorded);
     script_outcome_clear(&told);
@@ -135,18 +139,14 @@ static const struct gap_row gaps[] = {
      "local seen = a:capture{} a:replay(seen) a:stop()"},
 };
 
-static struct shrink_story record_of(const char *text)
+static char *record_of(const char *text)
 {
     struct script_outcome outcome;
-    struct shrink_story story;
     FILE *record = tmpfile();
     ck_assert_ptr_nonnull(record);
     run(text, record, &outcome);
     script_outcome_clear(&outcome);
-    rewind(record);
-    shrink_story_read(&story, record, "", "");
-    ck_assert_int_eq(fclose(record), 0);
-    return story;
+    return shrink_take_record(record);
 }
 
 static void check_runs(const char *name, const char *text)
@@ -167,27 +167,22 @@ TEST(a_story_goes_on_without_any_of_its_faults, .end = ROWS(gaps))
                    "return { name = 'gap', about = 'A gap.', closing = 'short', "
                    "cluster = { readers = 2 }, run = function(c) %s end }",
                    gaps[_i].story);
-    struct shrink_story story = record_of(text);
+    char *story = record_of(text);
     for (int is_absolute = 0; is_absolute < 2; is_absolute += 1) {
-        const struct shrink_telling telling = {.is_absolute = is_absolute != 0,
-                                               .cut_ns = UINT64_MAX};
-        char *told = shrink_story_tell(&story, &telling);
-        size_t count = 0;
-        struct shrink_span *spans = shrink_fault_spans(told, &count);
+        char *told = retell(story, is_absolute != 0);
+        char *fault_count = shrink_evaluate(told, "return #units.faults(tree)");
+        size_t count = strtoul(fault_count, NULL, 10);
         ck_assert_msg(count > 0, "%s: no fault is told:\n%s", gaps[_i].name, told);
         for (size_t row = 0; row < count; row += 1) {
-            bool kept[64];
-            ck_assert_uint_le(count, sizeof kept);
-            memset(kept, true, sizeof kept);
-            kept[row] = false;
-            char *without = shrink_without(told, spans, kept, count);
+            char *without = shrink_evaluate(
+                told, "return edit.apply(text, { units.faults(tree)[%zu] })", row + 1);
             check_runs(gaps[_i].name, without);
             free(without);
         }
-        free(spans);
+        free(fault_count);
         free(told);
     }
-    shrink_story_clear(&story);
+    free(story);
 }
 
 /* Sixty lines of flushes and sleeps are one loop, and not one event is another. */
@@ -201,12 +196,10 @@ TEST(a_folded_story_is_the_same_run)
         "for i = 1, 9 do c:at(30.1 + 0.7 * i, function() c:node('reader-1'):pause('90ms') end) end "
         "c:sleep('10s') end }";
     struct script_outcome plain, folded;
-    struct shrink_story story = record_of(text);
+    char *story = record_of(text);
     for (int is_absolute = 0; is_absolute < 2; is_absolute += 1) {
-        const struct shrink_telling telling = {.is_absolute = is_absolute != 0,
-                                               .cut_ns = UINT64_MAX};
-        char *told = shrink_story_tell(&story, &telling);
-        char *loops = shrink_fold(told);
+        char *told = retell(story, is_absolute != 0);
+        char *loops = shrink_evaluate(told, "return fold.loops(text)");
         size_t lines = 0;
         for (const char *at = loops; (at = strchr(at, '\n')) != NULL; at += 1) {
             lines += 1;
@@ -222,7 +215,7 @@ TEST(a_folded_story_is_the_same_run)
         free(loops);
         free(told);
     }
-    shrink_story_clear(&story);
+    free(story);
 }
 
 TEST_DEFAULTS(.timeout_s = 120)

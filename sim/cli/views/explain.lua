@@ -1,0 +1,145 @@
+-- The text and the page of `replisim explain`, and the summary of `replisim shrink`.
+local explanation_page = require "reports.run.explanation"
+local format = require "sim.base.lua.format"
+local terminal = require "sim.cli.views.terminal"
+local verdict = require "sim.cli.views.verdict"
+
+local explain = {}
+
+---@class explain.Document: explain.Explanation
+---@field out? string the value of --out
+---@field template string the text of reports/page.html.in
+
+local function on_node(run)
+  return run.node ~= "" and " on " .. run.node or ""
+end
+
+local function print_next(out, small, command, arguments, rest)
+  local property = small.property and command ~= "run" and " --property " .. small.property or ""
+  out.line("next: replisim %s %s%s %s", command, arguments.text, property, rest)
+end
+
+local function print_failure(out, failure, first)
+  if failure.is_crash then
+    out.raw("the program crashes: %s", first.error)
+  else
+    out.raw("%s at %s", out.paint("red", failure.property), failure.place)
+    out.line("  at %.3f s%s: %s", first.time_s, on_node(first), first.detail)
+  end
+  verdict.remarks(out, first)
+  if first.lost_count > 0 and not failure.is_loss then
+    out.raw("\nthe run also lost %s, the first at %.3f s:",
+      terminal.count(first.lost_count, "file"), first.lost_s)
+    out.line("  %s", first.lost)
+  end
+end
+
+local function print_faults(out, necessary, untried_count, fault_count)
+  if #necessary + untried_count == 0 then
+    out.raw("\nno fault was necessary: %s",
+      fault_count == 0 and "there was none" or "it fails in the same way without any")
+  end
+  if #necessary > 0 then out.raw("\nnecessary faults (%d of %d):", #necessary, fault_count) end
+  for _, tried in ipairs(necessary) do
+    out.line("  %s", tried.fault)
+    out.line("    without it: the run %s", tried.without)
+  end
+  if untried_count > 0 then
+    out.raw("\nfaults not tried, so perhaps not necessary: %d of %d", untried_count, fault_count)
+  end
+end
+
+local function print_reduced_run(out, explanation)
+  local reduced, count = explanation.reduced, #explanation.necessary + explanation.untried_count
+  if reduced then
+    local faults = count == 0 and "without faults" or count == 1 and "with only this fault"
+      or "with only these faults"
+    out.write("\n")
+    out.line("in a run %s it fails at %.3f s%s: %s", faults, reduced.time_s, on_node(reduced),
+      reduced.message)
+  end
+  for _, section in ipairs(explanation.sections) do
+    out.line("%s, in that run:", section.heading)
+    for _, line in ipairs(section.lines) do out.line("  %s", line) end
+  end
+  if explanation.omitted_count > 0 then
+    out.raw("left out: %d other events, such as heartbeats", explanation.omitted_count)
+  end
+end
+
+--- Prints the text that the terminal and the page share.
+---@param out terminal.Output
+---@param explanation explain.Document
+function explain.text(out, explanation)
+  local property, rule = explanation.failure.property, explanation.rule
+  print_failure(out, explanation.failure, explanation.first)
+  print_faults(out, explanation.necessary, explanation.untried_count, explanation.fault_count)
+  print_reduced_run(out, explanation)
+  if rule then
+    out.raw("\nthe rule: %s\n  %s\n  %s", property, rule.about, rule.judged)
+    out.raw("  docs/invariants.md; replisim describe %s", property)
+  end
+  if explanation.is_cut_short then
+    out.raw("\nthe search was cut short: perhaps fewer faults are necessary")
+  end
+  out.write("\n")
+  out.line("repeat: replisim run %s", explanation.arguments.text)
+end
+
+--- Prints the text and suggests a command: first the page, then a small scenario, unless this one is small.
+---@param out terminal.Output
+---@param explanation explain.Document
+function explain.summary(out, explanation)
+  local command, rest = "explain", "--out cause"
+  explain.text(out, explanation)
+  if explanation.out then
+    out.line("page: %s/index.html", explanation.out)
+    local is_small = #explanation.necessary == explanation.fault_count
+    command = is_small and "run" or "shrink"
+    rest = is_small and "--trace run.json" or "--out small.lua"
+  end
+  print_next(out, explanation, command, explanation.arguments, rest)
+end
+
+---@param out terminal.Output
+---@param explanation explain.Document
+function explain.page(out, explanation)
+  local failure, first, rule = explanation.failure, explanation.first, explanation.rule
+  local cause = failure.is_loss and first.lost .. " \u{2013} in "
+    or rule and rule.about .. " \u{2013} violated by " or ""
+  out.write(explanation_page.page {
+    template = explanation.template,
+    title = failure.is_crash and "The program crashes"
+      or failure.is_loss and terminal.count(first.lost_count, "file is", "files are") .. " lost"
+      or failure.limit and ("The limit on %s is exceeded"):format(failure.limit)
+      or failure.property,
+    subtitle = ("%s%s, seed %s"):format(cause, explanation.path, explanation.seed),
+    text = terminal.render { view = "explain.text", has_colour = false, document = explanation },
+    picture = explanation.picture,
+  })
+end
+
+---@class explain.Shrunk: shrink.Written
+---@field out? string the value of --out
+---@field wall_s number
+---@field run_count integer
+
+---@param out terminal.Output
+---@param small explain.Shrunk
+function explain.shrunk(out, small)
+  if small.failure.is_crash then
+    out.raw("the program crashes: %s", small.last.error)
+  else
+    out.raw("%s at %s", small.failure.property, small.failure.place)
+  end
+  verdict.remarks(out, small.first)
+  out.raw("faults left: %d of %d, after %s and %d runs%s", small.kept_count, small.fault_count,
+    format.seconds(small.wall_s), small.run_count,
+    small.is_cut_short and "; the search was cut short" or "")
+  if small.out then
+    out.line("repeat: replisim run %s", small.own_arguments.text)
+    print_next(out, small, "explain", small.own_arguments, "--out cause")
+  end
+end
+
+return explain

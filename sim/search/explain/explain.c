@@ -1,0 +1,81 @@
+#include "sim/search/explain/explain.h"
+
+#include "sim/base/lua/host.h"
+#include "sim/result/property.h"
+#include "sim/search/explain/witness.h"
+#include "sim/search/shrink/passes.h"
+
+#define TIMEOUT_DEFAULT_S 3600
+
+struct explanation {
+    const struct shrink_small *small;
+    struct shrink_trials trials;
+};
+
+static void push_and_release(lua_State *lua, json_t *value)
+{
+    sim_lua_push_json(lua, value);
+    json_decref(value);
+}
+
+/* explain.lua describes these callbacks as explain.Trials. */
+
+static int run(lua_State *lua)
+{
+    const struct explanation *explanation = shrink_lua_context(lua);
+    struct shrink_report report;
+    (void)shrink_trial_run(&explanation->trials, luaL_checkstring(lua, 1), NULL, 0, NULL, &report);
+    push_and_release(lua, shrink_report_json(&report));
+    return 1;
+}
+
+static int run_with_witness(lua_State *lua)
+{
+    const struct explanation *explanation = shrink_lua_context(lua);
+    struct shrink_report report = explanation->small->last;
+    report.failure = explanation->small->failure; /* Other violations may have preceded it. */
+    struct witness *witness = witness_new(&report);
+    const struct shrink_observer observer = {witness, witness_begin, witness_end};
+    shrink_trial_observe(&explanation->trials, explanation->small->text, &observer, &report);
+    push_and_release(lua, shrink_report_json(&report));
+    push_and_release(lua, witness_json(witness));
+    witness_free(witness);
+    return 2;
+}
+
+static int is_interrupted(lua_State *lua)
+{
+    const struct explanation *explanation = shrink_lua_context(lua);
+    lua_pushboolean(lua, shrink_trials_are_over(&explanation->trials));
+    return 1;
+}
+
+json_t *explain_failure(const struct shrink_request *request, const struct shrink_small *small)
+{
+    static const luaL_Reg functions[] = {{"run", run},
+                                         {"witness", run_with_witness},
+                                         {"is_interrupted", is_interrupted},
+                                         {NULL, NULL}};
+    RP_ASSERT(small->text != NULL);
+    struct explanation explanation = {
+        .small = small,
+        .trials = {.path = request->path,
+                   .seed = request->seed,
+                   .target = small->failure,
+                   .jobs = 1,
+                   .timeout_s = request->timeout_s > 0 ? request->timeout_s : TIMEOUT_DEFAULT_S,
+                   .now = request->now,
+                   .is_interrupted = request->is_interrupted},
+    };
+    json_t *document = shrink_small_json(request, small);
+    enum sim_property property;
+    if (sim_property_parse(rp_view_text(small->failure.property), &property)) {
+        (void)json_object_set_new(document, "rule",
+                                  json_pack("{ss ss}", "about", sim_property_about(property),
+                                            "judged", sim_property_judged(property)));
+    }
+    json_t *found = shrink_lua_call("sim.search.explain.explain", "run", json_incref(document),
+                                    &(struct shrink_callbacks){functions, &explanation});
+    (void)json_object_update_new(document, found);
+    return document;
+}

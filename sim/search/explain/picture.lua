@@ -1,0 +1,135 @@
+-- Draws the space-time diagram of a failure: the events that matter, their nodes, and the latest faults.
+local evidence = require "sim.search.explain.evidence"
+local markup = require "sim.base.lua.markup"
+local spacetime = require "reports.run.spacetime"
+
+local FILE_EVENTS_MAX = 34
+local FAULTS_MAX = 14
+local COLUMNS_MAX = 40
+
+--- The more events concern the file itself, the fewer others are drawn.
+local function choose_events(seen)
+  local events, origin = evidence.choose(seen, "file", FILE_EVENTS_MAX), seen.events.file[1]
+  if #events == FILE_EVENTS_MAX and origin.number < events[1].number then events[1] = origin end
+  local function add(relevance, count_max)
+    table.move(evidence.choose(seen, relevance, count_max), 1, count_max, #events + 1, events)
+  end
+  add("property", #events > 16 and 8 or 24 - #events // 2)
+  if #events < 6 then add("other", 8) end
+  if #events == 0 then add("routine", 12) end
+  return events
+end
+
+--- Sorts writers first, and "reader-2" before "reader-10".
+local function precedes(left, right)
+  local is_left_writer = left:find("^writer") ~= nil
+  if is_left_writer ~= (right:find("^writer") ~= nil) then return is_left_writer end
+  if #left ~= #right and left:match("^%D*") == right:match("^%D*") then return #left < #right end
+  return left < right
+end
+
+--- Returns the names of the columns, and a function that finds a node's. Nodes beyond the limit share the last one.
+local function find_columns(seen, events)
+  local names, column_of = {}, {}
+  local function add(node)
+    if column_of[node] or #names == COLUMNS_MAX then return end
+    names[#names + 1], column_of[node] = node, #names + 1
+  end
+  for _, event in ipairs(events) do
+    add(event.node)
+    if event.peer ~= "" then add(event.peer) end
+  end
+  for _, fault in ipairs(seen.faults) do
+    if fault.node ~= "" and not fault.is_widespread then add(fault.node) end
+  end
+  if seen.run.node ~= "" then add(seen.run.node) end
+  table.sort(names, precedes)
+  for column, name in ipairs(names) do column_of[name] = column end
+  return names, function(node) return column_of[node] or COLUMNS_MAX end
+end
+
+local function add_event(diagram, column, seen, event)
+  local label = evidence.describe(seen, event)
+  if event.path ~= "" and event.path ~= seen.subject then
+    label = label .. ": " .. event.path:match("[^/]*$"):sub(1, 60)
+  end
+  if event.count > 1 then
+    label = ("%s (%d times until %.3f s)"):format(label, event.count, event.last_s)
+  end
+  label = label:sub(1, 159)
+  if event.is_message and event.peer ~= "" then
+    table.insert(diagram.arrows, {
+      from = column(event.node), to = column(event.peer), label = label,
+      sent_s = event.time_s, arrived_s = event.arrived_s,
+    })
+  else
+    table.insert(diagram.points,
+      { column = column(event.node), time_s = event.time_s, label = label })
+  end
+end
+
+local function add_faults(diagram, column, faults)
+  local widespread_s -- Widespread faults that begin together share one point.
+  for index = math.max(#faults - FAULTS_MAX + 1, 1), #faults do
+    local fault = faults[index]
+    local time_s, label = fault.begin_s, fault.description
+    if fault.node ~= "" and fault.is_widespread then
+      label = "slow or bad links between the nodes from here on"
+      if time_s ~= widespread_s then
+        table.insert(diagram.points, { time_s = time_s, label = label, is_fault = true })
+      end
+      widespread_s = time_s
+    elseif fault.node ~= "" and fault.kind == "instant" then
+      table.insert(diagram.points,
+        { column = column(fault.node), time_s = time_s, label = label, is_fault = true })
+    elseif fault.node ~= "" then
+      table.insert(diagram.bands, {
+        kind = fault.kind, column = column(fault.node), label = label,
+        begin_s = time_s, end_s = fault.end_s,
+      })
+    end
+  end
+end
+
+local function violation_label(seen, message)
+  local first, last = message:find(seen.subject, 1, true)
+  if first and seen.subject ~= "" then
+    message = message:sub(1, first - 1) .. "the file" .. message:sub(last + 1)
+  end
+  if #message > 400 then message = message:sub(1, 400) .. "..." end
+  if seen.failure.is_loss then return message end
+  local title = seen.failure.is_crash and "the program crashes" or seen.failure.property:sub(1, 40)
+  return message == "" and title or title .. ": " .. message
+end
+
+local function caption(seen, names, drawn_count)
+  local hidden_count = seen.node_count
+  for _, name in ipairs(names) do
+    if not name:find("^attacker%-") then hidden_count = hidden_count - 1 end
+  end
+  local file = seen.subject == "" and ""
+    or markup.format("The file is <code>%s</code>. ", seen.subject)
+  local nodes = hidden_count == 1 and ", and 1 node that has no part in it"
+    or hidden_count > 1 and (", and %d nodes that have no part in it"):format(hidden_count) or ""
+  return ('<p class="soft">%sTimes are virtual seconds; the distance between two rows is not to \z
+    scale. Left out: %d events that say less about this failure, most of them routine such as \z
+    heartbeats%s.</p>\n'):format(file, seen.event_count - drawn_count, nodes)
+end
+
+--- Returns the diagram and its caption as HTML, or "" if there is nothing to draw.
+---@param seen explain.Evidence
+---@param message string the message of the failure
+---@return string
+return function(seen, message)
+  local events = choose_events(seen)
+  local names, column = find_columns(seen, events)
+  if #names == 0 then return "" end
+  local diagram = {
+    columns = names, arrows = {}, points = {}, bands = {},
+    violation = violation_label(seen, message), violated_s = seen.run.time_s,
+    violated_column = seen.run.node ~= "" and column(seen.run.node) or nil,
+  }
+  for _, event in ipairs(events) do add_event(diagram, column, seen, event) end
+  add_faults(diagram, column, seen.faults)
+  return spacetime.draw(diagram) .. caption(seen, names, #events)
+end

@@ -1,0 +1,37 @@
+-- Builds control runs, which show whether a scenario's own check still means something.
+--
+-- Such a check also fails when the shrinker removes something that it needs. It then fails without any fault, and
+-- on a correct implementation. So each control of a candidate must end as well as that of the original (trial.c).
+local edit = require "sim.search.shrink.edit"
+local lua_tree = require "sim.search.shrink.lua_tree"
+local native = require "sim.search.shrink.native"
+local units = require "sim.search.shrink.units"
+
+local control = {}
+
+local function is_assigned(text, literal)
+  local at = edit.skip_back(text, literal.first - 1, "[ \t\n]")
+  return text:sub(at - 1, at):find("^[^=~<>]=$") ~= nil
+end
+
+--- Replaces each release of Arc that the scenario sets by `current`.
+---@param text string
+---@return string
+function control.as_current(text)
+  local tree, edits = units.analyze(text), {}
+  for _, node in ipairs(tree.nodes) do
+    local content = node.kind == "string" and lua_tree.source(tree, node):sub(2, -2)
+    if content and native.is_arc_release(content) and is_assigned(text, node) then
+      edits[#edits + 1] = edit.replacement(node, '"current"')
+    end
+  end
+  return edit.apply(text, edits)
+end
+
+---@param text string
+---@return string
+function control.without_faults(text)
+  return edit.apply(text, units.faults(units.analyze(text)))
+end
+
+return control

@@ -1,0 +1,68 @@
+-- Writes the file that `replisim shrink` leaves: a heading, and the small scenario with the original's warnings.
+local file = {}
+
+local COMMENT_BYTES_MAX = 400
+local RUN = "\n  run = function(c)"
+
+local function comment(template, ...)
+  local text = template:format(...)
+  local shown = text:sub(1, COMMENT_BYTES_MAX):gsub("%c", " ")
+  return "-- " .. shown .. (#text > #shown and "...\n" or "\n")
+end
+
+--- Keeps the \xNN escapes of a printable text, which Lua reads as the original bytes.
+local function warn_call(warning)
+  local escaped = warning.text:gsub('()(["\\])', function(at, byte)
+    if not warning.text:find("^\\x[0-9a-f][0-9a-f]", at) then return "\\" .. byte end
+  end)
+  return ('\n    c:warn("%s"%s)'):format(escaped, warning.first and ", { first = true }" or "")
+end
+
+--- Restores the calls of c:warn, which the search removes because no failure depends on them. They go to the top of
+--- `run`, or into a wrapper if that function is written in another way.
+local function with_warnings(small)
+  local text, is_kept, calls = small.text, {}, {}
+  for _, warning in ipairs(small.last.remarks.warnings) do is_kept[warning.text] = true end
+  for _, warning in ipairs(small.first.remarks.warnings) do
+    if not is_kept[warning.text] then calls[#calls + 1] = warn_call(warning) end
+  end
+  if #calls == 0 then return text end
+  local _, last = text:find(RUN, 1, true)
+  if last and not text:find(RUN, last, true) then
+    return text:sub(1, last) .. table.concat(calls) .. text:sub(last + 1)
+  end
+  return ([[
+local small = (function()
+%s
+end)()
+
+local run = small.run
+function small.run(c, ...)%s
+    return run(c, ...)
+end
+return small
+]]):format(text, table.concat(calls))
+end
+
+---@class shrink.Written: shrink.Small
+---@field own_arguments {text: string} the arguments that run the written file
+
+---@param small shrink.Written
+---@return string
+function file.text(small)
+  local failure, last = small.failure, small.last
+  local node = last.node ~= "" and last.node .. ": " or ""
+  local caveat = "; the search was cut short, perhaps fewer are enough"
+  return table.concat {
+    failure.is_crash and comment("The program crashes: %s", last.error)
+      or comment("%s is violated at %s", failure.property, failure.place),
+    last.detail ~= "" and comment("%s%s", node, small.message) or "",
+    comment("made small from: replisim run %s", small.arguments.text),
+    comment("faults left: %d of %d%s", small.kept_count, small.fault_count,
+      small.is_cut_short and caveat or ""),
+    comment("repeat: replisim run %s", small.own_arguments.text),
+    with_warnings(small),
+  }
+end
+
+return file

@@ -1,0 +1,184 @@
+-- Writes a recorded run as a scenario that makes the same calls, without loops, random draws or parameters.
+local edit = require "sim.search.shrink.edit"
+local fold = require "sim.search.shrink.fold"
+local guards = require "sim.search.shrink.guards"
+local lua_tree = require "sim.search.shrink.lua_tree"
+
+local retell = {}
+
+---@class shrink.RetellOptions
+---@field is_absolute? boolean schedules every call at its time, instead of waiting for the calls before it
+---@field keeps_ranges? boolean draws from ranges again
+---@field cut_ns? integer omits all calls from this time on
+---@field has_violation? boolean the run went on to the violation, even if a call never returned
+
+local SECTIONS = { "name", "about", "params", "cluster", "network", "storage", "closing", "limit" }
+local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
+
+--- The small scenario must fail, so its `expect` keeps only `accept` and gains the limit that was exceeded.
+local function expect_fields(sections)
+  local tree, fields = lua_tree.parse("return " .. (sections.expect or "{}")), {}
+  local accept = tree and lua_tree.returned_field(tree, "accept")
+  if tree and accept then fields[1] = lua_tree.source(tree, accept):gsub(",$", "") end
+  fields[#fields + 1] = sections.required
+  return table.concat(fields, ", ")
+end
+
+--- Returns the beginning of the scenario's table, up to its `run` function.
+---@param sections table<string, string>
+---@param has_params boolean
+---@return string
+function retell.head(sections, has_params)
+  local lines, expect = { "return {\n" }, expect_fields(sections)
+  for _, name in ipairs(SECTIONS) do
+    if sections[name] and (name ~= "params" or has_params and sections.params ~= "{}") then
+      lines[#lines + 1] = ("  %s = %s,\n"):format(name, sections[name])
+    end
+  end
+  if expect ~= "" then lines[#lines + 1] = ("  expect = { %s },\n"):format(expect) end
+  return table.concat(lines)
+end
+
+local Writer = {}
+Writer.__index = Writer
+
+function Writer:line(template, ...)
+  self.lines[#self.lines + 1] = template:format(...) .. "\n"
+end
+
+function Writer:includes(call)
+  return call.kind ~= "judge" and not call.has_raised and call.begin_ns < self.cut_ns
+    and not (call.kind == "wait" and self.options.is_absolute)
+end
+
+--- Returns the reference in `f` to the file with this path literal, if its flush has ended by `now_ns`.
+function Writer:reference(literal, now_ns)
+  for _, file in ipairs(self.files_by_literal[literal] or {}) do
+    local flush = file.flush
+    if self:includes(flush) and (flush.end_ns or 0) <= now_ns then return file.reference end
+  end
+end
+
+function Writer:with_references(source, now_ns)
+  local edits, first = {}, source:find('"', 1, true)
+  while first do
+    local last = lua_tree.string_end(source, first)
+    local reference = self:reference(source:sub(first, last), now_ns)
+    edits[#edits + 1] = reference and { first = first, last = last, text = reference }
+    first = source:find('"', last + 1, true)
+  end
+  return edit.apply(source, edits)
+end
+
+function Writer:statement(call)
+  local target = call.variable or call.file_index and ("f[%d]"):format(call.file_index)
+  local source = not self.options.keeps_ranges and call.drawn or call.source
+  source = self:with_references(source, call.begin_ns)
+  return guards.wrap(target and target .. " = " .. source or source)
+end
+
+--- Returns when a call starts in the new scenario. A call that followed an omitted wait, or the start of its
+--- coroutine, comes slightly later, after the other events of that instant.
+function Writer:start_ns(call)
+  local previous = call.previous
+  if not previous then
+    local is_child = call.task ~= 0 and self.task_at[call.begin_ns] ~= call.task
+    return call.begin_ns + (is_child and CHILD_DELAY_NS or 0)
+  end
+  local follows_wait = (previous.kind == "judge" or previous.kind == "wait")
+    and not self:includes(previous) and previous.end_ns == call.begin_ns
+  return call.begin_ns + (follows_wait and 1 or 0)
+end
+
+--- Returns whether both calls are included, and the second began when the first ended.
+function Writer:are_adjacent(call, following)
+  return call and following and self:includes(call) and self:includes(following)
+    and call.end_ns == following.begin_ns
+end
+
+--- Writes one c:at for a call and those that are adjacent to it.
+function Writer:scheduled_block(call)
+  local time = edit.seconds(self:start_ns(call))
+  if not self:are_adjacent(call, call.next) then
+    return self:line("    c:at(%s, function() %s end)", time, self:statement(call))
+  end
+  self:line("    c:at(%s, function()", time)
+  while call do
+    self:line("      %s", self:statement(call))
+    call = self:are_adjacent(call, call.next) and call.next
+  end
+  self:line("    end)")
+end
+
+--- Writes decisions, and the calls that ran concurrently with the `run` function.
+function Writer:concurrent_calls(calls)
+  for _, call in ipairs(calls) do
+    local is_concurrent = call.task ~= 0 or self.options.is_absolute
+    if call.kind == "decision" then
+      local opening, body = call.source:match("^(.-function%(%) )(.*) end%)$")
+      assert(opening, "a decision is a c:at with a function")
+      self:line("    %s%s end)", opening, guards.wrap(self:with_references(body, call.begin_ns)))
+    elseif is_concurrent and not self:are_adjacent(call.previous, call) then
+      self:scheduled_block(call)
+    end
+  end
+end
+
+function Writer:sleep(duration_ns)
+  if duration_ns > 0 then self:line("    c:sleep(%s)", edit.duration(duration_ns)) end
+end
+
+--- Writes the calls of the `run` function with sleeps between them, and sleeps past the events at `end_ns`.
+function Writer:sequential_calls(calls, end_ns)
+  local now_ns, has_returned = 0, true
+  for _, call in ipairs(calls) do
+    if call.task == 0 and not self.options.is_absolute then
+      local start_ns = math.max(self:start_ns(call), now_ns)
+      self:sleep(start_ns - now_ns)
+      self:line("    %s", self:statement(call))
+      has_returned = call.end_ns ~= nil
+      now_ns = start_ns + (call.end_ns or call.begin_ns) - call.begin_ns
+    end
+  end
+  if has_returned or self.options.has_violation then self:sleep(end_ns + 1 - now_ns) end
+end
+
+local function new_writer(record, options)
+  local files_by_literal, task_at = {}, {} -- task_at[time_ns] is false if several coroutines acted then.
+  for _, file in ipairs(record.files) do
+    files_by_literal[file.literal] = files_by_literal[file.literal] or {}
+    table.insert(files_by_literal[file.literal], file)
+  end
+  for _, call in ipairs(record.calls) do
+    for _, time_ns in ipairs(call.task and { call.begin_ns, call.end_ns } or {}) do
+      task_at[time_ns] = (task_at[time_ns] == nil or task_at[time_ns] == call.task) and call.task
+    end
+  end
+  return setmetatable({
+    options = options, cut_ns = options.cut_ns or math.maxinteger, lines = {},
+    files_by_literal = files_by_literal, task_at = task_at,
+  }, Writer)
+end
+
+---@param record shrink.Recording
+---@param options shrink.RetellOptions
+---@return string
+function retell.scenario(record, options)
+  local writer, calls, variables = new_writer(record, options), {}, {}
+  for _, call in ipairs(record.calls) do
+    if writer:includes(call) then
+      calls[#calls + 1], variables[#variables + 1] = call, call.variable
+    end
+  end
+  writer:line("%s  run = function(c)", retell.head(record.sections, false))
+  if #variables > 0 then writer:line("    local %s", table.concat(variables, ", ")) end
+  if #record.files > 0 then table.insert(writer.lines, fold.FILES_DECLARATION) end
+  writer:concurrent_calls(calls)
+  local last_call = record.calls[#record.calls] -- A run without an end crashed in this call.
+  local end_ns = record.end_ns or last_call and last_call.begin_ns or 0
+  writer:sequential_calls(calls, math.min(end_ns, writer.cut_ns))
+  writer:line("  end,\n}")
+  return table.concat(writer.lines)
+end
+
+return retell

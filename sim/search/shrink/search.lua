@@ -1,0 +1,207 @@
+-- Searches for the smallest scenario that fails like the original. shrink.c runs the candidates.
+--
+-- The search starts from the recorded run, retold call by call. If that does not fail in the same way, for example
+-- because the failure is a check of the script, it starts from the flattened source. It then removes faults, other
+-- statements and table fields, and weakens numbers, until nothing changes.
+local edit = require "sim.search.shrink.edit"
+local flatten = require "sim.search.shrink.flatten"
+local fold = require "sim.search.shrink.fold"
+local guards = require "sim.search.shrink.guards"
+local lua_tree = require "sim.search.shrink.lua_tree"
+local recording = require "sim.search.shrink.recording"
+local reduce = require "sim.search.shrink.reduce"
+local retell = require "sim.search.shrink.retell"
+local tidy = require "sim.search.shrink.tidy"
+local units = require "sim.search.shrink.units"
+local weaken = require "sim.search.shrink.weaken"
+
+local search = {}
+
+local GROUPS_MAX = 400 -- More units than this are removed in groups.
+local DEPTH_MAX = 12
+local PLACES_MAX = 400
+local ROUNDS_MAX = 4
+
+---@class shrink.Trials
+---@field first_failing fun(texts: string[]): integer? returns the first text that fails like the original
+---@field is_over fun(): boolean returns true after an interrupt, or when time or tries have run out
+---@field begin_phase fun(name: string)
+---@field set_fault_count fun(count: integer) updates the progress line
+---@field accept_any_file fun(): boolean returns true if the failure required the loss of one file until now
+---@field add_controls fun(text: string)
+---@field confirm fun(text: string): string? runs a text to its end, and returns the record if it fails alike
+
+--- A search holds `trials`, and in `tree` the smallest failing scenario so far.
+local Search = {}
+Search.__index = Search
+
+function Search:keep(text)
+  self.tree = units.analyze(text)
+  self.trials.set_fault_count(#units.faults(self.tree))
+end
+
+--- Keeps the first candidate that fails. Returns false if none does.
+function Search:try(candidates)
+  local text = candidates[self.trials.first_failing(candidates)]
+  if text then self:keep(text) end
+  return text ~= nil
+end
+
+--- Removes as many of the units as possible. Returns true if the text changed.
+function Search:remove_some(removable)
+  local text, group_count, groups = self.tree.text, math.min(#removable, GROUPS_MAX), {}
+  for group = 1, group_count do groups[group] = group end
+  local function keeping(kept_groups)
+    local is_kept, edits = {}, {}
+    for _, group in ipairs(kept_groups) do is_kept[group] = true end
+    for index, unit in ipairs(removable) do
+      if not is_kept[(index - 1) * group_count // #removable + 1] then edits[#edits + 1] = unit end
+    end
+    return edit.apply(text, edits)
+  end
+  local smaller = keeping(reduce(groups, function(parts)
+    local candidates = {}
+    for index, part in ipairs(parts) do candidates[index] = keeping(part) end
+    return self.trials.first_failing(candidates)
+  end, self.trials.is_over))
+  if smaller ~= text then self:keep(smaller) end
+  return smaller ~= text
+end
+
+--- Repeats while units were grouped, because parts of a group may be removable.
+function Search:remove(find_units, depth)
+  while not self.trials.is_over() do
+    local removable = find_units(self.tree, depth)
+    if not self:remove_some(removable) or #removable <= GROUPS_MAX then return end
+  end
+end
+
+function Search:remove_faults()
+  self.trials.begin_phase("leaving out faults")
+  self:remove(units.faults)
+end
+
+function Search:weaken_each(variants_at)
+  for number = 1, PLACES_MAX do
+    local variants = not self.trials.is_over() and variants_at(self.tree, number)
+    if not variants then return end
+    self:try(variants)
+  end
+end
+
+function Search:try_short_final_checks()
+  local tree = self.tree
+  if tree.returned and not lua_tree.returned_field(tree, "closing") then
+    local brace = tree.returned.first
+    local insertion = { first = brace + 1, last = brace, text = '\n  closing = "short",' }
+    self:try { edit.apply(tree.text, { insertion }) }
+  end
+end
+
+function Search:round()
+  local begin_phase = self.trials.begin_phase
+  begin_phase("leaving out other calls")
+  for depth = 0, DEPTH_MAX - 1 do self:remove(units.statements, depth) end
+  self:try { fold.sleeps(self.tree) }
+  begin_phase("leaving out parameters")
+  for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields, depth) end
+  begin_phase("leaving out guards")
+  local unguarded = guards.unwrap(self.tree)
+  if unguarded ~= self.tree.text and not self:try { unguarded } then
+    self:weaken_each(weaken.guard)
+  end
+  begin_phase("trying smaller numbers")
+  self:weaken_each(weaken.literal)
+  begin_phase("trying earlier times")
+  self:weaken_each(weaken.gap)
+end
+
+function Search:minimize(request)
+  if request.failure.check ~= "" then -- Any cause can make a script's own check fail.
+    self.trials.begin_phase("looking for what the failure needs")
+    self.trials.add_controls(self.tree.text)
+  end
+  self:remove_faults()
+  if request.is_faults_only then return end
+  -- This follows the faults, because the restarts of the full final checks can replace one.
+  self:try_short_final_checks()
+  for _ = 1, ROUNDS_MAX do
+    local before = self.tree.text
+    self:round()
+    if self.tree.text == before or self.trials.is_over() then return end
+    self:remove_faults()
+  end
+end
+
+--- Gives the new scenario its own name and description, and the expectation that makes it fail.
+local function describe(sections, failure, report)
+  if #(sections.name or "") > 2 then sections.name = sections.name:sub(1, -2) .. '-small"' end
+  sections.about = failure.is_crash and '"Crashes the program."'
+    or ('"Violates %s at %s."'):format(failure.property, failure.place)
+  if failure.is_loss then
+    sections.required = "lost = 0"
+  elseif report.at_most ~= "" then
+    sections.required = ("at_most = { %s }"):format(report.at_most)
+  end
+end
+
+local function violation_ns(record, failure)
+  for _, violation in ipairs(record.violations) do
+    local is_same = violation.property == failure.property and violation.place == failure.place
+    if is_same then return violation.time_ns end
+  end
+end
+
+--- Returns the scenarios from which the search can start, the most promising first.
+local function starting_points(request, record)
+  local time_ns = violation_ns(record, request.failure)
+  local cut_ns = time_ns and time_ns < (record.end_ns or math.maxinteger) and time_ns + 1 or nil
+  local function retold(options)
+    options.has_violation = time_ns ~= nil
+    return retell.scenario(record, options)
+  end
+  return {
+    retold { cut_ns = cut_ns },
+    retold {},
+    retold { is_absolute = true, cut_ns = cut_ns },
+    retold { is_absolute = true },
+    retold { keeps_ranges = true },
+    flatten(request.path, record, true),
+    flatten(request.path, record, false),
+  }
+end
+
+--- Returns equivalent forms of the result, the most readable first.
+local function final_forms(tree)
+  local live = fold.drop_dead_calls(tree)
+  return { fold.loops(tidy(guards.unwrap(units.analyze(live)))), fold.loops(live), tree.text }
+end
+
+--- Returns the small scenario, or an error.
+---@param request shrink.Small
+---@param trials shrink.Trials
+---@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, error?: string}
+function search.run(request, trials)
+  local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
+  describe(record.sections, request.failure, request.first)
+  trials.set_fault_count(record.fault_count)
+  trials.begin_phase("telling the run call by call")
+  local starts = starting_points(request, record)
+  if not (state:try(starts) or trials.accept_any_file() and state:try(starts)) then
+    return { error = "no scenario that stands alone was found to fail in the same way" }
+  end
+  state:minimize(request)
+  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
+  trials.begin_phase("running the result")
+  local forms = request.is_faults_only and { state.tree.text } or final_forms(state.tree)
+  for _, text in ipairs(forms) do
+    local last_record = trials.confirm(text)
+    if last_record then
+      result.text, result.kept_count = text, recording.read(last_record).fault_count
+      return result
+    end
+  end
+  return { error = "the small scenario does not fail again" }
+end
+
+return search

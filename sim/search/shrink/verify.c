@@ -1,0 +1,51 @@
+/* Verifies a written scenario in a process that shares no state with the search. */
+#include <inttypes.h>
+#include <sys/wait.h>
+
+#include "sim/base/process/spawn.h"
+#include "sim/script/script.h"
+#include "sim/search/shrink/shrink.h"
+
+static bool is_violation_alike(json_t *violation, const struct shrink_failure *failure)
+{
+    const char *property = NULL, *place = NULL, *detail = NULL;
+    char what[SHRINK_NAME_MAX];
+    if (json_is_true(json_object_get(violation, "tolerated")) ||
+        json_unpack(violation, "{ss ss ss}", "property", &property, "place", &place, "detail",
+                    &detail) != 0) {
+        return false;
+    }
+    shrink_take_what(place, detail, what);
+    return strcmp(property, failure->property) == 0 && strcmp(place, failure->place) == 0 &&
+           strcmp(what, failure->what) == 0;
+}
+
+bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure)
+{
+    FILE *output = tmpfile();
+    if (output == NULL) {
+        return false;
+    }
+    char seed_text[32];
+    (void)snprintf(seed_text, sizeof seed_text, "%" PRIu64, seed);
+    const char *arguments[] = {"replisim", "run", "--seed", seed_text, "--json", "--", path, NULL};
+    int status = process_run(&(struct process_spec){.program = "/proc/self/exe",
+                                                    .arguments = arguments,
+                                                    .output = fileno(output),
+                                                    .errors = PROCESS_DISCARD});
+    rewind(output);
+    json_t *result = json_loadf(output, JSON_DECODE_INT_AS_REAL | JSON_DISABLE_EOF_CHECK, NULL);
+    const json_t *violations = json_object_get(result, "violations");
+    bool has_violation = false;
+    for (size_t index = 0; index < json_array_size(violations); index += 1) {
+        has_violation |= is_violation_alike(json_array_get(violations, index), failure);
+    }
+    json_decref(result);
+    (void)fclose(output);
+    if (failure->is_crash && failure->signal != 0) {
+        return WIFSIGNALED(status) && WTERMSIG(status) == failure->signal;
+    }
+    int exit_code = status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : SCRIPT_END_PASS;
+    return failure->is_crash ? exit_code >= SCRIPT_END_BROKEN
+                             : exit_code == SCRIPT_END_FAIL && has_violation;
+}

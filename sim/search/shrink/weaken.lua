@@ -1,0 +1,141 @@
+-- Proposes variants of a scenario with weaker values: shorter, fewer, smaller, rounder or earlier.
+--
+-- Each exported function changes the `number`-th place of its kind. It returns the variants in the order in which
+-- to try them, the largest change first, or nil if the scenario has fewer places.
+local edit = require "sim.search.shrink.edit"
+local guards = require "sim.search.shrink.guards"
+local lua_tree = require "sim.search.shrink.lua_tree"
+local native = require "sim.search.shrink.native"
+local units = require "sim.search.shrink.units"
+
+local weaken = {}
+
+local VARIANTS_MAX = 16
+local MS, SECOND = 1000000, 1000000000 -- in nanoseconds
+local DURATIONS_MS = {
+  1, 10, 100, 1000, 2000, 5000, 10000, 20000, 30000, 60000, 120000, 300000, 600000, 1800000,
+}
+local COUNTS = { 1, 2, 3, 5, 10, 20, 50, 100, 1000, 10000, 100000, 1000000 }
+local ROUNDINGS_NS = { SECOND, 100 * MS, MS }
+local GAPS_NS = { 100 * MS, SECOND, 5 * SECOND, 20 * SECOND }
+
+local function shorter_durations(duration_ns)
+  local values = {}
+  for _, ms in ipairs(DURATIONS_MS) do
+    if ms * MS <= duration_ns * 0.75 and (ms >= 1000 or duration_ns < 10 * SECOND) then
+      values[#values + 1] = edit.duration(ms * MS)
+    end
+  end
+  for _, step_ns in ipairs(ROUNDINGS_NS) do
+    local missing_ns = -duration_ns % step_ns
+    if missing_ns > 0 then values[#values + 1] = edit.duration(duration_ns + missing_ns) end
+  end
+  return values
+end
+
+local function counts_up_to(count_max, template)
+  local values = {}
+  for _, count in ipairs(COUNTS) do
+    if count <= count_max then values[#values + 1] = template:format(count) end
+  end
+  return values
+end
+
+local function rounder_times(time_ns)
+  local values = {}
+  for _, step_ns in ipairs(ROUNDINGS_NS) do
+    local excess_ns = time_ns % step_ns
+    if excess_ns > 0 then
+      values[#values + 1] = edit.seconds(time_ns - excess_ns)
+      values[#values + 1] = edit.seconds(time_ns - excess_ns + step_ns)
+    end
+  end
+  return values
+end
+
+local function weaker_strings(content)
+  local duration_ns = native.duration(content)
+  if duration_ns then return duration_ns > 0 and shorter_durations(duration_ns) or {} end
+  local size_bytes = native.size(content)
+  local bytes_max = size_bytes and size_bytes - 1 or native.range(content, "size")
+  if bytes_max then return counts_up_to(bytes_max, '"%dB"') end
+  local low_ns, high_ns = native.range(content, "duration")
+  return low_ns and high_ns and { edit.duration(low_ns), edit.duration(high_ns) } or {}
+end
+
+local function weaker_values(tree, literal)
+  local source = lua_tree.source(tree, literal)
+  if literal.kind == "string" then return weaker_strings(source:sub(2, -2)) end
+  local time_ns = units.scheduled_ns(tree, literal)
+  if time_ns then return rounder_times(time_ns) end
+  local count = math.tointeger(tonumber(source) or 0)
+  if not count or count <= 1 or count >= 1e15 then return {} end
+  local values = counts_up_to(count - 1, "%d")
+  values[#values + 1] = tostring(count - 1)
+  return values
+end
+
+local function variants_of(tree, literal)
+  local variants = {}
+  for _, value in ipairs(weaker_values(tree, literal)) do
+    if value ~= lua_tree.source(tree, literal) and #variants < VARIANTS_MAX then
+      variants[#variants + 1] = edit.apply(tree.text, { edit.replacement(literal, value) })
+    end
+  end
+  return variants
+end
+
+--- Weakens one literal.
+---@param tree shrink.Tree
+---@param number integer
+---@return string[]?
+function weaken.literal(tree, number)
+  for _, node in ipairs(tree.nodes) do
+    if (node.kind == "number" or node.kind == "string") and units.is_amount(tree, node) then
+      number = number - 1
+      if number == 0 then return variants_of(tree, node) end
+    end
+  end
+  return nil
+end
+
+--- Moves every c:at from `from_ns` on forward by `shift_ns`.
+local function shifted(tree, from_ns, shift_ns)
+  local edits = {}
+  for _, node in ipairs(tree.nodes) do
+    local time_ns = units.scheduled_ns(tree, node)
+    if time_ns and time_ns >= from_ns then
+      edits[#edits + 1] = edit.replacement(node, edit.seconds(time_ns - shift_ns))
+    end
+  end
+  return edit.apply(tree.text, edits)
+end
+
+--- Shortens the gap before one c:at, counted in the order of time. All later calls move with it.
+---@param tree shrink.Tree
+---@param number integer
+---@return string[]?
+function weaken.gap(tree, number)
+  local times_ns, variants = {}, {}
+  for _, node in ipairs(tree.nodes) do times_ns[#times_ns + 1] = units.scheduled_ns(tree, node) end
+  if number > #times_ns then return nil end
+  table.sort(times_ns)
+  local gap_ns = times_ns[number] - (times_ns[number - 1] or 0)
+  for _, shorter_ns in ipairs(GAPS_NS) do
+    if shorter_ns * 4 // 3 < gap_ns then
+      variants[#variants + 1] = shifted(tree, times_ns[number], gap_ns - shorter_ns)
+    end
+  end
+  return variants
+end
+
+--- Removes one guard.
+---@param tree shrink.Tree
+---@param number integer
+---@return string[]?
+function weaken.guard(tree, number)
+  local guard = guards.find(tree)[number]
+  return guard and { guards.unwrap(tree, { guard }) }
+end
+
+return weaken
