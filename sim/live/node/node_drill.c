@@ -33,14 +33,17 @@ static void write_log(const struct node_drill *drill, enum rp_log_level level, c
 }
 
 /* Records the start or end of a fault in the log and in the trace. */
-static void record_fault(const struct node_drill *drill, const char *mark, bool is_begin,
+static void record_fault(const struct node_drill *drill, struct sim_fault_record fault,
                          const char *what)
 {
+    bool is_begin =
+        !fault.is_end && (fault.setting_count == 0 || fault.settings[0].value.length_bytes != 0);
     char text[400];
     (void)snprintf(text, sizeof text, "fault %s: %.350s", is_begin ? "begins" : "ends", what);
     write_log(drill, RP_LOG_WARN, text);
     if (drill->spec.trace != NULL) {
-        node_trace_mark(drill->spec.trace, mark, rp_view_text(what));
+        fault.text = rp_view_text(what);
+        node_trace_fault(drill->spec.trace, &fault);
     }
 }
 
@@ -70,9 +73,15 @@ static void change_disk(struct node_drill *drill, enum fault_disk_kind kind, boo
     }
     fault_disk_change(&spec, kind, is_set, value);
     fault_disk_set(drill->disk, &spec, free_bytes);
-    if (fault_disk_has(&spec, kind) || was_set) {
-        record_fault(drill, fault_disk_is_healthy(&spec) ? "disk-right" : "disk",
-                     fault_disk_has(&spec, kind), what);
+    const struct fault_disk_row *row = &fault_disk_rows[kind];
+    struct sim_fault_record fault = {SIM_FAULT_DISK, .is_end = fault_disk_is_healthy(&spec)};
+    struct sim_fault_settings storage;
+    if (fault_disk_has(&spec, kind)) {
+        sim_fault_set_value(&fault, &storage, row->key, row->value, value);
+        record_fault(drill, fault, what);
+    } else if (was_set) {
+        sim_fault_unset(&fault, &storage, row->key);
+        record_fault(drill, fault, what);
     }
 }
 
@@ -118,7 +127,7 @@ static void repair_clock(struct node_drill *drill)
         fault_clock_set_skew(drill->clock, 0);
         fault_clock_jump(drill->clock,
                          real->wall_unix_ns(real->state) - faulty->wall_unix_ns(faulty->state));
-        record_fault(drill, "clock-right", false, "clock");
+        record_fault(drill, (struct sim_fault_record){SIM_FAULT_CLOCK, .is_end = true}, "clock");
     }
     drill->has_clock_fault = false;
 }
@@ -137,7 +146,7 @@ static void step_clock(struct node_drill *drill, const struct script_drill_step 
     }
     fault_clock_jump(drill->clock, step->clock.jump_ns);
     drill->has_clock_fault = true;
-    record_fault(drill, "clock", true, step->text);
+    record_fault(drill, (struct sim_fault_record){.kind = SIM_FAULT_CLOCK}, step->text);
 }
 
 /* ---- Hostile responses ----------------------------------------------------------------------- */
@@ -148,7 +157,7 @@ static void end_hostile(struct node_drill *drill)
         char what[80];
         (void)snprintf(what, sizeof what, "hostile %s", fault_hostile_name(drill->hostile_kind));
         fault_hostile_set(drill->hostile, NULL);
-        record_fault(drill, "hostile-right", false, what);
+        record_fault(drill, (struct sim_fault_record){SIM_FAULT_HOSTILE, .is_end = true}, what);
     }
     drill->hostile_kind = FAULT_HOSTILE_NONE;
     drill->hostile_until_ns = RP_TIME_NEVER;
@@ -181,7 +190,7 @@ static void step_hostile(struct node_drill *drill, const struct script_drill_ste
     if (step->hostile_ns != 0) {
         drill->hostile_until_ns = step->at_ns + step->hostile_ns;
     }
-    record_fault(drill, "hostile", true, step->text);
+    record_fault(drill, (struct sim_fault_record){.kind = SIM_FAULT_HOSTILE}, step->text);
 }
 
 /* ---- Time -------------------------------------------------------------------------------------- */

@@ -160,6 +160,14 @@ void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view 
     add(trace, &record);
 }
 
+void node_trace_fault(struct node_trace *trace, const struct sim_fault_record *fault)
+{
+    add(trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                          .name = sim_fault_mark(fault->kind, fault->is_end),
+                                          .data = fault->text,
+                                          .fault = fault});
+}
+
 /* An idle node observes nothing. This mark shows a reader how long a killed process was alive. */
 static void on_alive(void *context)
 {

@@ -9,6 +9,7 @@
 #include "protocol/observe.h"
 #include "protocol/ports.h"
 #include "sim/base/builder.h"
+#include "sim/engine/fault_record.h"
 
 struct node_trace;
 
@@ -16,8 +17,9 @@ struct node_trace;
 struct node_trace *node_trace_open(const char *path, const struct rp_config *config,
                                    const struct rp_ports *ports, struct sim_builder *error_out);
 void node_trace_observe(struct node_trace *trace, const struct rp_observation *seen);
-/* Records the start or end of a fault, under the name that simulated runs use. */
 void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view text);
+/* Records the start or end of a fault, as simulated runs do. */
+void node_trace_fault(struct node_trace *trace, const struct sim_fault_record *fault);
 /* Writes the buffered lines and frees the trace. Accepts NULL. */
 void node_trace_close(struct node_trace *trace);
 

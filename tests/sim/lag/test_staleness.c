@@ -1,5 +1,8 @@
 /* sim/lag/staleness.c and sim/lag/faults.c: what counts as behind, and the files. The stories of tests/sim/stories/behind.lua show the same
  * in whole runs, with who served whom. */
+#include "sim/base/builder.h"
+#include "sim/engine/trace.h"
+#include "sim/engine/trace_read.h"
 #include "sim/lag/staleness.h"
 
 #include <math.h>
@@ -287,6 +290,26 @@ TEST(faults_last_until_their_end)
     sim_faults_free(faults);
 }
 
+/* Passes the record through a line of a trace, as a report of a stored trace does. */
+static void record_from_trace(struct sim_faults *faults, const struct sim_fault_record *fault,
+                              rp_time_ns now_ns)
+{
+    struct sim_builder line = {0};
+    struct sim_trace_entry entry;
+    struct rp_arena arena;
+    rp_arena_init(&arena, sim_libc_alloc());
+    sim_trace_line_set(
+        &line, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                          .name = sim_fault_mark(fault->kind, fault->is_end),
+                                          .node_id = fault->node,
+                                          .fault = fault});
+    ck_assert_int_eq(sim_trace_line_read(sim_builder_view(&line), &arena, &entry), 0);
+    ck_assert(entry.is_fault);
+    sim_faults_record(faults, &entry.fault, now_ns);
+    rp_arena_clear(&arena);
+    sim_builder_clear(&line);
+}
+
 /* Each disk setting is a fault of its own, and an end refers to its partition even if a newer one is active. */
 TEST(each_fault_has_its_own_row)
 {
@@ -294,14 +317,14 @@ TEST(each_fault_has_its_own_row)
     struct sim_fault_record disk = {SIM_FAULT_DISK, .node = rp_view_text("a")};
     struct sim_fault_settings storage;
     sim_fault_set_value(&disk, &storage, "slow", FAULT_VALUE_DURATION, 50 * RP_NS_PER_MS);
-    sim_faults_record(faults, &disk, 1 * S);
+    record_from_trace(faults, &disk, 1 * S);
     sim_fault_set_value(&disk, &storage, "torn", FAULT_VALUE_CHANCE, FAULT_CHANCE_ALWAYS / 10);
-    sim_faults_record(faults, &disk, 2 * S);
+    record_from_trace(faults, &disk, 2 * S);
     disk.setting_count = 0;
     sim_fault_unset(&disk, &storage, "slow");
-    sim_faults_record(faults, &disk, 3 * S);
+    record_from_trace(faults, &disk, 3 * S);
     for (uint64_t id = 1; id <= 2; id += 1) {
-        sim_faults_record(faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .id = id},
+        record_from_trace(faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .id = id},
                           (3 + id) * S);
     }
     sim_faults_record(

@@ -310,10 +310,6 @@ static void note_link(struct watch *watch, struct sim_net *net, sim_site from, s
         faults->jitter_ns.high,
         faults->has_loss,
         faults->loss,
-        faults->reset,
-        faults->corrupt,
-        faults->duplicate,
-        faults->reorder,
         faults->late_ns,
         link->trouble->segment.is_coalesced,
         link->trouble->stalled_until_ns,
@@ -322,6 +318,8 @@ static void note_link(struct watch *watch, struct sim_net *net, sim_site from, s
         link->trouble->segment.sizes_bytes[1],
         faults->bandwidth_bytes_per_s,
         sim_net_is_cut(net, from, to),
+#define LINK_VALUE(name, key, value, member, ...) faults->member,
+        FAULT_LINK_TABLE(LINK_VALUE) /* each with its comma */
     };
     note(watch, "%u-%u", from, to);
     for (int row = 0; row < ROWS(numbers); row += 1) {
