@@ -30,25 +30,36 @@ bool sim_fault_parse_mark(struct rp_view mark, struct sim_fault_record *record)
     return false;
 }
 
+static void insert_setting(struct sim_fault_record *record, struct sim_fault_settings *storage,
+                           const char *key, const char *value)
+{
+    RP_ASSERT(record->setting_count < FAULT_DISK_COUNT);
+    struct sim_fault_setting setting = {rp_view_text(key), rp_view_text(value)};
+    size_t index = record->setting_count++;
+    for (; index > 0 && rp_view_compare(storage->items[index - 1].key, setting.key) > 0;
+         index -= 1) {
+        storage->items[index] = storage->items[index - 1];
+    }
+    storage->items[index] = setting;
+    record->settings = storage->items;
+}
+
 void sim_fault_unset(struct sim_fault_record *record, struct sim_fault_settings *storage,
                      const char *key)
 {
-    RP_ASSERT(record->setting_count < FAULT_DISK_COUNT);
-    record->settings = storage->items;
-    record->settings[record->setting_count++] =
-        (struct sim_fault_setting){.key = rp_view_text(key)};
+    insert_setting(record, storage, key, "");
 }
 
 void sim_fault_set(struct sim_fault_record *record, struct sim_fault_settings *storage,
                    const char *key, const char *format, ...)
 {
-    size_t index = record->setting_count;
-    sim_fault_unset(record, storage, key);
+    RP_ASSERT(record->setting_count < FAULT_DISK_COUNT);
+    char *value = storage->values[record->setting_count];
     va_list arguments;
     va_start(arguments, format);
-    (void)vsnprintf(storage->values[index], sizeof storage->values[index], format, arguments);
+    (void)vsnprintf(value, sizeof storage->values[0], format, arguments);
     va_end(arguments);
-    record->settings[index].value = rp_view_text(storage->values[index]);
+    insert_setting(record, storage, key, value);
 }
 
 struct unit {

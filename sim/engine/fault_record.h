@@ -64,7 +64,8 @@ struct sim_fault_settings {
     struct sim_fault_setting items[FAULT_DISK_COUNT];
     char values[FAULT_DISK_COUNT][48];
 };
-/* These functions append a setting to the record and keep it in `storage`. The key is borrowed. */
+/* These functions add a setting to the record and keep it in `storage`. Settings are sorted by key, as in a recorded
+ * scenario. The key is borrowed. */
 void sim_fault_set(struct sim_fault_record *record, struct sim_fault_settings *storage,
                    const char *key, const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* A duration may be a negative int64_t, converted to uint64_t. */

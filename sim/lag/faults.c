@@ -83,7 +83,7 @@ static void begin_interval(struct sim_faults *faults, const struct sim_fault_rec
 {
     struct interval **link = find_open(&faults->open, record, key);
     if (*link != NULL && !kinds[record->kind].can_overlap) {
-        if (key.length_bytes == 0 || rp_view_equal((*link)->detail, detail)) {
+        if (record->setting_count == 0 || rp_view_equal((*link)->detail, detail)) {
             return;
         }
         end_interval(link, now_ns);
@@ -106,15 +106,16 @@ static void begin_interval(struct sim_faults *faults, const struct sim_fault_rec
     faults->last = faults->open = interval;
 }
 
-/* Gives each setting a row. A record that has a text gets a single row, with that text as its detail. */
+/* Gives each setting of a disk or clock a row. The record's text, if it has one, is the row's detail. */
 static void begin_faults(struct sim_faults *faults, const struct sim_fault_record *record,
                          rp_time_ns now_ns)
 {
     bool has_text = record->text.length_bytes != 0;
-    if (record->setting_count == 0) {
+    if (record->setting_count == 0 || record->kind == SIM_FAULT_HOSTILE) {
         begin_interval(faults, record, rp_view_text(""), record->text, now_ns);
+        return;
     }
-    for (size_t row = 0; row < record->setting_count && (row == 0 || !has_text); row += 1) {
+    for (size_t row = 0; row < record->setting_count; row += 1) {
         struct sim_fault_setting setting = record->settings[row];
         char pair[128];
         (void)snprintf(pair, sizeof pair, "%.*s = %.*s", (int)setting.key.length_bytes,

@@ -234,6 +234,7 @@ static void on_record(void *context, const struct sim_trace_record *record)
     switch (record->sort) {
     case SIM_TRACE_EVENT: /* This event is about to run, so the previous one has ended. */
         witness_settle(witness);
+        witness_apply_heals(witness);
         witness->event_s = now_s;
         witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
                                     ? record->argument & UINT32_MAX

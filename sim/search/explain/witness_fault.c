@@ -63,17 +63,28 @@ static void begin_partition(struct witness *witness, double now_s,
     sim_builder_clear(&others);
 }
 
-/* Ends the partition that the record refers to, or all of them when the network heals. */
-static void end_partitions(struct witness *witness, double now_s,
-                           const struct sim_fault_record *fault)
+/* Ends the partition that the record refers to, or all of them when the network heals. The end takes effect with the
+ * next event, so a partition that heals in the failing event is shown as active. */
+static void end_partitions(struct witness *witness, const struct sim_fault_record *fault)
 {
     for (size_t at = 0; at < witness->fault_count; at += 1) {
         struct fault_interval *interval = &witness->faults[at];
-        if (interval->partition_id != 0 && interval->end_s == HUGE_VAL &&
+        if (interval->partition_id != 0 &&
             (fault->kind == SIM_FAULT_NETWORK || fault->id == interval->partition_id)) {
-            interval->end_s = now_s;
+            interval->is_healed = witness->has_healed = true;
         }
     }
+}
+
+void witness_apply_heals(struct witness *witness)
+{
+    for (size_t at = 0; witness->has_healed && at < witness->fault_count; at += 1) {
+        struct fault_interval *interval = &witness->faults[at];
+        if (interval->is_healed && interval->end_s == HUGE_VAL) {
+            interval->end_s = witness->event_s;
+        }
+    }
+    witness->has_healed = false;
 }
 
 /* An explanation also shows these faults. Kills and stops come from the notes of the trace. */
@@ -147,8 +158,10 @@ static void on_fault(struct witness *witness, double now_s, const struct sim_fau
     /* When a file was lost, `on_lost_copy` reports the damage to that file only. */
     bool is_shown = kinds[fault->kind].description != NULL &&
                     !(witness->is_loss && strcmp(kinds[fault->kind].band, "instant") == 0);
-    if (fault->kind == SIM_FAULT_PARTITION || fault->kind == SIM_FAULT_NETWORK) {
-        (fault->is_end ? end_partitions : begin_partition)(witness, now_s, fault);
+    if (fault->kind == SIM_FAULT_PARTITION && !fault->is_end) {
+        begin_partition(witness, now_s, fault);
+    } else if (fault->kind == SIM_FAULT_PARTITION || fault->kind == SIM_FAULT_NETWORK) {
+        end_partitions(witness, fault);
     } else if (is_shown && fault->is_end) {
         end_intervals(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
     } else if (is_shown) {

@@ -55,6 +55,7 @@ struct fault_interval {
     double begin_s, end_s; /* The end is HUGE_VAL while the fault lasts. */
     char node[WITNESS_ID_BYTES], description[160];
     uint64_t partition_id; /* Faults other than partitions have 0. */
+    bool is_healed;        /* The partition has ended, perhaps in the current event. */
     unsigned link_count;   /* Links of a node that degrade together share one interval. */
 };
 
@@ -81,6 +82,7 @@ struct witness {
     unsigned topics; /* the topics of the property that failed (topics.h) */
     bool is_loss;    /* The failure is a lost file. */
     bool is_in_final_checks, is_complete;
+    bool has_healed;         /* A partition has ended in the current event. */
     struct sim_world *world; /* borrowed; valid only in the process of the run */
     struct sim_net_tap tap;
     size_t node_count;
@@ -139,6 +141,8 @@ void witness_add_overdue(struct witness *witness);
 /* ---- witness_fault.c ---- */
 
 void witness_mark(struct witness *witness, const struct sim_trace_record *record);
+/* Ends the intervals of the partitions that healed in the previous event. */
+void witness_apply_heals(struct witness *witness);
 void witness_note(struct witness *witness, const struct sim_trace_record *record);
 
 #endif
