@@ -12,7 +12,7 @@
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
 #include "sim/base/memory.h"
-#include "sim/check/numbered.h"
+#include "sim/check/common/numbered.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/truth.h"

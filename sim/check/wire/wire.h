@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CHECK_WIRE_WIRE_H
 
 #include "sim/check/common/checker.h"
-#include "sim/check/macs.h"
+#include "sim/check/model/macs.h"
 
 /* Records that the leave notice that the node is judging comes from an earlier process of a member that has rejoined. */
 void check_message_late_goodbye(struct check_pod *pod);

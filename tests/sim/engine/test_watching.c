@@ -1,10 +1,10 @@
-/* The containers of those who watch a run, each against the plain way: sim/engine/paths.c and dense.c, sim/check/numbered.c
+/* The containers of those who watch a run, each against the plain way: sim/engine/paths.c and dense.c, sim/check/common/numbered.c
  * and hashes.c, and the sorted files of sim/cluster/truth.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/check/hashes.h"
-#include "sim/check/numbered.h"
+#include "sim/check/common/hashes.h"
+#include "sim/check/common/numbered.h"
 #include "sim/base/alloc.h"
 #include "sim/base/dense.h"
 #include "sim/engine/paths.h"

@@ -1,6 +1,6 @@
 /* The rules by which each release admits entries to its manifest (behaviour.md 1.1, 1.4). They do not use the table
  * of traits, because that is under test too. */
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 #include <string.h>
 

@@ -1,4 +1,4 @@
-#include "sim/check/macs.h"
+#include "sim/check/model/macs.h"
 
 #include "protocol/base/digits.h"
 #include "protocol/wire/sha256.h"

@@ -3,8 +3,8 @@
  *
  * Only releases that send exactly what they announce are judged. The others send whatever is on their disk. */
 #include "protocol/replication/fetch_server.h"
-#include "sim/check/ack.h"
 #include "sim/check/common/checker.h"
+#include "sim/check/model/ack.h"
 
 /* behaviour.md 5.1, wire.md 6: the limit allows 5 s for a pending registration, 5 s for the disk, and the slack of
  * check_wait.c. */

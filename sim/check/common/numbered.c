@@ -1,4 +1,4 @@
-#include "sim/check/numbered.h"
+#include "sim/check/common/numbered.h"
 
 #include "protocol/base/list.h"
 #include "sim/base/memory.h"

@@ -5,8 +5,8 @@
  * array by path number, and strings as hashes. So the cost of a command depends only on the files that it touches.
  *
  * Not modelled: which deletions a manifest forgets when it has too many. */
-#ifndef REPLISIM_SIM_CHECK_MODEL_H
-#define REPLISIM_SIM_CHECK_MODEL_H
+#ifndef REPLISIM_SIM_CHECK_MODEL_MODEL_H
+#define REPLISIM_SIM_CHECK_MODEL_MODEL_H
 
 #include "protocol/manifest/command_json.h"
 #include "protocol/observe.h"

@@ -1,6 +1,6 @@
 /* Reads the ack of a fetch from the bytes of a connection. */
-#ifndef REPLISIM_SIM_CHECK_ACK_H
-#define REPLISIM_SIM_CHECK_ACK_H
+#ifndef REPLISIM_SIM_CHECK_MODEL_ACK_H
+#define REPLISIM_SIM_CHECK_MODEL_ACK_H
 
 #include "protocol/base/buffer.h"
 #include "protocol/wire/message.h"

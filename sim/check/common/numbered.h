@@ -1,6 +1,6 @@
 /* A table of records that are found by connection number and iterated in insertion order. */
-#ifndef REPLISIM_SIM_CHECK_NUMBERED_H
-#define REPLISIM_SIM_CHECK_NUMBERED_H
+#ifndef REPLISIM_SIM_CHECK_COMMON_NUMBERED_H
+#define REPLISIM_SIM_CHECK_COMMON_NUMBERED_H
 
 #include "protocol/base/handles.h"
 

@@ -1,6 +1,6 @@
 /* Converts the timestamps of a registration (wire.md 4.6) independently of the nodes' calendar code. The nodes'
  * decoder has already validated their syntax. */
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 #define DAYS_BEFORE_1970 719528 /* since 0000-01-01 */
 

@@ -1,6 +1,6 @@
 /* Applies commands to the files of the model. Each operation takes effect at once, and a refusal rolls back all
  * changes of the command. */
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 #include <stdlib.h>
 #include <xxhash.h>

@@ -1,4 +1,4 @@
-#include "sim/check/hashes.h"
+#include "sim/check/common/hashes.h"
 
 #include "sim/base/memory.h"
 

@@ -1,6 +1,6 @@
 /* Applies commands to the nodes and roles of the model (behaviour.md 1.1). */
 #include "sim/base/memory.h"
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 #include <string.h>
 

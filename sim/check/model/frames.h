@@ -2,8 +2,8 @@
  *
  * All nodes of a run write and read with the same code, so they agree on its mistakes. This reader shares none of
  * that code or its constants. */
-#ifndef REPLISIM_SIM_CHECK_FRAMES_H
-#define REPLISIM_SIM_CHECK_FRAMES_H
+#ifndef REPLISIM_SIM_CHECK_MODEL_FRAMES_H
+#define REPLISIM_SIM_CHECK_MODEL_FRAMES_H
 
 #include "protocol/base/buffer.h"
 

@@ -4,8 +4,8 @@
  * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
 #include <stdio.h>
 
+#include "sim/check/common/hashes.h"
 #include "sim/check/log/log.h"
-#include "sim/check/hashes.h"
 #include "sim/cluster/recover.h"
 
 /* A message that an attacker has. */

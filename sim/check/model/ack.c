@@ -1,6 +1,6 @@
-#include "sim/check/ack.h"
+#include "sim/check/model/ack.h"
 
-#include "sim/check/frames.h"
+#include "sim/check/model/frames.h"
 
 size_t check_ack_frame_bytes(struct rp_view bytes)
 {

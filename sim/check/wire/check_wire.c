@@ -8,8 +8,8 @@
 #include "protocol/limits.h"
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
+#include "sim/check/common/hashes.h"
 #include "sim/check/wire/wire.h"
-#include "sim/check/hashes.h"
 #include "sim/consensus/secrets.h"
 
 /* Clusters up to this size have their heartbeats' signatures kept. */

@@ -3,7 +3,7 @@
  * the manifest can be asked at each. */
 #include "protocol/base/error.h"
 #include "sim/check/common/checker.h"
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 struct database {
     struct rp_view name;

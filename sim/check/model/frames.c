@@ -1,4 +1,4 @@
-#include "sim/check/frames.h"
+#include "sim/check/model/frames.h"
 
 #include "sim/base/memory.h"
 

@@ -1,8 +1,8 @@
 /* Reads the bytes that arrive on the connection of a pull. It decodes the ack for check_transfer.c, and checks how
  * much of the body the node holds in memory (bounded-state). */
 #include "protocol/limits.h"
-#include "sim/check/ack.h"
 #include "sim/check/common/checker.h"
+#include "sim/check/model/ack.h"
 
 /* A longer ack is not decoded. An honest one is less than half as long. */
 #define ACK_BYTES_MAX ((size_t)384)

@@ -8,7 +8,7 @@
  * history. It then restarts from the manifest of a node. */
 #include "protocol/base/error.h"
 #include "sim/check/common/checker.h"
-#include "sim/check/model.h"
+#include "sim/check/model/model.h"
 
 /* A summary of a manifest's state. */
 struct summary {

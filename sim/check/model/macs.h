@@ -1,10 +1,10 @@
 /* An independent computation of the MACs of release `current` from the members of a frame, written from wire.md 8.
  *
  * If signer and verifier both omit a field, neither notices. This code shares only SHA-256 with them. */
-#ifndef REPLISIM_SIM_CHECK_MACS_H
-#define REPLISIM_SIM_CHECK_MACS_H
+#ifndef REPLISIM_SIM_CHECK_MODEL_MACS_H
+#define REPLISIM_SIM_CHECK_MODEL_MACS_H
 
-#include "sim/check/frames.h"
+#include "sim/check/model/frames.h"
 
 /* The inputs of a MAC other than the message. */
 struct check_signer {
