@@ -8,7 +8,7 @@
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
 
-#define DELAY_S 2.0
+#define DELAY_S    2.0
 #define INTERVAL_S 0.2
 
 bool cli_has_terminal(void)
