@@ -14,10 +14,8 @@ add_custom_target(replisim_compressed ALL DEPENDS replisim.1.gz changelog.gz)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/replisim.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-# The manual with the files that it links to. `replisim describe` reads the second copy, since slim images leave out the first.
-foreach(destination ${CMAKE_INSTALL_DOCDIR} ${REPLISIM_DATA}/docs)
-    install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${destination} PATTERN replisim.1 EXCLUDE)
-endforeach()
+# The manual with the files that it links to.
+install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE)
 
 if(REPLISIM_FUZZ_INSTALL)
     include(fuzz.cmake)

@@ -31,6 +31,8 @@ n:replace starts another in its place
 settle waits until all running nodes have all files
 unrecoverable could not bring back
 sweep ^usage: replisim sweep
+Settle waits until all running nodes have all files
+cluster starts a further cluster
 WORDS
 
 # What gates of a report are named after.

@@ -46,12 +46,11 @@ grep -q '^build/release/sim/cli/replisim run' "$sources/sim/quickstart.sh" &&
     grep -qF '  export PATH="$root/build/release/sim/cli:\$PATH"' "$sources/sim/quickstart.sh" ||
     fail "the quick start does not say how the program is found"
 
-# Every property, release and exit code that the program knows has its place in the pages.
-run list properties
-while read -r property about; do
-    grep -q "^| .$property. |" "$sources/docs/invariants.md" ||
-        fail "docs/invariants.md does not tell of $property ($about)"
-done <out.txt
+# The table of properties in docs/invariants.md is the output of this command.
+run list properties --markdown
+expect 0 '' 'list properties --markdown'
+sed -n '/^| property | what holds |/,/^$/p' "$sources/docs/invariants.md" | sed '/^$/d' >table.txt
+cmp -s out.txt table.txt || fail "docs/invariants.md is not current: $(diff table.txt out.txt)"
 # Every defect of the reference is told of, and none that is gone; docs.scenarios compares the index.
 (cd "$sources/scenarios" && find reference -name '[a-z]*.lua' | LC_ALL=C sort) >there.txt
 grep -o '`reference/[a-z0-9_]*\.lua`' "$sources/docs/reference.md" | tr -d '`' | LC_ALL=C sort -u >told.txt

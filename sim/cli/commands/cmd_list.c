@@ -6,80 +6,85 @@
 #include "fault/catalog.h"
 #include "protocol/config.h"
 #include "protocol/release.h"
+#include "sim/base/builder.h"
 #include "sim/cli/commands/describe.h"
-#include "sim/cli/views/scenario_index.h"
+#include "sim/cli/views/view.h"
 #include "sim/result/property.h"
 #include "sim/script/script.h"
 
-static int list_scenario(const char *path)
+static struct cli_words arguments;
+static bool is_markdown;
+
+static json_t *scenario_json(const char *path, const struct script_about *about)
+{
+    json_t *breaks = json_array();
+    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
+        if (about->breaks.has[release]) {
+            const char *property = sim_property_name(about->breaks.properties[release]);
+            json_array_append_new(breaks, json_pack("{ss ss}", "release", rp_release_name(release),
+                                                    "property", property));
+        }
+    }
+    return json_pack("{so so? so? so}", "path", json_string_nocheck(path), "name",
+                     json_string_nocheck(about->name), "about", json_string_nocheck(about->about),
+                     "breaks", breaks);
+}
+
+/* Prints a scenario, or appends it to `rows` unless that is NULL. Returns false after printing an error. */
+static bool list_scenario(const char *path, json_t *rows)
 {
     struct script_about about;
-    int status = script_read_about(path, &about);
-    if (status != 0) {
+    const bool is_read = script_read_about(path, &about) == 0;
+    if (!is_read) {
         cli_error("%s", about.error);
-    } else {
+    }
+    if (rows != NULL) {
+        json_array_append_new(rows, is_read ? scenario_json(path, &about)
+                                            : json_pack("{so}", "path", json_string_nocheck(path)));
+    } else if (is_read) {
         cli_line(stdout, "%-24s %s", about.name == NULL ? "(no name)" : about.name, path);
         if (about.about != NULL) {
             cli_line(stdout, "%-24s %s", "", about.about);
         }
     }
     script_about_clear(&about);
-    return status == 0 ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+    return is_read;
 }
 
-/* What stands behind the topic. */
-struct list_words {
-    const char **words;
-    int count;
-    bool is_page;
-};
-
-/* One page of all; its names are relative to one folder, so it takes no second path. */
-static int list_page(const struct list_words *given)
+/* A scenario that cannot be read does not keep the others from being listed. */
+static int list_scenarios(void)
 {
+    const size_t path_count =
+        arguments.count > 0 ? arguments.count - 1 : 0; /* The topic comes first. */
     struct cli_scenarios scenarios = {NULL, 0};
     char folder[CLI_PATH_MAX];
-    const char *root = given->count > 0 ? given->words[0] : NULL;
-    if (given->count > 1) {
+    const char *root = folder;
+    if (is_markdown && path_count > 1) { /* The names on the page are relative to one folder. */
         return cli_error("replisim list scenarios --markdown: takes one folder, not several");
     }
-    if (root == NULL) {
+    if (path_count == 0) {
         cli_find_folder("scenarios", folder);
-        root = folder;
     } else {
-        root = cli_scenarios_locate(root, folder);
+        root = is_markdown ? cli_scenarios_locate(arguments.items[1], folder) : arguments.items[1];
     }
-    bool is_found = cli_scenarios_find(&scenarios, root);
-    int code = is_found ? cli_print_scenarios_page(&scenarios, root) : CLI_EXIT_WRONG;
-    cli_scenarios_clear(&scenarios);
-    return code;
-}
-
-/* A scenario that cannot be read is told, and the others are listed all the same. */
-static int list_scenarios(const struct list_words *given)
-{
-    struct cli_scenarios scenarios = {NULL, 0};
-    char folder[CLI_PATH_MAX];
-    int code = CLI_EXIT_PASS;
-    if (given->is_page) {
-        return list_page(given);
+    bool is_found = cli_scenarios_find(&scenarios, root), are_read = true;
+    for (size_t index = 2; index <= path_count && is_found; index++) {
+        is_found = cli_scenarios_find(&scenarios, arguments.items[index]);
     }
-    cli_find_folder("scenarios", folder);
-    bool is_found = given->count > 0 || cli_scenarios_find(&scenarios, folder);
-    for (int i = 0; i < given->count && is_found; i++) {
-        is_found = cli_scenarios_find(&scenarios, given->words[i]);
+    json_t *rows = is_markdown && is_found ? json_array() : NULL;
+    for (size_t index = 0; index < scenarios.count && is_found; index++) {
+        are_read = list_scenario(scenarios.paths[index], rows) && are_read;
     }
-    for (size_t i = 0; i < scenarios.count && is_found; i++) {
-        int status = list_scenario(scenarios.paths[i]);
-        code = status > code ? status : code;
+    if (rows != NULL) {
+        cli_view(stdout, "scenarios.page",
+                 json_pack("{so so}", "root", json_string_nocheck(root), "scenarios", rows));
     }
     cli_scenarios_clear(&scenarios);
-    return is_found ? code : CLI_EXIT_WRONG;
+    return is_found && are_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int list_faults(const struct list_words *given)
+static int list_faults(void)
 {
-    (void)given;
     for (size_t i = 0; i < fault_catalog_count(); i++) {
         const struct fault_kind *kind = fault_catalog_at(i);
         printf("%-24s %s\n", kind->name, kind->about);
@@ -87,9 +92,37 @@ static int list_faults(const struct list_words *given)
     return CLI_EXIT_PASS;
 }
 
-static int list_properties(const struct list_words *given)
+/* Prints the table of docs/invariants.md. */
+static int list_properties_table(void)
 {
-    (void)given;
+    puts("| property | what holds | broken by |\n| --- | --- | --- |");
+    for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
+        struct sim_builder names = {0};
+        size_t count = 0;
+        for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
+            if (sim_property_exception(release, property) != NULL) {
+                sim_builder_format(&names, "%s %s", count++ > 0 ? "," : "",
+                                   rp_release_name(release));
+            }
+        }
+        printf("| `%s` | %s |%s |\n", sim_property_name(property), sim_property_about(property),
+               count == RP_RELEASE_COUNT - 1 ? " all"
+               : count > 0                   ? names.bytes
+                                             : "");
+        sim_builder_clear(&names);
+    }
+    for (size_t i = 0; i < sim_sweep_property_count(); i++) {
+        printf("| `%s` | %s | |\n", sim_sweep_property_at(i)->name,
+               sim_sweep_property_at(i)->about);
+    }
+    return CLI_EXIT_PASS;
+}
+
+static int list_properties(void)
+{
+    if (is_markdown) {
+        return list_properties_table();
+    }
     for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
         printf("%-24s %s\n", sim_property_name((enum sim_property)i),
                sim_property_about((enum sim_property)i));
@@ -101,9 +134,8 @@ static int list_properties(const struct list_words *given)
     return CLI_EXIT_PASS;
 }
 
-static int list_config(const struct list_words *given)
+static int list_config(void)
 {
-    (void)given;
     for (size_t i = 0; i < rp_config_key_count(); i++) {
         const struct rp_config_key *key = rp_config_key_at(i);
         char value[64];
@@ -115,18 +147,16 @@ static int list_config(const struct list_words *given)
     return CLI_EXIT_PASS;
 }
 
-static int list_codes(const struct list_words *given)
+static int list_codes(void)
 {
-    (void)given;
     for (size_t i = 0; i < cli_code_count(); i++) {
         printf("%-24s %s\n", cli_code_name(i), cli_code_about(i));
     }
     return CLI_EXIT_PASS;
 }
 
-static int list_releases(const struct list_words *given)
+static int list_releases(void)
 {
-    (void)given;
     for (int i = 0; i < RP_RELEASE_COUNT; i++) {
         printf("%-24s %s\n", rp_release_name((enum rp_release)i),
                rp_release_about((enum rp_release)i));
@@ -136,7 +166,7 @@ static int list_releases(const struct list_words *given)
 
 static const struct {
     const char *name;
-    int (*list)(const struct list_words *given);
+    int (*list)(void);
 } topics[] = {
     {"scenarios", list_scenarios}, {"faults", list_faults},     {"properties", list_properties},
     {"config", list_config},       {"releases", list_releases}, {"codes", list_codes},
@@ -144,27 +174,28 @@ static const struct {
 
 #define TOPIC_COUNT (sizeof topics / sizeof topics[0])
 
-static int list_everything(const struct list_words *given)
+static int list_everything(void)
 {
     int code = CLI_EXIT_PASS;
     for (size_t i = 0; i < TOPIC_COUNT; i++) {
         printf("%s%s%s%s\n", i == 0 ? "" : "\n", cli_colour(stdout, CLI_BOLD), topics[i].name,
                cli_colour(stdout, CLI_PLAIN));
-        int status = topics[i].list(given);
+        int status = topics[i].list();
         code = status > code ? status : code;
     }
     return code;
 }
 
-static int list_topic(const char *name, const struct list_words *given)
+static int list_topic(const char *name)
 {
     const char *names[TOPIC_COUNT];
     for (size_t i = 0; i < TOPIC_COUNT; i++) {
         bool takes_words = topics[i].list == list_scenarios;
         names[i] = topics[i].name;
         if (strcmp(name, topics[i].name) == 0) {
-            return takes_words || (given->count == 0 && !given->is_page)
-                       ? topics[i].list(given)
+            return takes_words || (arguments.count == 1 &&
+                                   (!is_markdown || topics[i].list == list_properties))
+                       ? topics[i].list()
                        : cli_error("replisim list %s: takes no further arguments", name);
         }
     }
@@ -174,19 +205,13 @@ static int list_topic(const char *name, const struct list_words *given)
                      meant != NULL ? meant : "", meant != NULL ? "?" : "");
 }
 
-static struct cli_words arguments;
-static bool is_markdown;
-
 static int list_command(void)
 {
-    struct list_words given = {.is_page = is_markdown};
-    if (arguments.count == 0) {
-        return is_markdown ? cli_error("replisim list: --markdown is for scenarios")
-                           : list_everything(&given);
+    if (arguments.count > 0) {
+        return list_topic(arguments.items[0]);
     }
-    given.words = arguments.items + 1;
-    given.count = (int)arguments.count - 1;
-    return list_topic(arguments.items[0], &given);
+    return is_markdown ? cli_error("replisim list: --markdown is for scenarios")
+                       : list_everything();
 }
 
 static const struct cli_option option_rows[] = {
