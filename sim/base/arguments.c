@@ -4,6 +4,7 @@
 
 #include "protocol/base/panic.h"
 #include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 
 #define PROGRAM "replisim "
 
@@ -56,6 +57,32 @@ char *sim_arguments_line(const json_t *arguments)
     return sim_format(PROGRAM "%s %s", member(arguments, "command"), member(arguments, "text"));
 }
 
+static json_t *printable_copy(const json_t *value)
+{
+    if (json_is_string(value)) {
+        return sim_json_text(json_string_value(value));
+    }
+    json_t *copy = json_array();
+    for (size_t index = 0; index < json_array_size(value); index++) {
+        json_array_append_new(copy, printable_copy(json_array_get(value, index)));
+    }
+    return copy;
+}
+
+void sim_arguments_store(const json_t *arguments, json_t *result)
+{
+    static const char *const keys[] = {"command", "path", "options", "text"};
+    json_t *copy = json_object();
+    for (size_t index = 0; index < sizeof keys / sizeof keys[0]; index++) {
+        json_object_set_new(copy, keys[index],
+                            printable_copy(json_object_get(arguments, keys[index])));
+    }
+    char *line = sim_arguments_line(arguments);
+    json_object_set_new(result, "repeat", sim_json_text(line));
+    json_object_set_new(result, "arguments", copy);
+    free(line);
+}
+
 /* Returns the next word without its quotes and advances `line`, or returns NULL if the word is not plain. */
 static json_t *parse_word(const char **line)
 {
@@ -106,10 +133,25 @@ json_t *sim_arguments_parse(const char *repeat)
     return arguments;
 }
 
+static bool is_well_formed(json_t *arguments)
+{
+    const char *text = NULL;
+    json_t *options = NULL;
+    bool is_valid = json_unpack(arguments, "{ss ss ss so}", "command", &text, "path", &text, "text",
+                                &text, "options", &options) == 0 &&
+                    json_is_array(options);
+    for (size_t index = 0; is_valid && index < json_array_size(options); index++) {
+        json_t *option = json_array_get(options, index);
+        is_valid =
+            json_unpack(option, json_array_size(option) == 1 ? "[s]" : "[ss!]", &text, &text) == 0;
+    }
+    return is_valid;
+}
+
 json_t *sim_arguments_of(const json_t *result)
 {
     json_t *arguments = json_object_get(result, "arguments");
-    return json_is_object(arguments)
+    return is_well_formed(arguments)
                ? json_incref(arguments)
                : sim_arguments_parse(json_string_value(json_object_get(result, "repeat")));
 }

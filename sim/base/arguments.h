@@ -15,9 +15,11 @@ json_t *sim_arguments_new(const char *command, const char *path);
 void sim_arguments_add(json_t *arguments, const char *option, const char *value);
 /* Returns the whole command line, "replisim run ...". */
 char *sim_arguments_line(const json_t *arguments);
+/* Sets the members `repeat` and `arguments` of a result. Bytes that JSON cannot hold are escaped. */
+void sim_arguments_store(const json_t *arguments, json_t *result);
 
-/* Returns the arguments of a stored result, or NULL if it names no command. A result may come from anywhere, so any
- * member may be absent or of another type. */
+/* Returns the arguments of a stored result, or NULL if it names no command. If the member is absent or malformed,
+ * they are recovered from `repeat`. */
 json_t *sim_arguments_of(const json_t *result);
 /* Recovers the arguments from `repeat`, which is all that earlier releases stored. This is the only reader of that
  * line. Returns NULL if it is not a replisim command, and omits `path` and `options` if a shell would do more with it

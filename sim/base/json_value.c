@@ -43,6 +43,14 @@ json_t *sim_json_real(double value)
     return isfinite(value) ? json_real(value) : json_null();
 }
 
+json_t *sim_json_set(json_t *object, const struct sim_json_member *members)
+{
+    for (; members->key != NULL; members++) {
+        json_object_set_new(object, members->key, members->value);
+    }
+    return object;
+}
+
 const char *sim_json_get_text(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));

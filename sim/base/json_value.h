@@ -18,6 +18,13 @@ json_t *sim_json_seed(uint64_t seed);
 /* Infinity and NaN become null. */
 json_t *sim_json_real(double value);
 
+struct sim_json_member {
+    const char *key;
+    json_t *value;
+};
+/* Sets the members up to one without a key, and takes their values. A NULL value is skipped. Returns the object. */
+json_t *sim_json_set(json_t *object, const struct sim_json_member *members);
+
 /* These functions read a member of an object. They return "" or 0 if it is missing, of another type or negative. */
 const char *sim_json_get_text(const json_t *object, const char *key);
 uint64_t sim_json_get_count(const json_t *object, const char *key);

@@ -8,6 +8,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
+#include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
@@ -337,10 +338,7 @@ json_t *sim_result_members(const struct sim_result *result)
     sim_result_reason(result, reason);
     json_t *object = sim_lag_report_json(&result->lag);
     json_object_update_new(object, sim_result_remarks(result));
-    struct {
-        const char *key;
-        json_t *value;
-    } members[] = {
+    const struct sim_json_member members[] = {
         {"reason", sim_json_text(reason[0] != '\0' ? reason : NULL)},
         {"virtual_seconds", sim_json_real(result->virtual_seconds)},
         {"wall_seconds", sim_json_real(result->wall_seconds)},
@@ -357,7 +355,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"params", make_object(result->params_json)},
         {"config", make_object(result->config_json)},
         {"release", sim_json_text(result->releases != 0 ? rp_release_name(result->release) : NULL)},
-        {"repeat", sim_json_text(result->repeat)},
+        {"repeat", json_null()}, /* sim_arguments_store sets it. */
         {"counters", make_counters(result)},
         {"metrics", make_metrics(result)},
         {"cut_off", make_cut_offs(result, true)},
@@ -369,9 +367,11 @@ json_t *sim_result_members(const struct sim_result *result)
         {"vacuous", json_boolean(result->is_vacuous)},
         {"closing", sim_json_text(result->is_closing_short ? "short" : "full")},
         {"version", json_integer(SIM_RESULT_VERSION)},
+        {0},
     };
-    for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
-        json_object_set_new(object, members[i].key, members[i].value);
+    sim_json_set(object, members);
+    if (result->arguments != NULL) {
+        sim_arguments_store(result->arguments, object);
     }
     return object;
 }

@@ -135,7 +135,8 @@ struct sim_result {
     char *config_json; /* likewise: what is set for all nodes */
     enum rp_release release; /* of the cluster, set by the caller */
     uint32_t releases;       /* one bit for each release as which a node started */
-    char *repeat;            /* the command that repeats the run, set by the caller */
+    struct json_t
+        *arguments; /* These reproduce the run (sim/base/arguments.h); set by the caller. */
     bool is_closing_short;
     struct sim_decision *decisions; /* of random trouble, in the order of their times */
     size_t decision_count;

@@ -1,4 +1,5 @@
 /* What the clusters of a run share: made with the first of them, gone with the last. */
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -121,7 +122,7 @@ static void clear_result(struct sim_result *result)
     free(result->scenario);
     free(result->params_json);
     free(result->config_json);
-    free(result->repeat);
+    json_decref(result->arguments);
 }
 
 static void end_world(struct sim_world *world)

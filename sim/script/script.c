@@ -4,6 +4,8 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/arguments.h"
+#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/net/net.h"
 #include "sim/run/run.h"
@@ -31,80 +33,38 @@ static void free_run(struct script *script)
     script_free(script);
 }
 
-/* ---- The line that repeats a run ------------------------------------------------------------------ */
-
-static void append(char **text, const char *more)
-{
-    size_t old_bytes = *text == NULL ? 0 : strlen(*text);
-    size_t more_bytes = strlen(more);
-    char *longer = realloc(*text, old_bytes + more_bytes + 1);
-    if (longer != NULL) {
-        memcpy(longer + old_bytes, more, more_bytes + 1);
-        *text = longer;
-    }
-}
-
-/* As a word of a POSIX shell. */
-static void append_word(char **text, const char *word)
-{
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                "_-+=./:,@%";
-    if (word[0] != '\0' && strspn(word, plain) == strlen(word)) {
-        append(text, word);
-        return;
-    }
-    append(text, "'");
-    for (; *word != '\0'; word += 1) {
-        char sign[2] = {*word, '\0'};
-        append(text, *word == '\'' ? "'\\''" : sign);
-    }
-    append(text, "'");
-}
-
-/* Returns the prefix of a set, or "" for a parameter. */
-static const char *option_of(const char *set)
+/* Adds the option from which a set came. */
+static void add_set(json_t *arguments, const char *set)
 {
     static const char config[] = SCRIPT_SET_CONFIG, limit[] = SCRIPT_SET_LIMIT;
-    return strncmp(set, config, strlen(config)) == 0 ? config
-           : strncmp(set, limit, strlen(limit)) == 0 ? limit
-                                                     : "";
+    if (strncmp(set, config, strlen(config)) == 0) {
+        sim_arguments_add(arguments, "--config", set + strlen(config));
+    } else if (strncmp(set, limit, strlen(limit)) == 0) {
+        sim_arguments_add(arguments, "--at-most", set + strlen(limit));
+    } else {
+        sim_arguments_add(arguments, "--set", set);
+    }
 }
 
-char *script_repeat(const struct script_options *options)
+json_t *script_arguments(const struct script_options *options)
 {
-    char *text = NULL;
-    char seed[48];
-    /* "-a.lua" would be an option. */
-    append(&text, options->path[0] == '-' ? "replisim run ./" : "replisim run ");
-    append_word(&text, options->path);
-    (void)snprintf(seed, sizeof seed, " --seed %llu", (unsigned long long)options->seed);
-    append(&text, seed);
+    json_t *arguments = sim_arguments_new("run", options->path);
+    char seed[24];
+    (void)snprintf(seed, sizeof seed, "%llu", (unsigned long long)options->seed);
+    sim_arguments_add(arguments, "--seed", seed);
     for (size_t index = 0; index < options->set_count; index += 1) {
-        const char *set = options->sets[index];
-        const char *option = option_of(set);
-        append(&text, " ");
-        append(&text, option[0] == '\0' ? "--set " : option);
-        append_word(&text, set + strlen(option));
+        add_set(arguments, options->sets[index]);
     }
     for (size_t index = 0; index < options->without_count; index += 1) {
-        append(&text, " --without ");
-        append_word(&text, sim_property_name(options->withouts[index]));
+        sim_arguments_add(arguments, "--without", sim_property_name(options->withouts[index]));
     }
     if (options->is_no_loss) {
-        append(&text, " --no-loss");
+        sim_arguments_add(arguments, "--no-loss", NULL);
     }
     if (options->decisions_path != NULL) {
-        append(&text, " --decisions ");
-        append_word(&text, options->decisions_path);
+        sim_arguments_add(arguments, "--decisions", options->decisions_path);
     }
-    return text;
-}
-
-static char *copy_text(const char *text)
-{
-    char *copy = NULL;
-    append(&copy, text);
-    return copy;
+    return arguments;
 }
 
 /* ---- Run ------------------------------------------------------------------------------------------ */
@@ -167,15 +127,12 @@ static int judge(struct script_outcome *outcome)
     free(result->scenario);
     free(result->params_json);
     free(result->config_json);
-    free(result->repeat);
-    result->scenario = copy_text(outcome->scenario);
-    result->params_json = copy_text(outcome->params_json);
-    result->config_json = copy_text(outcome->script->config_json);
+    json_decref(result->arguments);
+    result->scenario = sim_copy_text(outcome->scenario);
+    result->params_json = sim_copy_text(outcome->params_json);
+    result->config_json = sim_copy_text(outcome->script->config_json);
     result->release = sim_world_spec(outcome->world)->cluster.release;
-    result->repeat = copy_text(outcome->repeat);
-    if (result->scenario == NULL || result->params_json == NULL || result->repeat == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    result->arguments = json_incref(outcome->arguments);
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     switch (result->verdict) {
     case SIM_VERDICT_PASS: outcome->end = SCRIPT_END_PASS; break;
@@ -271,11 +228,8 @@ int script_run_file(const struct script_options *options, struct script_outcome 
 {
     memset(outcome_out, 0, sizeof *outcome_out);
     outcome_out->end = SCRIPT_END_BROKEN;
-    outcome_out->repeat = script_repeat(options);
-    int error = outcome_out->repeat == NULL ? RP_ERR_NOMEM : 0;
-    if (error == 0) {
-        error = script_new(options->path, options->seed, options->log, &outcome_out->script);
-    }
+    outcome_out->arguments = script_arguments(options);
+    int error = script_new(options->path, options->seed, options->log, &outcome_out->script);
     struct script *script = outcome_out->script;
     if (error == 0) {
         script->text = options->text;
@@ -304,7 +258,7 @@ void script_outcome_clear(struct script_outcome *outcome)
     free_run(outcome->script);
     free(outcome->scenario);
     free(outcome->params_json);
-    free(outcome->repeat);
+    json_decref(outcome->arguments);
     memset(outcome, 0, sizeof *outcome);
 }
 

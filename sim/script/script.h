@@ -32,8 +32,9 @@ struct script_options {
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
-    FILE *record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
-    FILE *log;    /* `print` and the world's log lines; NULL: dropped */
+    FILE *
+        record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
+    FILE *log; /* `print` and the world's log lines; NULL: dropped */
     /* With the new world, before its first event: attach a trace, remember it for an interrupt.
      * NULL: nothing. And with the same world once it has come to its end. */
     void *watch_context;
@@ -57,10 +58,10 @@ struct script_outcome {
     bool is_run;                 /* an event ran: else nothing may be written to output files */
     char *scenario;              /* owned; the file's `name`, NULL when it could not be read */
     char *params_json;           /* owned; one JSON object in key order, or NULL */
-    char *repeat;                /* owned; the command line that repeats this run, never NULL */
+    struct json_t *arguments;    /* owned; the result of script_arguments */
     struct sim_expect expect;
     struct sim_result *result; /* borrowed from `world`; NULL unless is_run. Names, parameters,
-                                  repeat line, verdict and error are filled in */
+                                  arguments, verdict and error are filled in */
     struct sim_world *world;   /* owned; for its copies and the trace */
     struct script *script;     /* owned */
 };
@@ -71,8 +72,8 @@ struct script_outcome {
 RP_MUST_USE int script_run_file(const struct script_options *options,
                                 struct script_outcome *outcome_out);
 void script_outcome_clear(struct script_outcome *outcome);
-/* The command line that repeats a run; the caller's to free. NULL: no memory. */
-char *script_repeat(const struct script_options *options);
+/* Returns the arguments that reproduce a run (sim/base/arguments.h). The caller releases them. */
+struct json_t *script_arguments(const struct script_options *options);
 
 /* What the scenario declares, with its parameters set: the cluster, network and disks of a run that is
  * not made. Errors: RP_ERR_INVALID (`error_out` tells), RP_ERR_NOMEM; else the spec is the caller's. */

@@ -200,10 +200,7 @@ bool matrix_is_as_expected(const struct matrix *matrix)
 static json_t *arguments_of(const struct matrix *matrix, const struct matrix_row *row)
 {
     struct run run;
-    char *repeat = sim_must(script_repeat(options_of(matrix, row, &run)));
-    json_t *arguments = sim_arguments_parse(repeat);
-    free(repeat);
-    return arguments;
+    return script_arguments(options_of(matrix, row, &run));
 }
 
 static json_t *row_json(const struct matrix *matrix, const struct matrix_row *row, bool for_view)

@@ -7,6 +7,7 @@
 
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
+#include "sim/cli/views/run_progress.h"
 #include "sim/cli/views/summary.h"
 #include "sim/run/run.h"
 #include "sim/search/decision_file.h"
@@ -256,7 +257,7 @@ static int print_json(const struct run_options *options, const struct script_out
         .verdict = SIM_VERDICT_ERROR,
         .error = error,
         .params_json = outcome->params_json,
-        .repeat = outcome->repeat,
+        .arguments = outcome->arguments,
     };
     return sim_result_write_json(&result, stdout);
 }

@@ -127,23 +127,8 @@ bool cli_watch_is_interrupted(void);
 void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Writes "12 ms" or "5 min 02 s". */
 void cli_format_seconds(double seconds, char text_out[32]);
-
-/* ---- Progress on standard error: on a terminal only, since in a pipe or a log it would stand for ever ---- */
-
+/* Returns whether standard error is a terminal that can overwrite a line. Progress is shown only there. */
 bool cli_has_terminal(void);
-
-/* Of one run, from its second second on; zeros: none is shown. */
-struct cli_run_progress {
-    bool is_shown, is_line_open;
-    double began_s, told_s;
-    FILE *log; /* owned; standard error, but for the line of the progress */
-};
-void cli_run_progress_begin(struct cli_run_progress *progress, bool is_quiet);
-/* Before the run of that world. */
-void cli_run_progress_watch(struct cli_run_progress *progress, struct sim_world *world);
-void cli_run_progress_hide(struct cli_run_progress *progress); /* the run is over */
-void cli_run_progress_end(
-    struct cli_run_progress *progress); /* and its script is gone, which has the log */
 
 /* ---- Scenario files -------------------------------------------------------------------------- */
 

@@ -2,9 +2,12 @@
 #include "sim/cli/common/cli.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
+#include "reports/run/format.h"
+#include "sim/base/builder.h"
 #include "sim/base/printable.h"
 #include "sim/cli/common/version.h"
 
@@ -86,4 +89,28 @@ const char *cli_nearest(const char *word, const char *const *names, size_t count
         rp_nearest_try(&nearest, names[i]);
     }
     return nearest.best;
+}
+
+bool cli_has_terminal(void)
+{
+    const char *terminal = getenv("TERM");
+    return isatty(STDERR_FILENO) && (terminal == NULL || strcmp(terminal, "dumb") != 0);
+}
+
+void cli_format_seconds(double seconds, char text_out[32])
+{
+    report_format_seconds(seconds, text_out);
+}
+
+void cli_line(FILE *file, const char *format, ...)
+{
+    struct sim_builder text = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    sim_builder_vformat(&text, format, arguments);
+    va_end(arguments);
+    char *line = sim_builder_take(&text);
+    sim_one_line_write(line, file);
+    (void)fputc('\n', file);
+    free(line);
 }

@@ -15,7 +15,7 @@ struct conform_suite {
 
 struct conform_report {
     const struct conform_suite *suite;
-    const char *address; /* of the node */
+    const char *address; /* the address of the node under test */
     enum rp_release release;
     bool is_json;
     json_t *items; /* The caller creates this array empty, and releases it. */

@@ -21,7 +21,7 @@ end
 local function line_of(group)
   local _, name_end = group.detail:find(group.path:match("[^/]*$"), 1, true)
   local digits = name_end and group.detail:match("^:(%d+)", name_end + 1) or "1"
-  return math.max(tonumber(digits:sub(1, 9)), 1)
+  return math.max(tonumber(digits:sub(1, 9), 10), 1)
 end
 
 ---@param out terminal.Output

@@ -67,7 +67,8 @@ end
 function lag.of_run(out, result)
   if result.lag_seconds.count == 0 then
     local verb = result.lost.count > 0 and "was" or "had to be"
-    return out.raw("  lag          no file %s copied to another node", verb)
+    out.raw("  lag          no file %s copied to another node", verb)
+    return
   end
   print_copies(out, result.lag_seconds)
   print_stages(out, result.stages)

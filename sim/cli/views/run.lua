@@ -157,9 +157,9 @@ function run.summary(out, result)
   print_violations(out, result.violations)
   if result.verdict ~= "pass" then out.raw("") end
   if result.is_repeated then out.raw("  determinism: a second run was the same, event by event") end
-  if result.hashes.is_on then
+  if result.hashes_compared then
     out.raw("  hashes       %d compared with their bytes, %d wrong",
-      result.hashes.compared, result.hashes.wrong)
+      result.hashes_compared, result.hashes_wrong)
   end
   if result.report then out.line("  report: %s/index.html", result.report) end
   out.raw("  version: %s", result.program)

@@ -1,21 +1,14 @@
 /* For fopencookie. */
 #define _GNU_SOURCE
+#include "sim/cli/views/run_progress.h"
+
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "sim/cli/common/cli.h"
 #include "sim/run/run.h"
 
 #define DELAY_S    2.0
 #define INTERVAL_S 0.2
-
-bool cli_has_terminal(void)
-{
-    const char *terminal = getenv("TERM");
-    return isatty(STDERR_FILENO) && (terminal == NULL || strcmp(terminal, "dumb") != 0);
-}
 
 void cli_run_progress_hide(struct cli_run_progress *progress)
 {
@@ -25,7 +18,7 @@ void cli_run_progress_hide(struct cli_run_progress *progress)
     }
 }
 
-/* Erases the progress line before the scenario's output. The next update draws it again below. */
+/* Output of the scenario replaces the progress line, which the next update prints below it. */
 static ssize_t write_log(void *context, const char *bytes, size_t length)
 {
     cli_run_progress_hide(context);
@@ -45,15 +38,15 @@ void cli_run_progress_begin(struct cli_run_progress *progress, bool is_quiet)
     }
 }
 
-static void on_progress(void *context, const struct sim_world *world)
+static void print_progress(void *context, const struct sim_world *world)
 {
     struct cli_run_progress *progress = context;
     double now_s = cli_watch_now();
-    if (now_s < progress->began_s + DELAY_S || now_s < progress->told_s + INTERVAL_S) {
+    if (now_s < progress->began_s + DELAY_S || now_s < progress->printed_s + INTERVAL_S) {
         return;
     }
     char real_time[32], virtual_time[32];
-    progress->told_s = now_s;
+    progress->printed_s = now_s;
     cli_run_progress_hide(progress);
     cli_format_seconds((double)(uint64_t)(now_s - progress->began_s), real_time);
     cli_format_seconds((double)sim_world_now(world) / 1e9, virtual_time);
@@ -64,7 +57,7 @@ static void on_progress(void *context, const struct sim_world *world)
 
 void cli_run_progress_watch(struct cli_run_progress *progress, struct sim_world *world)
 {
-    const struct sim_run_watch watch = {.context = progress, .lives = on_progress};
+    const struct sim_run_watch watch = {.context = progress, .lives = print_progress};
     if (progress->is_shown) {
         sim_world_watch_run(world, &watch);
     }

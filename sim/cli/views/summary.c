@@ -1,36 +1,12 @@
 #include "sim/cli/views/summary.h"
 
-#include <stdlib.h>
-
-#include "reports/run/format.h"
 #include "reports/run/remarks.h"
-#include "sim/base/arguments.h"
-#include "sim/base/builder.h"
 #include "sim/base/json_value.h"
-#include "sim/base/printable.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cli/views/view.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/cut_off.h"
 #include "sim/result/expect.h"
-
-void cli_format_seconds(double seconds, char text_out[32])
-{
-    report_format_seconds(seconds, text_out);
-}
-
-void cli_line(FILE *file, const char *format, ...)
-{
-    struct sim_builder text = {0};
-    va_list arguments;
-    va_start(arguments, format);
-    sim_builder_vformat(&text, format, arguments);
-    va_end(arguments);
-    char *line = sim_builder_take(&text);
-    sim_one_line_write(line, file);
-    (void)fputc('\n', file);
-    free(line);
-}
 
 static void annotate_violations(const struct sim_result *result, json_t *violations)
 {
@@ -82,20 +58,26 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     cli_version(version);
     struct report_remarks remarks = {0};
     report_remarks_add(&remarks, "", document);
-    json_object_update_new(
-        document,
-        json_pack("{so so ss ss ss so so so so? so so? so? sb s{sb sI sI}}", "scenario",
-                  sim_json_text(result->scenario), "seed", sim_json_seed(result->seed), "verdict",
-                  sim_verdict_name(result->verdict), "fingerprint", fingerprint, "program", version,
-                  "arguments", sim_arguments_of(document), "remarks",
-                  report_remarks_document(&remarks), "cut_off_sentences", cut_off_sentences(result),
-                  "random_faults", random_faults(result), "path",
-                  json_string_nocheck(summary->path), "params_text",
-                  json_string_nocheck(result->params_json), "report",
-                  json_string_nocheck(summary->report), "is_repeated", summary->is_repeated,
-                  "hashes", "is_on", summary->hashes->is_on, "compared",
-                  (json_int_t)summary->hashes->compared_count, "wrong",
-                  (json_int_t)summary->hashes->differing_count));
+    const struct sim_hash_check *hashes = summary->hashes;
+    const struct sim_json_member members[] = {
+        {"scenario", sim_json_text(result->scenario)},
+        {"seed", sim_json_seed(result->seed)},
+        {"verdict", json_string(sim_verdict_name(result->verdict))},
+        {"fingerprint", json_string(fingerprint)},
+        {"program", json_string(version)},
+        {"arguments", json_incref(result->arguments)},
+        {"remarks", report_remarks_document(&remarks)},
+        {"cut_off_sentences", cut_off_sentences(result)},
+        {"random_faults", random_faults(result)},
+        {"path", json_string_nocheck(summary->path)},
+        {"params_text", json_string_nocheck(result->params_json)},
+        {"report", json_string_nocheck(summary->report)},
+        {"is_repeated", json_boolean(summary->is_repeated)},
+        {"hashes_compared", hashes->is_on ? sim_json_count(hashes->compared_count) : NULL},
+        {"hashes_wrong", sim_json_count(hashes->differing_count)},
+        {0},
+    };
     report_remarks_clear(&remarks);
-    cli_view(stdout, summary->is_quiet ? "run.quiet" : "run.summary", document);
+    cli_view(stdout, summary->is_quiet ? "run.quiet" : "run.summary",
+             sim_json_set(document, members));
 }

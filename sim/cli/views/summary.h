@@ -6,7 +6,7 @@
 #include "sim/store/body.h"
 
 struct cli_summary {
-    const char *path;   /* of the scenario */
+    const char *path;   /* the path of the scenario file */
     const char *report; /* the folder of the report, or NULL if none was written */
     bool is_quiet;
     bool is_repeated; /* A second run was the same. */

@@ -122,13 +122,17 @@ json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_d
                        uint32_t jobs, int code)
 {
     const struct sweep_state *state = &driven->state;
-    json_t *line = sweep_summary_json(summary);
-    json_object_update_new(
-        line, json_pack("{si ss si so sf sf}", "exit_code", code, "stop", stop_name(driven->stop),
-                        "jobs", (int)jobs, "ran", sim_json_count(state->ran), "wall_seconds",
-                        state->elapsed_s, "runs_per_second",
-                        state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0.0));
-    return line;
+    const struct sim_json_member members[] = {
+        {"exit_code", json_integer(code)},
+        {"stop", json_string(stop_name(driven->stop))},
+        {"jobs", json_integer(jobs)},
+        {"ran", sim_json_count(state->ran)},
+        {"wall_seconds", json_real(state->elapsed_s)},
+        {"runs_per_second",
+         json_real(state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0)},
+        {0},
+    };
+    return sim_json_set(sweep_summary_json(summary), members);
 }
 
 static void add_to_row(json_t *rows, size_t index, const char *key, json_t *value)
@@ -175,12 +179,16 @@ json_t *cli_sweep_document(const struct sweep_summary *summary, const struct swe
     }
     char version[128];
     cli_version(version);
-    json_object_update_new(
-        document, json_pack("{ss so so so sb sb sb}", "program", version, "remarks",
-                            report_remarks_document(&summary->remarks), "wrong_scenarios",
-                            sim_json_count(wrong_count), "floor_count", sim_json_count(floor_count),
-                            "is_quiet", words->is_quiet, "is_reach_listed", words->is_reach_listed,
-                            "is_seed_alone", words->is_seed_alone));
+    const struct sim_json_member members[] = {
+        {"program", json_string(version)},
+        {"remarks", report_remarks_document(&summary->remarks)},
+        {"wrong_scenarios", sim_json_count(wrong_count)},
+        {"floor_count", sim_json_count(floor_count)},
+        {"is_quiet", json_boolean(words->is_quiet)},
+        {"is_reach_listed", json_boolean(words->is_reach_listed)},
+        {"is_seed_alone", json_boolean(words->is_seed_alone)},
+        {0},
+    };
     if (words->explore != NULL) {
         const struct sweep_explore_sum sum = sweep_explore_sum(words->explore);
         json_object_set_new(document, "explored",
@@ -188,7 +196,7 @@ json_t *cli_sweep_document(const struct sweep_summary *summary, const struct swe
                                       sim_json_count(sum.changed_runs),
                                       sim_json_count(sum.changed_states)));
     }
-    return document;
+    return sim_json_set(document, members);
 }
 
 void cli_sweep_print_github(json_t *document)

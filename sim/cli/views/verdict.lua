@@ -23,6 +23,7 @@ end
 
 --- Returns the set of options of a run, or nil if `explain` and `shrink` cannot reproduce that run.
 ---@param arguments verdict.Arguments?
+---@return table<string, true>?
 local function explainable_options(arguments)
   if not (arguments and arguments.command == "run" and arguments.options) then return nil end
   local options = {}

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "reports/run/remarks.h"
-#include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/result/failure_message.h"
 #include "sim/script/script.h"
@@ -54,10 +53,7 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
         options.set_count = request->set_count;
         options.is_no_loss = request->is_no_loss;
     }
-    char *repeat = sim_must(script_repeat(&options));
-    json_t *arguments = sim_arguments_parse(repeat);
-    free(repeat);
-    return arguments;
+    return script_arguments(&options);
 }
 
 json_t *shrink_small_json(const struct shrink_request *request, const struct shrink_small *small)

@@ -22,7 +22,7 @@ struct test_case {
 
 struct sweep_junit {
     char *suite;                       /* owned */
-    struct report_remarks remarks;     /* of all cases */
+    struct report_remarks remarks;     /* the remarks of all cases together */
     SIM_ARRAY(struct test_case) cases; /* in the order of their first runs */
     size_t
         last_index; /* Searches start here, because the runs of a scenario mostly come together. */
@@ -152,19 +152,24 @@ json_t *sweep_junit_json(const struct sweep_junit *junit)
     json_t *cases = json_array();
     for (size_t index = 0; index < junit->cases.count; index++) {
         const struct test_case *one = &junit->cases.items[index];
-        json_array_append_new(cases, json_pack("{so so so so so so so so sf sO sO ss so so}",
-                                               "path", json_string_nocheck(one->path), "scenario",
-                                               json_string_nocheck(one->scenario), "runs",
-                                               sim_json_count(one->run_count), "passed",
-                                               sim_json_count(one->passed_count), "errors",
-                                               sim_json_count(one->error_count), "unreached",
-                                               sim_json_seed(one->unreached_count), "lost_runs",
-                                               sim_json_count(one->lost_run_count), "lost_files",
-                                               sim_json_count(one->lost_file_count), "seconds",
-                                               one->wall_s, "failures", one->failures, "losses",
-                                               one->losses, "type", one->type, "reason",
-                                               json_string_nocheck(one->reason.text), "remarks",
-                                               report_remarks_document(&one->remarks)));
+        const struct sim_json_member members[] = {
+            {"path", json_string_nocheck(one->path)},
+            {"scenario", json_string_nocheck(one->scenario)},
+            {"runs", sim_json_count(one->run_count)},
+            {"passed", sim_json_count(one->passed_count)},
+            {"errors", sim_json_count(one->error_count)},
+            {"unreached", sim_json_seed(one->unreached_count)},
+            {"lost_runs", sim_json_count(one->lost_run_count)},
+            {"lost_files", sim_json_count(one->lost_file_count)},
+            {"seconds", json_real(one->wall_s)},
+            {"failures", json_incref(one->failures)},
+            {"losses", json_incref(one->losses)},
+            {"type", json_string(one->type)},
+            {"reason", json_string_nocheck(one->reason.text)},
+            {"remarks", report_remarks_document(&one->remarks)},
+            {0},
+        };
+        json_array_append_new(cases, sim_json_set(json_object(), members));
     }
     return json_pack("{so so so}", "name", json_string_nocheck(junit->suite), "remarks",
                      report_remarks_document(&junit->remarks), "cases", cases);

@@ -13,7 +13,7 @@ struct sweep_loss {
     uint64_t seeds[SWEEP_LOSS_SEEDS_MAX]; /* of the first runs */
     char *example;                        /* of the first run: "PATH: why" of its first file */
     char *repeat;                         /* the command that shows that run */
-    json_t *arguments; /* owned; of that command (sim/base/arguments.h), or NULL */
+    json_t *arguments; /* owned; that command in parts (sim/base/arguments.h), or NULL */
 };
 
 /* Start with zeros. */

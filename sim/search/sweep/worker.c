@@ -75,7 +75,7 @@ static int write_result(const struct sweep_task *task, const struct script_outco
         (void)snprintf(scenario, sizeof scenario, "%s", task->scenario);
         made.scenario = scenario;
         made.params_json = outcome->params_json;
-        made.repeat = outcome->repeat;
+        made.arguments = outcome->arguments;
         result = &made;
     }
     if (outcome->end == SCRIPT_END_ERROR || outcome->end == SCRIPT_END_BROKEN) {

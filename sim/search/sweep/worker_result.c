@@ -94,13 +94,13 @@ static char *make_line(const struct process_ended *ended, const struct sweep_tas
         .verdict = SIM_VERDICT_ERROR,
         .error = error,
         .wall_seconds = (double)(uint64_t)(ended->wall_s * 1e6) / 1e6,
-        .repeat = script_repeat(&task->script),
+        .arguments = script_arguments(&task->script),
     };
     FILE *file = sim_must(open_memstream(&text, &length));
     if (sim_result_write_json(&result, file) != 0 || fclose(file) != 0) {
         sim_out_of_memory();
     }
-    free(result.repeat);
+    json_decref(result.arguments);
     text[strcspn(text, "\n")] = '\0';
     return text;
 }

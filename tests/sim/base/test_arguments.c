@@ -62,3 +62,34 @@ TEST(stored_arguments_override_the_line)
     json_decref(arguments);
     json_decref(result);
 }
+
+static const char *const malformed[] = {
+    "[]",
+    "{\"command\":\"run\",\"path\":\"x\",\"options\":[],\"text\":1}",
+    "{\"command\":\"run\",\"path\":\"x\",\"options\":{},\"text\":\"x\"}",
+    "{\"command\":\"run\",\"path\":\"x\",\"options\":[[]],\"text\":\"x\"}",
+    "{\"command\":\"run\",\"path\":\"x\",\"options\":[[\"--seed\",1]],\"text\":\"x\"}",
+};
+
+TEST(malformed_arguments_are_ignored, .end = ROWS(malformed))
+{
+    json_t *result = json_pack("{ss so}", "repeat", "replisim run old.lua", "arguments",
+                               json_loads(malformed[_i], 0, NULL));
+    json_t *arguments = sim_arguments_of(result);
+    ck_assert_str_eq(json_string_value(json_object_get(arguments, "path")), "old.lua");
+    json_decref(arguments);
+    json_decref(result);
+}
+
+TEST(stored_arguments_are_valid_json)
+{
+    json_t *arguments = sim_arguments_new("run", "\xFF.lua"), *result = json_object();
+    sim_arguments_add(arguments, "--set", "k=\xFE");
+    sim_arguments_store(arguments, result);
+    char *text = json_dumps(result, JSON_COMPACT);
+    ck_assert_ptr_nonnull(text);
+    ck_assert_ptr_nonnull(strstr(text, "[[\"--set\",\"k=\\\\xfe\"]]"));
+    free(text);
+    json_decref(arguments);
+    json_decref(result);
+}

@@ -1,6 +1,7 @@
 /* Whole worlds under trouble: each row is a run of a story in tests/sim/stories, and every property
  * must hold in it. Without arguments a sample runs; with `whole` every row, a third of the
  * seeds and every eleventh k, which ctest does as `sim.world_whole`; with `every` all of it, by hand. */
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,7 +55,8 @@ static void add_trouble(void *context, struct sim_world *world)
 
 static void explain(const struct script_outcome *outcome, char *text, size_t size)
 {
-    (void)snprintf(text, size, "%s: %s", outcome->repeat, outcome->error);
+    (void)snprintf(text, size, "%s: %s",
+                   json_string_value(json_object_get(outcome->arguments, "text")), outcome->error);
     const struct sim_result *result = outcome->result;
     for (size_t row = 0; result != NULL && row < result->violation_count; row += 1) {
         size_t used = strlen(text);

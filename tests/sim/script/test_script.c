@@ -1,4 +1,5 @@
 /* Tests of sim/script: what is wrong with a scenario is told before anything runs, with its place. */
+#include "sim/base/arguments.h"
 #include "sim/script/script.h"
 
 #include <stdlib.h>
@@ -230,7 +231,9 @@ TEST(repeat_line_carries_every_set)
     run_text("return 1", two, 2, &outcome);
     (void)snprintf(expected, sizeof expected,
                    "replisim run %s --seed 7 --set files=3 --set 'kind=it'\\''s'", cases.path);
-    ck_assert_str_eq(outcome.repeat, expected);
+    char *repeat = sim_arguments_line(outcome.arguments);
+    ck_assert_str_eq(repeat, expected);
+    free(repeat);
     script_outcome_clear(&outcome);
 }
 
