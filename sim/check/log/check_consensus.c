@@ -4,7 +4,7 @@
  * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
 #include <stdio.h>
 
-#include "sim/check/common/hashes.h"
+#include "sim/base/hash_set.h"
 #include "sim/check/log/log.h"
 #include "sim/cluster/recover.h"
 

@@ -8,7 +8,7 @@
 #include "protocol/limits.h"
 #include "protocol/release.h"
 #include "protocol/wire/message.h"
-#include "sim/check/common/hashes.h"
+#include "sim/base/hash_set.h"
 #include "sim/check/wire/wire.h"
 #include "sim/consensus/secrets.h"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/check/common/hashes.h"
+#include "sim/base/hash_set.h"
 #include "sim/check/common/numbered.h"
 #include "sim/base/alloc.h"
 #include "sim/base/dense.h"

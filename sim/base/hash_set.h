@@ -1,6 +1,6 @@
 /* A set of 64-bit hashes. A set of n members reports a false positive with a probability of n in 2^63. */
-#ifndef REPLISIM_SIM_CHECK_COMMON_HASHES_H
-#define REPLISIM_SIM_CHECK_COMMON_HASHES_H
+#ifndef REPLISIM_SIM_BASE_HASH_SET_H
+#define REPLISIM_SIM_BASE_HASH_SET_H
 
 #include "protocol/base/types.h"
 

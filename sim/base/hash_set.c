@@ -1,4 +1,4 @@
-#include "sim/check/common/hashes.h"
+#include "sim/base/hash_set.h"
 
 #include "sim/base/memory.h"
 
