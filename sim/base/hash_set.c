@@ -7,51 +7,51 @@
 #define USED (UINT64_C(1) << 63)
 
 /* Returns the slot that holds the hash, or the free slot where it belongs. */
-static uint64_t *find(const struct check_hashes *hashes, uint64_t hash)
+static uint64_t *find(const struct sim_hash_set *set, uint64_t hash)
 {
-    size_t mask = hashes->slot_count - 1;
+    size_t mask = set->slot_count - 1;
     size_t at = (size_t)hash & mask;
-    while (hashes->slots[at] != 0 && hashes->slots[at] != (hash | USED)) {
+    while (set->slots[at] != 0 && set->slots[at] != (hash | USED)) {
         at = (at + 1) & mask;
     }
-    return &hashes->slots[at];
+    return &set->slots[at];
 }
 
-static void grow(struct check_hashes *hashes, const struct rp_alloc *alloc)
+static void grow(struct sim_hash_set *set, const struct rp_alloc *alloc)
 {
-    struct check_hashes larger = {
-        .slot_count = hashes->slot_count == 0 ? SLOT_COUNT_MIN : hashes->slot_count * 2,
-        .used_count = hashes->used_count,
+    struct sim_hash_set larger = {
+        .slot_count = set->slot_count == 0 ? SLOT_COUNT_MIN : set->slot_count * 2,
+        .used_count = set->used_count,
     };
     larger.slots = sim_allocate(alloc, larger.slot_count * sizeof *larger.slots);
-    for (size_t at = 0; at < hashes->slot_count; at += 1) {
-        if (hashes->slots[at] != 0) {
-            *find(&larger, hashes->slots[at]) = hashes->slots[at];
+    for (size_t at = 0; at < set->slot_count; at += 1) {
+        if (set->slots[at] != 0) {
+            *find(&larger, set->slots[at]) = set->slots[at];
         }
     }
-    rp_release(alloc, hashes->slots);
-    *hashes = larger;
+    rp_release(alloc, set->slots);
+    *set = larger;
 }
 
-bool check_hashes_add(struct check_hashes *hashes, const struct rp_alloc *alloc, uint64_t hash)
+bool sim_hash_set_add(struct sim_hash_set *set, const struct rp_alloc *alloc, uint64_t hash)
 {
-    if (hashes->used_count * 4 >= hashes->slot_count * 3) {
-        grow(hashes, alloc);
+    if (set->used_count * 4 >= set->slot_count * 3) {
+        grow(set, alloc);
     }
-    uint64_t *slot = find(hashes, hash);
+    uint64_t *slot = find(set, hash);
     bool is_new = *slot == 0;
     *slot = hash | USED;
-    hashes->used_count += is_new;
+    set->used_count += is_new;
     return is_new;
 }
 
-bool check_hashes_contain(const struct check_hashes *hashes, uint64_t hash)
+bool sim_hash_set_contains(const struct sim_hash_set *set, uint64_t hash)
 {
-    return hashes->slot_count != 0 && *find(hashes, hash) != 0;
+    return set->slot_count != 0 && *find(set, hash) != 0;
 }
 
-void check_hashes_clear(struct check_hashes *hashes, const struct rp_alloc *alloc)
+void sim_hash_set_clear(struct sim_hash_set *set, const struct rp_alloc *alloc)
 {
-    rp_release(alloc, hashes->slots);
-    *hashes = (struct check_hashes){0};
+    rp_release(alloc, set->slots);
+    *set = (struct sim_hash_set){0};
 }

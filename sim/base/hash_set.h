@@ -5,14 +5,14 @@
 #include "protocol/base/types.h"
 
 /* A set that is all zero is empty. */
-struct check_hashes {
+struct sim_hash_set {
     uint64_t *slots; /* owned; a free slot is 0 */
     size_t slot_count, used_count;
 };
 
 /* Returns false if the hash was already a member. */
-bool check_hashes_add(struct check_hashes *hashes, const struct rp_alloc *alloc, uint64_t hash);
-bool check_hashes_contain(const struct check_hashes *hashes, uint64_t hash);
-void check_hashes_clear(struct check_hashes *hashes, const struct rp_alloc *alloc);
+bool sim_hash_set_add(struct sim_hash_set *set, const struct rp_alloc *alloc, uint64_t hash);
+bool sim_hash_set_contains(const struct sim_hash_set *set, uint64_t hash);
+void sim_hash_set_clear(struct sim_hash_set *set, const struct rp_alloc *alloc);
 
 #endif

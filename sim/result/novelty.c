@@ -8,6 +8,7 @@
 #include "protocol/base/table.h"
 #include "protocol/replication/puller.h"
 #include "sim/base/memory.h"
+#include "sim/engine/fault_record.h"
 #include "sim/result/decision.h"
 
 #define SLOT_COUNT    16384u /* a power of two, above twice SIM_NOVELTY_STATE_MAX */
@@ -236,29 +237,26 @@ static void heal_net(struct sim_novelty *novelty)
     count_active(novelty);
 }
 
-/* Marks that begin a fault, those that end it, and whether they are of a node, of a link (with the text), or of
- * none. One without an end lingers. */
-static const struct fault_mark {
-    const char *begins, *ends;
+/* Maps the kinds of fault records. A brief fault has no end of its own, and lingers for a while. */
+static const struct {
     enum sim_novelty_fault fault;
-    bool is_of_link;
-} FAULT_MARKS[] = {
-    {"partition", "partition-over", SIM_NOVELTY_PARTITION, false},
-    {"isolate", "partition-over", SIM_NOVELTY_ISOLATE, false},
-    {"link", "link-right", SIM_NOVELTY_LINK, true},
-    {"firewall", "firewall-over", SIM_NOVELTY_LINK, false},
-    {"stall", NULL, SIM_NOVELTY_LINK, true},
-    {"inbound", "inbound-right", SIM_NOVELTY_REFUSE, false},
-    {"stop", NULL, SIM_NOVELTY_STOP, false},
-    {"kill", NULL, SIM_NOVELTY_KILL, false},
-    {"pause", "thaw", SIM_NOVELTY_PAUSE, false},
-    {"clock", "clock-right", SIM_NOVELTY_CLOCK, false},
-    {"disk", "disk-right", SIM_NOVELTY_DISK, false},
-    {"hostile", "hostile-right", SIM_NOVELTY_HOSTILE, false},
-    {"corrupt", NULL, SIM_NOVELTY_CORRUPT, true},
-    {"remove", NULL, SIM_NOVELTY_REMOVE, true},
+    bool is_keyed_by_text, is_brief;
+} FAULT_KINDS[SIM_FAULT_KIND_COUNT] = {
+    [SIM_FAULT_PARTITION] = {.fault = SIM_NOVELTY_PARTITION},
+    [SIM_FAULT_ISOLATE] = {.fault = SIM_NOVELTY_ISOLATE},
+    [SIM_FAULT_LINK] = {SIM_NOVELTY_LINK, .is_keyed_by_text = true},
+    [SIM_FAULT_FIREWALL] = {.fault = SIM_NOVELTY_LINK},
+    [SIM_FAULT_STALL] = {SIM_NOVELTY_LINK, .is_keyed_by_text = true, .is_brief = true},
+    [SIM_FAULT_INBOUND] = {.fault = SIM_NOVELTY_REFUSE},
+    [SIM_FAULT_STOP] = {.fault = SIM_NOVELTY_STOP},
+    [SIM_FAULT_KILL] = {.fault = SIM_NOVELTY_KILL},
+    [SIM_FAULT_PAUSE] = {.fault = SIM_NOVELTY_PAUSE},
+    [SIM_FAULT_CLOCK] = {.fault = SIM_NOVELTY_CLOCK},
+    [SIM_FAULT_DISK] = {.fault = SIM_NOVELTY_DISK},
+    [SIM_FAULT_HOSTILE] = {.fault = SIM_NOVELTY_HOSTILE},
+    [SIM_FAULT_CORRUPT] = {SIM_NOVELTY_CORRUPT, .is_keyed_by_text = true, .is_brief = true},
+    [SIM_FAULT_REMOVE] = {SIM_NOVELTY_REMOVE, .is_keyed_by_text = true, .is_brief = true},
 };
-#define FAULT_MARK_COUNT (sizeof FAULT_MARKS / sizeof FAULT_MARKS[0])
 
 /* Kinds of random trouble that set no mark of their own. */
 static void see_decision(struct sim_novelty *novelty, const struct sim_trace_record *record)
@@ -281,19 +279,22 @@ static void see_decision(struct sim_novelty *novelty, const struct sim_trace_rec
     }
 }
 
-static void see_fault_mark(struct sim_novelty *novelty, const struct sim_trace_record *record,
-                           const struct fault_mark *mark)
+static void see_fault(struct sim_novelty *novelty, const struct sim_fault_record *record,
+                      rp_time_ns now_ns)
 {
-    struct rp_view none = {NULL, 0};
-    uint64_t key = key_of(record->node_id, mark->is_of_link ? record->data : none);
-    if (strcmp(record->name, mark->begins) == 0) {
-        bool is_down = mark->fault == SIM_NOVELTY_STOP || mark->fault == SIM_NOVELTY_KILL;
-        bool is_lasting = mark->ends != NULL || is_down; /* until the next life begins */
-        bool is_cut = mark->fault == SIM_NOVELTY_PARTITION || mark->fault == SIM_NOVELTY_ISOLATE;
-        begin_fault(novelty, mark->fault, key,
-                    is_lasting ? RP_TIME_NEVER : record->time_ns + LINGER_NS, is_cut);
-    } else if (mark->ends != NULL && strcmp(record->name, mark->ends) == 0) {
-        end_fault(novelty, mark->fault, key);
+    enum sim_novelty_fault fault = FAULT_KINDS[record->kind].fault;
+    uint64_t key =
+        key_of(record->node,
+               FAULT_KINDS[record->kind].is_keyed_by_text ? record->text : rp_view_make(NULL, 0));
+    if (record->kind == SIM_FAULT_NETWORK) {
+        heal_net(novelty);
+    } else if (record->is_end) {
+        end_fault(novelty, fault, key);
+    } else {
+        bool is_cut = fault == SIM_NOVELTY_PARTITION || fault == SIM_NOVELTY_ISOLATE;
+        begin_fault(novelty, fault, key,
+                    FAULT_KINDS[record->kind].is_brief ? now_ns + LINGER_NS : RP_TIME_NEVER,
+                    is_cut);
     }
 }
 
@@ -480,16 +481,13 @@ static void see_mark(struct sim_novelty *novelty, const struct sim_trace_record 
         see_decision(novelty, record);
         return;
     }
-    if (strcmp(record->name, "heal") == 0) {
-        heal_net(novelty);
-        return;
-    }
-    for (size_t row = 0; row < FAULT_MARK_COUNT; row += 1) {
-        see_fault_mark(novelty, record, &FAULT_MARKS[row]);
+    const struct sim_fault_record *fault = record->fault;
+    if (fault != NULL) {
+        see_fault(novelty, fault, record->time_ns);
     }
     if (node != NULL) {
-        node->is_paused = strcmp(record->name, "pause") == 0 ||
-                          (node->is_paused && strcmp(record->name, "thaw") != 0);
+        node->is_paused =
+            fault != NULL && fault->kind == SIM_FAULT_PAUSE ? !fault->is_end : node->is_paused;
         take_state(novelty, node);
     }
 }

@@ -18,7 +18,7 @@ struct recording {
 struct tapped {
     struct rp_table departures; /* by raft id -> struct departure */
     struct rp_table recordings;
-    struct check_hashes shown; /* of the bytes that members signed and attackers saw */
+    struct sim_hash_set shown; /* of the bytes that members signed and attackers saw */
 };
 
 static struct rp_view key_of(const uint64_t identity[3])
@@ -36,7 +36,7 @@ static void on_consensus_recorded(struct check_pod *pod, const uint64_t identity
 static void on_consensus_shown(struct check_pod *pod, uint64_t bytes_hash)
 {
     struct tapped *tapped = pod->checks->state[CHECK_CONSENSUS];
-    (void)check_hashes_add(&tapped->shown, pod->checks->alloc, bytes_hash);
+    (void)sim_hash_set_add(&tapped->shown, pod->checks->alloc, bytes_hash);
 }
 
 static const char *fault_of(const struct tapped *tapped, const struct sim_check_consensus *seen)
@@ -51,7 +51,7 @@ static const char *fault_of(const struct tapped *tapped, const struct sim_check_
         return "it is of another cluster";
     }
     /* That a MAC holds is said by the code under test. An attacker has no secret, so it can only hand in what it saw. */
-    if (seen->bytes_hash != 0 && !check_hashes_contain(&tapped->shown, seen->bytes_hash)) {
+    if (seen->bytes_hash != 0 && !sim_hash_set_contains(&tapped->shown, seen->bytes_hash)) {
         return "no member made it";
     }
     if (!seen->is_addressed_here) {

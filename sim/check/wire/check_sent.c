@@ -106,7 +106,7 @@ static bool is_new_form(struct check_pod *pod, const struct check_frame *frame)
                     sim_pod_release(pod->pod);
     uint64_t spread =
         form * UINT64_C(0x9e3779b97f4a7c15) >> 20; /* The set indexes by the low bits. */
-    return check_hashes_add(pod->checks->state[CHECK_SENT], pod->checks->alloc, spread);
+    return sim_hash_set_add(pod->checks->state[CHECK_SENT], pod->checks->alloc, spread);
 }
 
 static void check_members(struct check_pod *pod, struct check_stream *stream,
@@ -194,7 +194,7 @@ static void process_begins(struct check_pod *pod)
 
 const struct checker checker_sent = {
     .process_bytes = sizeof(struct addressed),
-    .cluster_bytes = sizeof(struct check_hashes),
+    .cluster_bytes = sizeof(struct sim_hash_set),
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_JOIN_SAID] = on_join_said,
     .process_begins = process_begins,

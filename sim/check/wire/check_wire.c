@@ -18,7 +18,7 @@
 
 /* Hashes of two generations. */
 struct remembered {
-    struct check_hashes now, before;
+    struct sim_hash_set now, before;
     uint64_t generation; /* of `now` */
 };
 
@@ -48,9 +48,9 @@ static void forget_old(struct remembered *remembered, const struct rp_alloc *all
 {
     for (int step = 0; step < 2 && remembered->generation + (uint64_t)step < generation;
          step += 1) {
-        check_hashes_clear(&remembered->before, alloc);
+        sim_hash_set_clear(&remembered->before, alloc);
         remembered->before = remembered->now;
-        remembered->now = (struct check_hashes){0};
+        remembered->now = (struct sim_hash_set){0};
     }
     remembered->generation = generation;
 }
@@ -85,8 +85,8 @@ bool check_wire_was_accepted(const struct check_pod *pod, struct rp_view kind,
 {
     const struct server *server = pod->process_state[CHECK_WIRE];
     uint64_t hash = acceptance_of(kind, sender, nonce);
-    return check_hashes_contain(&server->accepted.now, hash) ||
-           check_hashes_contain(&server->accepted.before, hash);
+    return sim_hash_set_contains(&server->accepted.now, hash) ||
+           sim_hash_set_contains(&server->accepted.before, hash);
 }
 
 static void check_replay(struct check_pod *pod, const struct rp_observation *seen)
@@ -97,8 +97,8 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
     rotate(pod->checks);
     forget_old(&server->accepted, &pod->memory.alloc, requests->generation);
     check_reached(pod, SIM_PROP_NO_REPLAY);
-    if (check_hashes_contain(&server->accepted.before, hash) ||
-        !check_hashes_add(&server->accepted.now, &pod->memory.alloc, hash)) {
+    if (sim_hash_set_contains(&server->accepted.before, hash) ||
+        !sim_hash_set_add(&server->accepted.now, &pod->memory.alloc, hash)) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "accepted",
                       "a %.*s request of %.*s is accepted a second time", CHECK_TEXT(seen->code),
                       CHECK_TEXT(seen->peer_id));
@@ -110,14 +110,14 @@ static void check_replay(struct check_pod *pod, const struct rp_observation *see
 static void note_signed(struct sim_checks *checks, uint64_t hash)
 {
     struct requests *requests = checks->state[CHECK_WIRE];
-    (void)check_hashes_add(&requests->signatures.now, checks->alloc, hash);
+    (void)sim_hash_set_add(&requests->signatures.now, checks->alloc, hash);
 }
 
 static bool was_signed(const struct sim_checks *checks, uint64_t hash)
 {
     const struct requests *requests = checks->state[CHECK_WIRE];
-    return check_hashes_contain(&requests->signatures.now, hash) ||
-           check_hashes_contain(&requests->signatures.before, hash);
+    return sim_hash_set_contains(&requests->signatures.now, hash) ||
+           sim_hash_set_contains(&requests->signatures.before, hash);
 }
 
 /* How much is known to be signed of a request. Each says more than the one before. */

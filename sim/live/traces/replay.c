@@ -122,8 +122,8 @@ static void take_mark_of_node(struct sim_replay *replay, struct replay_node *nod
     } else if (is_text(entry->mark, "replaced") && !node->is_up) {
         node->is_gone = true;
         sim_lag_retires(replay->copies, node->number);
-    } else if (is_text(entry->mark, "pause") || is_text(entry->mark, "thaw")) {
-        node->is_frozen = node->is_up && is_text(entry->mark, "pause");
+    } else if (entry->is_fault && entry->fault.kind == SIM_FAULT_PAUSE) {
+        node->is_frozen = node->is_up && !entry->fault.is_end;
         replay_update_state(replay, node);
     } else if (is_text(entry->mark, "serving")) {
         node->serving = is_text(entry->text, "yes")  ? SIM_SERVING_YES

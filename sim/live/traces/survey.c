@@ -13,7 +13,8 @@ void trace_survey_init(struct trace_survey *survey, struct rp_arena *arena)
 
 void trace_survey_clear(struct trace_survey *survey)
 {
-    free(survey->probes);
+    sim_hash_set_clear(&survey->probed, survey->arena->alloc);
+    sim_hash_set_clear(&survey->present, survey->arena->alloc);
     rp_table_clear(&survey->old_registrations);
     rp_table_clear(&survey->names);
 }
@@ -24,44 +25,16 @@ static uint64_t probe_key(struct rp_view node, uint64_t incarnation, struct rp_v
                           uint64_t version)
 {
     uint64_t words[4] = {rp_table_hash(node), incarnation, rp_table_hash(path), version};
-    return rp_table_hash(rp_view_make(words, sizeof words)) | 2; /* never 0 */
-}
-
-/* Returns the slot that holds the key, or the free slot where it belongs. */
-static uint64_t *find_probe(const struct trace_survey *survey, uint64_t key)
-{
-    size_t at = (size_t)(key >> 2) & (survey->probe_max - 1);
-    while (survey->probes[at] != 0 && (survey->probes[at] | 1) != (key | 1)) {
-        at = (at + 1) & (survey->probe_max - 1);
-    }
-    return &survey->probes[at];
-}
-
-static void grow_probes(struct trace_survey *survey)
-{
-    uint64_t *slots = survey->probes;
-    size_t slot_count = survey->probe_max;
-    survey->probe_max = slot_count == 0 ? 1024 : slot_count * 2;
-    survey->probes = sim_calloc(survey->probe_max, sizeof *survey->probes);
-    for (size_t row = 0; row < slot_count; row += 1) {
-        if (slots[row] != 0) {
-            *find_probe(survey, slots[row]) = slots[row];
-        }
-    }
-    free(slots);
+    return rp_table_hash(rp_view_make(words, sizeof words));
 }
 
 static void record_probe(struct trace_survey *survey, struct rp_view node, uint64_t incarnation,
                          const struct rp_observation *seen)
 {
-    if (survey->probe_count * 2 >= survey->probe_max) {
-        grow_probes(survey);
-    }
     uint64_t key = probe_key(node, incarnation, seen->path, sim_replay_version(seen->sha256));
-    uint64_t *slot = find_probe(survey, key);
-    if (*slot == 0) {
-        *slot = (key & ~UINT64_C(1)) | (seen->kind == RP_SEE_PRESENT);
-        survey->probe_count += 1;
+    if (sim_hash_set_add(&survey->probed, survey->arena->alloc, key) &&
+        seen->kind == RP_SEE_PRESENT) {
+        (void)sim_hash_set_add(&survey->present, survey->arena->alloc, key);
     }
 }
 
@@ -69,10 +42,11 @@ enum sim_disk trace_survey_look(const void *context, struct rp_view node, uint64
                                 struct rp_view path, uint64_t version)
 {
     const struct trace_survey *survey = context;
-    uint64_t found = survey->probe_max == 0
-                         ? 0
-                         : *find_probe(survey, probe_key(node, incarnation, path, version));
-    return found == 0 ? SIM_DISK_UNKNOWN : (found & 1) != 0 ? SIM_DISK_HAD : SIM_DISK_LACKED;
+    uint64_t key = probe_key(node, incarnation, path, version);
+    if (!sim_hash_set_contains(&survey->probed, key)) {
+        return SIM_DISK_UNKNOWN;
+    }
+    return sim_hash_set_contains(&survey->present, key) ? SIM_DISK_HAD : SIM_DISK_LACKED;
 }
 
 /* Flushed versions are recorded under an empty node name and incarnation 0. */

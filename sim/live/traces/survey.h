@@ -4,6 +4,7 @@
 #define REPLISIM_SIM_LIVE_TRACES_SURVEY_H
 
 #include "sim/base/arena.h"
+#include "sim/base/hash_set.h"
 #include "sim/live/traces/replay.h"
 
 /* A registration that was made before its node's trace began. */
@@ -16,10 +17,8 @@ struct old_registration {
 
 struct trace_survey {
     struct rp_arena *arena; /* borrowed; owns the records of the tables */
-    /* An owned hash set of the first check of each version by each process. The lowest bit says whether the file was
- * present. A free slot is 0. */
-    uint64_t *probes;
-    size_t probe_count, probe_max;
+    /* The versions that each process has checked, and those among them that it found present at first. */
+    struct sim_hash_set probed, present;
     struct rp_table old_registrations; /* struct old_registration by its key */
     struct rp_table names;             /* the nodes that answered a fetch, as struct rp_view */
     uint64_t lost_lines;               /* trace lines that were lost because a disk was full */

@@ -4,86 +4,39 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/hash_set.h"
 #include "sim/base/memory.h"
 
-#define SLOTS_FIRST 65536u
-
 struct sweep_seen {
-    uint64_t *slots; /* owned; 0: empty */
-    size_t slot_count, state_count;
+    struct sim_hash_set states;
     uint64_t cells[SIM_NOVELTY_FAULT_COUNT][SIM_REACH_STATE_COUNT];
 };
 
 struct sweep_seen *sweep_seen_new(void)
 {
-    struct sweep_seen *seen = sim_calloc(1, sizeof *seen);
-    seen->slot_count = SLOTS_FIRST;
-    seen->slots = sim_calloc(seen->slot_count, sizeof *seen->slots);
-    return seen;
+    return sim_calloc(1, sizeof(struct sweep_seen));
 }
 
 void sweep_seen_free(struct sweep_seen *seen)
 {
     if (seen != NULL) {
-        free(seen->slots);
+        sim_hash_set_clear(&seen->states, sim_libc_alloc());
         free(seen);
     }
 }
 
 /* ---- States ----------------------------------------------------------------------------------- */
 
-/* The slot that holds the state, or the one for it. */
-static size_t slot_of(const uint64_t *slots, size_t slot_count, uint64_t state)
-{
-    size_t slot = (size_t)state & (slot_count - 1);
-    while (slots[slot] != 0 && slots[slot] != state) {
-        slot = (slot + 1) & (slot_count - 1);
-    }
-    return slot;
-}
-
-static void grow(struct sweep_seen *seen)
-{
-    size_t slot_count = seen->slot_count * 2;
-    uint64_t *slots = sim_calloc(slot_count, sizeof *slots);
-    for (size_t slot = 0; slot < seen->slot_count; slot += 1) {
-        if (seen->slots[slot] != 0) {
-            slots[slot_of(slots, slot_count, seen->slots[slot])] = seen->slots[slot];
-        }
-    }
-    free(seen->slots);
-    seen->slots = slots;
-    seen->slot_count = slot_count;
-}
-
-/* 0 marks an empty slot. */
-static uint64_t key_of(uint64_t state)
-{
-    return state + (state == 0);
-}
-
 bool sweep_seen_has(const struct sweep_seen *seen, uint64_t state)
 {
-    return seen->slots[slot_of(seen->slots, seen->slot_count, key_of(state))] != 0;
+    return sim_hash_set_contains(&seen->states, state);
 }
 
 /* Adds a state that is given as a hexadecimal string. Returns true if it is new. */
 static bool add_state(struct sweep_seen *seen, const json_t *text)
 {
-    if (!json_is_string(text)) {
-        return false;
-    }
-    const uint64_t state = key_of(strtoull(json_string_value(text), NULL, 16));
-    size_t slot = slot_of(seen->slots, seen->slot_count, state);
-    if (seen->slots[slot] != 0) {
-        return false;
-    }
-    seen->slots[slot] = state;
-    seen->state_count += 1;
-    if (seen->state_count > seen->slot_count / 2) {
-        grow(seen);
-    }
-    return true;
+    return json_is_string(text) && sim_hash_set_add(&seen->states, sim_libc_alloc(),
+                                                    strtoull(json_string_value(text), NULL, 16));
 }
 
 /* ---- Cells ------------------------------------------------------------------------------------ */
@@ -151,7 +104,7 @@ bool sweep_seen_take(struct sweep_seen *seen, json_t *extra)
 
 uint64_t sweep_seen_states(const struct sweep_seen *seen)
 {
-    return seen->state_count;
+    return seen->states.used_count;
 }
 
 uint64_t sweep_seen_cell(const struct sweep_seen *seen, enum sim_novelty_fault fault,
@@ -190,5 +143,5 @@ json_t *sweep_seen_json(const struct sweep_seen *seen)
         (void)json_object_set_new(cells, sim_novelty_fault_name((enum sim_novelty_fault)fault),
                                   row);
     }
-    return json_pack("{s:I, s:o}", "states", (json_int_t)seen->state_count, "cells", cells);
+    return json_pack("{s:I, s:o}", "states", (json_int_t)seen->states.used_count, "cells", cells);
 }

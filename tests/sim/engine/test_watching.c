@@ -1,5 +1,5 @@
-/* The containers of those who watch a run, each against the plain way: sim/engine/paths.c and dense.c, sim/check/common/numbered.c
- * and hashes.c, and the sorted files of sim/cluster/truth.c. */
+/* The containers of those who watch a run, each against the plain way: sim/engine/paths.c, dense.c,
+ * sim/check/common/numbered.c, sim/base/hash_set.c, and the sorted files of sim/cluster/truth.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -130,16 +130,16 @@ TEST(numbered_records_are_found_and_keep_their_order)
 TEST(a_set_has_the_hashes_that_were_added)
 {
     bool plain[KEY_COUNT] = {0};
-    struct check_hashes hashes = {0};
+    struct sim_hash_set hashes = {0};
     for (uint32_t step = 0; step < STEP_COUNT; step += 1) {
         uint32_t key = step == 0 ? 0 : draw_key();
         uint64_t hash = (uint64_t)key * 48;
-        ck_assert(check_hashes_contain(&hashes, hash) == plain[key] &&
-                  check_hashes_add(&hashes, &memory.alloc, hash) == !plain[key]);
+        ck_assert(sim_hash_set_contains(&hashes, hash) == plain[key] &&
+                  sim_hash_set_add(&hashes, &memory.alloc, hash) == !plain[key]);
         plain[key] = true;
     }
-    check_hashes_clear(&hashes, &memory.alloc);
-    ck_assert(!check_hashes_contain(&hashes, 0));
+    sim_hash_set_clear(&hashes, &memory.alloc);
+    ck_assert(!sim_hash_set_contains(&hashes, 0));
 }
 
 TEST(committed_files_are_listed_in_order_after_each_change)

@@ -1,3 +1,4 @@
+#include "sim/engine/fault_record.h"
 #include "sim/result/novelty.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
@@ -35,7 +36,12 @@ static void see(struct bench *bench, const char *node, enum rp_observation_kind 
 
 static void mark(struct bench *bench, const char *name, const char *node, const char *text)
 {
-    sim_trace_mark(bench->trace, bench->now_ns, name, rp_view_text(node), rp_view_text(text));
+    struct sim_fault_record fault = {.node = rp_view_text(node), .text = rp_view_text(text)};
+    if (sim_fault_parse_mark(rp_view_text(name), &fault)) {
+        sim_trace_fault(bench->trace, bench->now_ns, &fault);
+    } else {
+        sim_trace_mark(bench->trace, bench->now_ns, name, fault.node, fault.text);
+    }
 }
 
 static size_t state_count(const struct bench *bench)
