@@ -96,4 +96,4 @@ if(REPLISIM_TESTS OR REPLISIM_FUZZ OR REPLISIM_FUZZ_REPLAY)
     add_subdirectory(tests/fuzz)
 endif()
 
-install(DIRECTORY scenarios DESTINATION ${REPLISIM_DATA})
+install(DIRECTORY scenarios docs/types DESTINATION ${REPLISIM_DATA})

@@ -344,7 +344,10 @@ static bool is_text_field(const struct row *row)
 
 static void release_text(const struct rp_alloc *alloc, const struct row *row, char *text)
 {
-    if (text != NULL && row->type == FIELD_SECRET) {
+    if (text == NULL) {
+        return; /* A zeroed configuration has no allocator. */
+    }
+    if (row->type == FIELD_SECRET) {
         OPENSSL_cleanse(text, strlen(text));
     }
     rp_release(alloc, text);

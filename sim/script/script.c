@@ -9,9 +9,12 @@
 #include "sim/base/printable.h"
 #include "sim/net/net.h"
 #include "sim/run/run.h"
+#include "sim/script/api.h"
+#include "sim/script/attacker/script_attacker.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record.h"
-#include "sim/script/scheduler/script_story.h"
+
+#define INSTANT_SLEEPS_MAX 200000u
 
 /* The state with what a run added to it. */
 static void free_run(struct script *script)
@@ -21,15 +24,9 @@ static void free_run(struct script *script)
     }
     script_story_free(script->story);
     script_record_free(script->record);
-    if (script->has_scratch) {
-        rp_config_clear(&script->scratch_config);
-    }
-    if (script->has_further) {
-        sim_world_spec_clear(&script->further_spec);
-    }
-    if (script->has_spec) {
-        sim_world_spec_clear(&script->spec);
-    }
+    rp_config_clear(&script->scratch_config);
+    sim_world_spec_clear(&script->further_spec);
+    sim_world_spec_clear(&script->spec);
     script_free(script);
 }
 
@@ -67,38 +64,68 @@ json_t *script_arguments(const struct script_options *options)
     return arguments;
 }
 
-/* ---- Run ------------------------------------------------------------------------------------------ */
+/* ---- The world as the scenario's clock --------------------------------------------------------- */
 
-/* An error may quote what the scenario holds. */
-static void put_error(char error_out[SCRIPT_TEXT_MAX], const char *text)
+static rp_time_ns world_now(void *script)
 {
-    char *printable = sim_printable_copy(text);
-    (void)snprintf(error_out, SCRIPT_TEXT_MAX, "%s",
-                   printable == NULL ? "out of memory" : printable);
-    free(printable);
+    return sim_world_now(((struct script *)script)->world);
 }
+
+static void world_schedule(void *script, rp_time_ns at_ns, sim_event_fn run, void *context,
+                           uint64_t argument)
+{
+    (void)sim_world_at(((struct script *)script)->world, at_ns, run, context, argument);
+}
+
+static void world_end(void *script, const char *error)
+{
+    struct sim_world *world = ((struct script *)script)->world;
+    if (error != NULL) {
+        sim_world_story_error(world, error);
+    } else {
+        sim_world_story_done(world);
+    }
+}
+
+static void drop_story(void *script)
+{
+    script_story_drop(script);
+    script_attackers_end(script);
+}
+
+static struct script *new_run(const struct script_options *options, FILE *log, FILE *record)
+{
+    struct script *script = script_new(options->path, options->seed, log);
+    script->text = options->text;
+    script_story_new(script, &(struct script_clock){script, world_now, world_schedule, world_end,
+                                                    SIZE_MAX, INSTANT_SLEEPS_MAX});
+    if (record != NULL) {
+        script_record_begin(script, record);
+    }
+    return script;
+}
+
+/* ---- Run ------------------------------------------------------------------------------------------ */
 
 static void fail_outcome(struct script_outcome *outcome, enum script_end end, const char *text)
 {
     outcome->end = end;
-    put_error(outcome->error, text);
+    script_copy_error(outcome->error, text);
 }
 
 /* Reads the whole file into the script's spec. */
 static int declare(struct script *script, const struct script_options *options,
                    struct script_outcome *outcome)
 {
-    struct script_declaration declaration;
-    memset(&declaration, 0, sizeof declaration);
+    struct script_declaration declaration = {options->sets, .set_count = options->set_count};
     sim_world_spec_init(&script->spec);
-    script->has_spec = true;
     script->spec.seed = options->seed;
     script->spec.shared_permutation_key = options->permutation_key;
     for (size_t index = 0; index < options->without_count; index += 1) {
         script->spec.is_without[options->withouts[index]] = true;
     }
-    bool is_ok = script_open_file(script) &&
-                 script_declare_head(script, options->sets, options->set_count, &declaration) &&
+    bool is_ok = script_pcall_with(script, script_open_api, NULL, 0) &&
+                 script_declare_head(script, &declaration) &&
                  script_declare_world(script, &declaration);
     outcome->scenario = declaration.name;
     outcome->params_json = declaration.params_json;
@@ -121,7 +148,7 @@ static enum rp_release release_of(void *context, const char *node)
     return pod == NULL ? RP_RELEASE_CURRENT : sim_pod_release(pod);
 }
 
-static int judge(struct script_outcome *outcome)
+static void judge(struct script_outcome *outcome)
 {
     struct sim_result *result = outcome->result;
     free(result->scenario);
@@ -142,11 +169,10 @@ static int judge(struct script_outcome *outcome)
         break;
     }
     sim_result_make_printable(result);
-    return 0;
 }
 
-static int run_world(struct script *script, const struct script_options *options,
-                     struct script_outcome *outcome)
+static void run_world(struct script *script, const struct script_options *options,
+                      struct script_outcome *outcome)
 {
     char note[160] = "";
     outcome->world = sim_world_new(&script->spec);
@@ -159,45 +185,34 @@ static int run_world(struct script *script, const struct script_options *options
     if (options->world_begins != NULL) {
         options->world_begins(options->watch_context, outcome->world);
     }
-    int error = sim_world_run(outcome->world, script_story_face(script), note);
+    const struct sim_story story = {script, script_story_begin, script_conditions_after_instant,
+                                    script_conditions_after_event, drop_story};
+    int error = sim_world_run(outcome->world, &story, note);
     if (options->world_ends != NULL) {
         options->world_ends(options->watch_context, outcome->world);
     }
-    if (error == RP_ERR_TIMEOUT || error == RP_ERR_INVALID) {
+    if (error != 0) {
         /* The cluster as declared does not come up: the scenario's to mend. */
         script_place_error(script, note);
         script_add_key_line(script);
         fail_outcome(outcome, SCRIPT_END_ERROR, script->error);
-        return 0;
-    }
-    if (error != 0) {
-        fail_outcome(outcome, SCRIPT_END_BROKEN, note[0] == '\0' ? rp_strerror(error) : note);
-        return error == RP_ERR_NOMEM ? error : 0;
+        return;
     }
     outcome->is_run = true;
     outcome->result = sim_world_result(outcome->world);
-    return judge(outcome);
+    judge(outcome);
 }
 
 int script_read_spec(const struct script_options *options, struct sim_world_spec *spec_out,
                      char error_out[SCRIPT_TEXT_MAX])
 {
-    struct script_outcome outcome;
-    memset(&outcome, 0, sizeof outcome);
-    int error = script_new(options->path, options->seed, NULL, &outcome.script);
-    if (error == 0) {
-        outcome.script->text = options->text;
-        error = script_story_new(outcome.script);
-    }
-    if (error == 0) {
-        error = declare(outcome.script, options, &outcome);
-    }
+    struct script_outcome outcome = {.script = new_run(options, NULL, NULL)};
+    const int error = declare(outcome.script, options, &outcome);
     if (error == 0) {
         *spec_out = outcome.script->spec;
-        outcome.script->has_spec = false;
+        memset(&outcome.script->spec, 0, sizeof *spec_out);
     }
-    (void)snprintf(error_out, SCRIPT_TEXT_MAX, "%s",
-                   outcome.error[0] != '\0' ? outcome.error : "out of memory");
+    (void)snprintf(error_out, SCRIPT_TEXT_MAX, "%s", outcome.error);
     script_outcome_clear(&outcome);
     return error;
 }
@@ -229,24 +244,9 @@ int script_run_file(const struct script_options *options, struct script_outcome 
     memset(outcome_out, 0, sizeof *outcome_out);
     outcome_out->end = SCRIPT_END_BROKEN;
     outcome_out->arguments = script_arguments(options);
-    int error = script_new(options->path, options->seed, options->log, &outcome_out->script);
-    struct script *script = outcome_out->script;
-    if (error == 0) {
-        script->text = options->text;
-        error = script_story_new(script);
-    }
-    if (error == 0 && options->record != NULL) {
-        error = script_record_new(options->record, &script->record);
-    }
-    if (error == 0) {
-        error = declare(script, options, outcome_out);
-    }
-    if (error == 0) {
-        error = run_world(script, options, outcome_out);
-    }
-    if (error == RP_ERR_NOMEM) {
-        fail_outcome(outcome_out, SCRIPT_END_BROKEN, "out of memory");
-        return error;
+    outcome_out->script = new_run(options, options->log, options->record);
+    if (declare(outcome_out->script, options, outcome_out) == 0) {
+        run_world(outcome_out->script, options, outcome_out);
     }
     return 0;
 }
@@ -266,15 +266,10 @@ void script_outcome_clear(struct script_outcome *outcome)
 
 int script_read_about(const char *path, struct script_about *about_out)
 {
-    struct script *script = NULL;
-    struct script_declaration declaration;
+    struct script *script = script_new(path, 1, NULL);
+    struct script_declaration declaration = {.name = NULL};
     memset(about_out, 0, sizeof *about_out);
-    memset(&declaration, 0, sizeof declaration);
-    int error = script_new(path, 1, NULL, &script);
-    if (error != 0) {
-        return error;
-    }
-    bool is_ok = script_open_file(script) && script_declare_head(script, NULL, 0, &declaration);
+    bool is_ok = script_declare_head(script, &declaration);
     if (is_ok) {
         about_out->name = declaration.name;
         about_out->about = declaration.about;
@@ -284,7 +279,7 @@ int script_read_about(const char *path, struct script_about *about_out)
         about_out->breaks = declaration.breaks;
         memset(&declaration, 0, sizeof declaration);
     } else {
-        put_error(about_out->error, script->error);
+        script_copy_error(about_out->error, script->error);
     }
     script_declaration_clear(&declaration);
     script_free(script);

@@ -12,12 +12,8 @@
 #include "sim/cluster/world.h"
 #include "sim/result/expect.h"
 #include "sim/result/result.h"
-
-#define SCRIPT_TEXT_MAX 1024
-/* Begins a set that is a configuration key of all nodes: "--config key=value". */
-#define SCRIPT_SET_CONFIG "--config "
-/* Begins a set that is a limit (sim/base/limit.h): "--at-most stale.max=10s". */
-#define SCRIPT_SET_LIMIT "--at-most "
+#include "sim/script/declare/breaks.h"
+#include "sim/script/sandbox/constants.h"
 
 /* What the user asked for on the command line; all borrowed for the call. */
 struct script_options {
@@ -67,7 +63,7 @@ struct script_outcome {
 };
 
 /* Loads the file, builds its world, runs it to the end and judges it by `expect`. The outcome is
- * valid whatever is returned, and is cleared by the caller. Errors: RP_ERR_NOMEM, nothing else:
+ * valid whatever is returned, and is cleared by the caller. Returns 0:
  * whatever is wrong with the scenario is told in the outcome. */
 RP_MUST_USE int script_run_file(const struct script_options *options,
                                 struct script_outcome *outcome_out);
@@ -76,21 +72,14 @@ void script_outcome_clear(struct script_outcome *outcome);
 struct json_t *script_arguments(const struct script_options *options);
 
 /* What the scenario declares, with its parameters set: the cluster, network and disks of a run that is
- * not made. Errors: RP_ERR_INVALID (`error_out` tells), RP_ERR_NOMEM; else the spec is the caller's. */
+ * not made. Errors: RP_ERR_INVALID (`error_out` tells); else the spec is the caller's. */
 struct sim_world_spec;
 RP_MUST_USE int script_read_spec(const struct script_options *options,
                                  struct sim_world_spec *spec_out, char error_out[SCRIPT_TEXT_MAX]);
 
 /* Is a set of SCRIPT_SET_CONFIG one that every scenario takes? Errors: RP_ERR_INVALID (`error_out` tells, without a
- * file), RP_ERR_NOMEM. */
+ * file). */
 RP_MUST_USE int script_check_config(const char *set, char error_out[SCRIPT_TEXT_MAX]);
-
-/* Releases under which a scenario must fail, each with its property: the key `breaks`. */
-struct script_breaks {
-    bool is_declared;
-    bool has[RP_RELEASE_COUNT];
-    enum sim_property properties[RP_RELEASE_COUNT]; /* of those that it has */
-};
 
 /* What a scenario says about itself, without a run: `list scenarios`, and unique names in a sweep. */
 struct script_about {
@@ -100,18 +89,8 @@ struct script_about {
     char *params_json; /* owned; the defaults */
     char error[SCRIPT_TEXT_MAX];
 };
-/* Errors: RP_ERR_INVALID (`error` tells, with file and line), RP_ERR_NOMEM. */
+/* Errors: RP_ERR_INVALID (`error` tells, with file and line). */
 RP_MUST_USE int script_read_about(const char *path, struct script_about *about_out);
 void script_about_clear(struct script_about *about);
-
-/* Bounds of a script, for `describe limits`. */
-#define SCRIPT_INSTRUCTIONS_MAX UINT64_C(50000000) /* without sleeping */
-#define SCRIPT_CALLS_MAX        10000              /* in each other */
-#define SCRIPT_MEMORY_BYTES_MAX (UINT64_C(256) << 20)
-#define SCRIPT_FILE_COUNT_MAX   1000000u
-#define SCRIPT_BODY_BYTES_MAX   (UINT64_C(1) << 40) /* of a file: whoever gets it hashes it */
-#define SCRIPT_NODE_COUNT_MAX   SIM_NODE_COUNT_MAX
-#define SCRIPT_NAME_BYTES_MAX   100u /* of a node or a cluster: addresses are made of them */
-#define SCRIPT_STRING_BYTES_MAX (UINT64_C(64) << 20) /* one string made by the library */
 
 #endif

@@ -1,19 +1,30 @@
 #!/bin/sh
-# docs/scenario-api.md and the program agree: the page explains each call of the scenario API and no other, and
-# its examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
+# Checks the manual of the scenario API: the generated files are current, docs/scenario-api.md names only calls that
+# exist, and its examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 page=$sources/docs/scenario-api.md
 
-# sim.shrink_record keeps this table complete.
-sed -n 's/^    {"\([a-z.]*\)", "\([a-z0-9_]*\)", SCRIPT_CALL_.*/\1:\2/p' "$sources/sim/script/script_call_kinds.c" |
-    sort -u >calls.txt
-[ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"
-grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' "$page" | sort -u >told.txt
-cmp -s calls.txt told.txt || fail "docs/scenario-api.md (>) tells of other calls than there are (<): $(diff calls.txt told.txt)"
+# check_generated OPTION FILE
+check_generated()
+{
+    "$program" list calls "$1" | cmp -s - "$sources/$2" || fail "$2 is out of date: replisim list calls $1 >$2"
+}
+check_generated --markdown docs/calls.md
+check_generated --lua docs/types/replisim.lua
+run list calls --markdown --lua
+expect 2 'either --markdown or --lua' "two forms of the calls"
+run list faults --lua
+expect 2 'is for calls' "definitions of another topic"
 
-# An example is a whole scenario or a part of a story, which speaks of the nodes that the page names.
+"$program" list calls | cut -d ' ' -f 1 | sort >calls.txt
+[ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"
+[ -z "$(uniq -d calls.txt)" ] || fail "calls are declared twice: $(uniq -d calls.txt)"
+grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' "$page" | sort -u | comm -13 calls.txt - >unknown.txt
+[ ! -s unknown.txt ] || fail "docs/scenario-api.md names calls that do not exist: $(cat unknown.txt)"
+
+# An example is either a whole scenario, or a part of a `run` function that uses the variables of the page.
 mkdir examples
 awk '
     /^## / { section = $2 }

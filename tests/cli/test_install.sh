@@ -48,6 +48,7 @@ expect 0 '' "an installed scenario by its path in the manual"
 
 # No installed page links to a file that is missing.
 [ -s "$prefix/share/doc/replisim/deploy/statefulset.yaml" ] || fail "docs/deploy is not installed"
+[ -s "$prefix/share/replisim/types/replisim.lua" ] || fail "the definitions for editors are not installed"
 find "$prefix" -name '*.md' | while read -r page; do
     grep -o '](\([A-Za-z0-9._/-]*\)[)#]' "$page" | sed 's/^..//;s/.$//' | while read -r link; do
         [ -e "$(dirname "$page")/$link" ] || echo "$page: $link"

@@ -2,35 +2,27 @@
  * release and consensus. Whatever a scenario does, its run passes, fails or ends with an error that
  * names the file; it never breaks the program, hangs or leaks, and it is the same when run again.
  *
- * Which calls there are is asked of the binding itself, so new ones are called too; SHAPES says what
- * those that it names are fond of. */
+ * The calls, their options and the types of both come from the rows that declare them (sim/script/api.h). */
 #include <stdio.h>
 
-#include "fault/disk.h"
 #include "protocol/wire/message_table.h"
+#include "sim/script/api.h"
 #include "sim/script/script.h"
-#include "sim/script/scheduler/script_story.h"
 #include "tests/fuzz/input.h"
 
 #define TEXT_BYTES_MAX  32768
 #define STATEMENT_MAX   24
 #define DEPTH_MAX       3
-#define METHOD_MAX      256
 #define HANDLE_COUNT    6
 #define USUAL_BYTES_MAX 48
 #define ERROR_NAME      "fuzz.lua"
 #define ROWS(table)     (sizeof(table) / sizeof(table)[0])
 #define PICK(words)     put(story, (words)[fuzz_below(story->input, ROWS(words))])
 
-struct method {
-    const char *object, *name;
-};
-
 struct story {
     struct fuzz_input *input;
     size_t statement_count;
-    struct method methods[METHOD_MAX];
-    size_t method_count, length_bytes;
+    size_t call_count, length_bytes;
     char text[TEXT_BYTES_MAX];
 };
 
@@ -59,7 +51,7 @@ static const char *const durations[] = {
 static const char *const signed_durations[] = {"'-5s'", "'6m'", "'-10m..10m'", "-1", "'1h'", "0"};
 static const char *const sizes[] = {"'1KiB'",         "0",      "1",     "'64KiB'",
                                     "'1KiB..100KiB'", "4096.0", "'10kB'"};
-static const char *const counts[] = {"1", "2", "3.0", "'1..4'", "'3..3'", "0", "7"};
+static const char *const counts[] = {"1", "2", "3.0", "'1..4'", "'3..3'", "0", "7", "'50%'"};
 static const char *const chances[] = {"0", "1", "0.5", "1e-9", "0.999"};
 static const char *const rates[] = {"'1Gbit/s'", "'1MiB/s'", "'8bit/s'", "100000"};
 static const char *const paths[] = {
@@ -75,16 +67,21 @@ static const char *const node_lists[] = {"'all'", "{w, r}",          "c:nodes()"
 static const char *const texts[] = {"'db'",       "'x'",    "''",    "'a\\0b'",
                                     "'reader-1'", "'zone'", "'name'"};
 static const char *const booleans[] = {"true", "false"};
-static const char *const patterns[] = {"'.'", "'%'", "{'db/a.parquet'}", "P", "'(a*)*b'",
-                                       "{1}", "'[a'"};
 static const char *const bytes[] = {"'abc'", "'\\0\\0\\0\\1\\x20'", "('x'):rep(2000)", "''",
                                     "'\\xff\\xff\\xff\\xff'"};
 static const char *const conditions[] = {"true", "false", "nil", "1", "r:up()", "c:now() > 1"};
-static const char *const lists[] = {"{1, 2, 3}", "P", "c:nodes()", "{'a'}", "LEN", "CYC"};
-
-static const char *const probes[] = {"{}", "false", "{periodSeconds = 1, failureThreshold = 1}",
-                                     "{path = '/healthz', initialDelaySeconds = 2}"};
-static const char *const budgets[] = {"{minAvailable = '50%'}", "{maxUnavailable = 0}", "false"};
+static const char *const lists[] = {"{1, 2, 3}",
+                                    "P",
+                                    "c:nodes()",
+                                    "{'a'}",
+                                    "LEN",
+                                    "CYC",
+                                    "'.'",
+                                    "'%'",
+                                    "'(a*)*b'",
+                                    "'[a'",
+                                    "{'db/a.parquet'}",
+                                    "{'pause', 'partition'}"};
 
 static const char *const strange[] = {
     "nil",
@@ -145,33 +142,6 @@ static void put_strange(struct story *story)
     PICK(strange);
 }
 
-static const char *const hostile_kinds[] = {
-    "corrupt-body",
-    "self-consistent-forgery",
-    "short-body",
-    "long-body",
-    "wrong-hash",
-    "wrong-size",
-    "negative-size",
-    "huge-size",
-    "wrong-offset",
-    "stall",
-    "slow-drip",
-    "garbage-frame",
-    "huge-frame",
-    "zero-frame",
-    "wrong-type",
-    "malformed-json",
-    "not-found-lie",
-    "manifest-lie",
-    "auth-lie",
-    "bad-offset-lie",
-    "legacy-error-near-miss",
-    "close-early",
-    "reset",
-    "never-ack",
-    "no-such",
-};
 static const char *const releases[] = {"current", "arc", "phase3", "phase2", "arc-26.09"};
 static const char *const command_types[] = {
     "RegisterFile",  "UpdateFile",   "DeleteFile",      "BatchFileOps",
@@ -199,10 +169,6 @@ static const char *const message_types[] = {
     "InstallSnapshot",
     "NoSuch",
 };
-static const char *const roles[] = {"reader", "writer", "compactor", "king"};
-static const char *const choices[] = {"new",        "stable", "lost",    "keep",    "flip",
-                                      "truncate",   "zero",   "swap",    "connect", "garbage",
-                                      "slow-frame", "reset",  "refused", "fetches", "commands"};
 
 static void put_quoted(struct story *story, const char *const *words, size_t count)
 {
@@ -242,205 +208,107 @@ static void put_fields(struct story *story, bool is_command)
                    : "}");
 }
 
-/* One of a kind: see SHAPES. */
-static void put_kind(struct story *story, char kind, int depth)
+static void put_type(struct story *story, enum script_type type, int depth)
 {
-    switch (kind) {
-    case 'd': PICK(durations); break;
-    case 'j': PICK(signed_durations); break;
-    case 's': PICK(sizes); break;
-    case 'c': PICK(counts); break;
-    case '%': PICK(chances); break;
-    case 'g': PICK(rates); break;
-    case 'p': PICK(paths); break;
-    case 'n': PICK(nodes); break;
-    case 'N': PICK(node_lists); break;
-    case 't': PICK(texts); break;
-    case 'b': PICK(booleans); break;
-    case 'm': PICK(patterns); break;
-    case 'y': PICK(bytes); break;
-    case 'q': PICK(conditions); break;
-    case 'l': PICK(lists); break;
-    case 'h': put_quoted(story, hostile_kinds, ROWS(hostile_kinds)); break;
-    case 'r': put_quoted(story, releases, ROWS(releases)); break;
-    case 'o': put_quoted(story, roles, ROWS(roles)); break;
-    case 'w': put_quoted(story, choices, ROWS(choices)); break;
-    case 'T': put_quoted(story, message_types, ROWS(message_types)); break;
-    case 'C': put_fields(story, true); break;
-    case 'M': put_fields(story, false); break;
-    case 'f': put_function(story, depth); break;
-    case 'P': PICK(probes); break;
-    case 'B': PICK(budgets); break;
-    case 'k': put(story, "CAP"); break;
-    case 'K': put(story, "{replication_pull_workers = 1, query_gate_on_catchup = true}"); break;
-    default: put_strange(story); break;
+    switch (type) {
+    case SCRIPT_DURATION:
+    case SCRIPT_DURATION_RANGE:
+    case SCRIPT_INTERVAL: PICK(durations); break;
+    case SCRIPT_SIGNED_DURATION: PICK(signed_durations); break;
+    case SCRIPT_SIZE:
+    case SCRIPT_FILE_SIZE: PICK(sizes); break;
+    case SCRIPT_COUNT:
+    case SCRIPT_DRAWN_COUNT:
+    case SCRIPT_NUMBER: PICK(counts); break;
+    case SCRIPT_CHANCE: PICK(chances); break;
+    case SCRIPT_RATE: PICK(rates); break;
+    case SCRIPT_PATH: PICK(paths); break;
+    case SCRIPT_NODE: PICK(nodes); break;
+    case SCRIPT_NODES: PICK(node_lists); break;
+    case SCRIPT_WORD:
+    case SCRIPT_EITHER:
+    case SCRIPT_CHOICE:
+    case SCRIPT_TEXT:
+    case SCRIPT_NAME: PICK(texts); break;
+    case SCRIPT_FLAG: PICK(booleans); break;
+    case SCRIPT_ANY: PICK(conditions); break;
+    case SCRIPT_TABLE:
+    case SCRIPT_LIST: PICK(lists); break;
+    case SCRIPT_RELEASE: put_quoted(story, releases, ROWS(releases)); break;
+    case SCRIPT_MESSAGE_TYPE: put_quoted(story, message_types, ROWS(message_types)); break;
+    case SCRIPT_COMMAND: put_fields(story, true); break;
+    case SCRIPT_MESSAGE:
+        fuzz_below(story->input, 8) == 7 ? PICK(bytes) : put_fields(story, false);
+        break;
+    case SCRIPT_FUNCTION: put_function(story, depth); break;
+    case SCRIPT_CAPTURE: put(story, "CAP"); break;
+    case SCRIPT_CONFIG:
+        put(story, "{replication_pull_workers = 1, query_gate_on_catchup = true}");
+        break;
     }
 }
 
 /* ---- Calls --------------------------------------------------------------------------------------- */
 
-#define LETTER_FLAG     "b"
-#define LETTER_CHANCE   "%"
-#define LETTER_DURATION "d"
-#define LETTER_PERIOD   "d"
-#define LETTER_SIZE     "s"
-
-#define DISK_KEY(name, key, value, member, about, explanation, example) key ":" LETTER_##value " "
-
-#define CONTROLLER_KEYS                                                                            \
-    "replicas:c minReadySeconds:d terminationGracePeriodSeconds:d preStop:d startupProbe:P "       \
-    "readinessProbe:P livenessProbe:P podDisruptionBudget:B release:r config:K crash_after:d "
-
-/* Arguments by kind, a letter each; options as {key:kind ...}. */
-static const struct {
-    const char *object, *name, *arguments;
-} SHAPES[] = {
-    {"c", "sleep", "d"},
-    {"c", "go", "f"},
-    {"c", "at", "df"},
-    {"c", "every", "df"},
-    {"c", "wait", "fdt"},
-    {"c", "settle", "d"},
-    {"c", "always", "tf{every:d}"},
-    {"c", "eventually", "tfd"},
-    {"c", "check", "qt"},
-    {"c", "sometimes", "tq"},
-    {"c", "warn", "t{first:b}"},
-    {"c", "metric", "tc"},
-    {"c", "window", "t"},
-    {"c", "node", "n"},
-    {"c", "nodes", "{role:o up:b zone:t release:r}"},
-    {"c", "add", "{role:o id:t volume:w release:r config:K zone:t capacity:s}"},
-    {"c", "flush", "{files:c bytes:s every:d database:t measurement:t path:p sparse:b from:t}"},
-    {"c", "delete", "p"},
-    {"c", "compact", "{inputs:c}"},
-    {"c", "events", "n"},
-    {"c", "rotate",
-     "{nodes:N max_unavailable:c grace:d identity:w volume:w start_delay:d ready_timeout:d "
-     "release:r config:K}"},
-    {"c", "snapshot", "n"},
-    {"c", "transfer_leader", "n"},
-    {"c", "reconcile", "n{act:b}"},
-    {"c", "cluster", "{name:t share_secret:b writers:c readers:c release:r}"},
-    {"c", "attacker", "{on_path:N member:n}"},
-    {"c", "nemesis", "{faults:l every:d heal:d until_:d max_down:c}"},
-    {"n", "stop", "{grace:d volume:w}"},
-    {"n", "kill", "{host:b}"},
-    {"n", "start", "{release:r config:K force_new_cluster:b}"},
-    {"n", "restart", "{down:d grace:d release:r config:K force_new_cluster:b}"},
-    {"n", "pause", "d"},
-    {"n", "replace", "{identity:w volume:w grace:d address:w release:r config:K start_delay:d}"},
-    {"n", "clock", "{skew:j drift_ppm:j jump:j}"},
-    {"n", "has", "p"},
-    {"n", "sha256", "p"},
-    {"n", "propose", "C"},
-    {"n", "query", "{prefix:p}"},
-    {"n", "disk", "{" FAULT_DISK_TABLE(DISK_KEY) "}"},
-    {"n", "resize", "s"},
-    {"n", "snapshot_volume", "t"},
-    {"n", "restore_volume", "t{from:n}"},
-    {"n", "hostile", "{kind:h p:% for_:d paths:m after_bytes:s}"},
-    {"n", "corrupt", "p{kind:w}"},
-    {"n", "corrupt_snapshot", "{kind:w incoming:b}"},
-    {"n", "remove", "p"},
-    {"n", "put", "ps"},
-    {"n", "flush",
-     "{files:c bytes:s every:d database:t measurement:t path:p sparse:b request_id:c}"},
-    {"n", "rewrite", "p{bytes:s}"},
-    {"n", "stop_at", "{event:c}"},
-    {"n", "kill_at", "{event:c}"},
-    {"c", "statefulset", "{name:t role:o nodes:N machines:l " CONTROLLER_KEYS "}"},
-    {"c", "deployment", "{name:t role:o nodes:N machines:l " CONTROLLER_KEYS "}"},
-    {"c", "controller", "t"},
-    {"c", "machine", "n"},
-    {"n", "delete_pod", "{grace:d force:b}"},
-    {"n", "evict", "{grace:d for_:d}"},
-    {"set", "rollout", "{wait:b timeout:d " CONTROLLER_KEYS "}"},
-    {"set", "patch", "{" CONTROLLER_KEYS "}"},
-    {"set", "undo", "{wait:b timeout:d}"},
-    {"set", "scale", "c{wait:b timeout:d}"},
-    {"set", "wait", "d"},
-    {"set", "pod", "c"},
-    {"m", "drain", "{wait:b timeout:d}"},
-    {"m", "power_off", "{for_:d}"},
-    {"m", "disconnect", "{for_:d peers:b}"},
-    {"c.net", "partition", "NN{oneway:b for_:d}"},
-    {"c.net", "isolate", "n{for_:d}"},
-    {"c.net", "link",
-     "NN{latency:d jitter:d loss:% bandwidth:g reset:% corrupt:% duplicate:% reorder:% stall:d "
-     "oneway:b}"},
-    {"c.net", "firewall", "NN{idle:d action:w for_:d}"},
-    {"c.net", "late", "NNd"},
-    {"c.net", "segment", "NN{sizes:l coalesce:b}"},
-    {"c.net", "refuse", "n"},
-    {"c.net", "blackhole", "n"},
-    {"c.net", "reuse_handles", "b"},
-    {"c.net", "stale_dns", "d{reuse:b}"},
-    {"c.rng", "int", "cc"},
-    {"c.rng", "chance", "%"},
-    {"c.rng", "pick", "l"},
-    {"c.rng", "shuffle", "l"},
-    {"c.rng", "duration", "d"},
-    {"a", "send", "nM"},
-    {"a", "capture", "{type:T from:n to:n}"},
-    {"a", "replay", "k{to:n after:d fields:l}"},
-    {"a", "tamper", "{type:T from:n to:n fields:l match:f for_:d p:%}"},
-    {"a", "drop", "{type:T from:n to:n match:f for_:d p:%}"},
-    {"a", "flood", "n{connections:c rate:c kind:w for_:d}"},
-};
-
-static const char *shape_of(const struct method *method)
-{
-    for (size_t row = 0; row < ROWS(SHAPES); row += 1) {
-        if (strcmp(SHAPES[row].object, method->object) == 0 &&
-            strcmp(SHAPES[row].name, method->name) == 0) {
-            return SHAPES[row].arguments;
-        }
-    }
-    return "";
-}
+static void put_options(struct story *story, const struct script_option *options, unsigned variant,
+                        int depth);
 
 /* One in eight is something else. */
-static void put_value(struct story *story, char kind, int depth)
+static void put_value(struct story *story, const struct script_option *option, int depth)
 {
-    if (fuzz_below(story->input, 8) == 7) {
+    const size_t form = fuzz_below(story->input, 8);
+    size_t word_count = 0;
+    while (option->words != NULL && option->words[word_count] != NULL) {
+        word_count += 1;
+    }
+    if (form == 7) {
         put_strange(story);
+    } else if (form == 6 && option->may_be_false) {
+        put(story, "false");
+    } else if (word_count > 0) {
+        put_quoted(story, option->words, word_count);
+    } else if (option->options != NULL) {
+        put_options(story, option->options, 0, depth);
     } else {
-        put_kind(story, kind, depth);
+        put_type(story, option->type, depth);
     }
 }
 
-/* Behind the brace; some of the keys. Returns what follows the closing one. */
-static const char *put_options(struct story *story, const char *shape, int depth)
+/* Writes a table with a third of the keys, and usually with those that are required. */
+static void put_options(struct story *story, const struct script_option *options, unsigned variant,
+                        int depth)
 {
     put(story, "{");
-    while (*shape != '}' && *shape != '\0') {
-        size_t length = strcspn(shape, ":");
-        if (fuzz_below(story->input, 3) == 0) {
-            char key[40];
-            (void)snprintf(key, sizeof key, "%.*s = ", (int)length, shape);
-            put(story, key);
-            put_value(story, shape[length + 1], depth);
+    for (const struct script_option *option = options; option->key != NULL; option += 1) {
+        const bool is_required = option->is_required || option->if_missing != NULL;
+        if (script_option_applies(option, variant) && is_room(story) &&
+            (is_required ? fuzz_below(story->input, 8) != 7 : fuzz_below(story->input, 3) == 1)) {
+            put(story, option->key);
+            put(story, " = ");
+            put_value(story, option, depth);
             put(story, ", ");
         }
-        shape += length + 2;
-        shape += *shape == ' ';
     }
     put(story, fuzz_below(story->input, 16) == 15 ? "no_such = 1}" : "}");
-    return *shape == '\0' ? shape : shape + 1;
 }
 
-static void put_arguments(struct story *story, const char *comma, const char *shape, int depth)
+static void put_arguments(struct story *story, const char *comma, const struct script_call *call,
+                          int depth)
 {
-    while (*shape != '\0' && fuzz_below(story->input, 12) != 11) {
+    bool is_cut_short = false;
+    for (size_t row = 0; row < SCRIPT_PARAMETER_MAX && call->parameters[row].name != NULL;
+         row += 1) {
+        is_cut_short = is_cut_short || fuzz_below(story->input, 12) == 11;
+        if (!is_cut_short) {
+            put(story, comma);
+            comma = ", ";
+            put_value(story, &(struct script_option){.type = call->parameters[row].type}, depth);
+        }
+    }
+    if (call->options != NULL && !is_cut_short && fuzz_below(story->input, 12) != 11) {
         put(story, comma);
         comma = ", ";
-        if (*shape != '{') {
-            put_value(story, *shape, depth);
-            shape += 1;
-        } else {
-            shape = put_options(story, shape + 1, depth);
-        }
+        put_options(story, call->options, call->variant, depth);
     }
     if (fuzz_below(story->input, 16) == 15) {
         put(story, comma);
@@ -467,21 +335,16 @@ static void put_receiver(struct story *story, const char *object)
 
 static void put_call(struct story *story, int depth)
 {
-    const struct method *method = &story->methods[fuzz_byte(story->input) % story->method_count];
-    size_t form = fuzz_below(story->input, 16);
-    if (form == 15) { /* the method of one on another */
-        put_receiver(story, method->object);
-        put(story, ".");
-        put(story, method->name);
-        put(story, "(");
+    const struct script_call *call = script_call_at(fuzz_byte(story->input) % story->call_count);
+    const bool has_other_receiver = fuzz_below(story->input, 16) == 15;
+    put_receiver(story, script_call_variable(call));
+    put(story, has_other_receiver ? "." : ":");
+    put(story, script_call_method(call));
+    put(story, "(");
+    if (has_other_receiver) {
         put_strange(story);
-    } else {
-        put_receiver(story, method->object);
-        put(story, ":");
-        put(story, method->name);
-        put(story, "(");
     }
-    put_arguments(story, form == 15 ? ", " : "", shape_of(method), depth);
+    put_arguments(story, has_other_receiver ? ", " : "", call, depth);
     put(story, ")");
 }
 
@@ -684,20 +547,11 @@ static void put_head(struct story *story)
                "  return S end\n");
 }
 
-static void find_methods(struct story *story)
-{
-    const struct script_method_table *table = script_method_tables;
-    for (; table->object != NULL; table += 1) {
-        for (const luaL_Reg *row = table->methods; row->name != NULL; row += 1) {
-            RP_ASSERT(story->method_count < METHOD_MAX);
-            story->methods[story->method_count++] = (struct method){table->object, row->name};
-        }
-    }
-}
-
 static void write_story(struct story *story)
 {
-    find_methods(story);
+    while (script_call_at(story->call_count) != NULL) {
+        story->call_count += 1;
+    }
     put_head(story);
     while (fuzz_left(story->input) > 0 && story->statement_count < STATEMENT_MAX &&
            is_room(story)) {

@@ -10,10 +10,11 @@
 #include "sim/cli/commands/describe.h"
 #include "sim/cli/views/view.h"
 #include "sim/result/property.h"
+#include "sim/script/api.h"
 #include "sim/script/script.h"
 
 static struct cli_words arguments;
-static bool is_markdown;
+static bool is_markdown, is_lua;
 
 static json_t *scenario_json(const char *path, const struct script_about *about)
 {
@@ -164,6 +165,16 @@ static int list_releases(void)
     return CLI_EXIT_PASS;
 }
 
+static int list_calls(void)
+{
+    if (arguments.count > 1 || (is_markdown && is_lua)) {
+        return cli_error("replisim list calls: takes either --markdown or --lua, and nothing else");
+    }
+    const char *view = is_lua ? "calls.definitions" : is_markdown ? "calls.markdown" : "calls.list";
+    cli_view(stdout, view, script_api_json());
+    return CLI_EXIT_PASS;
+}
+
 static const struct {
     const char *name;
     int (*list)(void);
@@ -207,6 +218,12 @@ static int list_topic(const char *name)
 
 static int list_command(void)
 {
+    if (arguments.count > 0 && strcmp(arguments.items[0], "calls") == 0) {
+        return list_calls();
+    }
+    if (is_lua) {
+        return cli_error("replisim list: --lua is for calls");
+    }
     if (arguments.count > 0) {
         return list_topic(arguments.items[0]);
     }
@@ -224,11 +241,14 @@ static const struct cli_option option_rows[] = {
     {"config", .help = "configuration keys of a node, with their defaults"},
     {"releases", .help = "the releases that a node can run as"},
     {"codes", .help = "codes of a refused fetch"},
-    {.prose = "Without a topic all of them are listed.\n\n"
+    {"calls", .help = "the calls that a scenario can make"},
+    {.prose = "Without a topic all of them are listed, except the calls.\n\n"
               "options:\n"},
     {"--markdown", .flag = &is_markdown,
      .help = "prints the scenarios of one folder as a page with tables, and which property\n"
-             "each older release violates there"},
+             "each older release violates there; with `calls`, prints their reference page"},
+    {"--lua", .flag = &is_lua,
+     .help = "prints the calls as definitions for the Lua language server"},
     {0},
 };
 
@@ -236,7 +256,8 @@ const struct cli_command cli_list_command = {
     .name = "list",
     .summary = "lists scenarios, faults, properties, configuration keys, releases, codes",
     .usage = "[TOPIC]\n"
-             "scenarios [PATH...] [--markdown]",
+             "scenarios [PATH...] [--markdown]\n"
+             "calls [--markdown|--lua]",
     .prose =
         "Lists what there is, with one line for each item; `replisim describe NAME` explains one of them.\n",
     .options = option_rows,

@@ -1,9 +1,6 @@
 /* c:attacker: somebody at a place of its own in the network, who may dial, speak any bytes, repeat what it
  * saw pass and, as a member, sign (docs/scenario-api.md, attackers). */
 #include "sim/script/attacker/script_attacker.h"
-#include "sim/base/alloc.h"
-
-#include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
@@ -12,10 +9,9 @@
 #include "sim/attack/flood.h"
 #include "sim/script/attacker/script_message.h"
 #include "sim/script/attacker/script_raft.h"
+#include "sim/script/calls/calls.h"
 
 #define REPLY_TIMEOUT_NS (30 * RP_NS_PER_S)
-
-#define EXCHANGE_TYPE "attacker.exchange"
 
 /* ---- One exchange: dial, send, take the reply ----------------------------------------------------- */
 
@@ -38,24 +34,13 @@ struct exchange {
     sim_event deadline;
 };
 
-static void free_exchange(struct exchange *exchange)
+static int collect_exchange(lua_State *lua)
 {
+    struct exchange *exchange = lua_touserdata(lua, 1);
     rp_frame_reader_clear(&exchange->reader);
     rp_buffer_clear(&exchange->payload);
     rp_block_release(exchange->request);
-    exchange->request = NULL;
-}
-
-static int collect_exchange(lua_State *lua)
-{
-    free_exchange(lua_touserdata(lua, 1));
     return 0;
-}
-
-static void set_text(lua_State *lua, const char *key, const char *text)
-{
-    lua_pushstring(lua, text);
-    lua_setfield(lua, -2, key);
 }
 
 /* The reply is on top of the stack. A join response says success or not; what has no status of its
@@ -68,9 +53,9 @@ static void set_status(lua_State *lua, int fields, uint8_t type)
     bool has_status = !lua_isnil(lua, -1);
     lua_pop(lua, 2);
     if (type == RP_MSG_JOIN_RESPONSE) {
-        set_text(lua, "status", is_success ? "ok" : "error");
+        script_set_text(lua, "status", is_success ? "ok" : "error");
     } else if (!has_status) {
-        set_text(lua, "status", rp_message_type_name(type));
+        script_set_text(lua, "status", rp_message_type_name(type));
     }
 }
 
@@ -91,11 +76,10 @@ static int push_reply(lua_State *lua)
         lua_setfield(lua, -2, copied[key]);
     }
     set_status(lua, fields, exchange->type);
-    set_text(lua, "type", rp_message_type_name(exchange->type));
+    script_set_text(lua, "type", rp_message_type_name(exchange->type));
     lua_pushvalue(lua, fields);
     lua_setfield(lua, -2, "fields");
-    lua_pushinteger(lua, (lua_Integer)exchange->body_bytes);
-    lua_setfield(lua, -2, "body_bytes");
+    script_set_integer(lua, "body_bytes", exchange->body_bytes);
     return 1;
 }
 
@@ -110,15 +94,7 @@ static void end_exchange(struct exchange *exchange)
     sim_world_cancel(script->world, exchange->deadline);
     sim_net_detach(exchange->endpoint, SIM_NET_PROCESS_ENDED);
     exchange->endpoint = NULL;
-    if (!script_story_is_dropped(script)) {
-        lua_pushcfunction(script->lua, push_reply);
-        lua_pushlightuserdata(script->lua, exchange);
-        if (script_call(script, 1, 1)) {
-            script_task_wake(exchange->task, true);
-        } else {
-            script_story_fail(script);
-        }
-    }
+    script_task_complete(exchange->task, push_reply, exchange);
     luaL_unref(script->lua, LUA_REGISTRYINDEX, exchange->reference);
 }
 
@@ -204,42 +180,7 @@ static void on_ended(void *context, rp_conn conn, int error)
 
 struct script_attacker *script_take_attacker(lua_State *lua)
 {
-    return luaL_checkudata(lua, 1, SCRIPT_ATTACKER_TYPE);
-}
-
-sim_site script_take_site(lua_State *lua, int options, const char *key)
-{
-    sim_site site = SIM_SITE_NONE;
-    if (script_get(lua, options, key)) {
-        site = sim_pod_site(script_take_node(lua, -1, key));
-    }
-    lua_pop(lua, 1);
-    return site;
-}
-
-static int return_reply(lua_State *lua, int status, lua_KContext context)
-{
-    (void)lua;
-    (void)status;
-    (void)context;
-    return 1;
-}
-
-static struct exchange *new_exchange(lua_State *lua, struct script_task *task)
-{
-    struct exchange *exchange = lua_newuserdatauv(lua, sizeof *exchange, 0);
-    memset(exchange, 0, sizeof *exchange);
-    exchange->script = script_of(lua);
-    exchange->task = task;
-    rp_frame_reader_init(&exchange->reader, sim_libc_alloc());
-    rp_buffer_init(&exchange->payload, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
-    if (luaL_newmetatable(lua, EXCHANGE_TYPE)) {
-        lua_pushcfunction(lua, collect_exchange);
-        lua_setfield(lua, -2, "__gc");
-    }
-    lua_setmetatable(lua, -2);
-    exchange->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
-    return exchange;
+    return luaL_checkudata(lua, 1, script_objects[SCRIPT_OBJECT_ATTACKER].type);
 }
 
 /* Sends the bytes to the node and waits for what comes back. */
@@ -249,16 +190,19 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     static const struct rp_net_events handlers = {NULL,        on_accepted, on_connected,
                                                   on_received, on_writable, on_ended};
     struct script *script = script_of(lua);
-    struct script_task *task = script_running_task(lua, "a:send");
-    struct exchange *exchange = new_exchange(lua, task);
+    struct exchange *exchange = script_push_block(lua, sizeof *exchange, collect_exchange);
+    exchange->script = script;
+    exchange->task = script_running_task(lua);
+    exchange->task->call = "a:send"; /* also for a:replay */
+    rp_frame_reader_init(&exchange->reader, sim_libc_alloc());
+    rp_buffer_init(&exchange->payload, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
+    exchange->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     uint8_t *copy = NULL;
-    if (rp_block_new(sim_libc_alloc(), bytes.length_bytes, &exchange->request, &copy) != 0 ||
-        sim_attacker_attach(attacker->self, &exchange->endpoint) != 0) {
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &exchange->request, &copy));
+    if (sim_attacker_attach(attacker->self, &exchange->endpoint) != 0) {
         return luaL_error(lua, "a:send: out of memory");
     }
-    if (bytes.length_bytes > 0) {
-        memcpy(copy, bytes.bytes, bytes.length_bytes);
-    }
+    (void)rp_view_place(&copy, bytes);
     struct rp_net_events events = handlers;
     events.context = exchange;
     sim_endpoint_events(exchange->endpoint, &events);
@@ -269,7 +213,7 @@ static int begin_exchange(lua_State *lua, struct script_attacker *attacker, stru
     if (port->dial(port->state, sim_pod_address(pod), &exchange->conn) != 0) {
         end_exchange(exchange);
     }
-    return script_yield(lua, task, 0, return_reply);
+    return script_yield(lua, 0, NULL);
 }
 
 /* ---- Messages -------------------------------------------------------------------------------------- */
@@ -281,26 +225,10 @@ static uint8_t push_fields(lua_State *lua, const char *name, int fields, const c
     if (!script_message_type(name, &type)) {
         (void)script_refuse_message_type(lua, what, name);
     }
-    fields = lua_absindex(lua, fields);
-    lua_newtable(lua);
-    script_push_merged(lua, lua_gettop(lua), fields);
+    script_push_merged(lua, fields, fields);
     lua_pushnil(lua);
     lua_setfield(lua, -2, "type");
     return type;
-}
-
-/* Pushes the frame of that type with the fields of the table, without `type`. */
-static void push_named(lua_State *lua, const char *name, int fields, const char *what)
-{
-    uint8_t type = push_fields(lua, name, fields, what);
-    script_push_frame(lua, type, lua_gettop(lua), what);
-}
-
-static bool is_given(lua_State *lua, int fields, const char *key)
-{
-    bool is_there = script_get(lua, fields, key);
-    lua_pop(lua, 1);
-    return is_there;
 }
 
 /* Pushes the frame of a fetch or a forwarded command, with those parts of its proof that the table leaves out. */
@@ -310,23 +238,24 @@ static void push_signed(lua_State *lua, struct sim_attacker *attacker, struct si
     struct rp_message message;
     struct sim_proof_texts texts;
     script_take_message(lua, type, fields, "a:send", &message);
+    luaL_checkstack(lua, LUA_MINSTACK, "a:send");
     struct sim_proof_fields proof = sim_proof_fields_of(&message);
     struct rp_view given_hmac = *proof.hmac;
     struct rp_view given_bound_hmac = *proof.bound_hmac;
-    if (!is_given(lua, fields, "node_id")) {
+    if (!script_get(lua, fields, "node_id")) {
         *proof.node_id = sim_pod_goes_by(attacker->member);
     }
-    if (!is_given(lua, fields, "nonce")) {
+    if (!script_get(lua, fields, "nonce")) {
         *proof.nonce = sim_attacker_nonce(attacker, &texts);
     }
-    if (!is_given(lua, fields, "timestamp")) {
+    if (!script_get(lua, fields, "timestamp")) {
         *proof.timestamp = sim_pod_wall_s(attacker->member);
     }
     sim_attacker_sign(attacker, target, sim_pod_goes_by(target), &message, &texts);
-    if (is_given(lua, fields, "hmac")) {
+    if (script_get(lua, fields, "hmac")) {
         *proof.hmac = given_hmac;
     }
-    if (is_given(lua, fields, "bound_hmac")) {
+    if (script_get(lua, fields, "bound_hmac")) {
         *proof.bound_hmac = given_bound_hmac;
     }
     script_push_encoded(lua, &message, "a:send");
@@ -364,7 +293,7 @@ static int attacker_send(lua_State *lua)
 {
     enum rp_raft_kind kind = RP_RAFT_VOTE;
     struct script_attacker *attacker = script_take_attacker(lua);
-    (void)script_running_task(lua, "a:send");
+    script_check_sleep(lua);
     struct sim_pod *pod = script_take_node(lua, 2, "a:send");
     lua_settop(lua, 3);
     if (lua_istable(lua, 3)) {
@@ -381,9 +310,7 @@ static int attacker_send(lua_State *lua)
         }
         lua_pushvalue(lua, 3);
     }
-    size_t length_bytes = 0;
-    const char *bytes = lua_tolstring(lua, -1, &length_bytes);
-    return begin_exchange(lua, attacker, pod, rp_view_make(bytes, length_bytes));
+    return begin_exchange(lua, attacker, pod, script_view(lua, -1));
 }
 
 /* ---- Replay ---------------------------------------------------------------------------------------- */
@@ -410,7 +337,8 @@ static void push_changed(lua_State *lua, int changes)
         fields = lua_gettop(lua);
     }
     script_push_merged(lua, fields, changes);
-    push_named(lua, name, lua_gettop(lua), "a:replay: fields");
+    type = push_fields(lua, name, -1, "a:replay: fields");
+    script_push_frame(lua, type, -1, "a:replay: fields");
 }
 
 static bool is_raft_capture(lua_State *lua)
@@ -428,8 +356,7 @@ static int replay_now(lua_State *lua, int status, lua_KContext context)
     (void)status;
     (void)context;
     lua_settop(lua, 3);
-    const char *key = script_get(lua, 3, "to") ? "to" : NULL;
-    if (key == NULL) {
+    if (!script_get(lua, 3, "to")) {
         (void)script_get(lua, 2, "to");
     }
     struct sim_pod *pod = script_take_node(lua, -1, "a:replay: to");
@@ -443,40 +370,36 @@ static int replay_now(lua_State *lua, int status, lua_KContext context)
     } else if (!script_get(lua, 2, "bytes")) {
         return luaL_error(lua, "a:replay: the first argument is no capture");
     }
-    size_t length_bytes = 0;
-    const char *bytes = luaL_checklstring(lua, -1, &length_bytes);
-    return begin_exchange(lua, attacker, pod, rp_view_make(bytes, length_bytes));
+    return begin_exchange(lua, attacker, pod, script_view(lua, -1));
 }
+
+static const struct script_option replay_options[] = {
+    {"to", SCRIPT_NODE, .is_manual = true},
+    {"after", SCRIPT_DURATION, .to = SCRIPT_WHOLE(rp_time_ns)},
+    {"fields", SCRIPT_TABLE, .is_manual = true},
+    {0},
+};
 
 static int attacker_replay(lua_State *lua)
 {
-    static const char *const keys[] = {"to", "after", "fields", NULL};
-    struct script_task *task = script_running_task(lua, "a:replay");
+    rp_time_ns after_ns = RP_TIME_NEVER;
     (void)script_take_attacker(lua);
     luaL_checktype(lua, 2, LUA_TTABLE);
-    lua_settop(lua, 3);
-    if (!lua_isnil(lua, 3)) {
-        script_check_keys(lua, 3, "a:replay", keys);
-    }
-    if (!script_get(lua, 3, "after")) {
-        return replay_now(lua, LUA_OK, 0);
-    }
-    uint64_t after_ns = script_draw_duration(lua, -1, "a:replay: after");
-    return script_sleep(lua, task, after_ns, 0, replay_now);
+    script_read_options(lua, &after_ns);
+    return after_ns == RP_TIME_NEVER ? replay_now(lua, LUA_OK, 0)
+                                     : script_sleep(lua, after_ns, 0, replay_now);
 }
 
 /* ---- Ends ------------------------------------------------------------------------------------------- */
 
 static int attacker_stop(lua_State *lua)
 {
-    script_check_change(lua, "a:stop");
     struct script_attacker *attacker = script_take_attacker(lua);
     script_rules_stop(attacker);
     sim_flood_stop_all(attacker->self);
     return 0;
 }
 
-/* The story is over: nobody meddles any more. */
 void script_attackers_end(struct script *script)
 {
     struct script_attacker *attacker = script->attackers;
@@ -511,11 +434,10 @@ static sim_site take_end(lua_State *lua, struct script_attacker *attacker)
     return sim_pod_site(pods[0]);
 }
 
-static void take_path(lua_State *lua, int options, struct script_attacker *attacker)
+static void read_path(const struct script_value *value)
 {
-    if (!script_get(lua, options, "on_path")) {
-        return;
-    }
+    lua_State *lua = value->lua;
+    struct script_attacker *attacker = value->target;
     attacker->is_on_path = true;
     attacker->is_blind = sim_world_spec(script_world(lua))->cluster.is_tls;
     if (is_all(lua, -1)) {
@@ -534,34 +456,47 @@ static void take_path(lua_State *lua, int options, struct script_attacker *attac
     }
 }
 
-const luaL_Reg script_attacker_methods[] = {
-    {"send", attacker_send},        {"capture", script_attacker_capture},
-    {"replay", attacker_replay},    {"tamper", script_attacker_tamper},
-    {"drop", script_attacker_drop}, {"flood", script_attacker_flood},
-    {"stop", attacker_stop},        {NULL, NULL},
+static const struct script_option attacker_options[] = {
+    {"on_path", SCRIPT_NODES, .read = read_path, .pass = 1,
+     .annotation = "replisim.Nodes[]|\"all\""},
+    {"member", SCRIPT_NODE, .to = SCRIPT_MEMBER(struct script_attacker, handle.subject)},
+    {0},
 };
 
-void script_push_attacker(lua_State *lua, int options)
+static int cluster_attacker(lua_State *lua)
 {
-    static const char *const keys[] = {"on_path", "member", NULL};
     struct script *script = script_of(lua);
-    struct script_attacker fresh = {
-        .script = script, .left = SIM_SITE_NONE, .right = SIM_SITE_NONE};
-    if (!lua_isnil(lua, options)) {
-        script_check_keys(lua, options, "c:attacker", keys);
-    }
-    struct sim_pod *member =
-        script_get(lua, options, "member") ? script_take_node(lua, -1, "c:attacker: member") : NULL;
-    take_path(lua, options, &fresh);
-    fresh.self = sim_attacker_new(script_world(lua), member);
-    struct script_attacker *attacker = script_push_object_sized(
-        lua, SCRIPT_ATTACKER_TYPE, script_attacker_methods, sizeof *attacker);
-    *attacker = fresh;
+    struct script_attacker fresh = {{SCRIPT_OBJECT_ATTACKER, script_world(lua), NULL},
+                                    script,
+                                    .left = SIM_SITE_NONE,
+                                    .right = SIM_SITE_NONE};
+    script_read_options(lua, &fresh);
+    fresh.self = sim_attacker_new(fresh.handle.world, fresh.handle.subject);
+    fresh.handle.world = fresh.self->world;
+    fresh.next = script->attackers;
+    script->attackers = script_push_object(lua, fresh.handle, sizeof fresh);
+    *script->attackers = fresh;
     lua_pushvalue(lua, -1);
     (void)luaL_ref(lua, LUA_REGISTRYINDEX); /* it acts as long as the story lasts */
-    attacker->next = script->attackers;
-    script->attackers = attacker;
-    if (attacker->is_on_path) {
-        script_tap_begin(attacker);
+    if (fresh.is_on_path) {
+        script_tap_begin(script->attackers);
     }
+    return 1;
 }
+
+#define REPLY                                                                                      \
+    "{ type: string, fields: table, status: string, code: string?, error: string?, sha256: "       \
+    "string?, size_bytes: integer?, body_bytes: integer }?"
+const struct script_call script_attacker_calls[] = {
+    SCRIPT_CALL("c:attacker", cluster_attacker, FAULT, CHANGES, "Creates an attacker.",
+                .options = attacker_options, .result = "replisim.Attacker"),
+    SCRIPT_CALL("a:send", attacker_send, FAULT, UNGUARDED,
+                "Sends a message or bytes, and returns the reply.",
+                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}, {"message", SCRIPT_MESSAGE}),
+                .result = REPLY),
+    SCRIPT_CALL("a:replay", attacker_replay, FAULT, SLEEPS, "Sends a captured message again.",
+                SCRIPT_PARAMETERS({"capture", SCRIPT_CAPTURE}), .options = replay_options,
+                .result = REPLY),
+    SCRIPT_CALL("a:stop", attacker_stop, FAULT, CHANGES, "Ends floods, tampering and drops."),
+    {0},
+};

@@ -13,32 +13,36 @@
 #include "sim/net/net.h"
 #include "sim/script/scheduler/script_story.h"
 
-#define SCRIPT_ATTACKER_TYPE "attacker"
-
 struct script_stream;
 
+/* Selects the messages that a capture or a rule concerns. */
+struct script_selector {
+    sim_site from, to; /* SIM_SITE_NONE selects any. */
+    uint16_t type;     /* script_any_type */
+    bool has_type;
+};
+
 struct script_capture {
+    struct script_selector selector;
     struct script_capture *next;
     struct script_task *task;
-    sim_site from, to;
-    uint16_t type; /* script_any_type; when has_type, else that of any frame */
-    bool has_type, is_over;
+    bool is_over;
 };
 
 /* In Lua's memory, referenced by the registry until it is stopped. Its user values: the changes and
  * the function that judges. */
 struct script_rule {
+    struct script_selector selector;
     struct script_rule *next;
     int reference;
-    bool is_drop, has_type, has_match;
-    uint16_t type;
-    sim_site from, to;
+    bool is_drop, has_match;
     sim_chance chance;
     rp_time_ns until_ns; /* 0: until stopped */
 };
 
-/* In Lua's memory; what it owns is freed by its __gc, after the run. */
+/* In Lua's memory; what it owns is freed by script_attackers_end. */
 struct script_attacker {
+    struct script_handle handle;
     struct script *script;
     struct sim_attacker *self;    /* held by the world whose ids it goes by */
     struct script_attacker *next; /* of the script */
@@ -53,8 +57,10 @@ struct script_attacker {
 };
 
 struct script_attacker *script_take_attacker(lua_State *lua);
-/* The site of the node named by `key` of the options; SIM_SITE_NONE when it is not there. */
-sim_site script_take_site(lua_State *lua, int options, const char *key);
+/* The story is over: nobody meddles any more. */
+void script_attackers_end(struct script *script);
+
+extern const struct script_call script_attacker_calls[], script_rule_calls[], script_flood_calls[];
 
 /* ---- script_rule.c ----------------------------------------------------------------------------- */
 
@@ -71,9 +77,6 @@ struct script_passing {
     void (*kept)(const struct script_passing *passing);
 };
 
-int script_attacker_capture(lua_State *lua);
-int script_attacker_tamper(lua_State *lua);
-int script_attacker_drop(lua_State *lua);
 /* Gives it to those who wait for such a one. */
 void script_give_captures(const struct script_passing *passing);
 /* Does the rule look at this passage? `type` negative: not known yet. */
@@ -99,9 +102,5 @@ int script_send_raft(lua_State *lua, struct script_attacker *attacker, struct si
                      enum rp_raft_kind kind);
 /* The capture at 2 goes to that node again, with the options at 3. Pushes nil. */
 int script_replay_raft(lua_State *lua, struct script_attacker *attacker, struct sim_pod *pod);
-
-/* ---- script_flood.c ------------------------------------------------------------------------------ */
-
-int script_attacker_flood(lua_State *lua);
 
 #endif

@@ -5,62 +5,47 @@
 #define CONNECTIONS_MAX 100000
 #define RATE_DEFAULT    100
 
-static enum sim_flood_kind take_kind(lua_State *lua, const struct sim_attacker *attacker)
-{
-    static const char *const kinds[] = {[SIM_FLOOD_CONNECT] = "connect",
-                                        [SIM_FLOOD_GARBAGE] = "garbage",
-                                        [SIM_FLOOD_SLOW_FRAME] = "slow-frame",
-                                        [SIM_FLOOD_REFUSED] = "refused",
-                                        [SIM_FLOOD_FETCHES] = "fetches",
-                                        [SIM_FLOOD_COMMANDS] = "commands",
-                                        NULL};
-    enum sim_flood_kind kind = SIM_FLOOD_CONNECT;
-    if (script_get(lua, 3, "kind")) {
-        kind = (enum sim_flood_kind)script_take_word(lua, -1, "a:flood: kind", kinds);
-    }
-    lua_pop(lua, 1);
-    if ((kind == SIM_FLOOD_FETCHES || kind == SIM_FLOOD_COMMANDS) && attacker->member == NULL) {
-        luaL_error(lua, "a:flood: kind '%s' needs the secret: c:attacker{ member = n }",
-                   kinds[kind]);
-    }
-    return kind;
-}
+static const char *const kinds[] = {[SIM_FLOOD_CONNECT] = "connect",
+                                    [SIM_FLOOD_GARBAGE] = "garbage",
+                                    [SIM_FLOOD_SLOW_FRAME] = "slow-frame",
+                                    [SIM_FLOOD_REFUSED] = "refused",
+                                    [SIM_FLOOD_FETCHES] = "fetches",
+                                    [SIM_FLOOD_COMMANDS] = "commands",
+                                    NULL};
 
-static uint64_t take_number(lua_State *lua, const char *key, const char *what, uint64_t number,
-                            uint64_t max)
-{
-    if (script_get(lua, 3, key)) {
-        number = script_draw_count_to(lua, -1, what, max);
-        if (number == 0) {
-            luaL_error(lua, "%s: must be above 0", what);
-        }
-    }
-    lua_pop(lua, 1);
-    return number;
-}
+#define FLOOD(member) SCRIPT_MEMBER(struct sim_flood_spec, member)
+#define UP_TO(limit)  .pass = 1, .max = (limit), .if_smaller = ": must be above 0"
+static const struct script_option flood_options[] = {
+    {"connections", SCRIPT_DRAWN_COUNT, .to = FLOOD(connection_max), UP_TO(CONNECTIONS_MAX)},
+    {"rate", SCRIPT_DRAWN_COUNT, .to = FLOOD(rate_per_s), UP_TO(SIM_FLOOD_RATE_MAX)},
+    {"kind", SCRIPT_WORD, .to = FLOOD(kind), .words = kinds},
+    {"for_", SCRIPT_DURATION, .to = FLOOD(duration_ns), .pass = 1},
+    {0},
+};
 
-int script_attacker_flood(lua_State *lua)
+static int attacker_flood(lua_State *lua)
 {
-    static const char *const keys[] = {"connections", "rate", "kind", "for_", NULL};
-    script_check_change(lua, "a:flood");
     struct sim_attacker *attacker = script_take_attacker(lua)->self;
     struct sim_pod *target = script_take_node(lua, 2, "a:flood");
-    lua_settop(lua, 3);
-    if (!lua_isnil(lua, 3)) {
-        script_check_keys(lua, 3, "a:flood", keys);
+    struct sim_flood_spec spec = {SIM_FLOOD_CONNECT, SIM_FLOOD_CONNECTIONS_DEFAULT, RATE_DEFAULT,
+                                  0};
+    const struct script_table options = script_open_options(lua, &spec);
+    script_read_passes(&options, 0, 0);
+    if ((spec.kind == SIM_FLOOD_FETCHES || spec.kind == SIM_FLOOD_COMMANDS) &&
+        attacker->member == NULL) {
+        luaL_error(lua, "a:flood: kind '%s' needs the secret: c:attacker{ member = n }",
+                   kinds[spec.kind]);
     }
-    struct sim_flood_spec spec = {.kind = take_kind(lua, attacker)};
-    spec.connection_max = (size_t)take_number(lua, "connections", "a:flood: connections",
-                                              SIM_FLOOD_CONNECTIONS_DEFAULT, CONNECTIONS_MAX);
-    spec.rate_per_s = take_number(lua, "rate", "a:flood: rate", RATE_DEFAULT, SIM_FLOOD_RATE_MAX);
-    if (script_get(lua, 3, "for_")) {
-        spec.duration_ns = script_draw_duration(lua, -1, "a:flood: for_");
-        if (spec.duration_ns == 0) {
-            return 0;
-        }
-    }
-    if (sim_flood_begin(attacker, target, &spec) != 0) {
+    script_read_passes(&options, 1, 1);
+    const bool is_over_at_once = spec.duration_ns == 0 && script_get(lua, 3, "for_");
+    if (!is_over_at_once && sim_flood_begin(attacker, target, &spec) != 0) {
         return luaL_error(lua, "a:flood: out of memory");
     }
     return 0;
 }
+
+const struct script_call script_flood_calls[] = {
+    SCRIPT_CALL("a:flood", attacker_flood, FAULT, CHANGES, "Floods a node with connections.",
+                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .options = flood_options),
+    {0},
+};

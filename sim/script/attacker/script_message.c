@@ -7,7 +7,6 @@
 #include "sim/base/alloc.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
-#define BUFFER_TYPE     "script.buffer"
 #define LIST_LENGTH_MAX RP_JOIN_NODES_MAX
 
 bool script_message_type(const char *name, uint8_t *type_out)
@@ -20,33 +19,6 @@ bool script_message_type(const char *name, uint8_t *type_out)
         }
     }
     return false;
-}
-
-/* ---- Buffers ------------------------------------------------------------------------------------- */
-
-static int collect_buffer(lua_State *lua)
-{
-    rp_buffer_clear(lua_touserdata(lua, 1));
-    return 0;
-}
-
-struct rp_buffer *script_push_buffer(lua_State *lua, size_t max_bytes)
-{
-    struct rp_buffer *buffer = lua_newuserdatauv(lua, sizeof *buffer, 0);
-    rp_buffer_init(buffer, sim_libc_alloc(), max_bytes);
-    if (luaL_newmetatable(lua, BUFFER_TYPE)) {
-        lua_pushcfunction(lua, collect_buffer);
-        lua_setfield(lua, -2, "__gc");
-    }
-    lua_setmetatable(lua, -2);
-    return buffer;
-}
-
-void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer)
-{
-    script_push_view(lua, rp_buffer_view(buffer));
-    rp_buffer_clear(buffer); /* the bytes need not wait for the collector */
-    lua_replace(lua, -2);
 }
 
 /* `,"key":` */
@@ -160,9 +132,7 @@ static struct rp_view take_bytes(lua_State *lua, const struct rp_json_field *fie
     if (lua_type(lua, -1) != LUA_TSTRING) {
         take_failed(lua, field, what);
     }
-    size_t length_bytes = 0;
-    const char *text = lua_tolstring(lua, -1, &length_bytes);
-    return rp_view_make(text, length_bytes);
+    return script_view(lua, -1);
 }
 
 static void take_list(lua_State *lua, const struct rp_json_field *field, char *target,
@@ -174,8 +144,7 @@ static void take_list(lua_State *lua, const struct rp_json_field *field, char *t
         take_failed(lua, field, what);
     }
     size_t item_bytes = field->shape->struct_bytes;
-    char *items = lua_newuserdatauv(lua, count * item_bytes + 1, 0);
-    memset(items, 0, count * item_bytes + 1);
+    char *items = script_push_block(lua, count * item_bytes + 1, NULL);
     for (size_t index = 0; index < count; index += 1) {
         lua_rawgeti(lua, list, (lua_Integer)index + 1);
         take_fields(lua, field->shape, lua_gettop(lua), items + index * item_bytes, what);
@@ -288,19 +257,5 @@ void script_push_known_fields(lua_State *lua, uint8_t type, int fields)
         lua_pushvalue(lua, -1);
         lua_rawget(lua, fields);
         lua_rawset(lua, -3);
-    }
-}
-
-void script_push_merged(lua_State *lua, int fields, int changes)
-{
-    const int tables[2] = {lua_absindex(lua, fields), lua_absindex(lua, changes)};
-    lua_newtable(lua);
-    for (int table = 0; table < 2; table += 1) {
-        lua_pushnil(lua);
-        while (lua_next(lua, tables[table]) != 0) { /* the order does not matter: keys differ */
-            lua_pushvalue(lua, -2);
-            lua_insert(lua, -2);
-            lua_rawset(lua, -4);
-        }
     }
 }

@@ -6,15 +6,7 @@
 #include "protocol/base/types.h"
 #include "sim/script/values/script_fields.h"
 
-struct rp_buffer;
 struct rp_message;
-struct sim_pod;
-
-/* Pushes an empty buffer for so many bytes at most, which is freed with its object: an error may be
- * raised meanwhile. */
-struct rp_buffer *script_push_buffer(lua_State *lua, size_t max_bytes);
-/* That object is on top of the stack: its bytes take its place. */
-void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer);
 
 /* The type byte of that name (wire.md 2: "FetchFile"). False: there is none. */
 bool script_message_type(const char *name, uint8_t *type_out);
@@ -29,12 +21,7 @@ void script_push_frame(lua_State *lua, uint8_t type, int fields, const char *wha
 void script_take_message(lua_State *lua, uint8_t type, int fields, const char *what,
                          struct rp_message *message_out);
 void script_push_encoded(lua_State *lua, const struct rp_message *message, const char *what);
-/* Pushes the bytes of the command that the table describes, with what it leaves out made up as by that pod
- * (script_propose.c). Its errors begin with the name of the call. */
-void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call);
 /* Pushes a table with those fields that messages of that type have. */
 void script_push_known_fields(lua_State *lua, uint8_t type, int fields);
-/* Pushes a table with the fields of both, those of `changes` over the others. */
-void script_push_merged(lua_State *lua, int fields, int changes);
 
 #endif

@@ -4,7 +4,6 @@
 #include "sim/base/alloc.h"
 #include "sim/script/attacker/script_message.h"
 
-#define SLOT_TYPE   "attacker.message"
 #define MAC_BYTES   RP_SHA256_HEX
 #define ENTRIES_MAX 10000u
 
@@ -33,15 +32,7 @@ static int collect_slot(lua_State *lua)
 
 struct sim_raft_message **script_push_raft_slot(lua_State *lua)
 {
-    struct sim_raft_message **slot =
-        (struct sim_raft_message **)lua_newuserdatauv(lua, sizeof(void *), 0);
-    *slot = NULL;
-    if (luaL_newmetatable(lua, SLOT_TYPE)) {
-        lua_pushcfunction(lua, collect_slot);
-        lua_setfield(lua, -2, "__gc");
-    }
-    lua_setmetatable(lua, -2);
-    return slot;
+    return script_push_block(lua, sizeof(void *), collect_slot);
 }
 
 /* ---- To Lua ------------------------------------------------------------------------------------ */
@@ -53,10 +44,8 @@ static void push_entries(lua_State *lua, const struct sim_raft_message *message)
     for (size_t at = 0; at < count; at += 1) {
         struct sim_raft_entry_view entry = sim_raft_entry_at(message, at);
         lua_createtable(lua, 0, 3);
-        lua_pushinteger(lua, (lua_Integer)entry.term);
-        lua_setfield(lua, -2, "term");
-        lua_pushinteger(lua, (lua_Integer)entry.type);
-        lua_setfield(lua, -2, "type");
+        script_set_integer(lua, "term", entry.term);
+        script_set_integer(lua, "type", entry.type);
         script_set_view(lua, "bytes", entry.bytes);
         lua_rawseti(lua, -2, (lua_Integer)at + 1);
     }
@@ -81,8 +70,8 @@ void script_push_raft_fields(lua_State *lua, const struct sim_raft_message *mess
         }
         lua_setfield(lua, -2, sim_raft_field_name(message, field));
     }
-    script_set_view(lua, "cluster_name", rp_view_text(sim_raft_message_cluster(message)));
-    script_set_view(lua, "sender_addr", rp_view_text(sim_raft_message_source_address(message)));
+    script_set_text(lua, "cluster_name", sim_raft_message_cluster(message));
+    script_set_text(lua, "sender_addr", sim_raft_message_source_address(message));
     if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
         push_entries(lua, message);
         lua_setfield(lua, -2, "entries");
@@ -157,12 +146,10 @@ static void set_number(lua_State *lua, struct sim_raft_message *message, size_t 
 
 static struct rp_view take_bytes(lua_State *lua, const char *what, const char *name)
 {
-    size_t length_bytes = 0;
     if (lua_type(lua, -1) != LUA_TSTRING) {
         refuse(lua, what, name);
     }
-    const char *bytes = lua_tolstring(lua, -1, &length_bytes);
-    return rp_view_make(bytes, length_bytes);
+    return script_view(lua, -1);
 }
 
 /* The strings stay in their tables, which the stack holds. */

@@ -8,10 +8,11 @@
 #include "sim/script/attacker/script_raft.h"
 
 /* Does it concern this passage, whatever its type? */
-static bool is_between(sim_site from, sim_site to, const struct sim_net_passage *passage)
+static bool is_between(const struct script_selector *selector,
+                       const struct sim_net_passage *passage)
 {
-    return (from == SIM_SITE_NONE || passage->from == from) &&
-           (to == SIM_SITE_NONE || passage->to == to);
+    return (selector->from == SIM_SITE_NONE || passage->from == selector->from) &&
+           (selector->to == SIM_SITE_NONE || passage->to == selector->to);
 }
 
 /* ---- Captures ---------------------------------------------------------------------------------- */
@@ -35,16 +36,16 @@ static int push_capture(lua_State *lua)
     lua_setfield(lua, -2, "fields");
     script_set_view(lua, "from", sim_net_site_id(net, passing->passage->from));
     script_set_view(lua, "to", sim_net_site_id(net, passing->passage->to));
-    script_set_view(lua, "type", rp_view_text(type_name(passing->type)));
+    script_set_text(lua, "type", type_name(passing->type));
     return 1;
 }
 
 /* Without a type it waits for a frame. */
 static bool is_for(const struct script_capture *capture, const struct script_passing *passing)
 {
-    bool is_type =
-        capture->has_type ? capture->type == passing->type : passing->type < SCRIPT_RAFT_TYPE;
-    return is_type && !capture->is_over && is_between(capture->from, capture->to, passing->passage);
+    bool is_type = capture->selector.has_type ? capture->selector.type == passing->type
+                                              : passing->type < SCRIPT_RAFT_TYPE;
+    return is_type && !capture->is_over && is_between(&capture->selector, passing->passage);
 }
 
 void script_give_captures(const struct script_passing *passing)
@@ -59,13 +60,7 @@ void script_give_captures(const struct script_passing *passing)
         if (passing->kept != NULL) {
             passing->kept(passing);
         }
-        lua_pushcfunction(script->lua, push_capture);
-        lua_pushlightuserdata(script->lua, (void *)(uintptr_t)passing);
-        if (script_call(script, 1, 1)) {
-            script_task_wake(capture->task, true);
-        } else {
-            script_story_fail(script);
-        }
+        script_task_complete(capture->task, push_capture, passing);
     }
 }
 
@@ -100,50 +95,56 @@ int script_refuse_message_type(lua_State *lua, const char *what, const char *nam
                       script_nearest_text(lua, &nearest));
 }
 
-static uint16_t take_type(lua_State *lua, int options, const char *what)
+static void read_type(const struct script_value *value)
 {
-    uint16_t type = 0;
-    (void)script_get(lua, options, "type");
-    const char *name = script_take_text(lua, -1, what);
-    if (!script_any_type(name, &type)) {
-        (void)script_refuse_message_type(lua, what, name);
+    struct script_selector *selector = value->target;
+    const char *name = script_take_text(value->lua, -1, value->what);
+    selector->has_type = script_any_type(name, &selector->type);
+    if (!selector->has_type) {
+        (void)script_refuse_message_type(value->lua, value->what, name);
     }
-    lua_pop(lua, 1);
-    return type;
 }
 
-static struct script_attacker *on_path(lua_State *lua, const char *call)
+static void read_site(const struct script_value *value)
+{
+    *(sim_site *)value->target = sim_pod_site(script_take_node(value->lua, -1, value->what));
+}
+
+#define SITE(type, end)                                                                            \
+    SCRIPT_NODE, .to = SCRIPT_MEMBER(type, selector.end), .read = read_site,                       \
+                 .label = SCRIPT_LABEL_KEY
+static const struct script_option capture_options[] = {
+    {"type", SCRIPT_MESSAGE_TYPE, .to = SCRIPT_MEMBER(struct script_capture, selector),
+     .read = read_type},
+    {"from", SITE(struct script_capture, from)},
+    {"to", SITE(struct script_capture, to)},
+    {0},
+};
+
+static struct script_attacker *on_path(lua_State *lua)
 {
     struct script_attacker *attacker = script_take_attacker(lua);
     if (!attacker->is_on_path) {
-        luaL_error(lua, "%s: this attacker is on no path (on_path = {x, y})", call);
+        luaL_error(lua, "%s: this attacker is on no path (on_path = {x, y})",
+                   script_call_name(lua));
     }
     return attacker;
 }
 
-int script_attacker_capture(lua_State *lua)
+static int attacker_capture(lua_State *lua)
 {
-    static const char *const keys[] = {"type", "from", "to", NULL};
-    struct script_task *task = script_running_task(lua, "a:capture");
-    struct script_attacker *attacker = on_path(lua, "a:capture");
-    lua_settop(lua, 2);
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, "a:capture", keys);
-    }
+    struct script_attacker *attacker = on_path(lua);
+    struct script_capture wanted = {{SIM_SITE_NONE, .to = SIM_SITE_NONE},
+                                    .task = script_running_task(lua)};
+    script_read_options(lua, &wanted);
     struct script_capture *capture = lua_newuserdatauv(lua, sizeof *capture, 0);
-    memset(capture, 0, sizeof *capture);
-    capture->task = task;
-    capture->has_type = script_get(lua, 2, "type");
-    capture->type = capture->has_type ? take_type(lua, 2, "a:capture: type") : 0;
-    lua_settop(lua, 3);
-    capture->from = script_take_site(lua, 2, "from");
-    capture->to = script_take_site(lua, 2, "to");
+    *capture = wanted;
     struct script_capture **link = &attacker->captures;
     while (*link != NULL) {
         link = &(*link)->next;
     }
     *link = capture;
-    return script_yield(lua, task, 0, capture_ended);
+    return script_yield(lua, 0, capture_ended);
 }
 
 /* ---- Rules ------------------------------------------------------------------------------------- */
@@ -152,8 +153,8 @@ bool script_rule_concerns(const struct script_rule *rule, const struct script_at
                           const struct sim_net_passage *passage, int type)
 {
     bool is_live = rule->until_ns == 0 || sim_world_now(attacker->script->world) < rule->until_ns;
-    return is_live && (!rule->has_type || type < 0 || type == rule->type) &&
-           is_between(rule->from, rule->to, passage);
+    return is_live && (!rule->selector.has_type || type < 0 || type == rule->selector.type) &&
+           is_between(&rule->selector, passage);
 }
 
 /* Arguments: the rule, what passes. Result: the bytes to send instead, "" for none, nil for the old. */
@@ -203,7 +204,7 @@ bool script_rule_acts(const struct script_rule *rule, const struct script_passin
     lua_pushcfunction(script->lua, judge);
     lua_pushlightuserdata(script->lua, (void *)(uintptr_t)rule);
     lua_pushlightuserdata(script->lua, (void *)(uintptr_t)passing);
-    bool is_ok = script_call(script, 2, 1);
+    bool is_ok = script_pcall(script, 2, 1);
     script->is_condition = was_condition;
     if (!is_ok) {
         script_story_fail(script);
@@ -217,10 +218,13 @@ bool script_rule_acts(const struct script_rule *rule, const struct script_passin
     return true;
 }
 
-/* Unknown keys and wrong kinds are told at once, not when a message comes. */
-static void check_changes(lua_State *lua, uint16_t type, int fields)
+/* Unknown keys and wrong kinds are told at once, not when a message comes. The rule is at index 3. */
+static void read_changes(const struct script_value *value)
 {
-    static const char what[] = "a:tamper: fields";
+    lua_State *lua = value->lua;
+    const char *what = value->what;
+    const uint16_t type = ((const struct script_rule *)value->target)->selector.type;
+    const int fields = lua_gettop(lua);
     if (type < SCRIPT_RAFT_TYPE) {
         script_push_frame(lua, (uint8_t)type, fields, what);
     } else {
@@ -230,74 +234,54 @@ static void check_changes(lua_State *lua, uint16_t type, int fields)
         script_set_raft_fields(lua, *slot, fields, what, NULL);
     }
     lua_pop(lua, 1);
+    lua_setiuservalue(lua, 3, 1);
 }
 
-/* Stack: attacker, options. The rule is anchored and takes its place after the others. */
-static void add_rule(lua_State *lua, struct script_attacker *attacker, bool is_drop,
-                     const char *call)
+static void read_match(const struct script_value *value)
 {
-    struct script_rule *rule = lua_newuserdatauv(lua, sizeof *rule, 2);
-    int object = lua_gettop(lua);
-    char what[48];
-    memset(rule, 0, sizeof *rule);
-    rule->is_drop = is_drop;
+    luaL_checktype(value->lua, -1, LUA_TFUNCTION);
+    lua_setiuservalue(value->lua, 3, 2);
+}
+
+static void read_until(const struct script_value *value)
+{
+    *(rp_time_ns *)value->target = script_now(value->lua) + script_read_number(value);
+}
+
+enum { TAMPER = 1, DROP = 2 };
+#define RULE(member) SCRIPT_MEMBER(struct script_rule, member)
+static const struct script_option rule_options[] = {
+    {"type", SCRIPT_MESSAGE_TYPE, .to = RULE(selector), .read = read_type, .variant = TAMPER,
+     .is_required = true},
+    {"type", SCRIPT_MESSAGE_TYPE, .to = RULE(selector), .read = read_type, .variant = DROP},
+    {"from", SITE(struct script_rule, from)},
+    {"to", SITE(struct script_rule, to)},
+    {"fields", SCRIPT_TABLE, .read = read_changes, .pass = 2, .variant = TAMPER,
+     .if_missing = ": what is to be changed is missing"},
+    {"match", SCRIPT_FUNCTION, .given = RULE(has_match), .read = read_match, .pass = 2},
+    {"for_", SCRIPT_DURATION, .to = RULE(until_ns), .read = read_until, .pass = 1},
+    {"p", SCRIPT_CHANCE, .to = RULE(chance)},
+    {0},
+};
+
+/* a:tamper and a:drop. The rule is anchored and takes its place after the others. */
+static int add_rule(lua_State *lua)
+{
+    struct script_attacker *attacker = on_path(lua);
+    lua_settop(lua, 2);
+    struct script_table options = script_open_options(lua, NULL);
+    struct script_rule *rule = options.target = script_push_block(lua, sizeof *rule, NULL);
+    rule->selector.from = rule->selector.to = SIM_SITE_NONE;
+    rule->is_drop = options.variant == DROP;
     rule->chance = SIM_CHANCE_ALWAYS;
-    (void)snprintf(what, sizeof what, "%s: type", call);
-    rule->has_type = script_get(lua, 2, "type");
-    if (rule->has_type || !is_drop) {
-        rule->has_type = true;
-        rule->type = take_type(lua, 2, what);
-    }
-    rule->from = script_take_site(lua, 2, "from");
-    rule->to = script_take_site(lua, 2, "to");
-    (void)snprintf(what, sizeof what, "%s: p", call);
-    if (script_get(lua, 2, "p")) {
-        rule->chance = script_take_chance(lua, -1, what);
-    }
-    (void)snprintf(what, sizeof what, "%s: for_", call);
-    if (script_get(lua, 2, "for_")) {
-        rule->until_ns =
-            sim_world_now(attacker->script->world) + script_draw_duration(lua, -1, what);
-    }
-    if (script_get(lua, 2, "fields")) {
-        check_changes(lua, rule->type, lua_gettop(lua));
-        lua_setiuservalue(lua, object, 1);
-    } else if (!is_drop) {
-        luaL_error(lua, "%s: fields: what is to be changed is missing", call);
-    }
-    rule->has_match = script_get(lua, 2, "match");
-    if (rule->has_match) {
-        luaL_checktype(lua, -1, LUA_TFUNCTION);
-        lua_setiuservalue(lua, object, 2);
-    }
-    lua_pushvalue(lua, object);
+    script_read_table(&options);
+    lua_pushvalue(lua, 3);
     rule->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     struct script_rule **link = &attacker->rules;
     while (*link != NULL) {
         link = &(*link)->next;
     }
     *link = rule;
-}
-
-int script_attacker_tamper(lua_State *lua)
-{
-    static const char *const keys[] = {"type", "from", "to", "fields", "match", "for_", "p", NULL};
-    script_check_change(lua, "a:tamper");
-    struct script_attacker *attacker = on_path(lua, "a:tamper");
-    lua_settop(lua, 2);
-    script_check_keys(lua, 2, "a:tamper", keys);
-    add_rule(lua, attacker, false, "a:tamper");
-    return 0;
-}
-
-int script_attacker_drop(lua_State *lua)
-{
-    static const char *const keys[] = {"type", "from", "to", "match", "for_", "p", NULL};
-    script_check_change(lua, "a:drop");
-    struct script_attacker *attacker = on_path(lua, "a:drop");
-    lua_settop(lua, 2);
-    script_check_keys(lua, 2, "a:drop", keys);
-    add_rule(lua, attacker, true, "a:drop");
     return 0;
 }
 
@@ -309,3 +293,14 @@ void script_rules_stop(struct script_attacker *attacker)
         luaL_unref(attacker->script->lua, LUA_REGISTRYINDEX, rule->reference);
     }
 }
+
+const struct script_call script_rule_calls[] = {
+    SCRIPT_CALL("a:capture", attacker_capture, FAULT, SLEEPS,
+                "Waits for a passing message and returns a copy.", .options = capture_options,
+                .result = "replisim.Capture"),
+    SCRIPT_CALL("a:tamper", add_rule, FAULT, CHANGES, "Changes fields of passing messages.",
+                .options = rule_options, .variant = TAMPER, .needs_options = true),
+    SCRIPT_CALL("a:drop", add_rule, FAULT, CHANGES, "Discards passing messages.",
+                .options = rule_options, .variant = DROP, .needs_options = true),
+    {0},
+};

@@ -74,8 +74,7 @@ static struct script_stream *stream_of(struct script_attacker *attacker,
 {
     struct script_stream **link = stream_find(attacker, passage);
     if (*link == NULL) {
-        struct script_stream *stream = calloc(1, sizeof *stream);
-        RP_ASSERT(stream != NULL);
+        struct script_stream *stream = sim_calloc(1, sizeof *stream);
         stream->connection = passage->connection;
         stream->is_from_dialer = passage->is_from_dialer;
         rp_buffer_init(&stream->partial, sim_libc_alloc(), RP_FRAME_LENGTH_MAX + PREFIX_BYTES);
@@ -165,14 +164,9 @@ struct passing {
     struct script_attacker *attacker;
     const struct sim_net_passage *passage;
     struct script_stream *stream;
-    struct rp_buffer out;
+    struct sim_builder out;
     bool is_changed;
 };
-
-static void put_out(struct passing *passing, struct rp_view bytes)
-{
-    RP_ASSERT(bytes.length_bytes == 0 || rp_buffer_append(&passing->out, bytes) == 0);
-}
 
 static void set_frame(struct passing_frame *frame, struct rp_view bytes)
 {
@@ -198,32 +192,25 @@ static void pass_frame(struct passing *passing, struct rp_view bytes, bool is_ou
     const struct script_rule *rule = attacker->rules;
     for (; rule != NULL && !is_out && frame.bytes.length_bytes > 0; rule = rule->next) {
         if (!script_story_is_dropped(attacker->script) && script_rule_acts(rule, &frame.passing)) {
-            size_t length_bytes = 0;
-            const char *text = lua_tolstring(lua, -1, &length_bytes);
-            set_frame(&frame, rp_view_make(text, length_bytes)); /* kept by the stack */
+            set_frame(&frame, script_view(lua, -1)); /* kept by the stack */
             passing->is_changed = true;
         }
     }
     if (!is_out) {
-        put_out(passing, frame.bytes);
+        sim_builder_append(&passing->out, frame.bytes);
     }
     lua_settop(lua, top);
 }
 
-/* The bytes that belong to the frame at their front, at most; `*frame_bytes_out` of them complete it,
- * 0 when it stays incomplete. */
-static size_t missing_of(const struct script_stream *stream, struct rp_view bytes)
+/* Returns as much of the next frame's header as the kept bytes and the new ones hold. */
+static struct rp_view peek_header(const struct script_stream *stream, struct rp_view bytes,
+                                  uint8_t header[HEADER_BYTES])
 {
-    uint8_t header[HEADER_BYTES];
-    size_t have = stream->partial.length_bytes;
-    for (size_t at = 0; at < HEADER_BYTES; at += 1) {
-        if (at >= have + bytes.length_bytes) {
-            return SIZE_MAX;
-        }
-        header[at] = at < have ? stream->partial.bytes[at] : bytes.bytes[at - have];
+    size_t have = stream->partial.length_bytes, count = 0;
+    for (; count < HEADER_BYTES && count < have + bytes.length_bytes; count += 1) {
+        header[count] = count < have ? stream->partial.bytes[count] : bytes.bytes[count - have];
     }
-    size_t length = frame_length(header);
-    return length <= have + bytes.length_bytes ? length - have : SIZE_MAX;
+    return rp_view_make(header, count);
 }
 
 static void keep_partial(struct passing *passing, struct rp_view bytes)
@@ -232,7 +219,7 @@ static void keep_partial(struct passing *passing, struct rp_view bytes)
     bool was_empty = stream->partial.length_bytes == 0;
     if (rp_buffer_append(&stream->partial, bytes) != 0) {
         stream->mode = STREAM_RAW;
-        put_out(passing, bytes);
+        sim_builder_append(&passing->out, bytes);
         return;
     }
     struct rp_view begin = rp_buffer_view(&stream->partial);
@@ -242,7 +229,7 @@ static void keep_partial(struct passing *passing, struct rp_view bytes)
     if (stream->is_withheld) {
         passing->is_changed = true;
     } else {
-        put_out(passing, bytes);
+        sim_builder_append(&passing->out, bytes);
     }
 }
 
@@ -253,7 +240,7 @@ static void complete_partial(struct passing *passing, struct rp_view bytes, size
     struct rp_view last = rp_view_make(bytes.bytes, count);
     bool is_out = !stream->is_withheld;
     if (is_out) {
-        put_out(passing, last);
+        sim_builder_append(&passing->out, last);
     } else {
         passing->is_changed = true;
     }
@@ -271,32 +258,26 @@ static void lose_step(struct passing *passing)
     struct script_stream *stream = passing->stream;
     stream->mode = STREAM_RAW;
     if (stream->is_withheld) {
-        put_out(passing, rp_buffer_view(&stream->partial));
+        sim_builder_append(&passing->out, rp_buffer_view(&stream->partial));
         passing->is_changed = true;
     }
     rp_buffer_clear(&stream->partial);
-}
-
-static bool is_in_step(const struct script_stream *stream, struct rp_view bytes)
-{
-    uint8_t header[HEADER_BYTES];
-    size_t have = stream->partial.length_bytes, count = 0;
-    for (; count < HEADER_BYTES && count < have + bytes.length_bytes; count += 1) {
-        header[count] = count < have ? stream->partial.bytes[count] : bytes.bytes[count - have];
-    }
-    return is_frame_begin(rp_view_make(header, count));
 }
 
 static void go_through(struct passing *passing, struct rp_view bytes)
 {
     struct script_stream *stream = passing->stream;
     while (bytes.length_bytes > 0 && stream->mode == STREAM_FRAMES) {
-        if (!is_in_step(stream, bytes)) {
+        uint8_t copy[HEADER_BYTES];
+        const struct rp_view header = peek_header(stream, bytes, copy);
+        if (!is_frame_begin(header)) {
             lose_step(passing);
             break;
         }
-        size_t missing = missing_of(stream, bytes);
-        if (missing == SIZE_MAX) {
+        const size_t missing = header.length_bytes < HEADER_BYTES
+                                   ? SIZE_MAX
+                                   : frame_length(copy) - stream->partial.length_bytes;
+        if (missing > bytes.length_bytes) {
             keep_partial(passing, bytes);
             return;
         }
@@ -309,7 +290,7 @@ static void go_through(struct passing *passing, struct rp_view bytes)
         }
         bytes = rp_view_make(bytes.bytes + missing, bytes.length_bytes - missing);
     }
-    put_out(passing, bytes);
+    sim_builder_append(&passing->out, bytes);
 }
 
 static void replace(struct rp_chunk *chunk, struct rp_view bytes)
@@ -320,7 +301,7 @@ static void replace(struct rp_chunk *chunk, struct rp_view bytes)
         chunk->length_bytes = 0;
         return;
     }
-    RP_ASSERT(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy) == 0);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
     memcpy(copy, bytes.bytes, bytes.length_bytes);
     *chunk = rp_chunk_of(block);
 }
@@ -361,12 +342,11 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
     if (passing.stream->mode != STREAM_FRAMES) {
         return;
     }
-    rp_buffer_init(&passing.out, sim_libc_alloc(), SIZE_MAX / 2);
     go_through(&passing, bytes);
     if (passing.is_changed) {
-        replace(chunk, rp_buffer_view(&passing.out));
+        replace(chunk, sim_builder_view(&passing.out));
     }
-    rp_buffer_clear(&passing.out);
+    sim_builder_clear(&passing.out);
 }
 
 /* ---- Life ------------------------------------------------------------------------------------------------------- */
@@ -376,10 +356,10 @@ void script_tap_begin(struct script_attacker *attacker)
     if (attacker->is_blind) {
         return; /* nothing intelligible passes: captures wait for ever, rules meet nothing */
     }
-    attacker->tap.context = attacker;
-    attacker->tap.left = attacker->left;
-    attacker->tap.right = attacker->right;
-    attacker->tap.passes = see_passage;
+    attacker->tap = (struct sim_net_tap){.context = attacker,
+                                         .left = attacker->left,
+                                         .right = attacker->right,
+                                         .passes = see_passage};
     attacker->is_tapped = true;
     sim_net_tap(sim_world_net(attacker->script->world), &attacker->tap);
 }

@@ -32,15 +32,11 @@ static void push_bytes(lua_State *lua, const struct script_passing *passing)
 /* As whoever records the bytes reads them, sessions and all. */
 static void push_fields(lua_State *lua, const struct script_passing *passing)
 {
-    size_t length_bytes = 0;
     bool is_authentic = false;
     push_bytes(lua, passing);
-    const char *bytes = lua_tolstring(lua, -1, &length_bytes);
     struct sim_raft_message **slot = script_push_raft_slot(lua);
-    if (sim_raft_message_decode(sim_libc_alloc(), rp_view_make(bytes, length_bytes), NULL, slot,
-                                &is_authentic) != 0) {
-        luaL_error(lua, "out of memory");
-    }
+    sim_must_succeed(
+        sim_raft_message_decode(sim_libc_alloc(), script_view(lua, -2), NULL, slot, &is_authentic));
     script_push_raft_fields(lua, *slot);
     lua_replace(lua, -3); /* in the place of the bytes */
     lua_pop(lua, 1);
@@ -48,10 +44,8 @@ static void push_fields(lua_State *lua, const struct script_passing *passing)
 
 static void push_changed(lua_State *lua, const struct script_passing *passing, int changes)
 {
-    size_t length_bytes = 0;
     push_bytes(lua, passing);
-    const char *bytes = lua_tolstring(lua, -1, &length_bytes);
-    script_push_raft_changed(lua, rp_view_make(bytes, length_bytes), changes, "a:tamper");
+    script_push_raft_changed(lua, script_view(lua, -1), changes, "a:tamper");
 }
 
 static void note_kept(const struct script_passing *passing)
@@ -72,14 +66,13 @@ static void put_chunk(struct rp_chunk *chunk, struct rp_chunk fresh, struct rp_b
 static bool replace(struct passing_datagram *datagram, struct rp_chunk *chunk,
                     struct rp_block *original)
 {
-    size_t length_bytes = 0;
-    const char *bytes = lua_tolstring(datagram->passing.attacker->script->lua, -1, &length_bytes);
+    const struct rp_view bytes = script_view(datagram->passing.attacker->script->lua, -1);
     struct rp_chunk fresh;
-    if (length_bytes == 0) {
+    if (bytes.length_bytes == 0) {
         put_chunk(chunk, (struct rp_chunk){original, 0, 0}, original);
         return false;
     }
-    if (sim_pod_raft_chunk(datagram->receiver, rp_view_make(bytes, length_bytes), &fresh) != 0) {
+    if (sim_pod_raft_chunk(datagram->receiver, bytes, &fresh) != 0) {
         return false;
     }
     put_chunk(chunk, fresh, original);
@@ -142,11 +135,10 @@ static int send_top(lua_State *lua, struct script_attacker *attacker, struct sim
                     const char *call)
 {
     struct sim_endpoint *endpoint = NULL;
-    size_t length_bytes = 0;
-    const char *bytes = luaL_checklstring(lua, -1, &length_bytes);
+    const struct rp_view bytes = script_view(lua, -1);
     int error = sim_attacker_attach(attacker->self, &endpoint);
     if (error == 0) {
-        error = sim_pod_send_raft(pod, endpoint, rp_view_make(bytes, length_bytes));
+        error = sim_pod_send_raft(pod, endpoint, bytes);
         sim_net_detach(endpoint, SIM_NET_PROCESS_ENDED);
     }
     if (error == RP_ERR_INVALID) {
@@ -176,15 +168,13 @@ int script_send_raft(lua_State *lua, struct script_attacker *attacker, struct si
 
 int script_replay_raft(lua_State *lua, struct script_attacker *attacker, struct sim_pod *pod)
 {
-    size_t length_bytes = 0;
     if (!script_get(lua, 2, "bytes")) {
         return luaL_error(lua, "a:replay: the first argument is no capture");
     }
-    const char *bytes = luaL_checklstring(lua, -1, &length_bytes);
+    const struct rp_view bytes = script_view(lua, -1);
     if (script_get(lua, 3, "fields")) {
         luaL_checktype(lua, -1, LUA_TTABLE);
-        script_push_raft_changed(lua, rp_view_make(bytes, length_bytes), lua_gettop(lua),
-                                 "a:replay: fields");
+        script_push_raft_changed(lua, bytes, lua_gettop(lua), "a:replay: fields");
     } else {
         lua_pop(lua, 1);
     }

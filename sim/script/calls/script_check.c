@@ -1,5 +1,5 @@
 /* A scenario's own checks, samples and states worth reaching. */
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 
 #define WINDOWS_KEY "script.windows" /* names, in their order */
 #define WINDOWS_MAX 100
@@ -14,7 +14,6 @@ static void refuse_function(lua_State *lua, int index, const char *call)
 
 static int call_check(lua_State *lua)
 {
-    script_check_self(lua, "c:check");
     refuse_function(lua, 2, "c:check");
     sim_reach_checked(sim_world_reach(script_of(lua)->world), SIM_PROP_SCENARIO_CHECK);
     if (lua_toboolean(lua, 2)) {
@@ -35,7 +34,6 @@ static int call_check(lua_State *lua)
 
 static int call_sometimes(lua_State *lua)
 {
-    script_check_self(lua, "c:sometimes");
     const char *name = script_take_text(lua, 2, "c:sometimes: name");
     refuse_function(lua, 3, "c:sometimes");
     if (lua_toboolean(lua, 3)) {
@@ -46,26 +44,25 @@ static int call_sometimes(lua_State *lua)
     return 0;
 }
 
+static const struct script_option warn_options[] = {
+    {"first", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool)},
+    {0},
+};
+
 static int call_warn(lua_State *lua)
 {
-    static const char *const keys[] = {"first", NULL};
-    script_check_self(lua, "c:warn");
     const char *text = script_take_text(lua, 2, "c:warn: text");
     if (text[0] == '\0') {
         return luaL_error(lua, "c:warn: the text is empty");
     }
-    lua_settop(lua, 3);
-    if (!lua_isnil(lua, 3)) {
-        script_check_keys(lua, 3, "c:warn", keys);
-    }
-    bool is_first = script_get(lua, 3, "first") && script_take_bool(lua, -1, "c:warn: first");
+    bool is_first = false;
+    script_read_options(lua, &is_first);
     sim_warnings_add(&sim_world_result(script_of(lua)->world)->warnings, text, is_first);
     return 0;
 }
 
 static int call_metric(lua_State *lua)
 {
-    script_check_self(lua, "c:metric");
     const char *name = script_take_text(lua, 2, "c:metric: name");
     int is_number = 0;
     lua_Number value = lua_tonumberx(lua, 3, &is_number);
@@ -83,14 +80,9 @@ static int call_metric(lua_State *lua)
 /* Lag is told for each, so there are not many, and their names tell them apart. */
 static int call_window(lua_State *lua)
 {
-    script_check_self(lua, "c:window");
     const char *name = script_take_name(lua, 2, "c:window: name");
     lua_settop(lua, 2);
-    if (lua_getfield(lua, LUA_REGISTRYINDEX, WINDOWS_KEY) == LUA_TNIL) {
-        lua_newtable(lua);
-        lua_copy(lua, -1, 3);
-        lua_setfield(lua, LUA_REGISTRYINDEX, WINDOWS_KEY);
-    }
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, WINDOWS_KEY);
     lua_Integer count = luaL_len(lua, 3);
     for (lua_Integer row = 1; row <= count; row += 1) {
         (void)lua_rawgeti(lua, 3, row);
@@ -108,7 +100,19 @@ static int call_window(lua_State *lua)
     return 0;
 }
 
-const luaL_Reg script_check_methods[] = {
-    {"check", call_check},   {"sometimes", call_sometimes}, {"warn", call_warn},
-    {"metric", call_metric}, {"window", call_window},       {NULL, NULL},
+const struct script_call script_check_calls[] = {
+    SCRIPT_CALL("c:check", call_check, JUDGE, READS,
+                "Violates `scenario-check` if a value is false.",
+                SCRIPT_PARAMETERS({"condition", SCRIPT_ANY}, {"message?", SCRIPT_ANY})),
+    SCRIPT_CALL("c:sometimes", call_sometimes, LOOK, READS,
+                "Records whether a state was ever reached.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"condition", SCRIPT_ANY})),
+    SCRIPT_CALL("c:warn", call_warn, LOOK, READS, "Adds a warning to the verdict.",
+                SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}), .options = warn_options),
+    SCRIPT_CALL("c:metric", call_metric, LOOK, READS, "Adds a sample to the result.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"value", SCRIPT_NUMBER})),
+    SCRIPT_CALL("c:window", call_window, LOOK, READS,
+                "Begins a period with lag statistics of its own.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_NAME})),
+    {0},
 };

@@ -1,18 +1,14 @@
 /* The cluster's handle: nodes, manifest, workload and rotation (docs/scenario-api.md, The cluster). */
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 #include "sim/cluster/recover.h"
-#include "sim/script/attacker/script_attacker.h"
-#include "sim/script/record/script_record.h"
 #include "sim/workload/rotate.h"
 #include "sim/workload/settle.h"
 #include "sim/workload/workload.h"
-
-#define DEFAULT_GRACE_NS (30 * RP_NS_PER_S)
 
 /* ---- Nodes -------------------------------------------------------------------------------------- */
 
@@ -49,13 +45,7 @@ static bool is_wanted(const struct node_filter *filter, const struct sim_pod *po
 static int compare_pods(const void *left, const void *right)
 {
     const struct sim_pod *const *left_pod = left, *const *right_pod = right;
-    char left_id[256], right_id[256];
-    struct rp_view left_view = sim_pod_id(*left_pod), right_view = sim_pod_id(*right_pod);
-    (void)snprintf(left_id, sizeof left_id, "%.*s", (int)left_view.length_bytes,
-                   (const char *)left_view.bytes);
-    (void)snprintf(right_id, sizeof right_id, "%.*s", (int)right_view.length_bytes,
-                   (const char *)right_view.bytes);
-    int order = script_compare_ids(left_id, right_id);
+    int order = script_compare_ids(sim_pod_id(*left_pod), sim_pod_id(*right_pod));
     uint64_t left_number = sim_pod_number(*left_pod), right_number = sim_pod_number(*right_pod);
     return order != 0 ? order : (left_number > right_number) - (left_number < right_number);
 }
@@ -83,67 +73,43 @@ static int push_nodes(lua_State *lua, const struct node_filter *filter)
 
 static int call_node(lua_State *lua)
 {
-    script_check_self(lua, "c:node");
     script_push_node(lua, script_take_node(lua, 2, "c:node"));
     return 1;
 }
 
-static const char *take_role(lua_State *lua, int index, const char *what)
+static const char *const roles[] = {"writer", "reader", "compactor", NULL};
+
+static void read_role(const struct script_value *value)
 {
-    static const char *const roles[] = {"writer", "reader", "compactor", NULL};
-    return roles[script_take_word(lua, index, what, roles)];
+    *(const char **)value->target = roles[script_read_number(value)];
 }
+
+#define FILTER(member) SCRIPT_MEMBER(struct node_filter, member)
+static const struct script_option nodes_options[] = {
+    {"role", SCRIPT_WORD, .to = FILTER(role), .read = read_role, .words = roles},
+    {"up", SCRIPT_FLAG, .to = FILTER(is_up), .given = FILTER(has_up), .pass = 1},
+    {"zone", SCRIPT_TEXT, .to = FILTER(zone)},
+    {"release", SCRIPT_RELEASE, .to = FILTER(release), .given = FILTER(has_release), .pass = 1},
+    {"votes", SCRIPT_FLAG, .to = FILTER(is_voter), .given = FILTER(has_votes), .pass = 1},
+    {0},
+};
 
 static int call_nodes(lua_State *lua)
 {
-    static const char *const keys[] = {"role", "up", "zone", "release", "votes", NULL};
-    struct node_filter filter;
-    memset(&filter, 0, sizeof filter);
-    script_check_self(lua, "c:nodes");
-    if (!lua_isnoneornil(lua, 2)) {
-        script_check_keys(lua, 2, "c:nodes", keys);
-        if (script_get(lua, 2, "role")) {
-            filter.role = take_role(lua, -1, "c:nodes: role");
-        }
-        if (script_get(lua, 2, "zone")) {
-            filter.zone = script_take_text(lua, -1, "c:nodes: zone");
-        }
-        filter.has_up = script_get(lua, 2, "up");
-        filter.is_up = filter.has_up && script_take_bool(lua, -1, "c:nodes: up");
-        filter.has_release = script_get(lua, 2, "release");
-        if (filter.has_release) {
-            filter.release = script_take_release(lua, -1, "c:nodes: release");
-        }
-        filter.has_votes = script_get(lua, 2, "votes");
-        filter.is_voter = filter.has_votes && script_take_bool(lua, -1, "c:nodes: votes");
-    }
+    struct node_filter filter = {.role = NULL};
+    script_read_options(lua, &filter);
     return push_nodes(lua, &filter);
 }
 
-static int call_writers(lua_State *lua)
+/* The argument of the call is an index of `roles`. */
+static int call_role(lua_State *lua)
 {
-    struct node_filter filter = {.role = "writer"};
-    script_check_self(lua, "c:writers");
-    return push_nodes(lua, &filter);
-}
-
-static int call_readers(lua_State *lua)
-{
-    struct node_filter filter = {.role = "reader"};
-    script_check_self(lua, "c:readers");
-    return push_nodes(lua, &filter);
-}
-
-static int call_compactors(lua_State *lua)
-{
-    struct node_filter filter = {.role = "compactor"};
-    script_check_self(lua, "c:compactors");
-    return push_nodes(lua, &filter);
+    return push_nodes(lua,
+                      &(struct node_filter){.role = roles[script_running_call(lua)->argument]});
 }
 
 static int call_leader(lua_State *lua)
 {
-    script_check_self(lua, "c:leader");
     script_push_node(lua, sim_world_leader(script_world(lua)));
     return 1;
 }
@@ -153,9 +119,8 @@ static int add_twin(lua_State *lua, struct sim_pod *pod, const struct sim_add_sp
                     struct sim_pod **twin_out)
 {
     if (spec->role != NULL && !is_text(sim_pod_role(pod), spec->role)) {
-        script_push_view(lua, sim_pod_role(pod));
         luaL_error(lua, "c:add: the id is taken by a %s; a second pod with it has the same role",
-                   lua_tostring(lua, -1));
+                   script_push_view(lua, sim_pod_role(pod)));
     }
     int error = sim_pod_twin_as(pod, spec, twin_out);
     if (error == 0) {
@@ -175,41 +140,30 @@ static int add_pod(lua_State *lua, struct sim_add_spec *spec, struct sim_pod **p
     return sim_world_add(world, spec, pod_out);
 }
 
+static void read_new_volume(const struct script_value *value)
+{
+    if (strcmp(script_take_text(value->lua, -1, value->what), "new") != 0) {
+        luaL_error(value->lua, "c:add: volume is \"new\"");
+    }
+}
+
+#define ADD(member) SCRIPT_MEMBER(struct sim_add_spec, member)
+static const struct script_option add_options[] = {
+    {"role", SCRIPT_WORD, .to = ADD(role), .read = read_role, .words = roles},
+    {"id", SCRIPT_NAME, .to = ADD(id)},
+    {"volume", SCRIPT_WORD, .read = read_new_volume, .pass = 1, .words = SCRIPT_WORDS("new")},
+    {"release", SCRIPT_RELEASE, .to = ADD(release), .given = ADD(has_release), .pass = 1},
+    {"config", SCRIPT_CONFIG, .to = ADD(config), .pass = 1},
+    {"zone", SCRIPT_TEXT, .to = ADD(zone)},
+    {"capacity", SCRIPT_SIZE, .to = ADD(capacity_bytes), .given = ADD(has_capacity)},
+    {0},
+};
+
 static int call_add(lua_State *lua)
 {
-    static const char *const keys[] = {"role",   "id",   "volume",   "release",
-                                       "config", "zone", "capacity", NULL};
-    script_check_change(lua, "c:add");
-    lua_settop(lua, 2);
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, "c:add", keys);
-    }
-    struct sim_world *world = script_world(lua);
-    struct sim_add_spec spec;
-    memset(&spec, 0, sizeof spec);
-    if (script_get(lua, 2, "role")) {
-        spec.role = take_role(lua, -1, "c:add: role");
-    }
-    if (script_get(lua, 2, "id")) {
-        spec.id = script_take_name(lua, -1, "c:add: id");
-    }
-    if (script_get(lua, 2, "zone")) {
-        spec.zone = script_take_text(lua, -1, "c:add: zone");
-    }
-    spec.has_capacity = script_get(lua, 2, "capacity");
-    if (spec.has_capacity) {
-        spec.capacity_bytes = script_draw_size(lua, -1, "c:add: capacity");
-    }
-    if (script_get(lua, 2, "volume") &&
-        strcmp(script_take_text(lua, -1, "c:add: volume"), "new") != 0) {
-        return luaL_error(lua, "c:add: volume is \"new\"");
-    }
-    spec.has_release = script_get(lua, 2, "release");
-    if (spec.has_release) {
-        spec.release = script_take_release(lua, -1, "c:add: release");
-    }
-    spec.config = script_take_scratch_config(lua, 2, "c:add: config");
-    if (sim_world_node_count(world) >= SCRIPT_NODE_COUNT_MAX) {
+    struct sim_add_spec spec = {.role = NULL};
+    script_read_options(lua, &spec);
+    if (sim_world_node_count(script_world(lua)) >= SCRIPT_NODE_COUNT_MAX) {
         return luaL_error(lua, "c:add: more than %d nodes", (int)SCRIPT_NODE_COUNT_MAX);
     }
     struct sim_pod *pod = NULL;
@@ -229,7 +183,6 @@ static int call_manifest(lua_State *lua)
     struct sim_world *world = script_world(lua);
     struct sim_manifest_row rows[64];
     size_t from = 0, got = 0;
-    script_check_self(lua, "c:manifest");
     lua_newtable(lua);
     do {
         got = sim_world_manifest(world, from, rows, 64);
@@ -238,10 +191,8 @@ static int call_manifest(lua_State *lua)
             script_set_view(lua, "path", rows[index].path);
             script_set_view(lua, "sha256", rows[index].sha256);
             script_set_view(lua, "origin_node_id", rows[index].origin_node_id);
-            lua_pushinteger(lua, rows[index].size_bytes);
-            lua_setfield(lua, -2, "size_bytes");
-            lua_pushinteger(lua, (lua_Integer)rows[index].lsn);
-            lua_setfield(lua, -2, "lsn");
+            script_set_integer(lua, "size_bytes", (uint64_t)rows[index].size_bytes);
+            script_set_integer(lua, "lsn", rows[index].lsn);
             from += 1;
             lua_rawseti(lua, -2, (lua_Integer)from);
         }
@@ -250,48 +201,8 @@ static int call_manifest(lua_State *lua)
     return 1;
 }
 
-static int flush(lua_State *lua, lua_KContext since);
-
-static int flush_again(lua_State *lua, int status, lua_KContext since)
-{
-    (void)status;
-    return flush(lua, since);
-}
-
-static bool has_writer(struct sim_world *world)
-{
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        const struct sim_pod *pod = sim_world_pod_at(world, index);
-        if (!sim_pod_is_gone(pod) && rp_view_equal(sim_pod_role(pod), rp_view_text("writer"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static int flush(lua_State *lua, lua_KContext since)
-{
-    struct script_task *task = script_running_task(lua, "c:flush");
-    struct sim_pod *pod = sim_world_primary_writer(script_world(lua));
-    if (pod != NULL) {
-        return script_flush(lua, pod, "c:flush");
-    }
-    if (!has_writer(script_world(lua))) {
-        return luaL_error(lua, "c:flush: the cluster has no writer");
-    }
-    return script_wait_for_process(lua, task, "c:flush", "no writer is up", since, flush_again);
-}
-
-static int call_flush(lua_State *lua)
-{
-    script_check_self(lua, "c:flush");
-    script_flush_check(lua);
-    return flush(lua, 0);
-}
-
 static int call_events(lua_State *lua)
 {
-    script_check_self(lua, "c:events");
     struct sim_pod *pod = script_take_node(lua, 2, "c:events");
     lua_pushinteger(lua, (lua_Integer)sim_pod_event_count(pod));
     return 1;
@@ -299,7 +210,6 @@ static int call_events(lua_State *lua)
 
 static int call_allocations(lua_State *lua)
 {
-    script_check_self(lua, "c:allocations");
     lua_pushinteger(lua, (lua_Integer)sim_world_block_count(script_world(lua)));
     return 1;
 }
@@ -334,195 +244,104 @@ static void free_rotation(void *context)
     sim_rotation_free(context);
 }
 
-/* The value on top: a count, or a share of the pods, rounded up as Kubernetes does for a StatefulSet. */
-static uint32_t take_unavailable(lua_State *lua, size_t pod_count)
+/* Reads a count, or a share of the pods, rounded up as Kubernetes does for a StatefulSet. */
+static void read_unavailable(const struct script_value *value)
 {
-    static const char what[] = "c:rotate: max_unavailable";
+    lua_State *lua = value->lua;
+    struct sim_rotation_spec *spec = value->target;
     double share = 0;
     if (lua_type(lua, -1) != LUA_TSTRING || strchr(lua_tostring(lua, -1), '%') == NULL) {
-        return (uint32_t)script_draw_count_to(lua, -1, what, SCRIPT_NODE_COUNT_MAX);
-    }
-    if (rp_quantity_share(rp_view_text(lua_tostring(lua, -1)), &share) != 0 || share > 1) {
-        luaL_error(lua, "%s: '%s' is neither a count nor a share such as \"25%%\"", what,
+        spec->unavailable_max = (uint32_t)script_read_number(value);
+    } else if (rp_quantity_share(rp_view_text(lua_tostring(lua, -1)), &share) != 0 || share > 1) {
+        luaL_error(lua, "%s: '%s' is neither a count nor a share such as \"25%%\"", value->what,
                    lua_tostring(lua, -1));
+    } else {
+        const double wanted = share * (double)spec->pod_count;
+        const uint32_t whole = (uint32_t)wanted;
+        spec->unavailable_max = wanted - whole > 1e-9 ? whole + 1 : whole; /* 7% of 100 is 7 */
     }
-    double wanted = share * (double)pod_count;
-    uint32_t unavailable = (uint32_t)wanted;
-    return wanted - unavailable > 1e-9 ? unavailable + 1 : unavailable; /* 7% of 100 is 7 */
+    if (spec->unavailable_max == 0) {
+        luaL_error(lua, "c:rotate: max_unavailable is at least 1");
+    }
 }
 
-static void take_rotation(lua_State *lua, int options, struct sim_rotation_spec *spec)
-{
-    static const char *const keys[] = {"nodes",         "max_unavailable", "grace",   "identity",
-                                       "volume",        "start_delay",     "release", "config",
-                                       "ready_timeout", "address",         NULL};
-    script_check_keys(lua, options, "c:rotate", keys);
-    if (!script_get(lua, options, "nodes")) {
-        lua_pop(lua, 1);
-        lua_pushliteral(lua, "all");
-    }
-    spec->pods = script_take_nodes(lua, -1, "c:rotate: nodes", &spec->pod_count);
-    for (size_t index = 0; index < spec->pod_count; index += 1) {
-        if (sim_pod_is_gone(spec->pods[index])) {
-            struct rp_view id = sim_pod_label(spec->pods[index]);
-            luaL_error(lua, "c:rotate: nodes: %s was replaced by a pod with another name",
-                       lua_pushlstring(lua, (const char *)id.bytes, id.length_bytes));
-        }
-    }
-    spec->unavailable_max = 1;
-    if (script_get(lua, options, "max_unavailable")) {
-        spec->unavailable_max = take_unavailable(lua, spec->pod_count);
-        if (spec->unavailable_max == 0) {
-            luaL_error(lua, "c:rotate: max_unavailable is at least 1");
-        }
-    }
-    spec->start_delay_ns.low = RP_NS_PER_S;
-    spec->start_delay_ns.high = 10 * RP_NS_PER_S;
-    if (script_get(lua, options, "start_delay")) {
-        spec->start_delay_ns = script_take_duration_range(lua, -1, "c:rotate: start_delay");
-    }
-    spec->start_delay_ns.low += script_of(lua)->restart_ns;
-    spec->start_delay_ns.high += script_of(lua)->restart_ns;
-    spec->ready_timeout_ns = 300 * RP_NS_PER_S;
-    if (script_get(lua, options, "ready_timeout")) {
-        spec->ready_timeout_ns = script_draw_duration(lua, -1, "c:rotate: ready_timeout");
-    }
-    script_take_replace(lua, options, "c:rotate", &spec->each);
-}
-
-static int return_nothing(lua_State *lua, int status, lua_KContext context)
-{
-    (void)lua;
-    (void)status;
-    (void)context;
-    return 0;
-}
+#define ROTATION(member) SCRIPT_MEMBER(struct sim_rotation_spec, member)
+#define READ_LAST        .pass = 2, .label = SCRIPT_LABEL_TABLE
+static const struct script_option rotate_options[] = {
+    {"nodes", SCRIPT_NODES, .is_manual = true},
+    {"max_unavailable", SCRIPT_DRAWN_COUNT, .read = read_unavailable, .max = SCRIPT_NODE_COUNT_MAX},
+    {"grace", SCRIPT_DURATION, .to = ROTATION(each.grace_ns), READ_LAST},
+    {"identity", SCRIPT_CHOICE, .to = ROTATION(each.is_new_identity), .pass = 1,
+     .words = SCRIPT_WORDS("new", "stable")},
+    {"volume", SCRIPT_CHOICE, .to = ROTATION(each.is_volume_lost), .pass = 1,
+     .words = SCRIPT_WORDS("lost", "keep")},
+    {"start_delay", SCRIPT_DURATION_RANGE, .to = ROTATION(start_delay_ns)},
+    {"release", SCRIPT_RELEASE, .to = ROTATION(each.release), .given = ROTATION(each.has_release),
+     READ_LAST},
+    {"config", SCRIPT_CONFIG, .to = ROTATION(each.config), READ_LAST},
+    {"ready_timeout", SCRIPT_DURATION, .to = ROTATION(ready_timeout_ns)},
+    {"address", SCRIPT_CHOICE, .to = ROTATION(each.is_address_kept), .pass = 1,
+     .words = SCRIPT_WORDS("keep", "new")},
+    {0},
+};
 
 static int call_rotate(lua_State *lua)
 {
     struct script *script = script_of(lua);
-    struct script_task *task = script_running_task(lua, "c:rotate");
-    struct sim_rotation_spec spec;
-    memset(&spec, 0, sizeof spec);
-    lua_settop(lua, 2);
-    if (lua_isnil(lua, 2)) {
-        lua_newtable(lua);
-        lua_replace(lua, 2);
+    struct sim_rotation_spec spec = {.unavailable_max = 1,
+                                     .each.grace_ns = SCRIPT_GRACE_NS,
+                                     .start_delay_ns = {RP_NS_PER_S, 10 * RP_NS_PER_S},
+                                     .ready_timeout_ns = 300 * RP_NS_PER_S};
+    const struct script_table options = script_open_options(lua, &spec);
+    if (!script_get(lua, options.index, "nodes")) {
+        lua_pushliteral(lua, "all");
     }
-    take_rotation(lua, 2, &spec);
+    spec.pods = script_take_nodes(lua, -1, "c:rotate: nodes", &spec.pod_count);
+    for (size_t index = 0; index < spec.pod_count; index += 1) {
+        if (sim_pod_is_gone(spec.pods[index])) {
+            luaL_error(lua, "c:rotate: nodes: %s was replaced by a pod with another name",
+                       script_push_label(lua, spec.pods[index]));
+        }
+    }
+    script_read_table(&options);
+    spec.start_delay_ns.low += script->restart_ns;
+    spec.start_delay_ns.high += script->restart_ns;
     if (spec.each.is_new_identity &&
         sim_world_node_count(script_world(lua)) + spec.pod_count > SCRIPT_NODE_COUNT_MAX) {
         return luaL_error(lua, "c:rotate: more than %d nodes with those of new identities",
                           (int)SCRIPT_NODE_COUNT_MAX);
     }
     struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, "rotate", RP_TIME_NEVER);
-    condition->task = task;
-    condition->holds = rotation_holds;
-    condition->context = rotation;
-    condition->let_go = free_rotation;
-    return script_yield(lua, task, 0, return_nothing);
+    const struct script_goal goal = {"rotate", rotation_holds, rotation, .let_go = free_rotation};
+    return script_await(lua, goal, RP_TIME_NEVER, 0, NULL);
 }
 
-/* ---- The object ---------------------------------------------------------------------------------- */
-
-static int attacker(lua_State *lua)
-{
-    script_check_change(lua, "c:attacker");
-    lua_settop(lua, 2);
-    script_push_attacker(lua, 2);
-    return 1;
-}
-
-const luaL_Reg script_cluster_methods[] = {
-    {"node", call_node},
-    {"nodes", call_nodes},
-    {"writers", call_writers},
-    {"readers", call_readers},
-    {"compactors", call_compactors},
-    {"leader", call_leader},
-    {"add", call_add},
-    {"manifest", call_manifest},
-    {"flush", call_flush},
-    {"events", call_events},
-    {"allocations", call_allocations},
-    {"rotate", call_rotate},
-    {"attacker", attacker},
-    {"reconcile", script_cluster_reconcile},
-    {"statefulset", script_cluster_statefulset},
-    {"deployment", script_cluster_deployment},
-    {"controller", script_cluster_controller},
-    {"machine", script_cluster_machine},
-    {NULL, NULL},
+const struct script_call script_cluster_calls[] = {
+    SCRIPT_CALL("c:node", call_node, LOOK, READS,
+                "Returns a node. In a drill, no id means the local node.",
+                SCRIPT_PARAMETERS({"id?", SCRIPT_NODE}), .result = "replisim.Node",
+                .works_in_drills = true),
+    SCRIPT_CALL("c:nodes", call_nodes, LOOK, READS, "Lists the nodes that match a filter, by id.",
+                .options = nodes_options, .result = "replisim.Node[]"),
+    SCRIPT_CALL("c:writers", call_role, LOOK, READS, "Lists the writers.", .argument = 0,
+                .result = "replisim.Node[]"),
+    SCRIPT_CALL("c:readers", call_role, LOOK, READS, "Lists the readers.", .argument = 1,
+                .result = "replisim.Node[]"),
+    SCRIPT_CALL("c:compactors", call_role, LOOK, READS, "Lists the compactors.", .argument = 2,
+                .result = "replisim.Node[]"),
+    SCRIPT_CALL("c:leader", call_leader, LOOK, READS,
+                "Returns the leader, or nil if there is none.", .result = "replisim.Node?"),
+    SCRIPT_CALL("c:add", call_add, WORK, CHANGES, "Adds a pod, or a twin of one that exists.",
+                .options = add_options, .result = "replisim.Node"),
+    SCRIPT_CALL("c:manifest", call_manifest, LOOK, READS, "Lists the committed files, by path.",
+                .result = "{ path: string, sha256: string, origin_node_id: string, size_bytes: "
+                          "integer, lsn: integer }[]"),
+    SCRIPT_CALL("c:events", call_events, LOOK, READS,
+                "Counts the events of a node since its start.",
+                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .result = "integer"),
+    SCRIPT_CALL("c:allocations", call_allocations, LOOK, READS,
+                "Counts the memory blocks of all nodes.", .result = "integer"),
+    SCRIPT_CALL("c:rotate", call_rotate, FAULT, SLEEPS, "Replaces pods, a few at a time.",
+                .options = rotate_options),
+    {0},
 };
-
-/* Upvalue: the methods; the receiver's own fields (params, seed, rng, net) are its user value. */
-static int cluster_index(lua_State *lua)
-{
-    lua_settop(lua, 2);
-    (void)lua_getiuservalue(lua, 1, 1);
-    lua_pushvalue(lua, 2);
-    if (lua_rawget(lua, 3) != LUA_TNIL) {
-        return 1;
-    }
-    lua_pushvalue(lua, 2);
-    if (lua_rawget(lua, lua_upvalueindex(1)) != LUA_TNIL) {
-        return 1;
-    }
-    return script_refuse_method(lua, "c", lua_upvalueindex(1));
-}
-
-/* Every call of the scenario API. */
-const struct script_method_table script_method_tables[] = {
-    {"c", script_check_methods},     {"c", script_cluster_methods},
-    {"c", script_clusters_methods},  {"c", script_compact_methods},
-    {"c", script_consensus_methods}, {"c", script_nemesis_methods},
-    {"c", script_propose_methods},   {"c", script_story_methods},
-    {"c", script_condition_methods}, {"n", script_node_methods},
-    {"c.net", script_net_methods},   {"c.rng", script_rng_methods},
-    {"a", script_attacker_methods},  {"set", script_controller_methods},
-    {"m", script_machine_methods},   {NULL, NULL},
-};
-
-static void push_methods(lua_State *lua)
-{
-    lua_newtable(lua);
-    for (const struct script_method_table *row = script_method_tables; row->object != NULL;
-         row += 1) {
-        if (strcmp(row->object, "c") == 0) {
-            script_set_methods(lua, SCRIPT_CLUSTER_TYPE, row->methods);
-        }
-    }
-}
-
-static void push_fields(lua_State *lua, int params, struct sim_world *world)
-{
-    lua_newtable(lua);
-    lua_pushvalue(lua, params);
-    lua_setfield(lua, -2, "params");
-    lua_pushinteger(lua, (lua_Integer)script_of(lua)->seed);
-    lua_setfield(lua, -2, "seed");
-    script_push_rng(lua);
-    lua_setfield(lua, -2, "rng");
-    script_push_net(lua, world);
-    lua_setfield(lua, -2, "net");
-}
-
-void script_push_cluster(lua_State *lua, struct sim_world *world)
-{
-    int params = lua_gettop(lua);
-    struct sim_world **block = lua_newuserdatauv(lua, sizeof *block, 1);
-    *block = world;
-    push_fields(lua, params, world);
-    (void)lua_setiuservalue(lua, -2, 1);
-    if (luaL_newmetatable(lua, SCRIPT_CLUSTER_TYPE)) {
-        push_methods(lua);
-        lua_pushcclosure(lua, cluster_index, 1);
-        lua_setfield(lua, -2, "__index");
-        lua_pushboolean(lua, 0);
-        lua_setfield(lua, -2, "__metatable");
-    }
-    lua_setmetatable(lua, -2);
-    lua_remove(lua, params);
-}

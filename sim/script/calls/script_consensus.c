@@ -1,6 +1,6 @@
 /* Consensus at chosen points: c:snapshot, c:truncate_log, c:transfer_leader, c:force_election
  * (docs/scenario-api.md, The cluster). Each sleeps until it has happened. */
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 
 #include "protocol/base/error.h"
 #include "sim/workload/consensus_control.h"
@@ -9,11 +9,9 @@
 #define ASK_AGAIN_NS      RP_NS_PER_S
 
 /* What is waited for. What was asked of a leader or a node may be lost with its process, or given up
- * by the library after an election time-out; so it is asked for again. In Lua's memory, kept by a
- * reference while the condition lasts. */
+ * by the library after an election time-out; so it is asked for again. It lives on the stack of the
+ * coroutine that waits. */
 struct point {
-    lua_State *lua;
-    int reference;
     struct sim_world *world;
     struct sim_pod *pod; /* snapshot, transfer; NULL else */
     uint64_t life;       /* of the pod, when it was asked; 0: it has still to boot */
@@ -21,51 +19,27 @@ struct point {
     rp_time_ns asked_ns;
     bool was_admitted; /* once: `mark` is known */
     bool has_died;     /* the pod, before it was done */
-    bool (*holds)(const struct point *point);
-    int (*ask)(const struct point *point, uint64_t *mark_out);
+    enum request { SNAPSHOT, TRUNCATE, TRANSFER, ELECT } request;
 };
 
-/* ---- The four points --------------------------------------------------------------------------- */
-
-static bool has_snapshot(const struct point *point)
+static int ask(const struct point *point, uint64_t *mark_out)
 {
-    return sim_chosen_has_snapshot(point->pod, point->mark);
+    switch (point->request) {
+    case SNAPSHOT: return sim_chosen_snapshot(point->pod, mark_out);
+    case TRUNCATE: return sim_chosen_truncate(point->world, mark_out);
+    case TRANSFER: return sim_chosen_transfer(point->pod);
+    default: return sim_chosen_election(point->world, mark_out);
+    }
 }
 
-static int ask_snapshot(const struct point *point, uint64_t *mark_out)
+static bool has_happened(const struct point *point)
 {
-    return sim_chosen_snapshot(point->pod, mark_out);
-}
-
-static bool is_truncated(const struct point *point)
-{
-    return sim_chosen_is_truncated(point->world, point->mark);
-}
-
-static int ask_truncate(const struct point *point, uint64_t *mark_out)
-{
-    return sim_chosen_truncate(point->world, mark_out);
-}
-
-static bool is_transferred(const struct point *point)
-{
-    return sim_world_leader(point->world) == point->pod;
-}
-
-static int ask_transfer(const struct point *point, uint64_t *mark_out)
-{
-    *mark_out = 0;
-    return sim_chosen_transfer(point->pod);
-}
-
-static bool is_elected(const struct point *point)
-{
-    return sim_chosen_is_elected(point->world, point->mark);
-}
-
-static int ask_election(const struct point *point, uint64_t *mark_out)
-{
-    return sim_chosen_election(point->world, mark_out);
+    switch (point->request) {
+    case SNAPSHOT: return sim_chosen_has_snapshot(point->pod, point->mark);
+    case TRUNCATE: return sim_chosen_is_truncated(point->world, point->mark);
+    case TRANSFER: return sim_world_leader(point->world) == point->pod;
+    default: return sim_chosen_is_elected(point->world, point->mark);
+    }
 }
 
 /* ---- Waiting ----------------------------------------------------------------------------------- */
@@ -92,7 +66,7 @@ static bool is_asked(struct point *point)
         return !is_booting(point);
     }
     if (!point->was_admitted && !is_dead(point)) {
-        point->was_admitted = point->ask(point, &point->mark) == 0;
+        point->was_admitted = ask(point, &point->mark) == 0;
     }
     return point->was_admitted || is_dead(point);
 }
@@ -105,22 +79,16 @@ static bool is_over(void *context, struct script *script)
     if (!is_asked(point)) {
         return false;
     }
-    if (point->was_admitted && point->holds(point)) {
+    if (point->was_admitted && has_happened(point)) {
         return true;
     }
     point->has_died = is_dead(point);
     rp_time_ns now_ns = sim_world_now(point->world);
     if (!point->has_died && now_ns - point->asked_ns >= ASK_AGAIN_NS) {
         point->asked_ns = now_ns;
-        rp_ignore(point->ask(point, &mark));
+        rp_ignore(ask(point, &mark));
     }
     return point->has_died;
-}
-
-static void let_go(void *context)
-{
-    const struct point *point = context;
-    luaL_unref(point->lua, LUA_REGISTRYINDEX, point->reference);
 }
 
 /* True; or nil and why. */
@@ -135,27 +103,6 @@ static int return_point(lua_State *lua, int status, lua_KContext context)
     lua_pushnil(lua);
     lua_pushliteral(lua, "the node died first");
     return 2;
-}
-
-/* `return wait_for(...)` */
-static int wait_for(lua_State *lua, struct script_task *task, const char *what,
-                    const struct point *asked)
-{
-    struct point *point = lua_newuserdatauv(lua, sizeof *point, 0);
-    int place = lua_gettop(lua);
-    *point = *asked;
-    point->lua = script_of(lua)->lua;
-    point->asked_ns = sim_world_now(point->world);
-    lua_pushvalue(lua, place);
-    point->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, what, CHOSEN_TIMEOUT_NS);
-    condition->task = task;
-    condition->holds = is_over;
-    condition->context = point;
-    condition->let_go = let_go;
-    script_condition_arm(lua, condition);
-    return script_yield(lua, task, place, return_point);
 }
 
 static int refuse(lua_State *lua, const char *call, int error)
@@ -177,69 +124,50 @@ static int refuse(lua_State *lua, const char *call, int error)
     return luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
 
-/* `{ wait = false }`: asked once, and told at once whether it was admitted. */
-static bool is_awaited(lua_State *lua, int options, const char *call)
-{
-    static const char *const keys[] = {"wait", NULL};
-    bool is_waited = true;
-    if (!lua_isnoneornil(lua, options)) {
-        script_check_keys(lua, options, call, keys);
-        is_waited = !script_get(lua, options, "wait") || script_take_bool(lua, -1, call);
-        lua_pop(lua, 1);
-    }
-    return is_waited;
-}
+/* With `wait = false` the request is made once, and the call returns whether it was admitted. */
+static const struct script_option consensus_options[] = {
+    {"wait", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .label = SCRIPT_LABEL_TABLE},
+    {0},
+};
 
-/* `return begin(...)`: of the cluster, or of the node at 2. */
-static int begin(lua_State *lua, const char *call, const char *what, bool is_of_node,
-                 struct point *point)
+/* Makes the request and waits for it. It concerns the node at 2 if the call has that parameter. */
+static int call_request(lua_State *lua)
 {
-    struct script_task *task = script_running_task(lua, call);
-    point->world = script_world(lua);
-    point->life = 1;
-    if (is_of_node) {
-        point->pod = script_take_node(lua, 2, call);
-        point->life = is_booting(point) ? 0 : sim_pod_life(point->pod);
+    const struct script_call *call = script_running_call(lua);
+    bool is_awaited = true;
+    struct point point = {script_world(lua), .life = 1, .request = (enum request)call->argument};
+    if (call->parameters[0].name != NULL) {
+        point.pod = script_take_node(lua, 2, call->name);
+        point.life = is_booting(&point) ? 0 : sim_pod_life(point.pod);
     }
-    if (!is_awaited(lua, is_of_node ? 3 : 2, call)) {
-        lua_pushboolean(lua, point->life != 0 && point->ask(point, &point->mark) == 0);
+    script_read_options(lua, &is_awaited);
+    const int error = point.life == 0 ? RP_ERR_NO_LEADER : ask(&point, &point.mark);
+    if (!is_awaited) {
+        lua_pushboolean(lua, error == 0);
         return 1;
     }
-    int error = point->life == 0 ? RP_ERR_NO_LEADER : point->ask(point, &point->mark);
-    point->was_admitted = error == 0;
-    bool is_too_early = error == RP_ERR_NO_LEADER; /* an election is decided within seconds */
-    return error != 0 && !is_too_early ? refuse(lua, call, error)
-                                       : wait_for(lua, task, what, point);
+    if (error != 0 && error != RP_ERR_NO_LEADER) { /* an election is decided within seconds */
+        return refuse(lua, call->name, error);
+    }
+    point.was_admitted = error == 0;
+    point.asked_ns = script_now(lua);
+    struct point *kept = lua_newuserdatauv(lua, sizeof point, 0);
+    *kept = point;
+    const struct script_goal goal = {script_call_method(call), is_over, .context = kept};
+    return script_await(lua, goal, CHOSEN_TIMEOUT_NS, lua_gettop(lua), return_point);
 }
 
-static int call_snapshot(lua_State *lua)
-{
-    struct point point = {.holds = has_snapshot, .ask = ask_snapshot};
-    return begin(lua, "c:snapshot", "snapshot", true, &point);
-}
-
-static int call_truncate_log(lua_State *lua)
-{
-    struct point point = {.holds = is_truncated, .ask = ask_truncate};
-    return begin(lua, "c:truncate_log", "truncate_log", false, &point);
-}
-
-static int call_transfer_leader(lua_State *lua)
-{
-    struct point point = {.holds = is_transferred, .ask = ask_transfer};
-    return begin(lua, "c:transfer_leader", "transfer_leader", true, &point);
-}
-
-static int call_force_election(lua_State *lua)
-{
-    struct point point = {.holds = is_elected, .ask = ask_election};
-    return begin(lua, "c:force_election", "force_election", false, &point);
-}
-
-const luaL_Reg script_consensus_methods[] = {
-    {"snapshot", call_snapshot},
-    {"truncate_log", call_truncate_log},
-    {"transfer_leader", call_transfer_leader},
-    {"force_election", call_force_election},
-    {NULL, NULL},
+#define REQUEST(request)                                                                           \
+    .argument = (request), .options = consensus_options, .result = "boolean?, string?"
+const struct script_call script_consensus_calls[] = {
+    SCRIPT_CALL("c:snapshot", call_request, FAULT, SLEEPS,
+                "Makes a node take a snapshot of the manifest.",
+                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), REQUEST(SNAPSHOT)),
+    SCRIPT_CALL("c:truncate_log", call_request, FAULT, SLEEPS,
+                "Makes all nodes take a snapshot and drop the log before it.", REQUEST(TRUNCATE)),
+    SCRIPT_CALL("c:transfer_leader", call_request, FAULT, SLEEPS, "Makes a voter the leader.",
+                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), REQUEST(TRANSFER)),
+    SCRIPT_CALL("c:force_election", call_request, FAULT, SLEEPS,
+                "Makes another node lead in a later term.", REQUEST(ELECT)),
+    {0},
 };

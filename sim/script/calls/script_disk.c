@@ -2,50 +2,32 @@
 #include "protocol/base/error.h"
 #include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 #include "sim/store/store.h"
 
-/* The value on top of the stack; false ends the fault. */
-static void take_value(lua_State *lua, enum fault_disk_kind kind, struct script_disk_change *change)
+/* The value false ends a fault. */
+static void read_fault(const struct script_value *value)
 {
-    const struct fault_disk_row *row = &fault_disk_rows[kind];
-    char what[40];
-    (void)snprintf(what, sizeof what, "n:disk: %s", row->key);
-    change->is_given = true;
-    change->is_set = !lua_isboolean(lua, -1) || lua_toboolean(lua, -1);
-    if (row->value == FAULT_VALUE_FLAG) {
-        change->value = script_take_bool(lua, -1, what);
-    } else if (change->is_set && row->value == FAULT_VALUE_CHANCE) {
-        change->value = script_take_chance(lua, -1, what);
-    } else if (change->is_set && row->value == FAULT_VALUE_SIZE) {
-        change->value = script_draw_size(lua, -1, what);
-    } else if (change->is_set) {
-        change->value = script_draw_duration(lua, -1, what);
-    }
+    const bool is_set = !script_is_false(value->lua, -1);
+    *(struct script_disk_change *)value->target =
+        (struct script_disk_change){true, is_set, is_set ? script_read_number(value) : 0};
 }
 
-bool script_take_disk(lua_State *lua, struct script_disk_change changes_out[FAULT_DISK_COUNT])
-{
-    const char *keys[FAULT_DISK_COUNT + 1];
-    bool is_any = false;
-    memset(changes_out, 0, FAULT_DISK_COUNT * sizeof changes_out[0]);
-    for (size_t row = 0; row < FAULT_DISK_COUNT; row += 1) {
-        keys[row] = fault_disk_rows[row].key;
-    }
-    keys[FAULT_DISK_COUNT] = NULL;
-    lua_settop(lua, 2);
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, "n:disk", keys);
-    }
-    for (size_t row = 0; row < FAULT_DISK_COUNT; row += 1) {
-        if (script_get(lua, 2, fault_disk_rows[row].key)) {
-            take_value(lua, (enum fault_disk_kind)row, &changes_out[row]);
-            is_any = true;
-        }
-        lua_settop(lua, 2);
-    }
-    return is_any;
-}
+#define TYPE_OF_FLAG     SCRIPT_FLAG
+#define TYPE_OF_CHANCE   SCRIPT_CHANCE
+#define TYPE_OF_DURATION SCRIPT_DURATION
+#define TYPE_OF_PERIOD   SCRIPT_DURATION
+#define TYPE_OF_SIZE     SCRIPT_SIZE
+#define DISK(member)     SCRIPT_MEMBER(struct script_disk_options, member)
+#define DISK_OPTION(name, key, value, member, about, ...)                                          \
+    {key,                                                                                          \
+     TYPE_OF_##value,                                                                              \
+     DISK(changes[FAULT_DISK_##name]),                                                             \
+     DISK(is_any),                                                                                 \
+     read_fault,                                                                                   \
+     .may_be_false = true,                                                                         \
+     .summary = (about)},
+static const struct script_option disk_options[] = {FAULT_DISK_TABLE(DISK_OPTION){0}};
 
 /* `stuck` counts from this call, also when it is as long as the last one. */
 static void unstick(struct sim_pod *pod)
@@ -55,13 +37,14 @@ static void unstick(struct sim_pod *pod)
     sim_store_set_faults(sim_pod_store(pod), &faults);
 }
 
-int script_node_disk(lua_State *lua)
+static int node_disk(lua_State *lua)
 {
-    struct script_disk_change changes[FAULT_DISK_COUNT];
-    script_check_change(lua, "n:disk");
-    struct sim_pod *pod = script_take_node(lua, 1, "n:disk");
+    struct script_disk_options options = {.is_any = false};
+    const struct script_disk_change *changes = options.changes;
+    struct sim_pod *pod = script_self(lua);
     struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod));
-    if (!script_take_disk(lua, changes)) {
+    script_read_options(lua, &options);
+    if (!options.is_any) {
         memset(&faults, 0, sizeof faults);
     }
     for (size_t row = 0; row < FAULT_DISK_COUNT; row += 1) {
@@ -77,35 +60,21 @@ int script_node_disk(lua_State *lua)
     return 0;
 }
 
-int script_node_resize(lua_State *lua)
+static int node_resize(lua_State *lua)
 {
-    script_check_change(lua, "n:resize");
-    struct sim_pod *pod = script_take_node(lua, 1, "n:resize");
     lua_settop(lua, 2);
-    sim_pod_set_capacity(pod, script_draw_size(lua, 2, "n:resize"));
+    sim_pod_set_capacity(script_self(lua), script_draw_size(lua, 2, "n:resize"));
     return 0;
 }
 
 /* n:scrub(): not awaited, since it ends when every file was read. */
-int script_node_scrub(lua_State *lua)
+static int node_scrub(lua_State *lua)
 {
-    script_check_change(lua, "n:scrub");
-    sim_pod_scrub(script_take_node(lua, 1, "n:scrub"));
+    sim_pod_scrub(script_self(lua));
     return 0;
 }
 
 /* ---- Snapshots. They have names and no handles, so that a recording can tell both calls. ---- */
-
-static struct sim_pod *take_pod(lua_State *lua, const char *call)
-{
-    script_check_change(lua, call);
-    struct sim_pod *pod = script_take_node(lua, 1, call);
-    if (sim_pod_is_gone(pod)) {
-        luaL_error(lua, "%s: this node was replaced by a pod with another name", call);
-    }
-    lua_settop(lua, 2);
-    return pod;
-}
 
 static struct rp_view take_name(lua_State *lua, int index, const char *call)
 {
@@ -115,65 +84,59 @@ static struct rp_view take_name(lua_State *lua, int index, const char *call)
     return rp_view_text(script_take_text(lua, index, call));
 }
 
-static const char *label_of(lua_State *lua, const struct sim_pod *pod)
-{
-    script_push_view(lua, sim_pod_label(pod));
-    return lua_tostring(lua, -1);
-}
-
-int script_node_snapshot_volume(lua_State *lua)
+static int node_snapshot_volume(lua_State *lua)
 {
     static const char call[] = "n:snapshot_volume";
-    struct sim_pod *pod = take_pod(lua, call);
+    struct sim_pod *pod = script_present_self(lua);
+    lua_settop(lua, 2);
     if (lua_isnil(lua, 2)) {
-        lua_pushfstring(lua, "%s@%I", label_of(lua, pod),
+        lua_pushfstring(lua, "%s@%I", script_push_label(lua, pod),
                         (lua_Integer)sim_pod_snapshot_count(pod) + 1);
     }
     const struct rp_view name = take_name(lua, -1, call);
     int error = sim_pod_snapshot_volume(pod, name);
     if (error == RP_ERR_INVALID) {
-        return luaL_error(lua, "%s: %s has a snapshot '%s' already", call, label_of(lua, pod),
-                          (const char *)name.bytes);
+        return luaL_error(lua, "%s: %s has a snapshot '%s' already", call,
+                          script_push_label(lua, pod), (const char *)name.bytes);
     }
     return error == 0 ? 1 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
 
-/* Returns the pod of the option `from`, or else the node of the call. */
-static struct sim_pod *take_source(lua_State *lua, const char *call)
+static void read_source(const struct script_value *value)
 {
-    static const char *const keys[] = {"from", NULL};
     size_t count = 0;
-    lua_settop(lua, 3);
-    if (!lua_isnil(lua, 3)) {
-        script_check_keys(lua, 3, call, keys);
-    }
-    if (!script_get(lua, 3, "from")) {
-        return script_take_node(lua, 1, call);
-    }
-    struct sim_pod **pods =
-        script_take_any_nodes(lua, lua_gettop(lua), "n:restore_volume: from", &count);
+    struct sim_pod **pods = script_take_any_nodes(value->lua, -1, value->what, &count);
     if (count != 1) {
-        luaL_error(lua, "%s: from: expected one node", call);
+        luaL_error(value->lua, "%s: expected one node", value->what);
     }
-    return pods[0];
+    *(struct sim_pod **)value->target = pods[0];
 }
 
-int script_node_restore_volume(lua_State *lua)
+static const struct script_option restore_options[] = {
+    {"from", SCRIPT_NODE, .read = read_source},
+    {0},
+};
+
+static int node_restore_volume(lua_State *lua)
 {
     static const char call[] = "n:restore_volume";
-    struct sim_pod *source = take_source(lua, call);
-    struct sim_pod *pod = take_pod(lua, call);
+    struct sim_pod *source = NULL;
+    script_read_options(lua, &source);
+    source = source != NULL ? source : script_take_node(lua, 1, call);
+    script_check_receiver(lua);
+    script_check_change(lua);
+    struct sim_pod *pod = script_present_self(lua);
     int error = sim_pod_restore_volume(pod, source, take_name(lua, 2, call));
     if (error == RP_ERR_UNSUPPORTED) {
         return luaL_error(lua, "%s: from: ideal consensus keeps no log on a volume", call);
     }
     if (error == RP_ERR_NOT_FOUND) {
         return luaL_error(lua, "%s: %s has no snapshot '%s': n:snapshot_volume takes one", call,
-                          label_of(lua, source), lua_tostring(lua, 2));
+                          script_push_label(lua, source), lua_tostring(lua, 2));
     }
     if (error == RP_ERR_BUSY) {
         return luaL_error(lua, "%s: %s is up, and its volume in use: n:stop or n:kill it first",
-                          call, label_of(lua, pod));
+                          call, script_push_label(lua, pod));
     }
     return error == 0 ? 0 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
@@ -182,29 +145,51 @@ int script_node_restore_volume(lua_State *lua)
 
 #define KIND_TEXT(name, text) text,
 
-int script_node_corrupt_snapshot(lua_State *lua)
+struct snapshot_damage {
+    enum fault_snapshot_kind kind;
+    bool is_incoming;
+};
+
+static const char *const snapshot_kinds[] = {FAULT_SNAPSHOT_TABLE(KIND_TEXT) NULL};
+static const struct script_option corrupt_snapshot_options[] = {
+    {"kind", SCRIPT_WORD, .to = SCRIPT_MEMBER(struct snapshot_damage, kind),
+     .words = snapshot_kinds},
+    {"incoming", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct snapshot_damage, is_incoming)},
+    {0},
+};
+
+static int node_corrupt_snapshot(lua_State *lua)
 {
-    static const char call[] = "n:corrupt_snapshot";
-    static const char *const keys[] = {"kind", "incoming", NULL};
-    static const char *const kinds[] = {FAULT_SNAPSHOT_TABLE(KIND_TEXT) NULL};
-    struct sim_pod *pod = take_pod(lua, call);
-    enum fault_snapshot_kind kind = FAULT_SNAPSHOT_FLIP;
-    if (lua_isboolean(lua, 2) && !lua_toboolean(lua, 2)) {
+    struct sim_pod *pod = script_present_self(lua);
+    struct snapshot_damage damage = {FAULT_SNAPSHOT_FLIP, false};
+    if (script_is_false(lua, 2)) {
         sim_pod_mend_snapshot(pod);
         return 0;
     }
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, call, keys);
-    }
-    if (script_get(lua, 2, "kind")) {
-        kind =
-            (enum fault_snapshot_kind)script_take_word(lua, -1, "n:corrupt_snapshot: kind", kinds);
-    }
-    if (script_get(lua, 2, "incoming") &&
-        script_take_bool(lua, -1, "n:corrupt_snapshot: incoming")) {
-        sim_pod_corrupt_next_snapshot(pod, kind);
+    script_read_options(lua, &damage);
+    if (damage.is_incoming) {
+        sim_pod_corrupt_next_snapshot(pod, damage.kind);
         return 0;
     }
-    lua_pushboolean(lua, sim_pod_corrupt_snapshot(pod, kind));
+    lua_pushboolean(lua, sim_pod_corrupt_snapshot(pod, damage.kind));
     return 1;
 }
+
+const struct script_call script_disk_calls[] = {
+    SCRIPT_CALL("n:disk", node_disk, FAULT, CHANGES,
+                "Sets disk faults. An empty table ends all of them.", .options = disk_options,
+                .works_in_drills = true),
+    SCRIPT_CALL("n:resize", node_resize, FAULT, CHANGES, "Changes the size of the volume.",
+                SCRIPT_PARAMETERS({"size", SCRIPT_SIZE})),
+    SCRIPT_CALL("n:scrub", node_scrub, FAULT, CHANGES, "Makes the node verify all its files."),
+    SCRIPT_CALL("n:snapshot_volume", node_snapshot_volume, FAULT, CHANGES,
+                "Takes a snapshot of the volume, and returns its name.",
+                SCRIPT_PARAMETERS({"name?", SCRIPT_TEXT}), .result = "string"),
+    SCRIPT_CALL("n:restore_volume", node_restore_volume, FAULT, UNGUARDED,
+                "Restores a snapshot while the node is down.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .options = restore_options),
+    SCRIPT_CALL("n:corrupt_snapshot", node_corrupt_snapshot, FAULT, CHANGES,
+                "Damages the stored snapshot of the manifest; false repairs it.",
+                .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?"),
+    {0},
+};

@@ -7,7 +7,8 @@
 #include <sys/stat.h>
 
 #include "protocol/base/error.h"
-#include "sim/script/scheduler/script_story.h"
+#include "protocol/node/node.h"
+#include "sim/script/calls/calls.h"
 #include "sim/workload/workload.h"
 
 struct flush_end {
@@ -19,18 +20,16 @@ struct flush_end {
 static int list_paths(lua_State *lua)
 {
     const struct flush_end *end = lua_touserdata(lua, 1);
-    lua_createtable(lua, 2, 0);
     lua_createtable(lua, (int)end->result->path_count, 0);
     for (size_t index = 0; index < end->result->path_count; index += 1) {
         script_push_view(lua, end->result->paths[index]);
         lua_rawseti(lua, -2, (lua_Integer)index + 1);
     }
-    lua_rawseti(lua, -2, 1);
-    if (end->error == RP_ERR_NO_LEADER) {
-        lua_pushstring(lua, rp_strerror(end->error));
-        lua_rawseti(lua, -2, 2);
+    if (end->error != RP_ERR_NO_LEADER) {
+        return 1;
     }
-    return 1;
+    lua_pushstring(lua, rp_strerror(end->error));
+    return 2;
 }
 
 /* An error of the disk shows as a shorter list: the scenario decides what that means. */
@@ -38,7 +37,6 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
 {
     struct script_task *task = context;
     struct script *script = task->script;
-    struct flush_end end = {result, error};
     if (script_story_is_dropped(script)) {
         return;
     }
@@ -52,27 +50,7 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
                        result->path_count);
         script_say(script, text);
     }
-    lua_pushcfunction(script->lua, list_paths);
-    lua_pushlightuserdata(script->lua, &end);
-    if (script_call(script, 1, 1)) {
-        script_task_wake(task, true);
-    } else {
-        script_story_fail(script);
-    }
-}
-
-static int return_list(lua_State *lua, int status, lua_KContext context)
-{
-    (void)status;
-    (void)context;
-    int pair = lua_gettop(lua);
-    lua_rawgeti(lua, pair, 1);
-    lua_rawgeti(lua, pair, 2);
-    if (!lua_isnil(lua, -1)) {
-        return 2;
-    }
-    lua_pop(lua, 1);
-    return 1;
+    script_task_complete(task, list_paths, &(struct flush_end){result, error});
 }
 
 static int is_visible_name(const struct dirent *entry)
@@ -87,8 +65,11 @@ static int compare_entries(const struct dirent **left, const struct dirent **rig
 }
 
 /* Leaves Lua memory that holds the names on the stack. */
-static void take_folder(lua_State *lua, const char *folder, struct sim_flush_spec *spec)
+static void read_folder(const struct script_value *value)
 {
+    lua_State *lua = value->lua;
+    struct sim_flush_spec *spec = value->target;
+    const char *folder = script_take_text(lua, -1, value->what);
     char *resolved = script_resolve(script_of(lua), folder);
     struct dirent **entries = NULL;
     int count =
@@ -124,56 +105,38 @@ static void take_folder(lua_State *lua, const char *folder, struct sim_flush_spe
     spec->from_count = file_count;
 }
 
-void script_flush_check(lua_State *lua)
+static void read_path(const struct script_value *value)
 {
-    static const char *const keys[] = {"files", "bytes", "every",  "database",   "measurement",
-                                       "from",  "path",  "sparse", "request_id", NULL};
-    lua_settop(lua, 2);
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, "flush", keys);
+    const struct sim_flush_spec *spec = value->table->target;
+    script_read_value(value);
+    if (spec->file_count != 1) {
+        luaL_error(value->lua, "flush: path names one file, and files is above 1");
     }
 }
 
-static void take_flush(lua_State *lua, int options, struct sim_flush_spec *spec)
+static void read_request_id(const struct script_value *value)
 {
-    spec->file_count = 1;
-    spec->size_bytes.low = spec->size_bytes.high = 65536;
-    spec->database = "db";
-    spec->measurement = "cpu";
-    if (script_get(lua, options, "files")) {
-        spec->file_count = script_draw_count(lua, -1, "flush: files");
-    }
-    if (script_get(lua, options, "bytes")) {
-        spec->size_bytes = script_take_body_range(lua, -1, "flush: bytes");
-    }
-    if (script_get(lua, options, "every")) {
-        spec->every_ns = script_take_duration_range(lua, -1, "flush: every");
-    }
-    if (script_get(lua, options, "database")) {
-        spec->database = script_take_text(lua, -1, "flush: database");
-    }
-    if (script_get(lua, options, "measurement")) {
-        spec->measurement = script_take_text(lua, -1, "flush: measurement");
-    }
-    if (script_get(lua, options, "path")) {
-        spec->path = script_take_path(lua, -1, "flush: path");
-        if (spec->file_count != 1) {
-            luaL_error(lua, "flush: path names one file, and files is above 1");
-        }
-    }
-    if (script_get(lua, options, "request_id")) {
-        spec->request_id = script_take_count(lua, -1, "flush: request_id", INT64_MAX);
-        if (spec->path.length_bytes == 0) {
-            luaL_error(lua, "flush: request_id needs a path");
-        }
-    }
-    if (script_get(lua, options, "sparse")) {
-        spec->is_sparse = script_take_bool(lua, -1, "flush: sparse");
-    }
-    if (script_get(lua, options, "from")) {
-        take_folder(lua, script_take_text(lua, -1, "flush: from"), spec);
+    const struct sim_flush_spec *spec = value->table->target;
+    script_read_value(value);
+    if (spec->path.length_bytes == 0) {
+        luaL_error(value->lua, "flush: request_id needs a path");
     }
 }
+
+#define FLUSH(member) SCRIPT_MEMBER(struct sim_flush_spec, member)
+static const struct script_option flush_options[] = {
+    {"files", SCRIPT_DRAWN_COUNT, .to = FLUSH(file_count)},
+    {"bytes", SCRIPT_FILE_SIZE, .to = FLUSH(size_bytes)},
+    {"every", SCRIPT_DURATION_RANGE, .to = FLUSH(every_ns)},
+    {"database", SCRIPT_TEXT, .to = FLUSH(database)},
+    {"measurement", SCRIPT_TEXT, .to = FLUSH(measurement)},
+    {"from", SCRIPT_TEXT, .read = read_folder, .pass = 2},
+    {"path", SCRIPT_PATH, .to = FLUSH(path), .read = read_path},
+    {"sparse", SCRIPT_FLAG, .to = FLUSH(is_sparse), .pass = 1},
+    {"request_id", SCRIPT_COUNT, .to = FLUSH(request_id), .read = read_request_id,
+     .max = INT64_MAX},
+    {0},
+};
 
 #define PROCESS_WAIT_NS (300 * RP_NS_PER_S)
 #define PROCESS_POLL_NS (20 * RP_NS_PER_MS)
@@ -189,18 +152,16 @@ static void set_patience(const struct script_task *task, const struct sim_pod *p
     }
 }
 
-/* Stack: the caller's first argument, then the options. */
-int script_flush(lua_State *lua, struct sim_pod *pod, const char *call)
+static int flush_on(lua_State *lua, struct sim_pod *pod, bool is_any_writer)
 {
     struct script *script = script_of(lua);
-    struct script_task *task = script_running_task(lua, call);
-    struct sim_flush_spec spec;
+    struct script_task *task = script_running_task(lua);
+    struct sim_flush_spec spec = {
+        .file_count = 1, .size_bytes = {65536, 65536}, .database = "db", .measurement = "cpu"};
     char note[160] = "";
-    memset(&spec, 0, sizeof spec);
-    lua_settop(lua, 2);
-    take_flush(lua, 2, &spec);
+    script_read_options(lua, &spec);
     set_patience(task, pod, &spec);
-    spec.is_for_any_writer = spec.patience_ns > 0 && strcmp(call, "c:flush") == 0;
+    spec.is_for_any_writer = spec.patience_ns > 0 && is_any_writer;
     uint64_t file_count = spec.from_count > 0 ? spec.from_count : spec.file_count;
     if (file_count > SCRIPT_FILE_COUNT_MAX ||
         script->file_count + file_count > SCRIPT_FILE_COUNT_MAX) {
@@ -212,8 +173,85 @@ int script_flush(lua_State *lua, struct sim_pod *pod, const char *call)
     if (error != 0) {
         return luaL_error(lua, "flush: %s", note[0] == '\0' ? rp_strerror(error) : note);
     }
-    return script_yield(lua, task, 0, return_list);
+    return script_yield(lua, 0, NULL);
 }
+
+static bool has_writer(struct sim_world *world)
+{
+    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
+        const struct sim_pod *pod = sim_world_pod_at(world, index);
+        if (!sim_pod_is_gone(pod) && rp_view_equal(sim_pod_role(pod), rp_view_text("writer"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int flush_on_primary(lua_State *lua, int status, lua_KContext since)
+{
+    struct sim_pod *pod = sim_world_primary_writer(script_world(lua));
+    (void)status;
+    if (pod != NULL) {
+        return flush_on(lua, pod, true);
+    }
+    if (!has_writer(script_world(lua))) {
+        return luaL_error(lua, "c:flush: the cluster has no writer");
+    }
+    return script_wait_for_process(lua, "no writer is up", since, flush_on_primary);
+}
+
+static int cluster_flush(lua_State *lua)
+{
+    (void)script_open_options(lua, NULL); /* Misspelt keys are refused before any wait. */
+    script_check_sleep(lua);
+    return flush_on_primary(lua, LUA_OK, 0);
+}
+
+void script_check_writes(lua_State *lua, struct sim_pod *pod)
+{
+    const struct script_call *call = script_running_call(lua);
+    if (rp_view_equal(sim_pod_role(pod), rp_view_text("reader")) &&
+        sim_world_leader(sim_pod_world(pod)) != pod) {
+        luaL_error(lua,
+                   "%s: %s is a reader, whose files the leader does not register; %s on a writer",
+                   call->name, script_push_label(lua, pod), script_call_method(call));
+    }
+}
+
+static int flush_on_self(lua_State *lua, int status, lua_KContext since)
+{
+    struct sim_pod *pod = script_self(lua);
+    (void)status;
+    if (sim_pod_is_gone(pod) && since != 0) { /* it died first, and nothing was stored */
+        lua_newtable(lua);
+        return 1;
+    }
+    if (sim_pod_is_gone(pod)) {
+        return luaL_error(lua, "n:flush: the node was replaced by a pod with another name");
+    }
+    if (!sim_pod_is_up(pod) ||
+        (sim_pod_state(pod) == SIM_POD_STOPPING && !rp_node_is_delaying_stop(sim_pod_node(pod)))) {
+        return script_wait_for_process(lua, "the node is down", since, flush_on_self);
+    }
+    script_check_writes(lua, pod);
+    return flush_on(lua, pod, false);
+}
+
+static int node_flush(lua_State *lua)
+{
+    (void)script_self_node(lua);
+    (void)script_open_options(lua, NULL);
+    script_check_sleep(lua);
+    return flush_on_self(lua, LUA_OK, 0);
+}
+
+const struct script_call script_flush_calls[] = {
+    SCRIPT_CALL("c:flush", cluster_flush, WORK, READS, "Stores new files on the primary writer.",
+                .options = flush_options, .label = "flush", .result = "string[], string?"),
+    SCRIPT_CALL("n:flush", node_flush, WORK, UNGUARDED, "Stores new files and returns their paths.",
+                .options = flush_options, .label = "flush", .result = "string[], string?"),
+    {0},
+};
 
 /* ---- What follows a flush -------------------------------------------------------------------------- */
 
@@ -229,17 +267,17 @@ bool script_awaits_registration(struct sim_world *world, struct rp_view path, lu
     return !is_over && sim_workload_is_on_its_way(world, path);
 }
 
-int script_wait_for_process(lua_State *lua, struct script_task *task, const char *call,
-                            const char *what, lua_KContext since, lua_KFunction again)
+int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
+                            lua_KFunction again)
 {
     rp_time_ns now_ns = sim_world_now(script_world(lua));
     since = since == 0 ? (lua_KContext)now_ns + 1 : since; /* 0 means: not yet */
     /* Load beside the story may wait out an outage of any length. */
-    if (task->is_main && now_ns + 1 - (rp_time_ns)since >= PROCESS_WAIT_NS) {
+    if (script_running_task(lua)->is_main && now_ns + 1 - (rp_time_ns)since >= PROCESS_WAIT_NS) {
         char detail[256];
-        (void)snprintf(detail, sizeof detail, "%s timed out: %s", call, what);
+        (void)snprintf(detail, sizeof detail, "%s timed out: %s", script_call_name(lua), reason);
         script_story_timed_out(script_of(lua), "story/wait", detail);
-        return script_yield(lua, task, since, again); /* for good: the story is over */
+        return script_yield(lua, since, again); /* for good: the story is over */
     }
-    return script_sleep(lua, task, PROCESS_POLL_NS, since, again);
+    return script_sleep(lua, PROCESS_POLL_NS, since, again);
 }

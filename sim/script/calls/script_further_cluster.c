@@ -1,10 +1,8 @@
 /* c:cluster: further clusters in the same world (docs/scenario-api.md, The cluster). */
-#include <stdlib.h>
-
 #include "protocol/base/error.h"
 #include "sim/run/run.h"
+#include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
-#include "sim/script/scheduler/script_story.h"
 
 /* As a first start may take, with room for what the story does to the network meanwhile. */
 #define COME_UP_TIMEOUT_NS (300 * RP_NS_PER_S)
@@ -16,10 +14,9 @@ static bool has_come_up(void *context, struct script *script)
     return sim_world_has_come_up(context, note);
 }
 
-static void describe_late(void *context, struct script *script, char *text_out, size_t text_bytes)
+static void describe_late(void *context, char *text_out, size_t text_bytes)
 {
     char note[160] = "";
-    (void)script;
     (void)sim_world_has_come_up(context, note);
     (void)snprintf(text_out, text_bytes, "%s", note);
 }
@@ -52,24 +49,13 @@ static void declare(lua_State *lua, struct sim_cluster_spec *cluster)
     set_secret(lua, cluster, name, is_shared);
     lua_settop(lua, 2);
     (void)lua_getfield(lua, 1, "params");
-    script_declare_cluster(lua, 2, 3, true, cluster);
+    script_declare_cluster(lua, 2, SCRIPT_FURTHER_CLUSTER, cluster);
     uint64_t node_count = (uint64_t)cluster->writer_count + cluster->reader_count +
                           cluster->compactor_count + sim_world_node_count(script_world(lua));
     if (node_count > SCRIPT_NODE_COUNT_MAX) {
         luaL_error(lua, "c:cluster: more than %d nodes in all clusters",
                    (int)SCRIPT_NODE_COUNT_MAX);
     }
-}
-
-static struct sim_cluster_spec *fresh_spec(lua_State *lua)
-{
-    struct script *script = script_of(lua);
-    if (script->has_further) {
-        sim_world_spec_clear(&script->further_spec);
-    }
-    script->has_further = true;
-    sim_world_spec_init(&script->further_spec);
-    return &script->further_spec.cluster;
 }
 
 static int push_joined(lua_State *lua, int status, lua_KContext world)
@@ -86,26 +72,25 @@ static int push_joined(lua_State *lua, int status, lua_KContext world)
 
 static int call_cluster(lua_State *lua)
 {
-    struct script_task *task = script_running_task(lua, "c:cluster");
     struct sim_world *joined = NULL;
     char note[160] = "";
     lua_settop(lua, 2);
-    struct sim_cluster_spec *cluster = fresh_spec(lua);
-    declare(lua, cluster);
-    if (sim_world_join(script_world(lua), cluster, &joined, note) != 0) {
+    struct sim_world_spec *spec = &script_of(lua)->further_spec;
+    sim_world_spec_clear(spec);
+    sim_world_spec_init(spec);
+    declare(lua, &spec->cluster);
+    if (sim_world_join(script_world(lua), &spec->cluster, &joined, note) != 0) {
         return luaL_error(lua, "c:cluster: %s", note);
     }
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, "c:cluster timed out", COME_UP_TIMEOUT_NS);
-    condition->task = task;
-    condition->holds = has_come_up;
-    condition->describe = describe_late;
-    condition->context = joined;
-    script_condition_arm(lua, condition);
-    return script_yield(lua, task, (lua_KContext)joined, push_joined);
+    const struct script_goal goal = {"c:cluster timed out", has_come_up, joined, NULL,
+                                     describe_late};
+    return script_await(lua, goal, COME_UP_TIMEOUT_NS, (lua_KContext)joined, push_joined);
 }
 
-const luaL_Reg script_clusters_methods[] = {
-    {"cluster", call_cluster},
-    {NULL, NULL},
+const struct script_call script_further_cluster_calls[] = {
+    SCRIPT_CALL("c:cluster", call_cluster, WORK, SLEEPS,
+                "Starts another cluster and waits until it is ready.",
+                .options = script_cluster_options, .variant = SCRIPT_FURTHER_CLUSTER,
+                .needs_options = true, .result = "replisim.Cluster"),
+    {0},
 };

@@ -1,6 +1,5 @@
 /* n:hostile{...}: the misdeed, and which paths it is meant for (docs/scenario-api.md). */
-#include "fault/hostile.h"
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 
 #define FILTERS_KEY "script.hostile" /* pod to filter: it lives as long as the misdeed */
 
@@ -14,12 +13,11 @@ struct filter {
 
 /* ---- From the network: is this path meant? ------------------------------------------------------ */
 
-/* Stack: the filter, the path. */
+/* The argument is an array of the path and the pattern. */
 static int match_pattern(lua_State *lua)
 {
-    const struct filter *filter = lua_touserdata(lua, 1);
-    const struct rp_view *path = lua_touserdata(lua, 2);
-    lua_pushboolean(lua, script_find(lua, *path, filter->texts[0]));
+    const struct rp_view *texts = lua_touserdata(lua, 1);
+    lua_pushboolean(lua, script_find(lua, texts[0], texts[1]));
     return 1;
 }
 
@@ -31,10 +29,7 @@ static bool matches_pattern(const struct filter *filter, struct rp_view path)
         return false;
     }
     script_rest(script);
-    lua_pushcfunction(script->lua, match_pattern);
-    lua_pushlightuserdata(script->lua, (void *)(uintptr_t)filter);
-    lua_pushlightuserdata(script->lua, &path);
-    if (!script_call(script, 2, 1)) {
+    if (!script_pcall_with(script, match_pattern, (struct rp_view[]){path, filter->texts[0]}, 1)) {
         script_story_fail(script);
         return false;
     }
@@ -65,9 +60,7 @@ static struct rp_view text_at(lua_State *lua, int index, const char *what)
         luaL_error(lua, "%s: expected a list of paths or a pattern, got %s", what,
                    luaL_typename(lua, index));
     }
-    size_t length_bytes = 0;
-    const char *text = lua_tolstring(lua, index, &length_bytes);
-    return rp_view_make(text, length_bytes);
+    return script_view(lua, index);
 }
 
 /* Leaves the filter of the value at `paths` on the stack; the strings are kept in its user value. */
@@ -79,8 +72,7 @@ static struct filter *push_filter(lua_State *lua, int paths)
         luaL_error(lua, "n:hostile: paths: more than a million paths");
     }
     struct filter *filter =
-        lua_newuserdatauv(lua, sizeof *filter + count * sizeof filter->texts[0], 1);
-    memset(filter, 0, sizeof *filter);
+        script_push_block(lua, sizeof *filter + count * sizeof filter->texts[0], NULL);
     filter->script = script_of(lua);
     filter->is_pattern = !is_list;
     lua_createtable(lua, (int)count, 0);
@@ -112,62 +104,48 @@ static void keep_filter(lua_State *lua, const struct sim_pod *pod)
 
 /* ---- The call -------------------------------------------------------------------------------------- */
 
-static enum fault_hostile_kind take_kind(lua_State *lua)
+static void read_kind(const struct script_value *value)
 {
-    enum fault_hostile_kind kind = FAULT_HOSTILE_NONE;
-    (void)script_get(lua, 2, "kind");
-    const char *name = script_take_text(lua, -1, "n:hostile: kind");
-    if (!fault_hostile_parse(rp_view_text(name), &kind)) {
-        luaL_error(lua, "n:hostile: kind '%s' is unknown; see: replisim list faults", name);
+    const char *name = script_take_text(value->lua, -1, value->what);
+    if (!fault_hostile_parse(rp_view_text(name), value->target)) {
+        luaL_error(value->lua, "n:hostile: kind '%s' is unknown; see: replisim list faults", name);
     }
-    lua_pop(lua, 1);
-    return kind;
 }
 
-uint64_t script_take_hostile(lua_State *lua, struct fault_hostile_spec *spec_out)
-{
-    static const char *const keys[] = {"kind", "p", "for_", "paths", "after_bytes", NULL};
-    uint64_t duration_ns = 0;
-    memset(spec_out, 0, sizeof *spec_out);
-    script_check_keys(lua, 2, "n:hostile", keys);
-    spec_out->kind = take_kind(lua);
-    spec_out->chance = FAULT_CHANCE_ALWAYS;
-    if (script_get(lua, 2, "p")) {
-        spec_out->chance = script_take_chance(lua, -1, "n:hostile: p");
-    }
-    if (script_get(lua, 2, "after_bytes")) {
-        spec_out->has_after_bytes = true;
-        spec_out->after_bytes = script_draw_size(lua, -1, "n:hostile: after_bytes");
-    }
-    if (script_get(lua, 2, "for_")) {
-        duration_ns = script_draw_duration(lua, -1, "n:hostile: for_");
-        if (duration_ns == 0) {
-            luaL_error(lua, "n:hostile: for_ is above 0");
-        }
-    }
-    lua_settop(lua, 2);
-    return duration_ns;
-}
+#define KIND_TEXT(name, text, ...) text,
+#define HOSTILE(member)            SCRIPT_MEMBER(struct script_hostile_options, member)
+static const char *const kinds[] = {FAULT_HOSTILE_TABLE(KIND_TEXT) NULL};
+static const struct script_option hostile_options[] = {
+    {"kind", SCRIPT_WORD, .to = HOSTILE(spec.kind), .read = read_kind, .words = kinds,
+     .is_required = true},
+    {"p", SCRIPT_CHANCE, .to = HOSTILE(spec.chance)},
+    {"for_", SCRIPT_DURATION, .to = HOSTILE(duration_ns), .pass = 1, .if_smaller = " is above 0"},
+    {"paths", SCRIPT_LIST, .is_manual = true, .annotation = "string[]|string"},
+    {"after_bytes", SCRIPT_SIZE, .to = HOSTILE(spec.after_bytes),
+     .given = HOSTILE(spec.has_after_bytes)},
+    {0},
+};
 
-int script_node_hostile(lua_State *lua)
+static int node_hostile(lua_State *lua)
 {
     _Static_assert(FAULT_CHANCE_ALWAYS == SIM_CHANCE_ALWAYS, "one unit of chance");
-    script_check_change(lua, "n:hostile");
-    struct sim_pod *pod = script_take_node(lua, 1, "n:hostile");
-    struct fault_hostile_spec spec;
-    lua_settop(lua, 2);
-    if (lua_isnil(lua, 2)) {
-        sim_pod_set_hostile(pod, NULL, 0);
-        lua_pushnil(lua);
-        keep_filter(lua, pod);
-        return 0;
+    struct script_hostile_options options = {.spec.chance = FAULT_CHANCE_ALWAYS};
+    const bool is_set = !lua_isnoneornil(lua, 2);
+    if (is_set) {
+        script_read_options(lua, &options);
     }
-    uint64_t duration_ns = script_take_hostile(lua, &spec);
     if (script_get(lua, 2, "paths")) {
-        spec.context = push_filter(lua, lua_gettop(lua));
-        spec.matches = matches;
+        options.spec.context = push_filter(lua, lua_gettop(lua));
+        options.spec.matches = matches;
     }
-    sim_pod_set_hostile(pod, &spec, duration_ns);
-    keep_filter(lua, pod);
+    sim_pod_set_hostile(script_self(lua), is_set ? &options.spec : NULL, options.duration_ns);
+    keep_filter(lua, script_self(lua));
     return 0;
 }
+
+const struct script_call script_hostile_calls[] = {
+    SCRIPT_CALL("n:hostile", node_hostile, FAULT, CHANGES,
+                "Makes the node answer fetches wrongly; nil ends that.", .options = hostile_options,
+                .works_in_drills = true),
+    {0},
+};

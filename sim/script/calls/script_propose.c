@@ -5,8 +5,7 @@
 #include "protocol/manifest/manifest.h"
 #include "protocol/node/node.h"
 #include "protocol/wire/json.h"
-#include "sim/script/attacker/script_message.h"
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/calls/calls.h"
 #include "sim/workload/delete_retry.h"
 #include "sim/workload/workload.h"
 
@@ -16,98 +15,54 @@
 
 /* ---- Answers -------------------------------------------------------------------------------------- */
 
-struct answer {
-    const struct sim_propose_result *result;
-};
-
 static int list_answer(lua_State *lua)
 {
-    const struct answer *answer = lua_touserdata(lua, 1);
+    const struct sim_propose_result *result = lua_touserdata(lua, 1);
     lua_createtable(lua, 0, 3);
-    lua_pushstring(lua, answer->result->status);
-    lua_setfield(lua, -2, "status");
-    lua_pushstring(lua, answer->result->code);
-    lua_setfield(lua, -2, "code");
-    lua_pushstring(lua, answer->result->text);
-    lua_setfield(lua, -2, "error");
+    script_set_text(lua, "status", result->status);
+    script_set_text(lua, "code", result->code);
+    script_set_text(lua, "error", result->text);
     return 1;
 }
 
 static void propose_done(void *context, const struct sim_propose_result *result)
 {
-    struct script_task *task = context;
-    struct script *script = task->script;
-    struct answer answer = {result};
-    if (script_story_is_dropped(script)) {
-        return;
-    }
-    lua_pushcfunction(script->lua, list_answer);
-    lua_pushlightuserdata(script->lua, &answer);
-    if (script_call(script, 1, 1)) {
-        script_task_wake(task, true);
-    } else {
-        script_story_fail(script);
-    }
-}
-
-static int return_answer(lua_State *lua, int status, lua_KContext context)
-{
-    (void)lua;
-    (void)status;
-    (void)context;
-    return 1;
-}
-
-static int delete_file(lua_State *lua, lua_KContext since);
-
-static int delete_again(lua_State *lua, int status, lua_KContext since)
-{
-    (void)status;
-    return delete_file(lua, since);
-}
-
-static int call_delete(lua_State *lua)
-{
-    return delete_file(lua, 0);
+    script_task_complete(context, list_answer, result);
 }
 
 /* The answer is on top of the stack. Who was asked may have lost the leadership meanwhile, and the command with
  * it. */
 static int return_deleted(lua_State *lua, int status, lua_KContext context)
 {
-    size_t length_bytes = 0;
-    const char *path = lua_tolstring(lua, 2, &length_bytes);
     (void)status;
     (void)context;
-    sim_retention_insist(script_world(lua), rp_view_make(path, length_bytes));
+    sim_retention_insist(script_world(lua), script_view(lua, 2));
     return 1;
 }
 
 /* Right after a flush the file is on its way into the manifest; what is in it can be deleted. */
-static int delete_file(lua_State *lua, lua_KContext since)
+static int delete_file(lua_State *lua, int status, lua_KContext since)
 {
-    lua_settop(lua, 2);
-    struct script_task *task = script_running_task(lua, "c:delete");
-    size_t length_bytes = 0;
-    const char *path = luaL_checklstring(lua, 2, &length_bytes);
-    if (script_awaits_registration(script_world(lua), rp_view_make(path, length_bytes), &since)) {
-        return script_sleep(lua, task, SCRIPT_REGISTERED_POLL_NS, since, delete_again);
+    struct sim_world *world = script_world(lua);
+    const struct rp_view path = script_view(lua, 2);
+    (void)status;
+    if (script_awaits_registration(world, path, &since)) {
+        return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, delete_file);
     }
-    if (sim_world_leader(script_world(lua)) == NULL &&
-        sim_world_primary_writer(script_world(lua)) == NULL) {
-        return script_wait_for_process(lua, task, "c:delete", "no writer is up, and nobody leads",
-                                       since, delete_again);
+    if (sim_world_leader(world) == NULL && sim_world_primary_writer(world) == NULL) {
+        return script_wait_for_process(lua, "no writer is up, and nobody leads", since,
+                                       delete_file);
     }
-    struct sim_propose_wait wait = {propose_done, task};
-    sim_workload_delete(script_world(lua), rp_view_make(path, length_bytes),
-                        rp_view_text("retention"), &wait);
-    return script_yield(lua, task, 0, return_deleted);
+    struct sim_propose_wait wait = {propose_done, script_running_task(lua)};
+    sim_workload_delete(world, path, rp_view_text("retention"), &wait);
+    return script_yield(lua, 0, return_deleted);
 }
 
-const luaL_Reg script_propose_methods[] = {
-    {"delete", call_delete},
-    {NULL, NULL},
-};
+static int call_delete(lua_State *lua)
+{
+    lua_settop(lua, 2);
+    return delete_file(lua, LUA_OK, 0);
+}
 
 /* ---- Types ---------------------------------------------------------------------------------------- */
 
@@ -127,56 +82,45 @@ static const char *const file_keys[] = {COMMON,           "path",        "sha256
 static const char *const node_keys[] = {
     COMMON,  "id",      "name",         "role",         "address",    "cluster_name", "api_address",
     "state", "version", "writer_state", "raft_address", "core_count", "raft_id",      NULL};
-static const char *const delete_keys[] = {COMMON, "path", "reason", "request_id", NULL};
-static const char *const id_keys[] = {COMMON, "node_id", NULL};
-static const char *const state_keys[] = {COMMON, "node_id", "new_state", NULL};
 static const char *const promote_keys[] = {COMMON, "node_id", "old_primary_id", NULL};
-static const char *const assign_keys[] = {COMMON, "node_id", "old_compactor_id", NULL};
-static const char *const barrier_keys[] = {COMMON, "token", "node_id", NULL};
-static const char *const batch_keys[] = {COMMON, "ops", NULL};
 static const char *const raw_keys[] = {COMMON, NULL};
 
 static const struct command_name command_names[] = {
     {"AddNode", RP_CMD_ADD_NODE, PAYLOAD_NODE, node_keys},
-    {"RemoveNode", RP_CMD_REMOVE_NODE, PAYLOAD_FLAT, id_keys},
+    {"RemoveNode", RP_CMD_REMOVE_NODE, PAYLOAD_FLAT, SCRIPT_WORDS(COMMON, "node_id")},
     {"UpdateNode", RP_CMD_UPDATE_NODE, PAYLOAD_NODE, node_keys},
-    {"UpdateNodeState", RP_CMD_UPDATE_NODE_STATE, PAYLOAD_FLAT, state_keys},
+    {"UpdateNodeState", RP_CMD_UPDATE_NODE_STATE, PAYLOAD_FLAT,
+     SCRIPT_WORDS(COMMON, "node_id", "new_state")},
     {"PromoteWriter", RP_CMD_PROMOTE_WRITER, PAYLOAD_FLAT, promote_keys},
     {"DemoteWriter", RP_CMD_DEMOTE_WRITER, PAYLOAD_FLAT, promote_keys},
     {"RegisterFile", RP_CMD_REGISTER_FILE, PAYLOAD_FILE, file_keys},
-    {"DeleteFile", RP_CMD_DELETE_FILE, PAYLOAD_FLAT, delete_keys},
-    {"AssignCompactor", RP_CMD_ASSIGN_COMPACTOR, PAYLOAD_FLAT, assign_keys},
-    {"BatchFileOps", RP_CMD_BATCH_FILE_OPS, PAYLOAD_BATCH, batch_keys},
+    {"DeleteFile", RP_CMD_DELETE_FILE, PAYLOAD_FLAT,
+     SCRIPT_WORDS(COMMON, "path", "reason", "request_id")},
+    {"AssignCompactor", RP_CMD_ASSIGN_COMPACTOR, PAYLOAD_FLAT,
+     SCRIPT_WORDS(COMMON, "node_id", "old_compactor_id")},
+    {"BatchFileOps", RP_CMD_BATCH_FILE_OPS, PAYLOAD_BATCH, SCRIPT_WORDS(COMMON, "ops")},
     {"UpdateFile", RP_CMD_UPDATE_FILE, PAYLOAD_FILE, file_keys},
-    {"Barrier", RP_CMD_BARRIER, PAYLOAD_FLAT, barrier_keys},
+    {"Barrier", RP_CMD_BARRIER, PAYLOAD_FLAT, SCRIPT_WORDS(COMMON, "token", "node_id")},
 };
 
 /* The command that the value on top of the stack names. */
 static struct command_name take_type(lua_State *lua, const char *call)
 {
     char what[CALL_TEXT_BYTES];
+    const char *names[sizeof command_names / sizeof command_names[0] + 1] = {NULL};
     (void)snprintf(what, sizeof what, "%s: type", call);
-    struct command_name raw = {"", 0, PAYLOAD_RAW, raw_keys};
-    bool is_text = lua_type(lua, -1) == LUA_TSTRING;
-    if (!is_text) {
-        raw.type = (uint8_t)script_take_count(lua, -1, what, UINT8_MAX);
-    }
+    const char *name = lua_type(lua, -1) == LUA_TSTRING ? lua_tostring(lua, -1) : NULL;
+    const uint8_t type = name != NULL ? 0 : (uint8_t)script_take_count(lua, -1, what, UINT8_MAX);
     for (size_t row = 0; row < sizeof command_names / sizeof command_names[0]; row += 1) {
-        const struct command_name *known = &command_names[row];
-        bool is_it =
-            is_text ? strcmp(lua_tostring(lua, -1), known->name) == 0 : raw.type == known->type;
-        if (is_it) {
-            return *known;
+        names[row] = command_names[row].name;
+        if (name != NULL ? strcmp(name, names[row]) == 0 : type == command_names[row].type) {
+            return command_names[row];
         }
     }
-    if (is_text) {
-        const char *names[sizeof command_names / sizeof command_names[0] + 1] = {NULL};
-        for (size_t row = 0; row < sizeof command_names / sizeof command_names[0]; row += 1) {
-            names[row] = command_names[row].name;
-        }
-        (void)script_refuse_word(lua, what, lua_tostring(lua, -1), names);
+    if (name != NULL) {
+        (void)script_refuse_word(lua, what, name, names);
     }
-    return raw;
+    return (struct command_name){"", type, PAYLOAD_RAW, raw_keys};
 }
 
 /* Fields may also stand in the table of their own that the payload has for them: file = {...}. Pushes
@@ -196,51 +140,47 @@ static bool push_inner(lua_State *lua, int fields, const struct command_name *co
 
 /* ---- Payloads ------------------------------------------------------------------------------------- */
 
-/* JSON under way. Its buffer is cleared by whoever made it; so errors of Lua may not be raised while
- * it holds anything: they are kept, and raised at the end. */
+/* JSON under way. */
 struct payload {
     lua_State *lua;
     const char *call; /* which errors name */
     struct sim_pod *pod;
     struct rp_buffer *json; /* in Lua's memory */
     bool is_first;
-    int error;
-    char note[160];
 };
 
-static void append(struct payload *payload, struct rp_view text)
+static void check_fits(const struct payload *payload, int error)
 {
-    if (payload->error == 0) {
-        payload->error = rp_buffer_append(payload->json, text);
+    if (error != 0) {
+        luaL_error(payload->lua, "%s: the command is too large", payload->call);
     }
 }
 
-static void append_key(struct payload *payload, const char *key)
+static void append(struct payload *payload, const char *text)
 {
-    append(payload, rp_view_text(payload->is_first ? "" : ","));
-    payload->is_first = false;
-    if (payload->error == 0) {
-        payload->error = rp_json_append_text(payload->json, rp_view_text(key));
-    }
-    append(payload, rp_view_text(":"));
+    check_fits(payload, rp_buffer_append(payload->json, rp_view_text(text)));
 }
 
 static void append_string(struct payload *payload, struct rp_view text)
 {
-    if (payload->error == 0) {
-        payload->error = rp_json_append_text(payload->json, text);
-    }
+    check_fits(payload, rp_json_append_text(payload->json, text));
+}
+
+static void append_key(struct payload *payload, const char *key)
+{
+    append(payload, payload->is_first ? "" : ",");
+    payload->is_first = false;
+    append_string(payload, rp_view_text(key));
+    append(payload, ":");
 }
 
 /* A number is seconds since 1970. */
 static void append_time(struct payload *payload, int64_t unix_s)
 {
-    struct rp_wall_time time = {.unix_s = unix_s};
-    append(payload, rp_view_text("\""));
-    if (payload->error == 0) {
-        payload->error = rp_wall_time_append(payload->json, time);
-    }
-    append(payload, rp_view_text("\""));
+    append(payload, "\"");
+    check_fits(payload,
+               rp_wall_time_append(payload->json, (struct rp_wall_time){.unix_s = unix_s}));
+    append(payload, "\"");
 }
 
 static bool is_time_key(const char *key)
@@ -252,21 +192,17 @@ static bool is_time_key(const char *key)
 static void append_value(struct payload *payload, const char *key)
 {
     lua_State *lua = payload->lua;
-    size_t length_bytes = 0;
     if (lua_type(lua, -1) == LUA_TSTRING) {
-        const char *text = lua_tolstring(lua, -1, &length_bytes);
-        append_string(payload, rp_view_make(text, length_bytes));
+        append_string(payload, script_view(lua, -1));
     } else if (lua_type(lua, -1) == LUA_TBOOLEAN) {
-        append(payload, rp_view_text(lua_toboolean(lua, -1) ? "true" : "false"));
+        append(payload, lua_toboolean(lua, -1) ? "true" : "false");
     } else if (lua_isinteger(lua, -1) && is_time_key(key)) {
         append_time(payload, lua_tointeger(lua, -1));
-    } else if (lua_isinteger(lua, -1) && payload->error == 0) {
-        payload->error = rp_json_append_int(payload->json, lua_tointeger(lua, -1));
-    } else if (payload->error == 0) {
-        payload->error = RP_ERR_TYPE;
-        (void)snprintf(payload->note, sizeof payload->note,
-                       "%s: %.40s: expected a string, a whole number or a boolean, got %.20s",
-                       payload->call, key, luaL_typename(lua, -1));
+    } else if (lua_isinteger(lua, -1)) {
+        check_fits(payload, rp_json_append_int(payload->json, lua_tointeger(lua, -1)));
+    } else {
+        luaL_error(lua, "%s: %s: expected a string, a whole number or a boolean, got %s",
+                   payload->call, key, luaL_typename(lua, -1));
     }
 }
 
@@ -299,14 +235,12 @@ static void append_default(struct payload *payload, const char *key)
 /* What the sender knows of the node that the fields name; NULL: nothing. */
 static const struct rp_node_record *known_record(const struct payload *payload, int fields)
 {
-    char what[CALL_TEXT_BYTES];
-    (void)snprintf(what, sizeof what, "%s: id", payload->call);
     const struct rp_node_record *record = NULL;
     struct rp_node *node = sim_pod_node(payload->pod);
     const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
     if (script_get(payload->lua, fields, "id") && lua_type(payload->lua, -1) == LUA_TSTRING &&
         manifest != NULL) {
-        record = rp_manifest_node(manifest, script_take_path(payload->lua, -1, what));
+        record = rp_manifest_node(manifest, script_view(payload->lua, -1));
     }
     lua_pop(payload->lua, 1);
     return record;
@@ -336,9 +270,9 @@ static void append_known(struct payload *payload, const struct rp_node_record *r
             append_string(payload, texts[row].text);
         }
     }
-    if (strcmp(key, "raft_id") == 0 && payload->error == 0) {
+    if (strcmp(key, "raft_id") == 0) {
         append_key(payload, key);
-        payload->error = rp_json_append_uint(payload->json, record->raft_id);
+        check_fits(payload, rp_json_append_uint(payload->json, record->raft_id));
     }
 }
 
@@ -346,11 +280,9 @@ static void append_known(struct payload *payload, const struct rp_node_record *r
 static void append_rest(struct payload *payload, const struct rp_node_record *record)
 {
     append_key(payload, "joined_unix_s");
-    if (payload->error == 0) {
-        payload->error = rp_json_append_int(payload->json, record->joined_unix_s);
-    }
+    check_fits(payload, rp_json_append_int(payload->json, record->joined_unix_s));
     append_key(payload, "bound_fetch");
-    append(payload, rp_view_text(record->is_bound_fetch ? "true" : "false"));
+    append(payload, record->is_bound_fetch ? "true" : "false");
 }
 
 static void append_fields(struct payload *payload, int fields, const struct command_name *command)
@@ -376,86 +308,63 @@ static void append_fields(struct payload *payload, int fields, const struct comm
     }
 }
 
-static void append_payload(struct payload *payload, int fields, const struct command_name *command,
-                           int depth);
+static void append_command(const struct payload *outer, int fields);
 
 /* Each operation is {"type":N,"payload":base64}, as a command of its own would be. */
-static void append_operation(struct payload *payload, int fields, int depth)
-{
-    lua_State *lua = payload->lua;
-    struct payload inner = {
-        .lua = lua, .call = payload->call, .pod = payload->pod, .is_first = true};
-    if (!lua_istable(lua, fields) || depth > BATCH_DEPTH_MAX) {
-        payload->error = RP_ERR_TYPE;
-        (void)snprintf(payload->note, sizeof payload->note, "%s: ops: expected a list of tables",
-                       payload->call);
-        return;
-    }
-    (void)script_get(lua, fields, "type");
-    struct command_name command = take_type(lua, payload->call);
-    lua_pop(lua, 1);
-    inner.json = script_push_buffer(lua, COMMAND_BYTES_MAX);
-    append_payload(&inner, fields, &command, depth);
-    if (inner.error == 0 && payload->error == 0) {
-        payload->error =
-            rp_command_encode_raw(payload->json, command.type, rp_buffer_view(inner.json));
-    } else if (payload->error == 0) {
-        payload->error = inner.error;
-        memcpy(payload->note, inner.note, sizeof payload->note);
-    }
-    rp_buffer_clear(inner.json);
-    lua_pop(lua, 1);
-}
-
-static void append_operations(struct payload *payload, int fields, int depth)
+static void append_operations(struct payload *payload, int fields)
 {
     lua_State *lua = payload->lua;
     append_key(payload, "ops");
-    append(payload, rp_view_text("["));
-    if (script_get(lua, fields, "ops") && lua_istable(lua, -1)) {
-        int list = lua_gettop(lua);
-        lua_Integer count = (lua_Integer)lua_rawlen(lua, list);
-        for (lua_Integer row = 1; row <= count && payload->error == 0; row += 1) {
-            append(payload, rp_view_text(row == 1 ? "" : ","));
-            lua_rawgeti(lua, list, row);
-            append_operation(payload, lua_gettop(lua), depth + 1);
-            lua_pop(lua, 1);
-        }
+    append(payload, "[");
+    const size_t count = script_get(lua, fields, "ops") ? lua_rawlen(lua, -1) : 0;
+    for (size_t row = 1; row <= count; row += 1) {
+        append(payload, row == 1 ? "" : ",");
+        lua_rawgeti(lua, -1, (lua_Integer)row);
+        append_command(payload, lua_gettop(lua));
+        lua_pop(lua, 1);
     }
-    lua_pop(lua, 1);
-    append(payload, rp_view_text("]"));
+    append(payload, "]");
 }
 
-static void append_payload(struct payload *payload, int fields, const struct command_name *command,
-                           int depth)
+static void append_payload(struct payload *payload, int fields, const struct command_name *command)
 {
     lua_State *lua = payload->lua;
     if (script_get(lua, fields, "payload") && lua_type(lua, -1) == LUA_TSTRING) {
-        size_t length_bytes = 0;
-        const char *text = lua_tolstring(lua, -1, &length_bytes);
-        append(payload, rp_view_make(text, length_bytes));
-        lua_pop(lua, 1);
+        check_fits(payload, rp_buffer_append(payload->json, script_view(lua, -1)));
         return;
     }
-    lua_pop(lua, 1);
     static const char *const wrappers[] = {
         [PAYLOAD_FILE] = "{\"file\":{", [PAYLOAD_NODE] = "{\"node\":{"};
     bool is_wrapped = command->kind == PAYLOAD_FILE || command->kind == PAYLOAD_NODE;
-    append(payload, rp_view_text(is_wrapped ? wrappers[command->kind] : "{"));
+    append(payload, is_wrapped ? wrappers[command->kind] : "{");
     if (command->kind == PAYLOAD_BATCH) {
-        append_operations(payload, fields, depth);
-    } else if (push_inner(lua, fields, command)) {
-        append_fields(payload, lua_gettop(lua), command);
-        lua_pop(lua, 1);
+        append_operations(payload, fields);
     } else {
-        append_fields(payload, fields, command);
+        append_fields(payload, push_inner(lua, fields, command) ? lua_gettop(lua) : fields,
+                      command);
     }
-    append(payload, rp_view_text(is_wrapped ? "}}" : "}"));
+    append(payload, is_wrapped ? "}}" : "}");
+}
+
+/* Appends the command at `fields`, which check_fields has accepted. */
+static void append_command(const struct payload *outer, int fields)
+{
+    lua_State *lua = outer->lua;
+    const int top = lua_gettop(lua);
+    luaL_checkstack(lua, 16, outer->call);
+    (void)script_get(lua, fields, "type");
+    const struct command_name command = take_type(lua, outer->call);
+    struct payload inner = {lua, outer->call, outer->pod,
+                            script_push_buffer(lua, COMMAND_BYTES_MAX), true};
+    append_payload(&inner, fields, &command);
+    check_fits(outer, rp_command_encode_raw(outer->json, command.type, rp_buffer_view(inner.json)));
+    rp_buffer_clear(inner.json);
+    lua_settop(lua, top);
 }
 
 /* ---- n:propose ------------------------------------------------------------------------------------ */
 
-/* Every table is judged before anything is made, so that no error is raised over a full buffer. */
+/* Checks the types and keys of a command and of all its operations. */
 static void check_fields(lua_State *lua, int fields, int depth, const char *call)
 {
     fields = lua_absindex(lua, fields);
@@ -492,34 +401,26 @@ void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const 
     int top = lua_gettop(lua);
     check_fields(lua, fields, 0, call);
     lua_settop(lua, top);
-    struct payload payload = {.lua = lua, .call = call, .pod = pod, .is_first = true};
-    struct rp_buffer *command = script_push_buffer(lua, COMMAND_BYTES_MAX);
-    payload.json = script_push_buffer(lua, COMMAND_BYTES_MAX);
-    (void)script_get(lua, fields, "type");
-    struct command_name name = take_type(lua, call);
-    lua_pop(lua, 1);
-    append_payload(&payload, fields, &name, 0);
-    if (payload.error == 0) {
-        payload.error = rp_command_encode_raw(command, name.type, rp_buffer_view(payload.json));
-    }
-    if (payload.note[0] != '\0') {
-        luaL_error(lua, "%s", payload.note);
-    } else if (payload.error != 0) {
-        luaL_error(lua, "%s: the command is too large", call);
-    }
-    lua_pop(lua, 1);
-    script_finish_buffer(lua, command);
+    const struct payload payload = {lua, call, pod, script_push_buffer(lua, COMMAND_BYTES_MAX),
+                                    true};
+    append_command(&payload, fields);
+    script_finish_buffer(lua, payload.json);
 }
 
-int script_node_propose(lua_State *lua)
+static int node_propose(lua_State *lua)
 {
-    struct script_task *task = script_running_task(lua, "n:propose");
-    struct sim_pod *pod = script_take_node(lua, 1, "n:propose");
     lua_settop(lua, 2);
-    script_push_command(lua, pod, 2, "n:propose");
-    size_t length_bytes = 0;
-    const char *command = lua_tolstring(lua, -1, &length_bytes);
-    struct sim_propose_wait wait = {propose_done, task};
-    sim_workload_propose(pod, rp_view_make(command, length_bytes), &wait);
-    return script_yield(lua, task, 0, return_answer);
+    script_push_command(lua, script_self(lua), 2, "n:propose");
+    struct sim_propose_wait wait = {propose_done, script_running_task(lua)};
+    sim_workload_propose(script_self(lua), script_view(lua, -1), &wait);
+    return script_yield(lua, 0, NULL);
 }
+
+#define ANSWER "{ status: string, code: string, error: string }"
+const struct script_call script_propose_calls[] = {
+    SCRIPT_CALL("c:delete", call_delete, WORK, SLEEPS, "Deletes a file through consensus.",
+                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .result = ANSWER),
+    SCRIPT_CALL("n:propose", node_propose, WORK, SLEEPS, "Proposes any command, as a member could.",
+                SCRIPT_PARAMETERS({"command", SCRIPT_COMMAND}), .result = ANSWER),
+    {0},
+};

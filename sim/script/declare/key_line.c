@@ -2,13 +2,12 @@
 
 #include "sim/base/text.h"
 
-/* A reader of Lua's tokens, as far as keys need it: NAME = and ["NAME"] = . What is no Lua gives odd
- * tokens, and at worst no line. */
+/* Scans Lua source for the assignments NAME = and ["NAME"] = . Invalid Lua at worst yields no line. */
 struct reader {
     struct rp_view text;
     size_t at, line;
-    size_t depth;       /* of braces */
-    struct rp_view key; /* the latest, and where it stood */
+    size_t depth;       /* the number of open braces */
+    struct rp_view key; /* the key that was found last */
     size_t key_line, key_depth;
 };
 
@@ -32,7 +31,7 @@ static bool is_name_byte(uint8_t byte)
            (byte >= '0' && byte <= '9') || byte == '_';
 }
 
-/* Over the string or comment that begins here; false: none does. */
+/* Skips the string or comment that begins here. Returns false if there is none. */
 static bool skip_literal(struct reader *reader)
 {
     const char *at = (const char *)reader->text.bytes + reader->at;
@@ -56,7 +55,7 @@ static void skip_blanks(struct reader *reader)
     }
 }
 
-/* Without its quotes. */
+/* Reads a string literal, and returns it without its quotes. */
 static struct rp_view read_quoted(struct reader *reader)
 {
     size_t begin = reader->at + 1;
@@ -75,7 +74,7 @@ static struct rp_view read_name(struct reader *reader)
     return rp_view_make(begin, length);
 }
 
-/* To behind the next key; false: there is none. */
+/* Advances past the next key. Returns false at the end of the text. */
 static bool find_key(struct reader *reader)
 {
     while (reader->at < reader->text.length_bytes) {
@@ -113,7 +112,7 @@ static struct reader new_reader(struct rp_view text)
     return (struct reader){.text = text, .line = 1};
 }
 
-/* The line of a key that the text has once; 0: never, or more than once. */
+/* Returns the line of a key that occurs exactly once, and 0 otherwise. */
 static size_t find_only(struct rp_view text, struct rp_view key)
 {
     struct reader reader = new_reader(text);
@@ -136,7 +135,7 @@ static struct rp_view first_part(struct rp_view path)
     return rp_view_make(path.bytes, length);
 }
 
-/* The key's parts, one inside the value of the other. A key may have dots itself. */
+/* Follows the parts of a path through nested tables. The last key may contain dots itself. */
 static size_t find_nested(struct rp_view text, struct rp_view path)
 {
     struct reader reader = new_reader(text);
@@ -144,7 +143,7 @@ static size_t find_nested(struct rp_view text, struct rp_view path)
     while (find_key(&reader)) {
         struct rp_view part = first_part(path);
         if (reader.key_depth < depth) {
-            return 0; /* behind the value of the part before */
+            return 0; /* The table of the previous part has ended. */
         }
         if (rp_view_equal(reader.key, path)) {
             return reader.key_line;

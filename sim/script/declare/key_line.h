@@ -1,11 +1,10 @@
-/* Finds the line on which a scenario's text gives a key its value: Lua keeps no lines for values. */
+/* Finds the line on which a scenario assigns a key, for error messages. Lua keeps no line numbers for values. */
 #ifndef REPLISIM_SIM_SCRIPT_DECLARE_KEY_LINE_H
 #define REPLISIM_SIM_SCRIPT_DECLARE_KEY_LINE_H
 
 #include "protocol/base/types.h"
 
-/* `path` is as errors name it: "network.latency", "cluster.releases.reader-1". 0: the text does not
- * tell, because the key is nowhere or in several places. */
+/* Returns the line of a key such as "network.latency", or 0 if the text assigns it nowhere or in several places. */
 size_t script_key_line(struct rp_view text, struct rp_view path);
 
 #endif

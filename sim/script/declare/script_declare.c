@@ -4,31 +4,9 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/script/declare/key_line.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_story.h"
-#include "sim/base/text.h"
-
-/* What one protected reading is about; passed as light userdata. */
-struct reading {
-    struct script *script;
-    struct script_declaration *declaration;
-    const char *const *sets;
-    size_t set_count;
-};
-
-char *script_copy_text(lua_State *lua, const char *text)
-{
-    size_t size_bytes = strlen(text) + 1;
-    char *copy = malloc(size_bytes);
-    if (copy == NULL) {
-        luaL_error(lua, "out of memory");
-        return NULL;
-    }
-    memcpy(copy, text, size_bytes);
-    return copy;
-}
 
 void script_declaration_clear(struct script_declaration *declaration)
 {
@@ -56,12 +34,6 @@ static int open_protected(lua_State *lua)
                           "the file returns no table; its last statement must be: return { ... }");
     }
     return 1;
-}
-
-bool script_open_file(struct script *script)
-{
-    lua_pushcfunction(script->lua, open_protected);
-    return script_call(script, 0, 1);
 }
 
 /* ---- Places of errors ---------------------------------------------------------------------------- */
@@ -102,9 +74,16 @@ void script_add_key_line(struct script *script)
     }
 }
 
-static bool call_reading(struct script *script, int argument_count, int result_count)
+/* Calls `function` with the declaration and copies of the `count` values on top of the stack. */
+static bool call_reading(struct script *script, lua_CFunction function,
+                         struct script_declaration *declaration, int count)
 {
-    bool is_ok = script_call(script, argument_count, result_count);
+    lua_pushcfunction(script->lua, function);
+    lua_pushlightuserdata(script->lua, declaration);
+    for (int copied = 0; copied < count; copied += 1) {
+        lua_pushvalue(script->lua, -2 - count);
+    }
+    bool is_ok = script_pcall(script, 1 + count, LUA_MULTRET);
     if (!is_ok) {
         script_add_key_line(script);
     }
@@ -140,32 +119,22 @@ static enum sim_property take_property(lua_State *lua, const char *what)
 /* `breaks`: releases to property names, both known; the key `current` would be a contradiction. */
 static void declare_breaks(lua_State *lua, struct script_breaks *breaks)
 {
-    int base = lua_gettop(lua);
-    if (!script_get(lua, 2, "breaks")) {
-        lua_settop(lua, base);
-        return;
-    }
-    const char *keys[RP_RELEASE_COUNT];
+    const int table = lua_gettop(lua);
+    const char *keys[RP_RELEASE_COUNT] = {NULL};
     for (int release = 0; release < RP_RELEASE_CURRENT; release += 1) {
         keys[release] = rp_release_name((enum rp_release)release);
     }
-    keys[RP_RELEASE_CURRENT] = NULL;
-    script_check_keys(lua, base + 1, "breaks", keys);
-    for (int release = 0; release < RP_RELEASE_CURRENT; release += 1) {
-        if (!script_get(lua, base + 1, keys[release])) {
-            lua_pop(lua, 1);
-            continue;
+    script_check_keys(lua, table, "breaks", keys);
+    for (int release = 0; release < RP_RELEASE_CURRENT; lua_settop(lua, table), release += 1) {
+        const char *what = lua_pushfstring(lua, "breaks.%s", keys[release]);
+        if (script_get(lua, table, keys[release])) {
+            breaks->properties[release] = take_property(lua, what);
+            breaks->has[release] = breaks->is_declared = true;
         }
-        char what[64];
-        (void)snprintf(what, sizeof what, "breaks.%s", keys[release]);
-        breaks->properties[release] = take_property(lua, what);
-        breaks->has[release] = breaks->is_declared = true;
-        lua_pop(lua, 1);
     }
     if (!breaks->is_declared) {
         luaL_error(lua, "breaks: names no release");
     }
-    lua_settop(lua, base);
 }
 
 /* `what` precedes the limit in an error. */
@@ -180,132 +149,90 @@ static void declare_limit(lua_State *lua, const char *what, const char *text,
     sim_expect_limit(expect, &limit);
 }
 
-static void declare_command_limits(lua_State *lua, const char *const *sets, size_t set_count,
-                                   struct sim_expect *expect)
-{
-    for (size_t index = 0; index < set_count; index += 1) {
-        if (strncmp(sets[index], SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0) {
-            declare_limit(lua, SCRIPT_SET_LIMIT, sets[index] + strlen(SCRIPT_SET_LIMIT), expect);
-        }
-    }
-}
-
-/* Stack: reading, table. Leaves the parameters. */
+/* Stack: declaration, table. Leaves the parameters. */
 static int declare_head(lua_State *lua)
 {
-    static const char *const keys[] = {"name",    "about",   "phase",   "params", "cluster",
-                                       "network", "storage", "closing", "limit",  "expect",
-                                       "breaks",  "run",     NULL};
-    struct reading *reading = lua_touserdata(lua, 1);
-    struct script_declaration *declaration = reading->declaration;
-    const char *release = NULL;
-    script_check_keys(lua, 2, "scenario", keys);
+    struct script_declaration *declaration = lua_touserdata(lua, 1);
+    script_check_table(
+        &(struct script_table){lua, 2, "scenario", .options = script_scenario_options});
     if (!script_get(lua, 2, "name")) {
         return luaL_error(lua, "name: is missing");
     }
     check_name(lua, script_take_text(lua, -1, "name"));
-    declaration->name = script_copy_text(lua, lua_tostring(lua, -1));
+    declaration->name = sim_copy_text(lua_tostring(lua, -1));
     script_record_section(lua, "name");
     if (script_get(lua, 2, "about")) {
-        declaration->about = script_copy_text(lua, script_take_text(lua, -1, "about"));
+        declaration->about = sim_copy_text(script_take_text(lua, -1, "about"));
         script_record_section(lua, "about");
     }
     if (script_get(lua, 2, "phase")) {
         declaration->phase = (int64_t)script_take_count(lua, -1, "phase", 100);
     }
-    declare_breaks(lua, &declaration->breaks);
-    declare_command_limits(lua, reading->sets, reading->set_count, &declaration->expect);
-    (void)script_get(lua, 2, "params");
-    script_push_params(lua, lua_gettop(lua), reading->sets, reading->set_count, &release);
-    int params = lua_gettop(lua);
-    script_record_section(lua, "params");
-    declaration->params_json = script_copy_text(lua, script_push_params_json(lua, params));
-    if (release != NULL) {
-        lua_pushstring(lua, release);
-        lua_setfield(lua, LUA_REGISTRYINDEX, "script.release");
+    if (script_get(lua, 2, "breaks")) {
+        declare_breaks(lua, &declaration->breaks);
     }
-    lua_pushvalue(lua, params);
+    for (size_t index = 0; index < declaration->set_count; index += 1) {
+        const char *set = declaration->sets[index];
+        if (strncmp(set, SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0) {
+            declare_limit(lua, SCRIPT_SET_LIMIT, set + strlen(SCRIPT_SET_LIMIT),
+                          &declaration->expect);
+        }
+    }
+    (void)script_get(lua, 2, "params");
+    script_push_params(lua, lua_gettop(lua), declaration->sets, declaration->set_count);
+    script_record_section(lua, "params");
+    declaration->params_json = script_params_json(lua, lua_gettop(lua));
     return 1;
 }
 
-bool script_declare_head(struct script *script, const char *const *sets, size_t set_count,
-                         struct script_declaration *declaration)
+bool script_declare_head(struct script *script, struct script_declaration *declaration)
 {
-    struct reading reading = {script, declaration, sets, set_count};
-    lua_State *lua = script->lua;
-    lua_pushcfunction(lua, declare_head);
-    lua_pushlightuserdata(lua, &reading);
-    lua_pushvalue(lua, -3);
-    return call_reading(script, 2, 1);
+    return script_pcall_with(script, open_protected, NULL, 1) &&
+           call_reading(script, declare_head, declaration, 1);
 }
 
 /* ---- Network, storage, closing, limit, expect ----------------------------------------------------- */
 
-/* Pushes table[key]; a function is called with the parameters. Stack: 1 reading, 2 table, 3 params. */
+/* Pushes table[key]; a function is called with the parameters. Stack: 1 declaration, 2 table, 3 params. */
 static bool get_section(lua_State *lua, const char *key)
 {
-    if (script_get(lua, 2, key) && lua_isfunction(lua, -1)) {
-        lua_pushvalue(lua, 3);
-        lua_call(lua, 1, 1);
-    }
+    (void)script_get_computed(lua, 2, key, 3);
     script_join_section(lua, key, 3);
     script_record_section(lua, key);
     return !lua_isnil(lua, -1);
 }
 
-static void declare_network(lua_State *lua, struct sim_network_spec *network)
+static void read_section(lua_State *lua, const char *key, const struct script_option *options,
+                         void *target)
 {
-    static const char *const keys[] = {"latency", "bandwidth", "loss", "redial", NULL};
-    int base = lua_gettop(lua);
-    if (get_section(lua, "network")) {
-        int table = lua_gettop(lua);
-        script_check_keys(lua, table, "network", keys);
-        if (script_get(lua, table, "latency")) {
-            network->latency_ns = script_take_duration_range(lua, -1, "network.latency");
-        }
-        if (script_get(lua, table, "bandwidth")) {
-            network->bandwidth_bytes_per_s = script_take_rate(lua, -1, "network.bandwidth");
-        }
-        if (script_get(lua, table, "loss")) {
-            network->loss = script_take_chance(lua, -1, "network.loss");
-        }
-        if (script_get(lua, table, "redial")) {
-            script_of(lua)->redial_ns = script_draw_duration(lua, -1, "network.redial");
-        }
+    if (get_section(lua, key)) {
+        const struct script_table table = {lua,     lua_gettop(lua), key,
+                                           options, target,          .has_dotted_keys = true};
+        script_check_table(&table);
+        script_read_table(&table);
     }
-    lua_settop(lua, base);
+    lua_settop(lua, 3);
 }
 
-/* A size or a rate: "2GiB/s" is what the page writes, "2GiB" would be a mistake. */
-static void declare_storage(lua_State *lua, struct sim_storage_spec *storage)
-{
-    static const char *const keys[] = {"read", "write",    "latency", "sync",
-                                       "hash", "capacity", NULL};
-    int base = lua_gettop(lua);
-    if (get_section(lua, "storage")) {
-        int table = lua_gettop(lua);
-        script_check_keys(lua, table, "storage", keys);
-        if (script_get(lua, table, "read")) {
-            storage->read_bytes_per_s = script_take_rate(lua, -1, "storage.read");
-        }
-        if (script_get(lua, table, "write")) {
-            storage->write_bytes_per_s = script_take_rate(lua, -1, "storage.write");
-        }
-        if (script_get(lua, table, "latency")) {
-            storage->latency_ns = script_take_duration_range(lua, -1, "storage.latency");
-        }
-        if (script_get(lua, table, "sync")) {
-            storage->sync_ns = script_take_duration_range(lua, -1, "storage.sync");
-        }
-        if (script_get(lua, table, "hash")) {
-            storage->hash_bytes_per_s = script_take_rate(lua, -1, "storage.hash");
-        }
-        if (script_get(lua, table, "capacity")) {
-            storage->capacity_bytes = script_draw_size(lua, -1, "storage.capacity");
-        }
-    }
-    lua_settop(lua, base);
-}
+#define NETWORK(member) SCRIPT_MEMBER(struct script, spec.network.member)
+static const struct script_option network_options[] = {
+    {"latency", SCRIPT_DURATION_RANGE, .to = NETWORK(latency_ns)},
+    {"bandwidth", SCRIPT_RATE, .to = NETWORK(bandwidth_bytes_per_s)},
+    {"loss", SCRIPT_CHANCE, .to = NETWORK(loss)},
+    {"redial", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct script, redial_ns)},
+    {0},
+};
+
+#define STORAGE(member) SCRIPT_MEMBER(struct sim_storage_spec, member)
+static const struct script_option storage_options[] = {
+    {"read", SCRIPT_RATE, .to = STORAGE(read_bytes_per_s)},
+    {"write", SCRIPT_RATE, .to = STORAGE(write_bytes_per_s)},
+    {"latency", SCRIPT_DURATION_RANGE, .to = STORAGE(latency_ns)},
+    {"sync", SCRIPT_DURATION_RANGE, .to = STORAGE(sync_ns)},
+    {"hash", SCRIPT_RATE, .to = STORAGE(hash_bytes_per_s)},
+    {"capacity", SCRIPT_SIZE, .to = STORAGE(capacity_bytes)},
+    {0},
+};
 
 static void declare_closing(lua_State *lua, struct sim_world_spec *spec)
 {
@@ -326,9 +253,9 @@ static void declare_closing(lua_State *lua, struct sim_world_spec *spec)
     lua_settop(lua, 3);
 }
 
-/* The table `expect.at_most` is on top of the stack. */
-static void declare_at_most(lua_State *lua, struct sim_expect *expect)
+static void read_at_most(const struct script_value *at_most)
 {
+    lua_State *lua = at_most->lua;
     const char *names[SIM_MEASURE_COUNT + 1] = {NULL};
     int table = lua_gettop(lua);
     for (int measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
@@ -341,67 +268,80 @@ static void declare_at_most(lua_State *lua, struct sim_expect *expect)
                 lua_isstring(lua, -1) ? lua_tostring(lua, -1) : luaL_typename(lua, -1);
             declare_limit(lua,
                           "expect.at_most: ", lua_pushfstring(lua, "%s=%s", names[measure], value),
-                          expect);
+                          at_most->target);
         }
         lua_settop(lua, table);
     }
 }
 
-static void declare_expect(lua_State *lua, struct sim_expect *expect)
+static void read_violates(const struct script_value *value)
 {
-    static const char *const keys[] = {"violates", "accept", "lost", "at_most", NULL};
-    if (get_section(lua, "expect")) {
-        int table = lua_gettop(lua);
-        script_check_keys(lua, table, "expect", keys);
-        if (script_get(lua, table, "violates")) {
-            expect->violates = take_property(lua, "expect.violates");
-            expect->has_violates = true;
-        }
-        if (script_get(lua, table, "lost")) {
-            uint64_t count = script_take_count(lua, -1, "expect.lost", SCRIPT_FILE_COUNT_MAX);
-            declare_limit(lua, "expect.", lua_pushfstring(lua, "lost=%d", (int)count), expect);
-        }
-        if (script_get(lua, table, "at_most")) {
-            declare_at_most(lua, expect);
-        }
-        if (script_get(lua, table, "accept")) {
-            int list = lua_gettop(lua);
-            if (!lua_istable(lua, list)) {
-                luaL_error(lua, "expect.accept: expected a list of releases");
-            }
-            expect->is_accepting = true;
-            lua_Integer count = luaL_len(lua, list);
-            for (lua_Integer index = 1; index <= count; index += 1) {
-                lua_rawgeti(lua, list, index);
-                expect->accepts[script_take_release(lua, -1, "expect.accept")] = true;
-                lua_pop(lua, 1);
-            }
-        }
-    }
-    lua_settop(lua, 3);
+    *(enum sim_property *)value->target = take_property(value->lua, value->what);
 }
 
-/* By the command line: then the cluster is told of even if the file says nothing of it. */
-static bool is_cluster_given(lua_State *lua)
+static void read_lost(const struct script_value *value)
 {
-    bool has_config = script_push_command_config(lua);
-    bool has_release = lua_getfield(lua, LUA_REGISTRYINDEX, "script.release") != LUA_TNIL;
-    lua_pop(lua, 2);
-    return has_config || has_release;
+    const int count = (int)script_read_number(value);
+    declare_limit(value->lua, "expect.", lua_pushfstring(value->lua, "lost=%d", count),
+                  value->target);
 }
+
+static void read_accept(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    struct sim_expect *expect = value->target;
+    if (!lua_istable(lua, -1)) {
+        luaL_error(lua, "expect.accept: expected a list of releases");
+    }
+    for (lua_Integer index = 1, count = luaL_len(lua, -1); index <= count; index += 1) {
+        lua_rawgeti(lua, -1, index);
+        expect->accepts[script_take_release(lua, -1, value->what)] = true;
+        lua_pop(lua, 1);
+    }
+}
+
+#define EXPECT(member) SCRIPT_MEMBER(struct sim_expect, member)
+static const struct script_option expect_options[] = {
+    {"violates", SCRIPT_TEXT, .to = EXPECT(violates), .given = EXPECT(has_violates),
+     .read = read_violates},
+    {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1},
+    {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX},
+    {"at_most", SCRIPT_TABLE, .read = read_at_most, .annotation = "table<string, number|string>"},
+    {0},
+};
+
+/* declare_head and declare_world read these keys, since the command line can add to the sections. */
+#define SECTION .is_manual = true, .may_be_function = true
+const struct script_option script_scenario_options[] = {
+    {"name", SCRIPT_TEXT, .is_manual = true, .is_required = true},
+    {"about", SCRIPT_TEXT, .is_manual = true},
+    {"phase", SCRIPT_COUNT, .is_manual = true},
+    {"params", SCRIPT_TABLE, .is_manual = true,
+     .annotation = "table<string, number|string|boolean>"},
+    {"cluster", SCRIPT_TABLE, SECTION, .options = script_cluster_options},
+    {"network", SCRIPT_TABLE, SECTION, .options = network_options},
+    {"storage", SCRIPT_TABLE, SECTION, .options = storage_options},
+    {"closing", SCRIPT_EITHER, SECTION, .words = SCRIPT_WORDS("full", "short")},
+    {"limit", SCRIPT_DURATION, SECTION},
+    {"expect", SCRIPT_TABLE, SECTION, .options = expect_options},
+    {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>"},
+    {"run", SCRIPT_FUNCTION, .is_manual = true, .is_required = true,
+     .annotation = "fun(c: replisim.Cluster)"},
+    {0},
+};
 
 static void declare_cluster(lua_State *lua, struct sim_cluster_spec *cluster)
 {
-    int base = lua_gettop(lua);
     if (!get_section(lua, "cluster")) {
-        lua_settop(lua, base);
+        /* The command line can change a cluster that the file does not mention. */
+        const bool is_changed = script_push_command_config(lua) || script_of(lua)->release != NULL;
         lua_newtable(lua);
-        if (is_cluster_given(lua)) {
+        if (is_changed) {
             script_record_section(lua, "cluster");
         }
     }
-    script_declare_cluster(lua, lua_gettop(lua), 3, false, cluster);
-    lua_settop(lua, base);
+    script_declare_cluster(lua, lua_gettop(lua), SCRIPT_OWN_CLUSTER, cluster);
+    lua_settop(lua, 3);
 }
 
 /* Refuses values with which set-up could only time out, since that error would not name the key. */
@@ -426,34 +366,24 @@ static void check_can_form(lua_State *lua, const struct sim_world_spec *spec)
     }
 }
 
-/* Stack: 1 reading, 2 table, 3 params. */
+/* Stack: 1 declaration, 2 table, 3 params. */
 static int declare_world(lua_State *lua)
 {
-    struct reading *reading = lua_touserdata(lua, 1);
-    struct script *script = reading->script;
+    struct script_declaration *declaration = lua_touserdata(lua, 1);
+    struct script *script = script_of(lua);
     declare_cluster(lua, &script->spec.cluster);
-    declare_network(lua, &script->spec.network);
-    declare_storage(lua, &script->spec.storage);
+    read_section(lua, "network", network_options, script);
+    read_section(lua, "storage", storage_options, &script->spec.storage);
     check_can_form(lua, &script->spec);
     declare_closing(lua, &script->spec);
-    declare_expect(lua, &reading->declaration->expect);
-    if (!script_get(lua, 2, "run") || !lua_isfunction(lua, -1)) {
-        return luaL_error(lua, "run: expected a function, got %s", luaL_typename(lua, -1));
-    }
+    read_section(lua, "expect", expect_options, &declaration->expect);
     lua_pushvalue(lua, 3);
     script_push_cluster(lua, NULL);
-    lua_insert(lua, -2);
-    script_story_set(script);
+    script_story_set(lua, 2);
     return 0;
 }
 
 bool script_declare_world(struct script *script, struct script_declaration *declaration)
 {
-    struct reading reading = {script, declaration, NULL, 0};
-    lua_State *lua = script->lua;
-    lua_pushcfunction(lua, declare_world);
-    lua_pushlightuserdata(lua, &reading);
-    lua_pushvalue(lua, -4);
-    lua_pushvalue(lua, -4);
-    return call_reading(script, 3, 0);
+    return call_reading(script, declare_world, declaration, 2);
 }

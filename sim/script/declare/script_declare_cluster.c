@@ -3,125 +3,45 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
-#include "sim/script/values/node_names.h"
 #include "sim/script/declare/script_declare.h"
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/values/node_names.h"
 
-/* A table on Lua's stack, by index, and the parameters that its functions are called with. */
-struct declaring {
-    struct sim_cluster_spec *cluster;
-    int table, params;
-};
+#define CLUSTER(member) SCRIPT_MEMBER(struct sim_cluster_spec, member)
 
-/* As script_get; a function in its place is called too: any table may depend on parameters. */
-static bool get_table(lua_State *lua, const struct declaring *declaring, const char *key)
+static void replace_text(char **text, const char *value)
 {
-    if (script_get(lua, declaring->table, key) && lua_isfunction(lua, -1)) {
-        lua_pushvalue(lua, declaring->params);
-        lua_call(lua, 1, 1);
-    }
-    return !lua_isnil(lua, -1);
+    free(*text);
+    *text = sim_copy_text(value);
 }
 
-static uint32_t draw_node_count(lua_State *lua, int table, const char *key, uint32_t count)
+/* It is a name of DNS as well, under which its nodes find each other. */
+static void read_name(const struct script_value *value)
 {
-    char what[64];
-    (void)snprintf(what, sizeof what, "cluster.%s", key);
-    if (script_get(lua, table, key)) {
-        uint64_t drawn = script_draw_count(lua, -1, what);
-        if (drawn > SCRIPT_NODE_COUNT_MAX) {
-            luaL_error(lua, "%s: more than %d nodes", what, (int)SCRIPT_NODE_COUNT_MAX);
+    const char *name = script_take_name(value->lua, -1, value->what);
+    for (const char *at = name; *at != '\0'; at += 1) {
+        if (strchr("-._", *at) == NULL && !isalnum((unsigned char)*at)) {
+            luaL_error(value->lua,
+                       "cluster.name: '%s': letters, digits, \"-\", \".\" and \"_\" only", name);
         }
-        count = (uint32_t)drawn;
     }
-    lua_pop(lua, 1);
-    return count;
+    replace_text(value->target, name);
 }
 
-static void declare_consensus(lua_State *lua, const struct declaring *declaring)
+/* ---- Nodes ------------------------------------------------------------------------------------- */
+
+static void read_node_count(const struct script_value *value)
 {
-    struct sim_cluster_spec *cluster = declaring->cluster;
-    static const char *const keys[] = {"kind", "delay", NULL};
-    if (!get_table(lua, declaring, "consensus")) {
-        lua_pop(lua, 1);
-        return;
+    const uint64_t count = script_read_number(value);
+    if (count > SCRIPT_NODE_COUNT_MAX) {
+        luaL_error(value->lua, "%s: more than %d nodes", value->what, (int)SCRIPT_NODE_COUNT_MAX);
     }
-    int consensus = lua_gettop(lua);
-    bool is_table = lua_istable(lua, consensus);
-    if (is_table) {
-        script_check_keys(lua, consensus, "cluster.consensus", keys);
-        (void)script_get(lua, consensus, "kind");
-    }
-    const char *kind = script_take_text(lua, -1, "cluster.consensus");
-    if (strcmp(kind, "ideal") == 0) {
-        cluster->consensus = SIM_CONSENSUS_IDEAL;
-        if (cluster->consensus_delay_ns.high == 0) {
-            cluster->consensus_delay_ns.low = 5 * RP_NS_PER_MS;
-            cluster->consensus_delay_ns.high = 50 * RP_NS_PER_MS;
-        }
-    } else if (strcmp(kind, "raft") == 0) {
-        cluster->consensus = SIM_CONSENSUS_RAFT;
-    } else {
-        luaL_error(lua, "cluster.consensus: '%s' is neither \"raft\" nor \"ideal\"", kind);
-    }
-    if (is_table && script_get(lua, consensus, "delay")) {
-        cluster->consensus_delay_ns =
-            script_take_duration_range(lua, -1, "cluster.consensus.delay");
-    }
-    lua_settop(lua, consensus - 1);
+    *(uint32_t *)value->target = (uint32_t)count;
 }
 
-static struct sim_node_spec *node_exception(lua_State *lua, struct sim_cluster_spec *cluster,
-                                            const char *id)
+static void read_voters(const struct script_value *value)
 {
-    for (size_t index = 0; index < cluster->exception_count; index += 1) {
-        if (strcmp(cluster->exceptions[index].id, id) == 0) {
-            return &cluster->exceptions[index];
-        }
-    }
-    size_t size_bytes = (cluster->exception_count + 1) * sizeof *cluster->exceptions;
-    struct sim_node_spec *exceptions = realloc(cluster->exceptions, size_bytes);
-    if (exceptions == NULL) {
-        luaL_error(lua, "out of memory");
-        return NULL;
-    }
-    cluster->exceptions = exceptions;
-    struct sim_node_spec *added = &exceptions[cluster->exception_count];
-    memset(added, 0, sizeof *added);
-    added->id = script_copy_text(lua, id);
-    cluster->exception_count += 1;
-    return added;
-}
-
-static void take_exception(lua_State *lua, struct sim_cluster_spec *cluster, const char *section,
-                           const char *id)
-{
-    char what[320];
-    (void)snprintf(what, sizeof what, "cluster.%s.%.200s", section, id);
-    struct sim_node_spec *node = node_exception(lua, cluster, id);
-    if (strcmp(section, "releases") == 0) {
-        node->has_release = true;
-        node->release = script_take_release(lua, -1, what);
-    } else if (strcmp(section, "zones") == 0) {
-        const char *zone = script_take_text(lua, -1, what);
-        free(node->zone);
-        node->zone = script_copy_text(lua, zone);
-    } else if (strcmp(section, "capacities") == 0) {
-        node->has_capacity = true;
-        node->capacity_bytes = script_draw_size(lua, -1, what);
-    } else {
-        if (node->config == NULL) {
-            struct rp_config *config = calloc(1, sizeof *config);
-            if (config == NULL || rp_config_copy(&cluster->config, config) != 0) {
-                free(config);
-                luaL_error(lua, "out of memory");
-            }
-            node->config = config;
-        }
-        script_take_config(lua, -1, what, node->config);
-    }
+    const uint64_t count = script_read_number(value);
+    *(uint32_t *)value->target = count == 0 ? 1 : (uint32_t)count;
 }
 
 /* One of the nodes that the counts make: those that are added later take keys of their own. */
@@ -143,8 +63,7 @@ static void check_declared(lua_State *lua, const struct sim_cluster_spec *cluste
             }
         }
     }
-    struct script_node_names names;
-    memset(&names, 0, sizeof names);
+    struct script_node_names names = {.range_count = 0};
     for (size_t role = 0; role < 3; role += 1) {
         script_node_names_add_role(&names, roles[role], 1, counts[role]);
     }
@@ -152,249 +71,249 @@ static void check_declared(lua_State *lua, const struct sim_cluster_spec *cluste
     (void)script_refuse_node(lua, problem, id, &names);
 }
 
-/* Exceptions by node id, in the order of `pairs`. */
-static void declare_exceptions(lua_State *lua, const struct declaring *declaring,
-                               const char *section)
+static const char *take_declared_id(const struct script_value *value, int index)
 {
-    int base = lua_gettop(lua);
-    if (!get_table(lua, declaring, section)) {
-        lua_settop(lua, base);
-        return;
-    }
-    int exceptions = lua_gettop(lua);
-    if (!lua_istable(lua, exceptions)) {
-        luaL_error(lua, "cluster.%s: expected a table, got %s", section,
-                   luaL_typename(lua, exceptions));
-    }
-    lua_pushnil(lua); /* the key, then its value: fixed slots */
-    lua_pushnil(lua);
-    for (;;) {
-        lua_getglobal(lua, "next");
-        lua_pushvalue(lua, exceptions);
-        lua_pushvalue(lua, exceptions + 1);
-        lua_call(lua, 2, 2);
-        lua_replace(lua, exceptions + 2);
-        lua_replace(lua, exceptions + 1);
-        if (lua_isnil(lua, exceptions + 1)) {
-            break;
-        }
-        char what[64];
-        (void)snprintf(what, sizeof what, "cluster.%s", section);
-        const char *id = script_take_text(lua, exceptions + 1, what);
-        lua_pushvalue(lua, exceptions + 2);
-        check_declared(lua, declaring->cluster, what, id);
-        take_exception(lua, declaring->cluster, section, id);
-        lua_settop(lua, exceptions + 2);
-    }
-    lua_settop(lua, base);
+    const char *id = script_take_text(value->lua, index, value->what);
+    check_declared(value->lua, value->table->target, value->what, id);
+    return id;
 }
 
-static void replace_text(lua_State *lua, char **text, const char *value)
+static void read_leader(const struct script_value *value)
 {
-    char *copy = script_copy_text(lua, value);
-    free(*text);
-    *text = copy;
-}
-
-static void declare_license(lua_State *lua, const struct declaring *declaring)
-{
-    static const char *const keys[] = {"clustering", NULL};
-    if (get_table(lua, declaring, "license")) {
-        script_check_keys(lua, -1, "cluster.license", keys);
-        if (script_get(lua, -1, "clustering")) {
-            declaring->cluster->has_clustering_license =
-                script_take_bool(lua, -1, "cluster.license.clustering");
-        }
-        lua_pop(lua, 1);
-    }
-    lua_pop(lua, 1);
-}
-
-static void declare_restart(lua_State *lua, int table)
-{
-    if (script_get(lua, table, "restart")) {
-        script_of(lua)->restart_ns = script_draw_duration(lua, -1, "cluster.restart");
-    }
-    lua_pop(lua, 1);
+    replace_text(value->target, take_declared_id(value, -1));
 }
 
 /* Stores a list of declared nodes as "writer-1,writer-2,". */
-static void declare_node_list(lua_State *lua, const struct declaring *declaring, const char *key,
-                              char **ids)
+static void read_node_list(const struct script_value *value)
 {
-    int base = lua_gettop(lua);
-    const char *what = lua_pushfstring(lua, "cluster.%s", key);
-    if (get_table(lua, declaring, key)) {
-        int list = lua_gettop(lua);
-        size_t count = script_take_list(lua, list, what, "{ \"writer-1\", \"writer-2\" }");
-        if (count > SCRIPT_NODE_COUNT_MAX) {
-            luaL_error(lua, "%s: more than %d nodes", what, (int)SCRIPT_NODE_COUNT_MAX);
+    lua_State *lua = value->lua;
+    size_t count = script_take_list(lua, -1, value->what, "{ \"writer-1\", \"writer-2\" }");
+    if (count > SCRIPT_NODE_COUNT_MAX) {
+        luaL_error(lua, "%s: more than %d nodes", value->what, (int)SCRIPT_NODE_COUNT_MAX);
+    }
+    lua_pushliteral(lua, "");
+    for (size_t row = 1; row <= count; row += 1) {
+        lua_rawgeti(lua, -2, (lua_Integer)row);
+        (void)take_declared_id(value, -1);
+        lua_pushliteral(lua, ",");
+        lua_concat(lua, 3);
+    }
+    replace_text(value->target, lua_tostring(lua, -1));
+}
+
+static struct sim_node_spec *node_exception(struct sim_cluster_spec *cluster, const char *id)
+{
+    for (size_t index = 0; index < cluster->exception_count; index += 1) {
+        if (strcmp(cluster->exceptions[index].id, id) == 0) {
+            return &cluster->exceptions[index];
         }
-        lua_pushliteral(lua, "");
-        for (size_t row = 1; row <= count; row += 1) {
-            lua_rawgeti(lua, list, (lua_Integer)row);
-            check_declared(lua, declaring->cluster, what, script_take_text(lua, -1, what));
-            lua_pushliteral(lua, ",");
-            lua_concat(lua, 3);
+    }
+    size_t capacity = cluster->exception_count;
+    struct sim_node_spec *node =
+        SIM_APPEND_IN(sim_libc_alloc(), cluster->exceptions, cluster->exception_count, capacity);
+    node->id = sim_copy_text(id);
+    return node;
+}
+
+/* Reads exceptions by node id, in the order of `pairs`. The type of the row is that of the table's values. */
+static void read_exceptions(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    struct sim_cluster_spec *cluster = value->target;
+    const int table = lua_gettop(lua);
+    if (!lua_istable(lua, table)) {
+        luaL_error(lua, "%s: expected a table, got %s", value->what, luaL_typename(lua, table));
+    }
+    for (lua_pushnil(lua); script_next(lua, table); lua_settop(lua, table + 1)) {
+        struct sim_node_spec *node = node_exception(cluster, take_declared_id(value, -2));
+        const char *what = lua_pushfstring(lua, "%s.%s", value->what, node->id);
+        if (value->option->type == SCRIPT_RELEASE) {
+            node->has_release = true;
+            node->release = script_take_release(lua, -2, what);
+        } else if (value->option->type == SCRIPT_TEXT) {
+            replace_text(&node->zone, script_take_text(lua, -2, what));
+        } else if (value->option->type == SCRIPT_SIZE) {
+            node->has_capacity = true;
+            node->capacity_bytes = script_draw_size(lua, -2, what);
+        } else {
+            RP_ASSERT(node->config == NULL);
+            node->config = sim_calloc(1, sizeof *node->config);
+            sim_must_succeed(rp_config_copy(&cluster->config, node->config));
+            script_take_config(lua, -2, what, node->config);
         }
-        replace_text(lua, ids, lua_tostring(lua, -1));
-    }
-    lua_settop(lua, base);
-}
-
-static void declare_discovery(lua_State *lua, const struct declaring *declaring)
-{
-    static const char *const kinds[] = {"address", "name", NULL};
-    struct sim_cluster_spec *cluster = declaring->cluster;
-    declare_node_list(lua, declaring, "seeds", &cluster->seeds);
-    declare_node_list(lua, declaring, "bootstrap", &cluster->bootstrap);
-    if (script_get(lua, declaring->table, "advertise")) {
-        cluster->advertises_names = script_take_word(lua, -1, "cluster.advertise:", kinds) == 1;
-    }
-    lua_pop(lua, 1);
-}
-
-static void declare_nodes(lua_State *lua, int table, struct sim_cluster_spec *cluster)
-{
-    cluster->writer_count = draw_node_count(lua, table, "writers", cluster->writer_count);
-    cluster->reader_count = draw_node_count(lua, table, "readers", cluster->reader_count);
-    cluster->compactor_count = draw_node_count(lua, table, "compactors", cluster->compactor_count);
-    uint64_t node_count = (uint64_t)cluster->writer_count + cluster->reader_count;
-    if (node_count + cluster->compactor_count > SCRIPT_NODE_COUNT_MAX || node_count == 0) {
-        luaL_error(lua, "cluster: from 1 to %d nodes", (int)SCRIPT_NODE_COUNT_MAX);
-    }
-    if (script_get(lua, table, "voters")) {
-        cluster->voter_max = (uint32_t)script_draw_count_to(lua, -1, "cluster.voters", 1000);
-        cluster->is_voter_max_set = true;
-        cluster->voter_max += cluster->voter_max == 0; /* a cluster has at least one voter */
-    }
-    if (script_get(lua, table, "leader")) {
-        const char *leader = script_take_text(lua, -1, "cluster.leader");
-        check_declared(lua, cluster, "cluster.leader", leader);
-        replace_text(lua, &cluster->leader, leader);
     }
 }
 
-/* A run begins with them. */
-static void declare_files(lua_State *lua, const struct declaring *declaring)
-{
-    static const char *const keys[] = {"count", "bytes", NULL};
-    struct sim_cluster_spec *cluster = declaring->cluster;
-    if (!get_table(lua, declaring, "files")) {
-        lua_pop(lua, 1);
-        return;
-    }
-    int files = lua_gettop(lua);
-    script_check_keys(lua, files, "cluster.files", keys);
-    if (!script_get(lua, files, "count")) {
-        luaL_error(lua, "cluster.files: count: is missing");
-    }
-    cluster->file_count =
-        script_draw_count_to(lua, -1, "cluster.files.count", SCRIPT_FILE_COUNT_MAX);
-    script_of(lua)->file_count += cluster->file_count;
-    cluster->file_bytes = (struct sim_range){65536, 65536};
-    if (script_get(lua, files, "bytes")) {
-        cluster->file_bytes = script_take_body_range(lua, -1, "cluster.files.bytes");
-    }
-    lua_settop(lua, files - 1);
-}
+/* ---- Configuration ----------------------------------------------------------------------------- */
 
 static void mark_env_key(struct sim_cluster_spec *cluster, const char *name)
 {
-    const size_t prefix_length = strncmp(name, "cluster.", 8) == 0 ? 8 : 0;
-    const struct rp_config_key *key = rp_config_key_find(rp_view_text(name + prefix_length));
+    const struct rp_config_key *key =
+        rp_config_key_find(script_plain_config_key(rp_view_text(name)));
     RP_ASSERT(rp_config_key_count() <= SIM_CONFIG_KEYS_MAX);
     for (size_t index = 0; index < rp_config_key_count(); index += 1) {
         cluster->is_env_key[index] |= rp_config_key_at(index) == key;
     }
 }
 
+/* Copies the keys of a configuration table, without secrets, to the table on top of the stack. Numbers of the command
+ * line are strings, and become numbers. */
+static void add_public_keys(lua_State *lua, int table)
+{
+    const int target = lua_gettop(lua);
+    for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_settop(lua, target + 1)) {
+        const struct rp_view key = script_plain_config_key(rp_view_text(lua_tostring(lua, -2)));
+        if (!rp_config_is_secret(key)) {
+            script_push_view(lua, key);
+            if (lua_type(lua, -2) != LUA_TSTRING ||
+                lua_stringtonumber(lua, lua_tostring(lua, -2)) == 0) {
+                lua_pushvalue(lua, -2);
+            }
+            lua_rawset(lua, target);
+        }
+    }
+}
+
 /* `env` overrides `config`, and the command line overrides both. The command line skips the keys of a file that `env`
  * sets, as Arc does. */
-static void declare_config(lua_State *lua, const struct declaring *declaring, bool is_further)
+static void declare_config(const struct script_table *table, struct sim_cluster_spec *cluster)
 {
     static const char *const tables[][2] = {{"config", "cluster.config"}, {"env", "cluster.env"}};
-    lua_newtable(lua);
-    const int both = lua_gettop(lua);
-    for (size_t row = 0; row < 2; row += 1) {
-        if (get_table(lua, declaring, tables[row][0])) {
-            const int table = lua_gettop(lua);
-            script_take_config(lua, table, tables[row][1], &declaring->cluster->config);
-            for (lua_pushnil(lua); lua_next(lua, table) != 0;) {
-                if (row == 1) {
-                    mark_env_key(declaring->cluster, lua_tostring(lua, -2));
-                }
-                lua_setfield(lua, both, lua_tostring(lua, -2));
+    lua_State *lua = table->lua;
+    lua_newtable(lua); /* collects the keys for the result */
+    const int all = lua_gettop(lua);
+    for (size_t row = 0; row < 2; lua_settop(lua, all), row += 1) {
+        if (script_get_computed(lua, table->index, tables[row][0], table->params)) {
+            script_take_config(lua, all + 1, tables[row][1], &cluster->config);
+            for (lua_pushnil(lua); row == 1 && lua_next(lua, all + 1) != 0; lua_pop(lua, 1)) {
+                mark_env_key(cluster, lua_tostring(lua, -2));
             }
-        }
-        lua_settop(lua, both);
-    }
-    script_take_command_config(lua, &declaring->cluster->config);
-    if (!is_further) {
-        script_note_config(lua, both);
-    }
-}
-
-static void declare_release(lua_State *lua, int table, struct sim_cluster_spec *cluster)
-{
-    if (lua_getfield(lua, LUA_REGISTRYINDEX, "script.release") != LUA_TNIL) {
-        cluster->release = script_take_release(lua, -1, "--set release");
-    } else if (script_get(lua, table, "release")) {
-        cluster->release = script_take_release(lua, -1, "cluster.release");
-    }
-}
-
-/* It is a name of DNS as well, under which its nodes find each other. */
-static const char *take_cluster_name(lua_State *lua)
-{
-    const char *name = script_take_name(lua, -1, "cluster.name");
-    for (const char *at = name; *at != '\0'; at += 1) {
-        if (strchr("-._", *at) == NULL && !isalnum((unsigned char)*at)) {
-            luaL_error(lua, "cluster.name: '%s': letters, digits, \"-\", \".\" and \"_\" only",
-                       name);
+            lua_settop(lua, all + 1);
+            lua_pushvalue(lua, all);
+            add_public_keys(lua, all + 1);
         }
     }
-    return name;
+    script_take_command_config(lua, &cluster->config);
+    if (table->variant == SCRIPT_OWN_CLUSTER) {
+        const bool has_command_config = script_push_command_config(lua);
+        lua_pushvalue(lua, all);
+        if (has_command_config) {
+            add_public_keys(lua, all + 1);
+        }
+        script_of(lua)->config_json = script_table_json(lua);
+    }
 }
 
-static void check_cluster_keys(lua_State *lua, int table, bool is_further)
+/* ---- Inner tables ------------------------------------------------------------------------------ */
+
+static void read_consensus_kind(const struct script_value *value)
 {
-    static const char *const keys[] = {
-        "name",      "writers",   "readers",  "compactors", "consensus",  "voters",
-        "config",    "release",   "releases", "configs",    "zones",      "tls",
-        "license",   "leader",    "files",    "restart",    "capacities", "seeds",
-        "bootstrap", "advertise", "env",      NULL};
-    static const char *const further_keys[] = {
-        "name",         "writers",    "readers", "compactors", "consensus", "voters",  "config",
-        "release",      "releases",   "configs", "zones",      "tls",       "license", "leader",
-        "share_secret", "capacities", "seeds",   "bootstrap",  "advertise", "env",     NULL};
-    script_check_keys(lua, table, is_further ? "c:cluster" : "cluster",
-                      is_further ? further_keys : keys);
+    struct sim_cluster_spec *cluster = value->target;
+    cluster->consensus = script_read_number(value) ? SIM_CONSENSUS_IDEAL : SIM_CONSENSUS_RAFT;
+    if (cluster->consensus == SIM_CONSENSUS_IDEAL && cluster->consensus_delay_ns.high == 0) {
+        cluster->consensus_delay_ns = (struct sim_range){5 * RP_NS_PER_MS, 50 * RP_NS_PER_MS};
+    }
 }
 
-void script_declare_cluster(lua_State *lua, int table, int params, bool is_further,
+static const char *const consensus_kinds[] = {"raft", "ideal", NULL};
+static const struct script_option consensus_options[] = {
+    {"kind", SCRIPT_EITHER, .read = read_consensus_kind, .words = consensus_kinds,
+     .is_required = true, .label = SCRIPT_LABEL_TABLE},
+    {"delay", SCRIPT_DURATION_RANGE, .to = CLUSTER(consensus_delay_ns)},
+    {0},
+};
+
+static void read_consensus(const struct script_value *value)
+{
+    if (lua_istable(value->lua, -1)) {
+        const struct script_table nested = script_open_nested(value);
+        script_read_table(&nested);
+    } else {
+        read_consensus_kind(value);
+    }
+}
+
+static const struct script_option license_options[] = {
+    {"clustering", SCRIPT_FLAG, .to = CLUSTER(has_clustering_license)},
+    {0},
+};
+
+static const struct script_option files_options[] = {
+    {"count", SCRIPT_DRAWN_COUNT, .to = CLUSTER(file_count), .max = SCRIPT_FILE_COUNT_MAX,
+     .if_missing = ": is missing"},
+    {"bytes", SCRIPT_FILE_SIZE, .to = CLUSTER(file_bytes)},
+    {0},
+};
+
+static void read_files(const struct script_value *value)
+{
+    struct sim_cluster_spec *cluster = value->target;
+    cluster->file_bytes = (struct sim_range){65536, 65536};
+    script_read_value(value);
+    script_of(value->lua)->file_count += cluster->file_count;
+}
+
+static void read_restart(const struct script_value *value)
+{
+    script_of(value->lua)->restart_ns = script_read_number(value);
+}
+
+/* ---- The table --------------------------------------------------------------------------------- */
+
+#define COMPUTED .may_be_function = true
+#define BY_NODE(annotated)                                                                         \
+    .read = read_exceptions, .pass = 5, COMPUTED, .annotation = "table<string, " annotated ">"
+
+const struct script_option script_cluster_options[] = {
+    {"name", SCRIPT_NAME, .to = CLUSTER(name), .read = read_name},
+    {"writers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(writer_count), .read = read_node_count},
+    {"readers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(reader_count), .read = read_node_count},
+    {"compactors", SCRIPT_DRAWN_COUNT, .to = CLUSTER(compactor_count), .read = read_node_count},
+    {"consensus", SCRIPT_EITHER, .read = read_consensus, .pass = 3, .words = consensus_kinds,
+     .options = consensus_options, COMPUTED},
+    {"voters", SCRIPT_DRAWN_COUNT, .to = CLUSTER(voter_max), .given = CLUSTER(is_voter_max_set),
+     .read = read_voters, .pass = 1, .max = 1000},
+    {"config", SCRIPT_CONFIG, .is_manual = true, COMPUTED},
+    {"release", SCRIPT_RELEASE, .is_manual = true},
+    {"releases", SCRIPT_RELEASE, BY_NODE("string")},
+    {"configs", SCRIPT_CONFIG, BY_NODE("replisim.Config")},
+    {"zones", SCRIPT_TEXT, BY_NODE("string")},
+    {"tls", SCRIPT_FLAG, .to = CLUSTER(is_tls), .pass = 4},
+    {"license", SCRIPT_TABLE, .options = license_options, .pass = 4, COMPUTED},
+    {"leader", SCRIPT_TEXT, .to = CLUSTER(leader), .read = read_leader, .pass = 1},
+    {"files", SCRIPT_TABLE, .read = read_files, .options = files_options, .pass = 4,
+     .variant = SCRIPT_OWN_CLUSTER, COMPUTED},
+    {"restart", SCRIPT_DURATION, .read = read_restart, .pass = 2, .variant = SCRIPT_OWN_CLUSTER},
+    {"share_secret", SCRIPT_FLAG, .is_manual = true, .variant = SCRIPT_FURTHER_CLUSTER},
+    {"capacities", SCRIPT_SIZE, BY_NODE("replisim.Size")},
+    {"seeds", SCRIPT_LIST, .to = CLUSTER(seeds), .read = read_node_list, .pass = 1, COMPUTED},
+    {"bootstrap", SCRIPT_LIST, .to = CLUSTER(bootstrap), .read = read_node_list, .pass = 1,
+     COMPUTED},
+    {"advertise", SCRIPT_WORD, .to = CLUSTER(advertises_names), .pass = 1,
+     .words = SCRIPT_WORDS("address", "name")},
+    {"env", SCRIPT_CONFIG, .is_manual = true, COMPUTED},
+    {0},
+};
+
+void script_declare_cluster(lua_State *lua, int index, unsigned variant,
                             struct sim_cluster_spec *cluster)
 {
-    int base = lua_gettop(lua);
-    const struct declaring declaring = {cluster, table, params};
-    check_cluster_keys(lua, table, is_further);
-    if (script_get(lua, table, "name")) {
-        replace_text(lua, &cluster->name, take_cluster_name(lua));
+    const char *name = variant == SCRIPT_OWN_CLUSTER ? "cluster" : "c:cluster";
+    struct script_table table = {lua,     index,   name, script_cluster_options,
+                                 cluster, variant, true, 3};
+    script_check_table(&table);
+    table.what = "cluster";
+    script_read_passes(&table, 0, 0);
+    uint64_t node_count = (uint64_t)cluster->writer_count + cluster->reader_count;
+    if (node_count + cluster->compactor_count > SCRIPT_NODE_COUNT_MAX || node_count == 0) {
+        luaL_error(lua, "cluster: from 1 to %d nodes", (int)SCRIPT_NODE_COUNT_MAX);
     }
-    declare_nodes(lua, table, cluster);
-    declare_discovery(lua, &declaring);
-    declare_restart(lua, table);
-    declare_consensus(lua, &declaring);
-    declare_config(lua, &declaring, is_further);
-    declare_release(lua, table, cluster);
-    if (script_get(lua, table, "tls")) {
-        cluster->is_tls = script_take_bool(lua, -1, "cluster.tls");
+    script_read_passes(&table, 1, 3);
+    declare_config(&table, cluster);
+    if (lua_pushstring(lua, script_of(lua)->release) != NULL) {
+        cluster->release = script_take_release(lua, -1, "--set release");
+    } else if (script_get(lua, index, "release")) {
+        cluster->release = script_take_release(lua, -1, "cluster.release");
     }
-    declare_license(lua, &declaring);
-    declare_files(lua, &declaring);
-    declare_exceptions(lua, &declaring, "releases");
-    declare_exceptions(lua, &declaring, "configs");
-    declare_exceptions(lua, &declaring, "zones");
-    declare_exceptions(lua, &declaring, "capacities");
-    lua_settop(lua, base);
+    script_read_passes(&table, 4, 5);
 }

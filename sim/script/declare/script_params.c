@@ -1,13 +1,11 @@
 /* Parameters of a scenario: defaults, `--set key=value` over them with the same type, and as JSON. */
+#include <math.h>
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
 #include "sim/base/printable.h"
 #include "sim/script/declare/script_declare.h"
-#include "sim/script/values/script_fields.h"
-#include "sim/script/scheduler/script_story.h"
 
 static void copy_params(lua_State *lua, int defaults)
 {
@@ -22,7 +20,7 @@ static void copy_params(lua_State *lua, int defaults)
             luaL_error(lua, "params.%s: expected a number, string or boolean, got %s",
                        lua_tostring(lua, -2), lua_typename(lua, type));
         }
-        if (type == LUA_TNUMBER && !(lua_tonumber(lua, -1) - lua_tonumber(lua, -1) == 0)) {
+        if (type == LUA_TNUMBER && !isfinite(lua_tonumber(lua, -1))) {
             luaL_error(lua, "params.%s: is no finite number", lua_tostring(lua, -2));
         }
         lua_pushvalue(lua, -2);
@@ -64,7 +62,7 @@ static void push_number(lua_State *lua, const char *set, const char *text)
 {
     double number = 0;
     if (lua_stringtonumber(lua, text) == strlen(text) + 1) {
-        if (!(lua_tonumber(lua, -1) - lua_tonumber(lua, -1) == 0)) {
+        if (!isfinite(lua_tonumber(lua, -1))) {
             luaL_error(lua, "--set %s: no finite number", set);
         }
         return;
@@ -111,26 +109,15 @@ static void refuse_name(lua_State *lua, int params, const char *set, const char 
     }
     const char **names = lua_newuserdatauv(lua, max * sizeof *names, 0);
     names[0] = "release";
-    lua_getglobal(lua, "next"); /* that of the sandbox, which has an order */
-    int next = lua_gettop(lua);
-    lua_pushnil(lua);
-    for (;;) {
-        lua_pushvalue(lua, next);
-        lua_pushvalue(lua, params);
-        lua_pushvalue(lua, next + 1);
-        lua_call(lua, 2, 1);
-        lua_replace(lua, next + 1);
-        if (lua_isnil(lua, next + 1)) {
-            break;
-        }
-        names[count++] = lua_tostring(lua, next + 1); /* the table keeps it */
+    for (lua_pushnil(lua); script_next(lua, params); lua_pop(lua, 1)) {
+        names[count++] = lua_tostring(lua, -2); /* the table keeps it */
     }
     names[count] = NULL;
     luaL_error(lua, "--set %s: the scenario has no parameter '%s'%s", set, key,
                script_known_text(lua, key, names));
 }
 
-static void apply_set(lua_State *lua, int params, const char *set, const char **release_out)
+static void apply_set(lua_State *lua, int params, const char *set)
 {
     const char *equals = strchr(set, '=');
     if (equals == NULL || equals == set) {
@@ -147,26 +134,18 @@ static void apply_set(lua_State *lua, int params, const char *set, const char **
             luaL_error(lua, "--set %s: %s", set,
                        note[0] != '\0' ? note : "the releases are " RP_RELEASE_FORMS);
         }
-        *release_out = equals + 1;
-        lua_pop(lua, 2);
-        return;
-    }
-    if (type == LUA_TNIL && script_keep_section_key(lua, key, equals + 1)) {
-        lua_pop(lua, 2);
-        return;
-    }
-    if (type == LUA_TNIL) {
+        script_of(lua)->release = equals + 1;
+    } else if (type != LUA_TNIL) {
+        push_value(lua, set, equals + 1, type);
+        lua_setfield(lua, params, key);
+    } else if (!script_keep_section_key(lua, key, equals + 1)) {
         refuse_name(lua, params, set, key);
     }
-    push_value(lua, set, equals + 1, type);
-    lua_setfield(lua, params, key);
     lua_pop(lua, 2);
 }
 
-void script_push_params(lua_State *lua, int defaults, const char *const *sets, size_t set_count,
-                        const char **release_out)
+void script_push_params(lua_State *lua, int defaults, const char *const *sets, size_t set_count)
 {
-    *release_out = NULL;
     if (lua_isnil(lua, defaults)) {
         lua_newtable(lua);
     } else if (lua_istable(lua, defaults)) {
@@ -178,81 +157,62 @@ void script_push_params(lua_State *lua, int defaults, const char *const *sets, s
     for (size_t index = 0; index < set_count; index += 1) {
         bool is_limit = strncmp(sets[index], SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0;
         if (!is_limit && !script_keep_command_config(lua, sets[index])) {
-            apply_set(lua, params, sets[index], release_out);
+            apply_set(lua, params, sets[index]);
         }
     }
 }
 
 /* ---- JSON --------------------------------------------------------------------------------------- */
 
-static void add_json_text(luaL_Buffer *buffer, const char *text, size_t length_bytes)
+static void add_json_text(struct sim_builder *json, struct rp_view text)
 {
-    char escape[8];
-    char *printable = malloc(length_bytes * SIM_PRINTABLE_GROWTH + 1);
-    RP_ASSERT(printable != NULL);
-    size_t printable_bytes = sim_printable(rp_view_make(text, length_bytes), printable);
-    luaL_addchar(buffer, '"');
-    for (size_t index = 0; index < printable_bytes; index += 1) {
-        unsigned char byte = (unsigned char)printable[index];
-        if (byte == '"' || byte == '\\') {
-            luaL_addchar(buffer, '\\');
-            luaL_addchar(buffer, (char)byte);
-        } else if (byte < 0x20) {
-            (void)snprintf(escape, sizeof escape, "\\u%04x", byte);
-            luaL_addstring(buffer, escape);
+    char *printable = sim_calloc(text.length_bytes * SIM_PRINTABLE_GROWTH + 1, 1);
+    (void)sim_printable(text, printable);
+    sim_builder_text(json, "\"");
+    for (const char *at = printable; *at != '\0'; at += 1) {
+        if ((unsigned char)*at < 0x20) {
+            sim_builder_format(json, "\\u%04x", (unsigned)*at);
         } else {
-            luaL_addchar(buffer, (char)byte);
+            sim_builder_text(json, *at == '"' || *at == '\\' ? "\\" : "");
+            sim_builder_append(json, rp_view_make(at, 1));
         }
     }
-    luaL_addchar(buffer, '"');
+    sim_builder_text(json, "\"");
     free(printable);
 }
 
-/* The shortest text that reads back as the same number. */
-static void format_number(double number, char text_out[40])
+char *script_table_json(lua_State *lua)
 {
-    for (int digits = 15; digits <= 17; digits += 1) {
-        double again = 0;
-        (void)snprintf(text_out, 40, "%.*g", digits, number);
-        if (sscanf(text_out, "%lf", &again) == 1 && again == number) {
-            return;
-        }
-    }
-}
-
-/* The value is on top; so is the buffer's own slot below it, which stays balanced. */
-static void add_json_value(lua_State *lua, luaL_Buffer *buffer, int value)
-{
-    char number[40];
-    size_t length_bytes = 0;
-    const char *text = NULL;
-    switch (lua_type(lua, value)) {
-    case LUA_TSTRING:
-        text = lua_tolstring(lua, value, &length_bytes);
-        add_json_text(buffer, text, length_bytes);
-        break;
-    case LUA_TBOOLEAN: luaL_addstring(buffer, lua_toboolean(lua, value) ? "true" : "false"); break;
-    default:
-        if (lua_isinteger(lua, value)) {
-            (void)snprintf(number, sizeof number, "%lld", (long long)lua_tointeger(lua, value));
+    struct sim_builder *json = &script_of(lua)->json;
+    const int table = lua_gettop(lua);
+    sim_builder_truncate(json, 0);
+    sim_builder_text(json, "{");
+    for (lua_pushnil(lua); script_next(lua, table); lua_pop(lua, 1)) {
+        sim_builder_text(json, json->length_bytes > 1 ? "," : "");
+        add_json_text(json, script_view(lua, -2));
+        sim_builder_text(json, ":");
+        if (lua_type(lua, -1) == LUA_TSTRING) {
+            add_json_text(json, script_view(lua, -1));
+        } else if (lua_isboolean(lua, -1)) {
+            sim_builder_text(json, lua_toboolean(lua, -1) ? "true" : "false");
+        } else if (lua_isinteger(lua, -1)) {
+            sim_builder_format(json, "%lld", (long long)lua_tointeger(lua, -1));
         } else {
-            format_number(lua_tonumber(lua, value), number);
+            script_literal_put_number(json, lua_tonumber(lua, -1));
         }
-        luaL_addstring(buffer, number);
     }
+    sim_builder_text(json, "}");
+    return sim_builder_take(json);
 }
 
 /* Adds the keys of the command line to a copy, under names that no parameter has. */
-static int add_keys(lua_State *lua, int params)
+char *script_params_json(lua_State *lua, int params)
 {
     bool has_config = script_push_command_config(lua);
     int config = lua_gettop(lua);
     copy_params(lua, params);
-    script_add_section_keys(lua, config + 1);
-    if (!has_config) {
-        return config + 1;
-    }
-    for (lua_pushnil(lua); lua_next(lua, config) != 0; lua_pop(lua, 1)) {
+    script_add_section_keys(lua);
+    for (lua_pushnil(lua); has_config && lua_next(lua, config) != 0; lua_pop(lua, 1)) {
         const char *text = lua_tostring(lua, -1);
         lua_pushfstring(lua, "config.%s", lua_tostring(lua, -2));
         if (lua_stringtonumber(lua, text) == 0) {
@@ -260,49 +220,8 @@ static int add_keys(lua_State *lua, int params)
         }
         lua_rawset(lua, config + 1);
     }
-    return config + 1;
-}
-
-const char *script_push_params_json(lua_State *lua, int params)
-{
-    int base = lua_gettop(lua);
-    const char *text = script_push_json(lua, add_keys(lua, params));
-    lua_copy(lua, -1, base + 1);
-    lua_settop(lua, base + 1);
-    return text;
-}
-
-const char *script_push_json(lua_State *lua, int table)
-{
-    luaL_Buffer buffer;
-    int base = lua_gettop(lua);
-    lua_pushnil(lua); /* the last key, then its value: fixed slots below the buffer's */
-    lua_pushnil(lua);
-    int key = lua_gettop(lua) - 1, value = key + 1;
-    luaL_buffinit(lua, &buffer);
-    luaL_addchar(&buffer, '{');
-    for (bool is_first = true;; is_first = false) {
-        lua_getglobal(lua, "next");
-        lua_pushvalue(lua, table);
-        lua_pushvalue(lua, key);
-        lua_call(lua, 2, 2);
-        lua_replace(lua, value);
-        lua_replace(lua, key);
-        if (lua_isnil(lua, key)) {
-            break;
-        }
-        size_t length_bytes = 0;
-        const char *text = lua_tolstring(lua, key, &length_bytes);
-        if (!is_first) {
-            luaL_addchar(&buffer, ',');
-        }
-        add_json_text(&buffer, text, length_bytes);
-        luaL_addchar(&buffer, ':');
-        add_json_value(lua, &buffer, value);
-    }
-    luaL_addchar(&buffer, '}');
-    luaL_pushresult(&buffer);
-    lua_replace(lua, base + 1);
-    lua_settop(lua, base + 1);
-    return lua_tostring(lua, -1);
+    lua_settop(lua, config + 1);
+    char *json = script_table_json(lua);
+    lua_pop(lua, 2);
+    return json;
 }

@@ -1,14 +1,13 @@
-/* Keys of the tables `cluster`, `network` and `storage` from the command line: "--set storage.write=300MiB/s". They stand above
- * what the scenario says there, so the figures of a machine (`replisim calibrate`) go into any scenario as it is. */
+/* Applies settings such as "--set storage.write=300MiB/s" to the tables `cluster`, `network` and `storage`. They
+ * override the scenario, so that the measurements of `replisim calibrate` fit any scenario without an edit. */
 #include "sim/script/declare/script_declare.h"
 
 #include "protocol/base/quantity.h"
-#include "sim/script/values/script_fields.h"
 
 static const char *const sections[] = {"cluster", "network", "storage"};
 #define SECTION_COUNT (sizeof sections / sizeof sections[0])
 
-/* The key behind the name of its section; NULL: it is in none. */
+/* Returns the part of `key` after "SECTION.", or NULL if the key is not in that section. */
 static const char *key_within(const char *key, const char *section)
 {
     size_t length = strlen(section);
@@ -17,8 +16,7 @@ static const char *key_within(const char *key, const char *section)
                : NULL;
 }
 
-/* The table of all that were kept: whole names and their values. Makes no string, as it is also asked for after
- * errors. */
+/* Pushes the table of all stored settings, by their full keys. It does not allocate, since it also runs after errors. */
 static bool push_kept(lua_State *lua)
 {
     return lua_rawgetp(lua, LUA_REGISTRYINDEX, sections) == LUA_TTABLE;
@@ -86,29 +84,19 @@ bool script_is_section_key(lua_State *lua, struct rp_view key)
     return is_kept;
 }
 
-void script_add_section_keys(lua_State *lua, int target)
+void script_add_section_keys(lua_State *lua)
 {
-    int base = lua_gettop(lua);
-    if (push_kept(lua)) {
-        for (lua_pushnil(lua); lua_next(lua, base + 1) != 0;) {
-            lua_setfield(lua, target, lua_tostring(lua, -2));
-        }
-    }
-    lua_settop(lua, base);
+    (void)push_kept(lua);
+    script_push_merged(lua, -2, -1);
+    lua_replace(lua, -3);
+    lua_pop(lua, 1);
 }
 
 /* Replaces the table or nil on top with a copy, since the scenario may use its table elsewhere. */
 static void copy_table(lua_State *lua)
 {
-    int given = lua_gettop(lua);
-    lua_newtable(lua);
-    for (lua_pushnil(lua); lua_istable(lua, given) && lua_next(lua, given) != 0;) {
-        lua_pushvalue(lua, -2);
-        lua_insert(lua, -2);
-        lua_rawset(lua, given + 1);
-    }
-    lua_settop(lua, given + 1);
-    lua_replace(lua, given);
+    script_push_merged(lua, -1, -1);
+    lua_replace(lua, -2);
 }
 
 /* Replaces the comma-separated text on top with a list. */
@@ -156,10 +144,7 @@ static void assign(lua_State *lua, int target, int params, const char *key, cons
     int value = lua_gettop(lua);
     for (size_t length; (length = table_length(key, path)) > 0; path += length + 1) {
         const char *name = lua_pushlstring(lua, path, length);
-        if (script_get(lua, target, name) && lua_isfunction(lua, -1)) {
-            lua_pushvalue(lua, params);
-            lua_call(lua, 1, 1);
-        }
+        (void)script_get_computed(lua, target, name, params);
         if (lua_type(lua, -1) == LUA_TSTRING && strcmp(name, "consensus") == 0) {
             lua_newtable(lua); /* "ideal" is short for { kind = "ideal" } */
             lua_insert(lua, -2);
@@ -179,28 +164,14 @@ static void assign(lua_State *lua, int target, int params, const char *key, cons
     lua_setfield(lua, target, path);
 }
 
-/* Returns the kept key that follows `after` in the order of strcmp, or NULL, and pushes its value.
- * That order puts a table before its keys. */
-static const char *push_next_kept(lua_State *lua, int kept, const char *after)
-{
-    const char *next = NULL;
-    for (lua_pushnil(lua); lua_next(lua, kept) != 0; lua_pop(lua, 1)) {
-        const char *key = lua_tostring(lua, -2); /* The table keeps it alive. */
-        if (strcmp(key, after) > 0 && (next == NULL || strcmp(key, next) < 0)) {
-            next = key;
-        }
-    }
-    (void)lua_getfield(lua, kept, next == NULL ? "" : next);
-    return next;
-}
-
 void script_join_section(lua_State *lua, const char *section, int params)
 {
     int given = lua_gettop(lua), kept = given + 1;
     /* A section that is not a table is an error, which is raised where it is read. */
     bool has_keys = (lua_isnil(lua, given) || lua_istable(lua, given)) && push_kept(lua);
-    for (const char *key = ""; has_keys && (key = push_next_kept(lua, kept, key)) != NULL;
-         lua_settop(lua, kept)) {
+    /* The order of script_next puts a table before its keys. */
+    for (lua_pushnil(lua); has_keys && script_next(lua, kept); lua_settop(lua, kept + 1)) {
+        const char *key = lua_tostring(lua, -2);
         const char *path = key_within(key, section);
         if (path != NULL) {
             lua_pushvalue(lua, given);

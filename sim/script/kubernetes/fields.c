@@ -1,524 +1,369 @@
-/* The fields of c:statefulset and c:deployment, by their names in manifests. What the API server of Kubernetes refuses
- * is refused here too. */
+/* Reads the fields of StatefulSets and Deployments, under their names in Kubernetes manifests. Values that the API
+ * server refuses are refused here too. */
 #include "protocol/base/quantity.h"
-#include "sim/script/kubernetes/binding_internal.h"
+#include "sim/script/kubernetes/calls.h"
 
-#define KEY_COUNT_MAX     40
 #define SURGE_PERCENT_MAX 10000
 
-/* The value of a field is on top of the stack; `what` names it. */
-struct reading {
-    lua_State *lua;
-    const char *what;
-    struct sim_controller_spec *spec;
-    bool is_new; /* the controller is being created, not patched */
-};
+#define OPTION(member) SCRIPT_MEMBER(struct script_kubernetes_options, member)
+#define SPEC(member)   OPTION(spec.member)
+#define ABOVE_0        .if_smaller = ": a size is above 0"
 
-/* ---- Values ----------------------------------------------------------------------------------- */
-
-/* Pushes a key of the table on top, above the text that names it. False: nothing was pushed, for it is not there. */
-static bool enter(const struct reading *outer, const char *key, struct reading *inner_out)
+static struct sim_controller_spec *spec_of(const struct script_value *value)
 {
-    lua_State *lua = outer->lua;
-    *inner_out = *outer;
-    inner_out->what = lua_pushfstring(lua, "%s.%s", outer->what, key);
-    if (script_get(lua, -2, key)) {
-        return true;
-    }
-    lua_pop(lua, 2);
-    return false;
+    return &((struct script_kubernetes_options *)value->table->target)->spec;
 }
 
-static void leave(const struct reading *inner)
+/* Reads a number of pods, or a percentage up to the `max` of the row. */
+static void read_amount(const struct script_value *value)
 {
-    lua_pop(inner->lua, 2);
-}
-
-static rp_time_ns duration_of(const struct reading *reading)
-{
-    return script_draw_duration(reading->lua, -1, reading->what);
-}
-
-static bool is_false(const struct reading *reading)
-{
-    return lua_isboolean(reading->lua, -1) && !lua_toboolean(reading->lua, -1);
-}
-
-/* Returns the index of the value in `words`. */
-static size_t word_of(const struct reading *reading, const char *const *words)
-{
-    const char *what = lua_pushfstring(reading->lua, "%s:", reading->what);
-    size_t index = (size_t)script_take_word(reading->lua, -2, what, words);
-    lua_pop(reading->lua, 1);
-    return index;
-}
-
-/* Returns whether the value is the second of the two words. */
-static bool is_word(const struct reading *reading, const char *first, const char *second)
-{
-    const char *const words[] = {first, second, NULL};
-    return word_of(reading, words) == 1;
-}
-
-static struct sim_kube_amount amount_of(const struct reading *reading, int percent_max)
-{
-    lua_State *lua = reading->lua;
+    lua_State *lua = value->lua;
     size_t length = 0;
     const char *text = lua_type(lua, -1) == LUA_TSTRING ? lua_tolstring(lua, -1, &length) : "";
-    if (length == 0 || text[length - 1] != '%') {
-        uint64_t count = script_take_count(lua, -1, reading->what, SCRIPT_NODE_COUNT_MAX);
-        return (struct sim_kube_amount){(uint32_t)count, false};
+    const bool is_percent = length > 0 && text[length - 1] == '%';
+    uint64_t number = 0;
+    if (!is_percent) {
+        number = script_take_count(lua, -1, value->what, SCRIPT_NODE_COUNT_MAX);
+    } else if (rp_quantity_count(rp_view_make(text, length - 1), &number) != 0 ||
+               number > value->option->max) {
+        luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to %d%%", value->what, text,
+                   (int)value->option->max);
     }
-    uint64_t percent = 0;
-    if (rp_quantity_count(rp_view_make(text, length - 1), &percent) != 0 ||
-        percent > (uint64_t)percent_max) {
-        luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to %d%%", reading->what, text,
-                   percent_max);
-    }
-    return (struct sim_kube_amount){(uint32_t)percent, true};
+    *(struct sim_kube_amount *)value->target =
+        (struct sim_kube_amount){(uint32_t)number, is_percent};
 }
 
-/* Returns whether the key is there. */
-static bool take_amount(const struct reading *outer, const char *key, int percent_max,
-                        struct sim_kube_amount *amount)
+/* ---- The pod template ------------------------------------------------------------------------- */
+
+static void read_probe_path(const struct script_value *value)
 {
-    struct reading inner;
-    if (!enter(outer, key, &inner)) {
-        return false;
-    }
-    *amount = amount_of(&inner, percent_max);
-    leave(&inner);
-    return true;
+    static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS, SIM_PROBE_CAUGHT_UP,
+                                                SIM_PROBE_ANSWERS, SIM_PROBE_SERVES};
+    *(enum sim_probe_test *)value->target = tests[script_read_number(value)];
 }
 
-static void take_size(const struct reading *outer, const char *key, uint64_t *size_bytes)
-{
-    struct reading inner;
-    if (enter(outer, key, &inner)) {
-        *size_bytes = script_draw_size(inner.lua, -1, inner.what);
-        if (*size_bytes == 0) {
-            luaL_error(inner.lua, "%s: a size is above 0", inner.what);
-        }
-        leave(&inner);
-    }
-}
+#define PROBE(member)  SCRIPT_MEMBER(struct sim_probe_spec, member)
+#define SECOND_OR_MORE .min = RP_NS_PER_S, .if_smaller = ": it is at least a second"
+#define ONE_OR_MORE    .max = INT32_MAX, .if_smaller = ": it is at least 1"
+static const struct script_option probe_options[] = {
+    {"path", SCRIPT_WORD, .to = PROBE(test), .read = read_probe_path,
+     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready")},
+    {"initialDelaySeconds", SCRIPT_DURATION, .to = PROBE(initial_delay_ns)},
+    {"periodSeconds", SCRIPT_DURATION, .to = PROBE(period_ns), SECOND_OR_MORE},
+    {"timeoutSeconds", SCRIPT_DURATION, .to = PROBE(timeout_ns), SECOND_OR_MORE},
+    {"successThreshold", SCRIPT_COUNT, .to = PROBE(success_threshold), ONE_OR_MORE},
+    {"failureThreshold", SCRIPT_COUNT, .to = PROBE(failure_threshold), ONE_OR_MORE},
+    {0},
+};
 
-/* ---- Probes ----------------------------------------------------------------------------------- */
-
-static void take_probe_time(const struct reading *outer, const char *key, rp_time_ns min_ns,
-                            rp_time_ns *time_ns)
+static void read_probe(const struct script_value *value)
 {
-    struct reading inner;
-    if (enter(outer, key, &inner)) {
-        *time_ns = duration_of(&inner);
-        if (*time_ns < min_ns) {
-            luaL_error(inner.lua, "%s: it is at least a second", inner.what);
-        }
-        leave(&inner);
-    }
-}
-
-static void take_threshold(const struct reading *outer, const char *key, uint32_t *threshold)
-{
-    struct reading inner;
-    if (enter(outer, key, &inner)) {
-        *threshold = (uint32_t)script_take_count(inner.lua, -1, inner.what, INT32_MAX);
-        if (*threshold == 0) {
-            luaL_error(inner.lua, "%s: it is at least 1", inner.what);
-        }
-        leave(&inner);
-    }
-}
-
-static void take_probe(const struct reading *reading, enum sim_probe_kind kind)
-{
-    static const char *const keys[] = {"path",
-                                       "initialDelaySeconds",
-                                       "periodSeconds",
-                                       "timeoutSeconds",
-                                       "successThreshold",
-                                       "failureThreshold",
-                                       NULL};
-    struct sim_probe_spec *probe = &reading->spec->template.probes[kind];
-    struct reading inner;
+    struct sim_probe_spec *probe = value->target;
     *probe = sim_probe_defaults();
-    if (is_false(reading)) {
+    if (script_is_false(value->lua, -1)) {
         probe->is_set = false;
         return;
     }
-    script_check_keys(reading->lua, -1, reading->what, keys);
-    if (enter(reading, "path", &inner)) {
-        static const char *const paths[] = {"/healthz", "/readyz", "/health", "/ready", NULL};
-        static const enum sim_probe_test tests[] = {SIM_PROBE_ANSWERS, SIM_PROBE_CAUGHT_UP,
-                                                    SIM_PROBE_ANSWERS, SIM_PROBE_SERVES};
-        probe->test = tests[word_of(&inner, paths)];
-        leave(&inner);
-    }
-    take_probe_time(reading, "initialDelaySeconds", 0, &probe->initial_delay_ns);
-    take_probe_time(reading, "periodSeconds", RP_NS_PER_S, &probe->period_ns);
-    take_probe_time(reading, "timeoutSeconds", RP_NS_PER_S, &probe->timeout_ns);
-    take_threshold(reading, "successThreshold", &probe->success_threshold);
-    take_threshold(reading, "failureThreshold", &probe->failure_threshold);
-    if (kind != SIM_PROBE_READINESS && probe->success_threshold != 1) {
-        luaL_error(reading->lua, "%s.successThreshold: only a readiness probe may have more than 1",
-                   reading->what);
+    script_read_value(value);
+    if (probe != &spec_of(value)->template.probes[SIM_PROBE_READINESS] &&
+        probe->success_threshold != 1) {
+        luaL_error(value->lua, "%s.successThreshold: only a readiness probe may have more than 1",
+                   value->what);
     }
 }
 
-static void take_startup_probe(const struct reading *reading)
+static void read_crash_after(const struct script_value *value)
 {
-    take_probe(reading, SIM_PROBE_STARTUP);
+    *(rp_time_ns *)value->target =
+        script_is_false(value->lua, -1) ? RP_TIME_NEVER : script_read_number(value);
 }
 
-static void take_readiness_probe(const struct reading *reading)
-{
-    take_probe(reading, SIM_PROBE_READINESS);
-}
+static const struct script_option empty_dir_options[] = {
+    {"sizeLimit", SCRIPT_SIZE, .to = SPEC(template.size_limit_bytes), ABOVE_0},
+    {0},
+};
 
-static void take_liveness_probe(const struct reading *reading)
+static void read_empty_dir(const struct script_value *value)
 {
-    take_probe(reading, SIM_PROBE_LIVENESS);
-}
-
-/* ---- The rest of the pod template ------------------------------------------------------------- */
-
-static void take_release(const struct reading *reading)
-{
-    reading->spec->template.release = script_take_release(reading->lua, -1, reading->what);
-    reading->spec->template.has_release = true;
-}
-
-static void take_config(const struct reading *reading)
-{
-    reading->spec->template.config = script_take_scratch_config(reading->lua, 2, reading->what);
-}
-
-static void take_grace(const struct reading *reading)
-{
-    reading->spec->template.grace_ns = duration_of(reading);
-}
-
-static void take_pre_stop(const struct reading *reading)
-{
-    reading->spec->template.pre_stop_ns = duration_of(reading);
-}
-
-static void take_toleration(const struct reading *reading)
-{
-    reading->spec->template.toleration_ns = duration_of(reading);
-}
-
-static void take_crash_after(const struct reading *reading)
-{
-    reading->spec->template.crash_after_ns =
-        is_false(reading) ? RP_TIME_NEVER : duration_of(reading);
-}
-
-static void take_anti_affinity(const struct reading *reading)
-{
-    reading->spec->template.has_anti_affinity = script_take_bool(reading->lua, -1, reading->what);
-}
-
-static void take_empty_dir(const struct reading *reading)
-{
-    static const char *const keys[] = {"sizeLimit", NULL};
-    script_check_keys(reading->lua, -1, reading->what, keys);
-    if (reading->spec->has_claim) {
-        luaL_error(reading->lua, "%s: a node has one volume, and here it is a claim",
-                   reading->what);
+    const struct script_table nested = script_open_nested(value);
+    if (spec_of(value)->has_claim) {
+        luaL_error(value->lua, "%s: a node has one volume, and here it is a claim", value->what);
     }
-    reading->spec->template.size_limit_bytes = 0;
-    take_size(reading, "sizeLimit", &reading->spec->template.size_limit_bytes);
+    spec_of(value)->template.size_limit_bytes = 0;
+    script_read_table(&nested);
 }
 
-/* ---- Of the controller ------------------------------------------------------------------------ */
+/* ---- Update strategies ------------------------------------------------------------------------ */
 
-static void take_replicas(const struct reading *reading)
-{
-    reading->spec->replicas =
-        (uint32_t)script_take_count(reading->lua, -1, reading->what, SCRIPT_NODE_COUNT_MAX);
-}
+static const struct script_option set_rolling_options[] = {
+    {"maxUnavailable", SCRIPT_COUNT, SPEC(max_unavailable), SPEC(has_max_unavailable), read_amount,
+     .max = 100},
+    {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX},
+    {0},
+};
 
-static void take_management(const struct reading *reading)
-{
-    reading->spec->is_parallel = is_word(reading, "OrderedReady", "Parallel");
-}
+static const struct script_option deployment_rolling_options[] = {
+    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable), .read = read_amount, .max = 100},
+    {"maxSurge", SCRIPT_COUNT, .to = SPEC(max_surge), .read = read_amount,
+     .max = SURGE_PERCENT_MAX},
+    {0},
+};
 
-static void take_rolling_update(const struct reading *reading)
+static void read_rolling_update(const struct script_value *value)
 {
-    static const char *const set_keys[] = {"maxUnavailable", "partition", NULL};
-    static const char *const deployment_keys[] = {"maxUnavailable", "maxSurge", NULL};
-    struct sim_controller_spec *spec = reading->spec;
-    bool is_set = spec->kind == SIM_STATEFULSET;
-    struct reading inner;
-    script_check_keys(reading->lua, -1, reading->what, is_set ? set_keys : deployment_keys);
+    struct sim_controller_spec *spec = spec_of(value);
+    const bool is_set = spec->kind == SIM_STATEFULSET;
+    const struct script_table nested = script_open_nested(value);
     if (!spec->is_rolling) {
-        luaL_error(reading->lua, "%s: it needs type = \"RollingUpdate\"", reading->what);
+        luaL_error(value->lua, "%s: it needs type = \"RollingUpdate\"", value->what);
     }
     spec->has_rolling_update = true;
-    if (take_amount(reading, "maxUnavailable", 100, &spec->max_unavailable) && is_set) {
-        spec->has_max_unavailable = true;
-    }
-    (void)take_amount(reading, "maxSurge", SURGE_PERCENT_MAX, &spec->max_surge);
-    if (enter(reading, "partition", &inner)) {
-        spec->partition = (uint32_t)script_take_count(inner.lua, -1, inner.what, INT32_MAX);
-        leave(&inner);
-    }
+    script_read_table(&nested);
     if (spec->max_unavailable.value == 0 && (is_set || spec->max_surge.value == 0)) {
-        luaL_error(reading->lua, "%s.maxUnavailable: it cannot be 0%s", reading->what,
+        luaL_error(value->lua, "%s.maxUnavailable: it cannot be 0%s", value->what,
                    is_set ? "" : " when maxSurge is 0");
     }
 }
 
-static void take_strategy(const struct reading *reading)
+static bool is_creation(const struct script_value *value)
 {
-    static const char *const keys[] = {"type", "rollingUpdate", NULL};
-    struct sim_controller_spec *spec = reading->spec;
-    struct reading inner;
-    script_check_keys(reading->lua, -1, reading->what, keys);
-    if (enter(reading, "type", &inner)) {
-        const char *other = spec->kind == SIM_STATEFULSET ? "OnDelete" : "Recreate";
-        spec->is_rolling = !is_word(&inner, "RollingUpdate", other);
-        if (spec->kind == SIM_STATEFULSET && (reading->is_new || !spec->is_rolling)) {
-            /* The API server fills in rollingUpdate only if the type is missing too. */
-            spec->has_rolling_update = false;
-            spec->partition = 0;
-            spec->max_unavailable = sim_controller_defaults(SIM_STATEFULSET).max_unavailable;
-        }
-        leave(&inner);
-    }
-    if (enter(reading, "rollingUpdate", &inner)) {
-        take_rolling_update(&inner);
-        leave(&inner);
+    return (script_running_call(value->lua)->variant & SCRIPT_CREATES) != 0;
+}
+
+static void read_strategy_type(const struct script_value *value)
+{
+    struct sim_controller_spec *spec = spec_of(value);
+    spec->is_rolling = script_read_number(value) == 0;
+    if (spec->kind == SIM_STATEFULSET && (is_creation(value) || !spec->is_rolling)) {
+        /* The API server fills in rollingUpdate only if the type is missing too. */
+        spec->has_rolling_update = false;
+        spec->partition = 0;
+        spec->max_unavailable = sim_controller_defaults(SIM_STATEFULSET).max_unavailable;
     }
 }
 
-static void take_claim(const struct reading *reading)
+static const struct script_option set_strategy_options[] = {
+    {"type", SCRIPT_WORD, .read = read_strategy_type,
+     .words = SCRIPT_WORDS("RollingUpdate", "OnDelete")},
+    {"rollingUpdate", SCRIPT_TABLE, .read = read_rolling_update, .options = set_rolling_options},
+    {0},
+};
+
+static const struct script_option deployment_strategy_options[] = {
+    {"type", SCRIPT_WORD, .read = read_strategy_type,
+     .words = SCRIPT_WORDS("RollingUpdate", "Recreate")},
+    {"rollingUpdate", SCRIPT_TABLE, .read = read_rolling_update,
+     .options = deployment_rolling_options},
+    {0},
+};
+
+/* ---- Claims, budgets and machines ------------------------------------------------------------- */
+
+/* Reads a field that can be set only when the controller is created. */
+static void read_immutable(const struct script_value *value)
 {
-    static const char *const set_keys[] = {"storage", "pinned", NULL};
-    static const char *const deployment_keys[] = {"storage", NULL};
-    struct sim_controller_spec *spec = reading->spec;
-    struct reading inner;
-    if (lua_istable(reading->lua, -1) && lua_rawlen(reading->lua, -1) > 0) {
-        luaL_error(reading->lua,
-                   "%s: a node has one volume, so it is written { storage = \"10Gi\" }",
-                   reading->what);
+    lua_State *lua = value->lua;
+    if (!is_creation(value)) {
+        luaL_error(lua, "%s: it cannot be changed once the controller exists", value->what);
     }
-    script_check_keys(reading->lua, -1, reading->what,
-                      spec->kind == SIM_STATEFULSET ? set_keys : deployment_keys);
-    spec->has_claim = true;
-    take_size(reading, "storage", &spec->claim_bytes);
-    if (enter(reading, "pinned", &inner)) {
-        spec->is_claim_pinned = script_take_bool(inner.lua, -1, inner.what);
-        leave(&inner);
+    if (value->option->type == SCRIPT_TABLE && lua_istable(lua, -1) && lua_rawlen(lua, -1) > 0) {
+        luaL_error(lua, "%s: a node has one volume, so it is written { storage = \"10Gi\" }",
+                   value->what);
     }
+    script_read_value(value);
 }
 
-static void take_retention(const struct reading *reading)
-{
-    static const char *const keys[] = {"whenScaled", NULL};
-    struct reading inner;
-    script_check_keys(reading->lua, -1, reading->what, keys);
-    if (enter(reading, "whenScaled", &inner)) {
-        reading->spec->is_claim_deleted_when_scaled = is_word(&inner, "Retain", "Delete");
-        leave(&inner);
-    }
-}
+static const struct script_option set_claim_options[] = {
+    {"storage", SCRIPT_SIZE, .to = SPEC(claim_bytes), ABOVE_0},
+    {"pinned", SCRIPT_FLAG, .to = SPEC(is_claim_pinned)},
+    {0},
+};
 
-static void add_budget(const struct reading *reading)
+static const struct script_option deployment_claim_options[] = {
+    {"storage", SCRIPT_SIZE, .to = SPEC(claim_bytes), ABOVE_0},
+    {0},
+};
+
+static const struct script_option retention_options[] = {
+    {"whenScaled", SCRIPT_WORD, .to = SPEC(is_claim_deleted_when_scaled),
+     .words = SCRIPT_WORDS("Retain", "Delete")},
+    {0},
+};
+
+static const struct script_option budget_options[] = {
+    {"minAvailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_amount, .max = 100},
+    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_amount, .max = 100},
+    {"unhealthyPodEvictionPolicy", SCRIPT_WORD, .to = SPEC(budget.always_evicts_unhealthy),
+     .words = SCRIPT_WORDS("IfHealthyBudget", "AlwaysAllow")},
+    {0},
+};
+
+static void add_budget(const struct script_value *value)
 {
-    static const char *const keys[] = {"minAvailable", "maxUnavailable",
-                                       "unhealthyPodEvictionPolicy", NULL};
-    lua_State *lua = reading->lua;
-    struct sim_disruption_budget *budget = &reading->spec->budget;
-    struct reading inner;
+    struct sim_disruption_budget *budget = &spec_of(value)->budget;
+    const struct script_table nested = script_open_nested(value);
     budget->count += 1;
-    script_check_keys(lua, -1, reading->what, keys);
-    budget->is_min_available = script_get(lua, -1, "minAvailable");
-    if (script_get(lua, -2, "maxUnavailable") == budget->is_min_available) {
-        luaL_error(lua, "%s: it has either minAvailable or maxUnavailable", reading->what);
+    budget->is_min_available = script_get(value->lua, nested.index, "minAvailable");
+    if (script_get(value->lua, nested.index, "maxUnavailable") == budget->is_min_available) {
+        luaL_error(value->lua, "%s: it has either minAvailable or maxUnavailable", value->what);
     }
-    lua_pop(lua, 2);
-    (void)take_amount(reading, budget->is_min_available ? "minAvailable" : "maxUnavailable", 100,
-                      &budget->amount);
-    if (enter(reading, "unhealthyPodEvictionPolicy", &inner)) {
-        budget->always_evicts_unhealthy = is_word(&inner, "IfHealthyBudget", "AlwaysAllow");
-        leave(&inner);
-    }
+    script_read_table(&nested);
 }
 
 /* Accepts one budget, a list of budgets, or false. */
-static void take_budgets(const struct reading *reading)
+static void read_budgets(const struct script_value *value)
 {
-    lua_State *lua = reading->lua;
-    reading->spec->budget = (struct sim_disruption_budget){0};
-    if (is_false(reading)) {
+    lua_State *lua = value->lua;
+    const int list = lua_gettop(lua);
+    spec_of(value)->budget = (struct sim_disruption_budget){0};
+    if (script_is_false(lua, list)) {
         return;
     }
-    if (!lua_istable(lua, -1) || lua_rawlen(lua, -1) == 0) {
-        add_budget(reading);
+    if (!lua_istable(lua, list) || lua_rawlen(lua, list) == 0) {
+        add_budget(value);
         return;
     }
-    size_t count = script_take_list(lua, -1, reading->what,
+    size_t count = script_take_list(lua, list, value->what,
                                     "{ { maxUnavailable = 1 }, { minAvailable = 2 } }");
     for (size_t row = 1; row <= count; row += 1) {
-        struct reading inner = *reading;
-        inner.what = lua_pushfstring(lua, "%s[%d]", reading->what, (int)row);
-        lua_rawgeti(lua, -2, (lua_Integer)row);
-        add_budget(&inner);
-        leave(&inner);
+        struct script_value item = *value;
+        item.what = lua_pushfstring(lua, "%s[%d]", value->what, (int)row);
+        lua_rawgeti(lua, list, (lua_Integer)row);
+        add_budget(&item);
+        lua_settop(lua, list);
         script_spend(lua, 100);
     }
 }
 
-static void take_min_ready(const struct reading *reading)
+static void read_start_delay(const struct script_value *value)
 {
-    reading->spec->min_ready_ns = duration_of(reading);
+    struct sim_range *delay_ns = value->target;
+    script_read_value(value);
+    delay_ns->low += script_of(value->lua)->restart_ns;
+    delay_ns->high += script_of(value->lua)->restart_ns;
 }
 
-static void take_progress_deadline(const struct reading *reading)
+static void read_machines(const struct script_value *value)
 {
-    reading->spec->progress_deadline_ns = duration_of(reading);
-}
-
-static void take_publishing(const struct reading *reading)
-{
-    reading->spec->publishes_not_ready = script_take_bool(reading->lua, -1, reading->what);
-}
-
-static void take_start_delay(const struct reading *reading)
-{
-    struct sim_range *delay_ns = &reading->spec->start_delay_ns;
-    *delay_ns = script_take_duration_range(reading->lua, -1, reading->what);
-    delay_ns->low += script_of(reading->lua)->restart_ns;
-    delay_ns->high += script_of(reading->lua)->restart_ns;
-}
-
-static void take_dns_delay(const struct reading *reading)
-{
-    reading->spec->dns_delay_ns = script_take_duration_range(reading->lua, -1, reading->what);
-}
-
-static void take_machines(const struct reading *reading)
-{
-    lua_State *lua = reading->lua;
+    lua_State *lua = value->lua;
     size_t count = lua_istable(lua, -1) ? lua_rawlen(lua, -1) : 0;
     if (count == 0 || count > SCRIPT_NODE_COUNT_MAX) {
-        luaL_error(lua, "%s: expected a list of 1 to %d names, as in { \"a\", \"b\" }",
-                   reading->what, (int)SCRIPT_NODE_COUNT_MAX);
+        luaL_error(lua, "%s: expected a list of 1 to %d names, as in { \"a\", \"b\" }", value->what,
+                   (int)SCRIPT_NODE_COUNT_MAX);
     }
     struct sim_kubernetes *kube = sim_kubernetes_of(script_world(lua));
     struct sim_machine **machines = lua_newuserdatauv(lua, count * sizeof(struct sim_machine *), 0);
     for (size_t row = 0; row < count; row += 1) {
         lua_rawgeti(lua, -2, (lua_Integer)row + 1);
-        machines[row] = sim_machine_add(kube, script_take_name(lua, -1, reading->what));
+        machines[row] = sim_machine_add(kube, script_take_name(lua, -1, value->what));
         for (size_t before = 0; before < row; before += 1) {
             if (machines[before] == machines[row]) {
-                luaL_error(lua, "%s: '%s' is named twice", reading->what, lua_tostring(lua, -1));
+                luaL_error(lua, "%s: '%s' is named twice", value->what, lua_tostring(lua, -1));
             }
         }
         script_spend(lua, 100 + row);
         lua_pop(lua, 1);
     }
-    reading->spec->machines = machines;
-    reading->spec->machine_count = count;
+    spec_of(value)->machines = machines;
+    spec_of(value)->machine_count = count;
 }
 
-/* ---- All of them ------------------------------------------------------------------------------ */
+/* ---- All fields ------------------------------------------------------------------------------- */
 
-enum owner { BOTH, SET, DEPLOYMENT };
-enum place { SETTING, TEMPLATE, FIXED };
+#define TEMPLATE(member) .to = SPEC(template.member), .given = OPTION(changes_template)
+#define PROBE_OF(kind)                                                                             \
+    TEMPLATE(probes[kind]), .read = read_probe, .options = probe_options, .may_be_false = true
+#define ONLY_SET        .variant = SCRIPT_STATEFULSET
+#define ONLY_DEPLOYMENT .variant = SCRIPT_DEPLOYMENT
+#define WAITING(member) .to = OPTION(member), .pass = SCRIPT_WAITING_PASS
 
-/* Claims stand before emptyDir, which asks for them. */
-static const struct field {
-    const char *key;
-    enum owner owner;
-    enum place place;
-    void (*take)(const struct reading *reading);
-} FIELDS[] = {
-    {"replicas", BOTH, SETTING, take_replicas},
-    {"updateStrategy", SET, SETTING, take_strategy},
-    {"strategy", DEPLOYMENT, SETTING, take_strategy},
-    {"podManagementPolicy", SET, FIXED, take_management},
-    {"minReadySeconds", BOTH, SETTING, take_min_ready},
-    {"progressDeadlineSeconds", DEPLOYMENT, SETTING, take_progress_deadline},
-    {"volumeClaimTemplates", SET, FIXED, take_claim},
-    {"persistentVolumeClaim", DEPLOYMENT, FIXED, take_claim},
-    {"persistentVolumeClaimRetentionPolicy", SET, SETTING, take_retention},
-    {"emptyDir", BOTH, TEMPLATE, take_empty_dir},
-    {"terminationGracePeriodSeconds", BOTH, TEMPLATE, take_grace},
-    {"preStop", BOTH, TEMPLATE, take_pre_stop},
-    {"startupProbe", BOTH, TEMPLATE, take_startup_probe},
-    {"readinessProbe", BOTH, TEMPLATE, take_readiness_probe},
-    {"livenessProbe", BOTH, TEMPLATE, take_liveness_probe},
-    {"podAntiAffinity", BOTH, TEMPLATE, take_anti_affinity},
-    {"tolerationSeconds", BOTH, TEMPLATE, take_toleration},
-    {"release", BOTH, TEMPLATE, take_release},
-    {"config", BOTH, TEMPLATE, take_config},
-    {"crash_after", BOTH, TEMPLATE, take_crash_after},
-    {"podDisruptionBudget", BOTH, SETTING, take_budgets},
-    {"publishNotReadyAddresses", BOTH, SETTING, take_publishing},
-    {"start_delay", BOTH, SETTING, take_start_delay},
-    {"dns_delay", BOTH, SETTING, take_dns_delay},
-    {"machines", BOTH, SETTING, take_machines},
+static void read_template_release(const struct script_value *value)
+{
+    script_read_value(value);
+    spec_of(value)->template.has_release = true;
+}
+
+const struct script_option script_waiting_options[] = {
+    {"wait", SCRIPT_FLAG, WAITING(is_awaited)},
+    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns)},
+    {0},
 };
-#define FIELD_COUNT (sizeof FIELDS / sizeof FIELDS[0])
 
-static bool is_of(const struct field *field, enum sim_controller_kind kind)
+/* Claims precede emptyDir, which must not be combined with them. */
+const struct script_option script_controller_options[] = {
+    {"name", SCRIPT_NAME, .is_manual = true, .variant = SCRIPT_CREATES, .is_required = true},
+    {"role", SCRIPT_WORD, .is_manual = true, .variant = SCRIPT_CREATES,
+     .words = SCRIPT_WORDS("writer", "compactor", "reader")},
+    {"nodes", SCRIPT_NODES, .is_manual = true, .variant = SCRIPT_CREATES},
+    {"wait", SCRIPT_FLAG, WAITING(is_awaited), .variant = SCRIPT_WAITS},
+    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns), .variant = SCRIPT_WAITS},
+    {"replicas", SCRIPT_COUNT, .to = SPEC(replicas), .max = SCRIPT_NODE_COUNT_MAX},
+    {"updateStrategy", SCRIPT_TABLE, .options = set_strategy_options, ONLY_SET},
+    {"strategy", SCRIPT_TABLE, .options = deployment_strategy_options, ONLY_DEPLOYMENT},
+    {"podManagementPolicy", SCRIPT_WORD, .to = SPEC(is_parallel), .read = read_immutable,
+     .words = SCRIPT_WORDS("OrderedReady", "Parallel"), ONLY_SET},
+    {"minReadySeconds", SCRIPT_DURATION, .to = SPEC(min_ready_ns)},
+    {"progressDeadlineSeconds", SCRIPT_DURATION, .to = SPEC(progress_deadline_ns), ONLY_DEPLOYMENT},
+    {"volumeClaimTemplates", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable,
+     .options = set_claim_options, ONLY_SET},
+    {"persistentVolumeClaim", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable,
+     .options = deployment_claim_options, ONLY_DEPLOYMENT},
+    {"persistentVolumeClaimRetentionPolicy", SCRIPT_TABLE, .options = retention_options, ONLY_SET},
+    {"emptyDir", SCRIPT_TABLE, .given = OPTION(changes_template), .read = read_empty_dir,
+     .options = empty_dir_options},
+    {"terminationGracePeriodSeconds", SCRIPT_DURATION, TEMPLATE(grace_ns)},
+    {"preStop", SCRIPT_DURATION, TEMPLATE(pre_stop_ns)},
+    {"startupProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_STARTUP)},
+    {"readinessProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_READINESS)},
+    {"livenessProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_LIVENESS)},
+    {"podAntiAffinity", SCRIPT_FLAG, TEMPLATE(has_anti_affinity)},
+    {"tolerationSeconds", SCRIPT_DURATION, TEMPLATE(toleration_ns)},
+    {"release", SCRIPT_RELEASE, TEMPLATE(release), .read = read_template_release},
+    {"config", SCRIPT_CONFIG, TEMPLATE(config)},
+    {"crash_after", SCRIPT_DURATION, TEMPLATE(crash_after_ns), .read = read_crash_after,
+     .may_be_false = true},
+    {"podDisruptionBudget", SCRIPT_TABLE, .read = read_budgets, .options = budget_options,
+     .may_be_false = true, .annotation = "table[]"},
+    {"publishNotReadyAddresses", SCRIPT_FLAG, .to = SPEC(publishes_not_ready)},
+    {"start_delay", SCRIPT_DURATION_RANGE, .to = SPEC(start_delay_ns), .read = read_start_delay},
+    {"dns_delay", SCRIPT_DURATION_RANGE, .to = SPEC(dns_delay_ns)},
+    {"machines", SCRIPT_LIST, .read = read_machines, .annotation = "string[]"},
+    {0},
+};
+
+void script_read_waiting(lua_State *lua, struct script_kubernetes_options *options)
 {
-    return field->owner == BOTH || (field->owner == SET) == (kind == SIM_STATEFULSET);
+    struct script_table table = script_describe_options(lua, options);
+    table.has_dotted_keys = true;
+    options->is_awaited = true;
+    options->timeout_ns = SCRIPT_KUBERNETES_TIMEOUT_NS;
+    script_read_passes(&table, SCRIPT_WAITING_PASS, SCRIPT_WAITING_PASS);
 }
 
-static void check_keys(lua_State *lua, const char *call, const char *const *other_keys,
-                       enum sim_controller_kind kind)
+void script_read_controller(lua_State *lua, struct script_kubernetes_options *options)
 {
-    const char *keys[KEY_COUNT_MAX] = {NULL};
-    size_t count = 0;
-    for (; other_keys[count] != NULL; count += 1) {
-        keys[count] = other_keys[count];
-    }
-    for (size_t row = 0; row < FIELD_COUNT; row += 1) {
-        if (is_of(&FIELDS[row], kind)) {
-            keys[count++] = FIELDS[row].key;
-            continue;
+    const struct sim_controller_spec *spec = &options->spec;
+    const unsigned other = spec->kind == SIM_STATEFULSET ? SCRIPT_DEPLOYMENT : SCRIPT_STATEFULSET;
+    struct script_table table = script_describe_options(lua, options);
+    table.has_dotted_keys = true;
+    table.variant &= ~other;
+    for (const struct script_option *row = table.options; row->key != NULL; row += 1) {
+        if (row->variant == other && script_get(lua, 2, row->key)) {
+            luaL_error(lua, "%s.%s: only a %s has it", table.what, row->key,
+                       other == SCRIPT_DEPLOYMENT ? "Deployment" : "StatefulSet");
         }
-        if (script_get(lua, 2, FIELDS[row].key)) {
-            luaL_error(lua, "%s.%s: only a %s has it", call, FIELDS[row].key,
-                       kind == SIM_STATEFULSET ? "Deployment" : "StatefulSet");
-        }
-        lua_pop(lua, 1);
     }
     if (script_get(lua, 2, "partition")) {
         luaL_error(
             lua,
             "%s.partition: it is written updateStrategy = { rollingUpdate = { partition = 1 } }",
-            call);
+            table.what);
     }
-    lua_pop(lua, 1);
-    script_check_keys(lua, 2, call, keys);
-}
-
-bool script_take_controller_fields(lua_State *lua, const char *call, const char *const *other_keys,
-                                   bool is_new, struct sim_controller_spec *spec)
-{
-    bool has_template = false;
-    check_keys(lua, call, other_keys, spec->kind);
-    luaL_checkstack(lua, 3 * FIELD_COUNT + LUA_MINSTACK, NULL);
-    for (size_t row = 0; row < FIELD_COUNT; row += 1) {
-        const struct field *field = &FIELDS[row];
-        const struct reading reading = {lua, lua_pushfstring(lua, "%s.%s", call, field->key), spec,
-                                        is_new};
-        if (!script_get(lua, 2, field->key)) {
-            continue;
-        }
-        if (field->place == FIXED && !is_new) {
-            luaL_error(lua, "%s: it cannot be changed once the controller exists", reading.what);
-        }
-        field->take(&reading);
-        has_template = has_template || field->place == TEMPLATE;
-    }
+    script_check_table(&table);
+    script_read_table(&table);
     if (spec->kind == SIM_DEPLOYMENT && spec->progress_deadline_ns <= spec->min_ready_ns) {
-        luaL_error(lua, "%s.progressDeadlineSeconds: it has to be above minReadySeconds", call);
+        luaL_error(lua, "%s.progressDeadlineSeconds: it has to be above minReadySeconds",
+                   table.what);
     }
-    return has_template;
+    luaL_checkstack(lua, LUA_MINSTACK, NULL);
 }

@@ -1,5 +1,5 @@
-/* Machines, the Nodes of Kubernetes, as objects of a story (docs/scenario-api.md, Kubernetes). */
-#include "sim/script/kubernetes/binding_internal.h"
+/* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/scenario-api.md, Kubernetes). */
+#include "sim/script/kubernetes/calls.h"
 
 static struct sim_machine *named_machine(lua_State *lua, const char *name)
 {
@@ -11,7 +11,7 @@ static struct sim_machine *named_machine(lua_State *lua, const char *name)
     struct sim_pod *node = sim_world_named(script_world(lua), rp_view_text(name));
     node = node != NULL ? node : sim_kube_node_named(script_world(lua), rp_view_text(name));
     if (node != NULL) {
-        return script_take_machine_of(lua, node, "c:machine");
+        return script_take_machine_of(lua, node);
     }
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
@@ -24,42 +24,30 @@ static struct sim_machine *named_machine(lua_State *lua, const char *name)
     return NULL;
 }
 
-int script_cluster_machine(lua_State *lua)
+static int call_machine(lua_State *lua)
 {
-    script_check_self(lua, "c:machine");
     struct sim_machine *machine =
         lua_type(lua, 2) == LUA_TSTRING
             ? named_machine(lua, script_take_text(lua, 2, "c:machine"))
-            : script_take_machine_of(lua, script_take_node(lua, 2, "c:machine"), "c:machine");
-    script_push_kubernetes(lua, SCRIPT_MACHINE_TYPE, script_machine_methods, machine);
+            : script_take_machine_of(lua, script_take_node(lua, 2, "c:machine"));
+    script_push_unique(
+        lua, (struct script_handle){SCRIPT_OBJECT_MACHINE, sim_machine_world(machine), machine});
     return 1;
 }
 
-/* The options, or nil, are left at 2. */
-static struct sim_machine *changed_self(lua_State *lua, const char *call, const char *const *keys)
+/* Charges for the call, reads its options into `target`, and returns the machine. */
+static struct sim_machine *begin_change(lua_State *lua, void *target)
 {
-    script_check_change(lua, call);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
-    lua_settop(lua, 2);
-    if (!lua_isnil(lua, 2)) {
-        script_check_keys(lua, 2, call, keys);
-    }
-    return *(struct sim_machine **)lua_touserdata(lua, 1);
+    script_read_options(lua, target);
+    return script_self(lua);
 }
-
-static const char *const NO_KEYS[] = {NULL};
 
 /* ---- Maintenance ------------------------------------------------------------------------------ */
 
 static int call_cordon(lua_State *lua)
 {
-    sim_machine_cordon(changed_self(lua, "m:cordon", NO_KEYS), true);
-    return 0;
-}
-
-static int call_uncordon(lua_State *lua)
-{
-    sim_machine_cordon(changed_self(lua, "m:uncordon", NO_KEYS), false);
+    sim_machine_cordon(begin_change(lua, NULL), script_running_call(lua)->argument != 0);
     return 0;
 }
 
@@ -74,12 +62,12 @@ static int return_drained(lua_State *lua, int status, lua_KContext context)
     char why[SIM_KUBE_NOTE_BYTES];
     (void)status;
     (void)context;
-    if (!sim_machine_say_left(*(struct sim_machine **)lua_touserdata(lua, 1), why)) {
+    if (!sim_machine_say_left(script_self(lua), why)) {
         lua_pushboolean(lua, 1);
         return 1;
     }
-    script_say(script_of(lua), lua_pushfstring(lua, "the drain of %s gave up: %s",
-                                               script_kubernetes_name(lua, 1), why));
+    script_say(script_of(lua),
+               lua_pushfstring(lua, "the drain of %s gave up: %s", script_self_name(lua), why));
     lua_pushnil(lua);
     lua_pushstring(lua, why);
     return 2;
@@ -87,68 +75,72 @@ static int return_drained(lua_State *lua, int status, lua_KContext context)
 
 static int call_drain(lua_State *lua)
 {
-    static const char *const keys[] = {"wait", "timeout", NULL};
-    struct sim_machine *machine = changed_self(lua, "m:drain", keys);
-    struct script_waiting waiting = script_take_waiting(lua, 2, "m:drain");
-    struct script_task *task = waiting.is_awaited ? script_running_task(lua, "m:drain") : NULL;
-    sim_machine_drain(machine, waiting.timeout_ns);
-    if (task == NULL) {
-        return 0;
+    struct script_kubernetes_options options;
+    struct sim_machine *machine = begin_change(lua, &options);
+    script_read_waiting(lua, &options);
+    if (options.is_awaited) {
+        script_check_sleep(lua);
     }
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, "drain", RP_TIME_NEVER);
-    condition->task = task;
-    condition->holds = is_drain_over;
-    condition->context = machine;
-    return script_yield(lua, task, 0, return_drained);
+    sim_machine_drain(machine, options.timeout_ns);
+    const struct script_goal goal = {"drain", is_drain_over, .context = machine};
+    return options.is_awaited ? script_await(lua, goal, RP_TIME_NEVER, 0, return_drained) : 0;
 }
 
 /* ---- Faults ----------------------------------------------------------------------------------- */
 
-/* 0: no end. */
-static rp_time_ns take_duration(lua_State *lua, const char *what)
+struct outage {
+    rp_time_ns duration_ns; /* 0 means until m:recover. */
+    bool reaches_peers;
+};
+
+static void read_duration(const struct script_value *value)
 {
-    if (!script_get(lua, 2, "for_")) {
-        return 0;
-    }
-    rp_time_ns duration_ns = script_draw_duration(lua, -1, what);
-    return duration_ns > 0 ? duration_ns : 1;
+    const rp_time_ns duration_ns = script_read_number(value);
+    *(rp_time_ns *)value->target = duration_ns > 0 ? duration_ns : 1;
 }
 
-static int call_power_off(lua_State *lua)
+enum { DISCONNECTS = 1 };
+#define OUTAGE(member) SCRIPT_MEMBER(struct outage, member)
+static const struct script_option outage_options[] = {
+    {"for_", SCRIPT_DURATION, .to = OUTAGE(duration_ns), .read = read_duration, .pass = 1},
+    {"peers", SCRIPT_FLAG, .to = OUTAGE(reaches_peers), .variant = DISCONNECTS},
+    {0},
+};
+
+/* The argument of the call is the new state of the machine. */
+static int call_set_fault(lua_State *lua)
 {
-    static const char *const keys[] = {"for_", NULL};
-    struct sim_machine *machine = changed_self(lua, "m:power_off", keys);
-    sim_machine_set_fault(machine, SIM_MACHINE_OFF, take_duration(lua, "m:power_off: for_"));
+    const int fault = script_running_call(lua)->argument;
+    struct outage outage = {0, true};
+    struct sim_machine *machine = begin_change(lua, &outage);
+    sim_machine_set_fault(
+        machine, outage.reaches_peers ? (enum sim_machine_fault)fault : SIM_MACHINE_ISOLATED,
+        outage.duration_ns);
     return 0;
 }
 
-static int call_disconnect(lua_State *lua)
-{
-    static const char *const keys[] = {"for_", "peers", NULL};
-    struct sim_machine *machine = changed_self(lua, "m:disconnect", keys);
-    bool has_peers =
-        !script_get(lua, 2, "peers") || script_take_bool(lua, -1, "m:disconnect: peers");
-    sim_machine_set_fault(machine, has_peers ? SIM_MACHINE_DISCONNECTED : SIM_MACHINE_ISOLATED,
-                          take_duration(lua, "m:disconnect: for_"));
-    return 0;
-}
+static const struct script_option no_options[] = {{0}};
 
-static int call_recover(lua_State *lua)
-{
-    sim_machine_set_fault(changed_self(lua, "m:recover", NO_KEYS), SIM_MACHINE_SOUND, 0);
-    return 0;
-}
-
-static int call_destroy(lua_State *lua)
-{
-    sim_machine_set_fault(changed_self(lua, "m:destroy", NO_KEYS), SIM_MACHINE_DESTROYED, 0);
-    return 0;
-}
-
-const luaL_Reg script_machine_methods[] = {
-    {"cordon", call_cordon},         {"uncordon", call_uncordon},
-    {"drain", call_drain},           {"power_off", call_power_off},
-    {"disconnect", call_disconnect}, {"recover", call_recover},
-    {"destroy", call_destroy},       {NULL, NULL},
+const struct script_call script_machine_calls[] = {
+    SCRIPT_CALL("c:machine", call_machine, LOOK, READS,
+                "Returns a machine by its name, or that of a node.",
+                SCRIPT_PARAMETERS({"name_or_node", SCRIPT_NODE}), .result = "replisim.Machine"),
+    SCRIPT_CALL("m:cordon", call_cordon, FAULT, CHANGES, "Keeps new pods away.", .argument = true,
+                .options = no_options),
+    SCRIPT_CALL("m:uncordon", call_cordon, FAULT, CHANGES, "Admits new pods again.",
+                .options = no_options),
+    SCRIPT_CALL("m:drain", call_drain, FAULT, CHANGES, "Cordons the machine and evicts its pods.",
+                .options = script_waiting_options, .result = "boolean?, string?"),
+    SCRIPT_CALL("m:power_off", call_set_fault, FAULT, CHANGES, "Cuts the power of the machine.",
+                .argument = SIM_MACHINE_OFF, .options = outage_options),
+    SCRIPT_CALL("m:disconnect", call_set_fault, FAULT, CHANGES,
+                "Cuts the kubelet off from the control plane.",
+                .argument = SIM_MACHINE_DISCONNECTED, .options = outage_options,
+                .variant = DISCONNECTS),
+    SCRIPT_CALL("m:recover", call_set_fault, FAULT, CHANGES, "Restores power and connections.",
+                .argument = SIM_MACHINE_SOUND, .options = no_options),
+    SCRIPT_CALL("m:destroy", call_set_fault, FAULT, CHANGES,
+                "Removes the machine and its local volumes.", .argument = SIM_MACHINE_DESTROYED,
+                .options = no_options),
+    {0},
 };

@@ -3,38 +3,28 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/run/run.h"
-#include "sim/script/attacker/script_attacker.h"
 #include "sim/script/record/script_record_text.h"
-#include "sim/script/scheduler/script_story.h"
 
-struct recording {
-    struct script_record face; /* first: the one is the other */
+struct script_record {
     FILE *file;
     uint64_t number;         /* of calls */
     uint64_t name_count;     /* of objects */
     bool has_call;           /* what is drawn belongs to the latest call */
     bool is_ended;           /* the story is over */
-    struct record_text text; /* of the latest call */
+    struct sim_builder text; /* of the latest call */
 };
 
-/* One wrapped call; a light pointer in its closure. */
-struct wrapped {
-    enum script_call call;
-    char method[24];
-    char object[8];
-};
-
-static struct recording *recording_of(const struct script *script)
+__attribute__((format(printf, 2, 3))) static void write_line(const struct script *script,
+                                                             const char *format, ...)
 {
-    return (struct recording *)(void *)script->record;
-}
-
-static void end_line(struct recording *record)
-{
-    (void)fputc('\n', record->file);
-    (void)fflush(record->file);
+    FILE *file = script->record->file;
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vfprintf(file, format, arguments);
+    va_end(arguments);
+    (void)fputc('\n', file);
+    (void)fflush(file);
 }
 
 static rp_time_ns now_of(const struct script *script)
@@ -42,310 +32,236 @@ static rp_time_ns now_of(const struct script *script)
     return script->world == NULL ? 0 : sim_world_now(script->world);
 }
 
+static bool is_method(lua_State *lua, const char *method)
+{
+    return strcmp(script_call_method(script_running_call(lua)), method) == 0;
+}
+
 /* ---- Words ------------------------------------------------------------------------------------ */
 
 /* The variable that holds a cluster: `c`, or `c_` and its name. */
 static void put_cluster_name(struct sim_world *world, struct sim_world *first,
-                             struct record_text *text)
+                             struct sim_builder *text)
 {
-    record_say(text, "c");
+    sim_builder_text(text, "c");
     if (world == NULL || world == first) {
         return;
     }
-    record_say(text, "_");
+    sim_builder_text(text, "_");
     for (const char *at = sim_world_spec(world)->cluster.name; *at != '\0'; at += 1) {
         bool is_plain = strchr("-.", *at) == NULL;
-        record_put(text, is_plain ? at : "_", 1);
+        sim_builder_append(text, rp_view_make(is_plain ? at : "_", 1));
     }
 }
 
-static bool put_receiver(lua_State *lua, const char *object, struct record_text *text)
+static bool put_receiver(lua_State *lua, struct sim_builder *text)
 {
-    struct script *script = script_of(lua);
+    const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
+    const enum script_object object = binding->object;
     struct sim_world *world = script_world(lua);
-    if (strcmp(object, "a") == 0) {
+    if (object == SCRIPT_OBJECT_ATTACKER) {
         return record_put_value(lua, 1, 0, world, text);
     }
-    put_cluster_name(world, script->world, text);
-    if (strcmp(object, "c.net") == 0) {
-        record_say(text, ".net");
-    } else if (strcmp(object, "set") == 0 || strcmp(object, "m") == 0) {
-        const char *name = script_kubernetes_name(lua, 1);
-        if (name == NULL) {
-            return false;
-        }
-        record_say(text, object[0] == 'm' ? ":machine(" : ":controller(");
-        record_put_string(text, rp_view_text(name));
-        record_say(text, ")");
-    } else if (strcmp(object, "n") == 0) {
-        struct sim_pod **pod = luaL_testudata(lua, 1, SCRIPT_NODE_TYPE);
-        if (pod == NULL) {
-            return false;
-        }
-        record_say(text, ":node(");
-        record_put_string(text, sim_pod_name(*pod));
-        record_say(text, ")");
+    put_cluster_name(world, script_of(lua)->world, text);
+    if (object == SCRIPT_OBJECT_CLUSTER || object == SCRIPT_OBJECT_NET) {
+        sim_builder_text(text, object == SCRIPT_OBJECT_NET ? ".net" : "");
+        return true;
     }
+    const bool is_node = object == SCRIPT_OBJECT_NODE;
+    if (is_node ? script_to_handle(lua, 1, object) == NULL : script_self_name(lua) == NULL) {
+        return false;
+    }
+    sim_builder_text(text, is_node                           ? ":node("
+                           : object == SCRIPT_OBJECT_MACHINE ? ":machine("
+                                                             : ":controller(");
+    sim_literal_string(text, is_node ? sim_pod_name(script_self(lua))
+                                     : rp_view_text(script_self_name(lua)));
+    sim_builder_text(text, ")");
     return true;
 }
 
-/* "f({ a = 1 })" is "f{ a = 1 }"; a table that has a name keeps its brackets. */
-static void put_closing(struct record_text *text, size_t opening, bool is_alone)
-{
-    if (is_alone && !text->is_failed && text->bytes[opening + 1] == '{') {
-        text->length_bytes -= 1;
-        memmove(text->bytes + opening, text->bytes + opening + 1, text->length_bytes - opening + 1);
-    } else {
-        record_say(text, ")");
-    }
-}
-
-static bool put_arguments(lua_State *lua, const struct wrapped *wrapped, int count,
-                          struct record_text *text)
+static bool put_arguments(lua_State *lua, struct sim_builder *text)
 {
     struct sim_world *world = script_world(lua);
-    bool is_cluster = strcmp(wrapped->method, "cluster") == 0;
-    int params = 0;
-    while (count > 1 && lua_isnil(lua, count) && strcmp(wrapped->method, "hostile") != 0) {
+    const int top = lua_gettop(lua);
+    const bool is_cluster = is_method(lua, "cluster");
+    int count = top;
+    while (count > 1 && lua_isnil(lua, count) && !is_method(lua, "hostile")) {
         count -= 1;
     }
     if (is_cluster) {
         (void)lua_getfield(lua, 1, "params");
-        params = lua_gettop(lua);
     }
-    size_t opening = text->length_bytes;
-    record_say(text, "(");
+    const size_t opening = text->length_bytes;
+    sim_builder_text(text, "(");
     bool is_good = true;
     for (int index = 2; index <= count && is_good; index += 1) {
-        record_say(text, index > 2 ? ", " : "");
-        is_good = is_cluster ? record_put_cluster(lua, index, params, world, text)
+        sim_builder_text(text, index > 2 ? ", " : "");
+        is_good = is_cluster ? record_put_cluster(lua, index, top + 1, world, text)
                              : record_put_value(lua, index, 0, world, text);
     }
-    put_closing(text, opening, count == 2);
-    lua_settop(lua, is_cluster ? params - 1 : lua_gettop(lua));
+    /* "f({ a = 1 })" is "f{ a = 1 }"; a table that has a name keeps its brackets. */
+    if (count == 2 && text->bytes[opening + 1] == '{') {
+        memmove(text->bytes + opening, text->bytes + opening + 1, text->length_bytes-- - opening);
+    } else {
+        sim_builder_text(text, ")");
+    }
+    lua_settop(lua, top);
     return is_good;
 }
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
-static void write_call(lua_State *lua, const struct wrapped *wrapped)
+static void write_call(lua_State *lua)
 {
+    const struct script_call *call = script_running_call(lua);
     struct script *script = script_of(lua);
-    struct recording *record = recording_of(script);
-    struct record_text *text = &record->text;
-    text->length_bytes = 0;
-    int count = lua_gettop(lua);
-    bool is_good = count >= 1 && put_receiver(lua, wrapped->object, text);
-    record_say(text, ":%s", wrapped->method);
+    struct script_record *record = script->record;
+    struct sim_builder *text = &record->text;
+    sim_builder_truncate(text, 0);
+    bool is_good = lua_gettop(lua) >= 1 && put_receiver(lua, text);
+    sim_builder_format(text, ":%s", script_call_method(call));
     /* A function cannot be told; that somebody waited can. */
-    is_good =
-        is_good && (wrapped->call == SCRIPT_CALL_JUDGE || put_arguments(lua, wrapped, count, text));
-    record->has_call = is_good && !text->is_failed;
+    record->has_call = is_good && (call->kind == SCRIPT_CALL_JUDGE || put_arguments(lua, text));
     record->number += 1;
     if (record->has_call) {
-        (void)fprintf(record->file, "C\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%s\t%s",
-                      record->number, now_of(script), script_story_task(script),
-                      script_call_text(wrapped->call), text->bytes);
-        end_line(record);
+        write_line(script, "C\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%s\t%s", record->number,
+                   now_of(script), script->task_number, script_call_text(call->kind), text->bytes);
     }
 }
 
-/* Gives the object at `index` a name, by which later calls tell it. */
-static const char *name_object(lua_State *lua, int index, const char *prefix)
+/* Gives the first result a name, by which later calls refer to it. */
+static void name_result(lua_State *lua, const char *prefix, struct sim_builder *name)
 {
-    struct recording *record = recording_of(script_of(lua));
-    index = lua_absindex(lua, index);
-    if (lua_getfield(lua, LUA_REGISTRYINDEX, SCRIPT_RECORD_NAMES) != LUA_TTABLE) {
-        lua_pop(lua, 1);
-        lua_newtable(lua);
-        lua_pushvalue(lua, -1);
-        lua_setfield(lua, LUA_REGISTRYINDEX, SCRIPT_RECORD_NAMES);
-    }
-    record->name_count += 1;
-    lua_pushvalue(lua, index);
-    const char *name = lua_pushfstring(lua, "%s%I", prefix, (LUAI_UACINT)record->name_count);
+    sim_builder_format(name, "%s%" PRIu64, prefix, ++script_of(lua)->record->name_count);
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, SCRIPT_RECORD_NAMES);
+    lua_pushvalue(lua, 1);
+    lua_pushstring(lua, name->bytes);
     lua_rawset(lua, -3);
     lua_pop(lua, 1);
-    return name; /* the registry keeps it */
-}
-
-static void write_end(lua_State *lua, const struct wrapped *wrapped, uint64_t number)
-{
-    struct script *script = script_of(lua);
-    struct record_text name = {.bytes = NULL};
-    bool has_result = lua_gettop(lua) >= 1;
-    if (strcmp(wrapped->method, "attacker") == 0 && has_result) {
-        record_say(&name, "%s", name_object(lua, 1, "attacker_"));
-    } else if (strcmp(wrapped->method, "capture") == 0 && has_result && lua_istable(lua, 1)) {
-        record_say(&name, "%s", name_object(lua, 1, "capture_"));
-    } else if (strcmp(wrapped->method, "cluster") == 0 && has_result) {
-        put_cluster_name(script_world(lua), script->world, &name);
-    }
-    (void)fprintf(recording_of(script)->file, "E\t%" PRIu64 "\t%" PRIu64 "\t%s", number,
-                  now_of(script), name.bytes == NULL ? "" : name.bytes);
-    end_line(recording_of(script));
-    record_text_clear(&name);
 }
 
 static void write_path(lua_State *lua, int index, uint64_t number, lua_Integer row)
 {
-    struct recording *record = recording_of(script_of(lua));
-    struct record_text path = {.bytes = NULL};
-    size_t length_bytes = 0;
-    const char *bytes = lua_tolstring(lua, index, &length_bytes);
-    record_put_string(&path, rp_view_make(bytes, length_bytes));
-    if (!path.is_failed) {
-        (void)fprintf(record->file, "P\t%" PRIu64 "\t%lld\t%s", number, (long long)row, path.bytes);
-        end_line(record);
-    }
-    record_text_clear(&path);
+    struct sim_builder *path = &script_of(lua)->record->text;
+    sim_builder_truncate(path, 0);
+    sim_literal_string(path, script_view(lua, index));
+    write_line(script_of(lua), "P\t%" PRIu64 "\t%lld\t%s", number, (long long)row, path->bytes);
 }
 
-/* What a flush or a compaction made: later calls name it by its path. */
-static void write_paths(lua_State *lua, const struct wrapped *wrapped, uint64_t number)
-{
-    bool is_one = strcmp(wrapped->method, "compact") == 0;
-    if (is_one && lua_type(lua, 1) == LUA_TSTRING) {
-        write_path(lua, 1, number, 0);
-    }
-    if (strcmp(wrapped->method, "flush") != 0 || !lua_istable(lua, 1)) {
-        return;
-    }
-    for (lua_Integer row = 1; lua_rawgeti(lua, 1, row) == LUA_TSTRING; row += 1) {
-        write_path(lua, -1, number, row);
-        lua_pop(lua, 1);
-    }
-    lua_pop(lua, 1);
-}
-
-static int recorded_end(lua_State *lua, int status, lua_KContext context)
+/* Writes the end of a call, whose results are on the stack. Later calls refer to new files by their paths. */
+static void write_end(lua_State *lua, uint64_t number)
 {
     struct script *script = script_of(lua);
-    const struct wrapped *wrapped = lua_touserdata(lua, lua_upvalueindex(2));
+    struct sim_builder *name = &script->record->text;
+    sim_builder_truncate(name, 0);
+    if (is_method(lua, "attacker")) {
+        name_result(lua, "attacker_", name);
+    } else if (is_method(lua, "capture") && lua_istable(lua, 1)) {
+        name_result(lua, "capture_", name);
+    } else if (is_method(lua, "cluster")) {
+        put_cluster_name(script_world(lua), script->world, name);
+    }
+    write_line(script, "E\t%" PRIu64 "\t%" PRIu64 "\t%s", number, now_of(script), name->bytes);
+    if (is_method(lua, "compact") && lua_type(lua, 1) == LUA_TSTRING) {
+        write_path(lua, 1, number, 0);
+    } else if (is_method(lua, "flush") && lua_istable(lua, 1)) {
+        for (lua_Integer row = 1; lua_rawgeti(lua, 1, row) == LUA_TSTRING; row += 1) {
+            write_path(lua, -1, number, row);
+            lua_pop(lua, 1);
+        }
+        lua_pop(lua, 1);
+    }
+}
+
+static int recorded_end(lua_State *lua, int status, lua_KContext number)
+{
     if (status != LUA_OK && status != LUA_YIELD) {
-        (void)fprintf(recording_of(script)->file, "X\t%" PRIu64, (uint64_t)context);
-        end_line(recording_of(script));
+        write_line(script_of(lua), "X\t%" PRIu64, (uint64_t)number);
         return lua_error(lua);
     }
-    write_end(lua, wrapped, (uint64_t)context);
-    write_paths(lua, wrapped, (uint64_t)context);
-    recording_of(script)->has_call = false;
+    script_record_rest(script_of(lua));
+    write_end(lua, (uint64_t)number);
     return lua_gettop(lua);
 }
 
-/* Upvalues: the call, what it is. */
+/* The upvalues are the binding and the method. */
 static int recorded_call(lua_State *lua)
 {
-    struct recording *record = recording_of(script_of(lua));
     int count = lua_gettop(lua);
     luaL_checkstack(lua, 16, NULL);
-    write_call(lua, lua_touserdata(lua, lua_upvalueindex(2)));
-    uint64_t number = record->number;
-    lua_pushvalue(lua, lua_upvalueindex(1));
+    write_call(lua);
+    const lua_KContext number = (lua_KContext)script_of(lua)->record->number;
+    lua_pushvalue(lua, lua_upvalueindex(2));
     lua_insert(lua, 1);
-    int status = lua_pcallk(lua, count, LUA_MULTRET, 0, (lua_KContext)number, recorded_end);
-    return recorded_end(lua, status, (lua_KContext)number);
+    return recorded_end(lua, lua_pcallk(lua, count, LUA_MULTRET, 0, number, recorded_end), number);
 }
 
 /* ---- Hooks ------------------------------------------------------------------------------------ */
 
-static const char *object_of(const char *kind)
+void script_record_wrap(lua_State *lua, const struct script_call *call)
 {
-    static const char *const kinds[][2] = {
-        {SCRIPT_CLUSTER_TYPE, "c"},      {SCRIPT_NODE_TYPE, "n"},    {SCRIPT_NET_TYPE, "c.net"},
-        {SCRIPT_CONTROLLER_TYPE, "set"}, {SCRIPT_MACHINE_TYPE, "m"}, {SCRIPT_ATTACKER_TYPE, "a"}};
-    for (size_t row = 0; row < sizeof kinds / sizeof kinds[0]; row += 1) {
-        if (strcmp(kinds[row][0], kind) == 0) {
-            return kinds[row][1];
-        }
-    }
-    return "";
-}
-
-static void set_methods(lua_State *lua, const char *kind, const luaL_Reg *methods)
-{
-    const char *object = object_of(kind);
-    for (; methods->name != NULL; methods += 1) {
-        enum script_call call = script_call_of(object, methods->name);
-        bool is_wait = call == SCRIPT_CALL_WAIT || strcmp(methods->name, "wait") == 0;
-        if (call == SCRIPT_CALL_FAULT || call == SCRIPT_CALL_WORK || is_wait) {
-            lua_pushcfunction(lua, methods->func);
-            struct wrapped *wrapped = lua_newuserdatauv(lua, sizeof *wrapped, 0);
-            memset(wrapped, 0, sizeof *wrapped);
-            wrapped->call = call;
-            (void)snprintf(wrapped->method, sizeof wrapped->method, "%s", methods->name);
-            (void)snprintf(wrapped->object, sizeof wrapped->object, "%s", object);
-            lua_pushcclosure(lua, recorded_call, 2);
-            lua_setfield(lua, -2, methods->name);
-        }
+    const bool is_wait =
+        call->kind == SCRIPT_CALL_WAIT || strcmp(script_call_method(call), "wait") == 0;
+    const bool acts = call->kind == SCRIPT_CALL_FAULT || call->kind == SCRIPT_CALL_WORK;
+    if (script_of(lua)->record != NULL && (acts || is_wait)) {
+        (void)lua_getupvalue(lua, -1, 1);
+        lua_insert(lua, -2);
+        lua_pushcclosure(lua, recorded_call, 2);
     }
 }
 
-static void write_section(lua_State *lua, const char *section)
+void script_record_section(lua_State *lua, const char *section)
 {
-    struct recording *record = recording_of(script_of(lua));
-    struct record_text text = {.bytes = NULL};
-    bool is_cluster = strcmp(section, "cluster") == 0;
-    int params = is_cluster ? 3 : 0; /* as sections are read: reading, table, parameters */
-    bool is_put = is_cluster ? record_put_cluster(lua, -1, params, NULL, &text)
-                             : record_put_value(lua, -1, params, NULL, &text);
-    if (is_put && !text.is_failed) {
-        (void)fprintf(record->file, "D\t%s\t%s", section, text.bytes);
-        end_line(record);
+    struct script *script = script_of(lua);
+    if (script->record == NULL || lua_isnil(lua, -1)) {
+        return;
     }
-    record_text_clear(&text);
+    struct sim_builder *text = &script->record->text;
+    sim_builder_truncate(text, 0);
+    const int params = 3; /* as sections are read: declaration, table, parameters */
+    if (strcmp(section, "cluster") == 0 ? record_put_cluster(lua, -1, params, NULL, text)
+                                        : record_put_value(lua, -1, 0, NULL, text)) {
+        write_line(script, "D\t%s\t%s", section, text->bytes);
+    }
 }
 
 /* The first such string of the call is replaced: ranges are drawn from in the order of their keys, and
  * equal ones are alike. */
-static void replace_range(struct recording *record, const char *range, int64_t value,
-                          const char *unit)
+static void replace_range(lua_State *lua, int index, int64_t value, bool is_duration)
 {
-    struct record_text quoted = {.bytes = NULL}, changed = {.bytes = NULL};
-    record_put_string(&quoted, rp_view_text(range));
-    const char *at = quoted.is_failed ? NULL : strstr(record->text.bytes, quoted.bytes);
+    struct script_record *record = script_of(lua)->record;
+    struct sim_builder quoted = {0}, changed = {0};
+    sim_literal_string(&quoted, script_view(lua, index));
+    const char *at = record->has_call ? strstr(record->text.bytes, quoted.bytes) : NULL;
     if (at != NULL) {
-        record_put(&changed, record->text.bytes, (size_t)(at - record->text.bytes));
-        if (strcmp(unit, "ns") == 0) {
-            record_put_duration(&changed, value);
+        sim_builder_append(&changed,
+                           rp_view_make(record->text.bytes, (size_t)(at - record->text.bytes)));
+        if (is_duration) {
+            sim_literal_duration(&changed, value);
         } else {
-            record_say(&changed, "%" PRId64, value);
+            sim_builder_format(&changed, "%" PRId64, value);
         }
-        at += quoted.length_bytes;
-        record_put(&changed, at, strlen(at));
-    }
-    if (at != NULL && !changed.is_failed) {
-        record_text_clear(&record->text);
+        sim_builder_text(&changed, at + quoted.length_bytes);
+        sim_builder_clear(&record->text);
         record->text = changed;
-        (void)fprintf(record->file, "R\t%" PRIu64 "\t%s", record->number, changed.bytes);
-        end_line(record);
-    } else {
-        record_text_clear(&changed);
+        write_line(script_of(lua), "R\t%" PRIu64 "\t%s", record->number, changed.bytes);
     }
-    record_text_clear(&quoted);
+    sim_builder_clear(&quoted);
 }
 
-static void drew(lua_State *lua, int index, struct sim_range range, int64_t value, const char *unit)
+void script_record_rest(struct script *script)
 {
-    struct recording *record = recording_of(script_of(lua));
-    if (!record->has_call || lua_type(lua, index) != LUA_TSTRING || range.low == range.high) {
-        return;
+    if (script->record != NULL) {
+        script->record->has_call = false;
     }
-    replace_range(record, lua_tostring(lua, index), value, unit);
 }
 
-static void rest(struct script_record *record)
+void script_record_end(struct script *script)
 {
-    ((struct recording *)(void *)record)->has_call = false;
-}
-
-static void end_record(struct script *script)
-{
-    struct recording *record = recording_of(script);
-    if (!record->is_ended) {
-        record->is_ended = true;
-        (void)fprintf(record->file, "T\t%" PRIu64, now_of(script));
-        end_line(record);
+    if (script->record != NULL && !script->record->is_ended) {
+        script->record->is_ended = true;
+        write_line(script, "T\t%" PRIu64, now_of(script));
     }
 }
 
@@ -354,11 +270,9 @@ static void end_record(struct script *script)
 static void on_violated(void *context, struct sim_world *world,
                         const struct sim_violation *violation)
 {
-    struct script *script = context;
     (void)world;
-    (void)fprintf(recording_of(script)->file, "V\t%" PRIu64 "\t%s\t%s", violation->time_ns,
-                  violation->property, violation->place);
-    end_line(recording_of(script));
+    write_line(context, "V\t%" PRIu64 "\t%s\t%s", violation->time_ns, violation->property,
+               violation->place);
 }
 
 /* Its line names the cluster `c`: in another one, that name is bound first. */
@@ -372,21 +286,16 @@ static void on_decided(void *context, struct sim_world *world, const struct sim_
         free(lua);
         return;
     }
-    struct record_text text = {.bytes = NULL};
+    struct sim_builder text = {.bytes = NULL};
     body += sizeof opening - 1;
-    record_put(&text, lua, (size_t)(body - lua));
+    sim_builder_append(&text, rp_view_make(lua, (size_t)(body - lua)));
     if (world != script->world) {
-        record_say(&text, "local c = ");
+        sim_builder_text(&text, "local c = ");
         put_cluster_name(world, script->world, &text);
-        record_say(&text, " ");
+        sim_builder_text(&text, " ");
     }
-    record_put(&text, body, strlen(body));
-    if (!text.is_failed) {
-        (void)fprintf(recording_of(script)->file, "N\t%" PRIu64 "\t%s", decision->at_ns,
-                      text.bytes);
-        end_line(recording_of(script));
-    }
-    record_text_clear(&text);
+    write_line(script, "N\t%" PRIu64 "\t%s%s", decision->at_ns, text.bytes, body);
+    sim_builder_clear(&text);
     free(lua);
 }
 
@@ -401,22 +310,17 @@ void script_record_world(struct script *script, struct sim_world *world)
 
 /* ---- Birth and end ------------------------------------------------------------------------------ */
 
-int script_record_new(FILE *file, struct script_record **record_out)
+void script_record_begin(struct script *script, FILE *file)
 {
-    struct recording *record = calloc(1, sizeof *record);
-    if (record == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    record->face = (struct script_record){set_methods, write_section, drew, rest, end_record};
-    record->file = file;
-    *record_out = &record->face;
-    return 0;
+    script->record = sim_calloc(1, sizeof *script->record);
+    script->record->file = file;
+    script->on_draw = replace_range;
 }
 
 void script_record_free(struct script_record *record)
 {
     if (record != NULL) {
-        record_text_clear(&((struct recording *)(void *)record)->text);
+        sim_builder_clear(&record->text);
         free(record);
     }
 }

@@ -18,30 +18,16 @@
 #ifndef REPLISIM_SIM_SCRIPT_RECORD_SCRIPT_RECORD_H
 #define REPLISIM_SIM_SCRIPT_RECORD_SCRIPT_RECORD_H
 
-#include "sim/script/script_call_kinds.h"
-#include "sim/script/sandbox/script_state.h"
+#include "sim/script/values/options.h"
 
-/* What the hooks below go to; so a script without a world needs nothing of recording. */
-struct script_record {
-    void (*set_methods)(lua_State *lua, const char *object, const luaL_Reg *methods);
-    void (*section)(lua_State *lua, const char *section);
-    void (*drew)(lua_State *lua, int index, struct sim_range range, int64_t value,
-                 const char *unit);
-    void (*rest)(struct script_record *record);
-    void (*end)(struct script *script);
-};
-
-/* Errors: RP_ERR_NOMEM. The file is the caller's; each line is flushed. */
-RP_MUST_USE int script_record_new(FILE *file, struct script_record **record_out);
+/* Starts to record. The file is the caller's; each line is flushed. */
+void script_record_begin(struct script *script, FILE *file);
 void script_record_free(struct script_record *record);
 
-/* Sets the methods in the table on top, those that act wrapped when the script is recorded. */
-void script_set_methods(lua_State *lua, const char *object, const luaL_Reg *methods);
+/* Replaces the method on top of the stack by one that records its calls, if the call acts on the cluster. */
+void script_record_wrap(lua_State *lua, const struct script_call *call);
 /* The value on top is that section. Nothing when the script is not recorded; so with all below. */
 void script_record_section(lua_State *lua, const char *section);
-/* A number was drawn from the range at `index`: `unit` is "ns", or "" of sizes and counts. */
-void script_record_drew(lua_State *lua, int index, struct sim_range range, int64_t value,
-                        const char *unit);
 /* The running coroutine sleeps or ended: what is drawn next belongs to no call. */
 void script_record_rest(struct script *script);
 void script_record_end(struct script *script);

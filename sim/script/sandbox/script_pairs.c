@@ -10,21 +10,22 @@
 
 /* ---- Order of keys --------------------------------------------------------------------------- */
 
-int script_compare_ids(const char *left, const char *right)
+static struct rp_view without_last_digits(struct rp_view id)
 {
-    size_t left_length = strlen(left), right_length = strlen(right);
-    size_t left_stem = left_length, right_stem = right_length;
-    while (left_stem > 0 && left[left_stem - 1] >= '0' && left[left_stem - 1] <= '9') {
-        left_stem -= 1;
+    while (id.length_bytes > 0 && id.bytes[id.length_bytes - 1] >= '0' &&
+           id.bytes[id.length_bytes - 1] <= '9') {
+        id.length_bytes -= 1;
     }
-    while (right_stem > 0 && right[right_stem - 1] >= '0' && right[right_stem - 1] <= '9') {
-        right_stem -= 1;
+    return id;
+}
+
+int script_compare_ids(struct rp_view left, struct rp_view right)
+{
+    int order = rp_view_compare(without_last_digits(left), without_last_digits(right));
+    if (order == 0 && left.length_bytes != right.length_bytes) {
+        order = left.length_bytes < right.length_bytes ? -1 : 1;
     }
-    int order = rp_view_compare(rp_view_make(left, left_stem), rp_view_make(right, right_stem));
-    if (order == 0 && left_length != right_length) {
-        order = left_length < right_length ? -1 : 1;
-    }
-    return order != 0 ? order : strcmp(left, right);
+    return order != 0 ? order : rp_view_compare(left, right);
 }
 
 enum key_rank { KEY_NUMBER, KEY_STRING, KEY_BOOLEAN, KEY_NODE, KEY_REFUSED };
@@ -41,19 +42,12 @@ static enum key_rank rank_key(lua_State *lua, int index)
     }
 }
 
-static struct rp_view string_view(lua_State *lua, int index)
-{
-    size_t length_bytes = 0;
-    const char *text = lua_tolstring(lua, index, &length_bytes);
-    return rp_view_make(text, length_bytes);
-}
-
 /* Nodes name themselves by __tostring, which runs no Lua. */
 static int compare_nodes(lua_State *lua, int left, int right)
 {
     const char *left_id = luaL_tolstring(lua, left, NULL);
     const char *right_id = luaL_tolstring(lua, right, NULL);
-    int order = script_compare_ids(left_id, right_id);
+    int order = script_compare_ids(rp_view_text(left_id), rp_view_text(right_id));
     lua_pop(lua, 2);
     return order;
 }
@@ -70,7 +64,7 @@ static int compare_keys(lua_State *lua, int left, int right)
     case KEY_NUMBER:
         return lua_compare(lua, left, right, LUA_OPLT) ? -1
                                                        : lua_compare(lua, right, left, LUA_OPLT);
-    case KEY_STRING: return rp_view_compare(string_view(lua, left), string_view(lua, right));
+    case KEY_STRING: return rp_view_compare(script_view(lua, left), script_view(lua, right));
     case KEY_BOOLEAN: return lua_toboolean(lua, left) - lua_toboolean(lua, right);
     case KEY_NODE: return compare_nodes(lua, left, right);
     case KEY_REFUSED: break;
@@ -88,51 +82,23 @@ static void check_key(lua_State *lua, int index)
 
 /* ---- pairs ----------------------------------------------------------------------------------- */
 
-/* Merges the sorted runs [low, middle) and [middle, high) of `source` into `target`. */
-static void merge_runs(lua_State *lua, int source, int target, lua_Integer low, lua_Integer middle,
-                       lua_Integer high)
+static bool is_top_key_less(lua_State *lua)
 {
-    lua_Integer left = low, right = middle;
-    for (lua_Integer at = low; at < high; at += 1) {
-        bool takes_left = right >= high;
-        if (left < middle && right < high) {
-            lua_rawgeti(lua, source, left);
-            lua_rawgeti(lua, source, right);
-            takes_left = compare_keys(lua, -2, -1) <= 0;
-            lua_pop(lua, 2);
-        }
-        lua_rawgeti(lua, source, takes_left ? left++ : right++);
-        lua_rawseti(lua, target, at);
-    }
+    return compare_keys(lua, -1, -2) < 0;
 }
 
 /* Leaves the keys of the table at `table` on the stack, as a sorted list. */
 static lua_Integer push_sorted_keys(lua_State *lua, int table)
 {
-    lua_newtable(lua);
-    lua_newtable(lua);
-    int source = lua_gettop(lua) - 1, target = source + 1;
     lua_Integer count = 0;
-    lua_pushnil(lua);
-    while (lua_next(lua, table) != 0) {
+    lua_newtable(lua);
+    for (lua_pushnil(lua); lua_next(lua, table) != 0;) {
         lua_pop(lua, 1);
         check_key(lua, -1);
-        count += 1;
         lua_pushvalue(lua, -1);
-        lua_rawseti(lua, source, count);
+        lua_rawseti(lua, -3, ++count);
     }
-    for (lua_Integer width = 1; width < count; width *= 2) {
-        script_spend(lua, (uint64_t)count * 4);
-        for (lua_Integer low = 1; low <= count; low += 2 * width) {
-            lua_Integer middle = low + width > count + 1 ? count + 1 : low + width;
-            lua_Integer high = low + 2 * width > count + 1 ? count + 1 : low + 2 * width;
-            merge_runs(lua, source, target, low, middle, high);
-        }
-        lua_pushvalue(lua, source);
-        lua_copy(lua, target, source);
-        lua_replace(lua, target);
-    }
-    lua_settop(lua, source);
+    script_sort(lua, count, 4, is_top_key_less);
     return count;
 }
 
@@ -208,26 +174,29 @@ static int sorted_next(lua_State *lua)
     return 2;
 }
 
+bool script_next(lua_State *lua, int table)
+{
+    lua_pushvalue(lua, table);
+    lua_pushcfunction(lua, sorted_next);
+    lua_rotate(lua, -3, 1);
+    lua_rotate(lua, -2, 1);
+    lua_call(lua, 2, 2);
+    const bool has_next = !lua_isnil(lua, -2);
+    lua_pop(lua, has_next ? 0 : 2);
+    return has_next;
+}
+
 /* ---- tostring, print ------------------------------------------------------------------------- */
 
 static lua_Integer number_of(lua_State *lua, int index)
 {
-    index = lua_absindex(lua, index);
     lua_getfield(lua, LUA_REGISTRYINDEX, NAMES_KEY);
     lua_pushvalue(lua, index);
-    if (lua_rawget(lua, -2) == LUA_TNIL) {
-        lua_pop(lua, 1);
-        lua_rawgeti(lua, -1, 1);
-        lua_Integer number = lua_tointeger(lua, -1) + 1;
-        lua_pop(lua, 1);
-        lua_pushinteger(lua, number);
-        lua_rawseti(lua, -2, 1);
-        lua_pushvalue(lua, index);
-        lua_pushinteger(lua, number);
-        lua_rawset(lua, -3);
-        lua_pushinteger(lua, number);
-    }
-    lua_Integer number = lua_tointeger(lua, -1);
+    const lua_Integer number =
+        lua_rawget(lua, -2) == LUA_TNIL ? ++script_of(lua)->named_count : lua_tointeger(lua, -1);
+    lua_pushvalue(lua, index);
+    lua_pushinteger(lua, number);
+    lua_rawset(lua, -4);
     lua_pop(lua, 2);
     return number;
 }
@@ -296,7 +265,7 @@ void script_say(struct script *script, const char *text)
         (void)snprintf(stamp, sizeof stamp, "[%5llu.%06llu] ",
                        (unsigned long long)(now_ns / RP_NS_PER_S),
                        (unsigned long long)(now_ns % RP_NS_PER_S / RP_NS_PER_US));
-        sim_lines_write(stamp, printable == NULL ? "" : printable, script->log);
+        sim_lines_write(stamp, printable, script->log);
         free(printable);
     }
 }

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/base/text.h"
+#include "sim/base/printable.h"
 
 #define HOOK_INSTRUCTIONS 1000
 /* Of all blocks made without sleeping: loops of concatenations end here, in a few seconds. */
@@ -156,6 +156,13 @@ void script_place_error(struct script *script, const char *message)
     }
 }
 
+void script_copy_error(char error_out[SCRIPT_TEXT_MAX], const char *message)
+{
+    char *printable = sim_printable_copy(message);
+    (void)snprintf(error_out, SCRIPT_TEXT_MAX, "%s", printable);
+    free(printable);
+}
+
 /* In place of the error value on top: its text, without addresses. */
 static int value_to_text(lua_State *lua)
 {
@@ -211,14 +218,14 @@ void script_out_of_memory(struct script *script, lua_State *thread)
         char text[SCRIPT_TEXT_MAX];
         script->is_over = true;
         script_write_place(thread, place, sizeof place);
-        /* The stack of a call by script_call is gone by now. */
+        /* The stack of a call by script_pcall is gone by now. */
         (void)snprintf(text, sizeof text, "%sthe script was stopped: 256 MiB of memory",
                        place[0] != '\0' ? place : script->memory.place);
         script_place_error(script, text);
     }
 }
 
-bool script_call(struct script *script, int argument_count, int result_count)
+bool script_pcall(struct script *script, int argument_count, int result_count)
 {
     lua_State *lua = script->lua;
     int function = lua_gettop(lua) - argument_count;
@@ -238,6 +245,14 @@ bool script_call(struct script *script, int argument_count, int result_count)
         lua_pop(lua, 1);
     }
     return false;
+}
+
+bool script_pcall_with(struct script *script, lua_CFunction function, const void *data,
+                       int result_count)
+{
+    lua_pushcfunction(script->lua, function);
+    lua_pushlightuserdata(script->lua, (void *)(uintptr_t)data);
+    return script_pcall(script, 1, result_count);
 }
 
 /* ---- pcall that may be slept in and does not outlive a limit ---------------------------------- */
@@ -309,12 +324,7 @@ char *script_resolve(const struct script *script, const char *name)
             return NULL;
         }
     }
-    size_t length_bytes = strlen(script->root) + strlen(name) + 2;
-    char *joined = malloc(length_bytes);
-    if (joined == NULL) {
-        return NULL;
-    }
-    (void)snprintf(joined, length_bytes, "%s/%s", script->root, name);
+    char *joined = sim_format("%s/%s", script->root, name);
     char *resolved = realpath(joined, NULL);
     free(joined);
     size_t root_length = strlen(script->root);
@@ -514,82 +524,44 @@ static int open_sandbox(lua_State *lua)
 {
     open_libraries(lua);
     script_open_pairs(lua);
-    script_open_strings(lua);
-    script_open_table(lua);
-    script_open_random(lua);
+    script_open_libraries(lua);
     return 0;
 }
 
 /* ---- Life ------------------------------------------------------------------------------------ */
 
-static char *copy_bytes(const char *text, size_t length_bytes)
+struct script *script_new(const char *path, uint64_t seed, FILE *log)
 {
-    char *copy = malloc(length_bytes + 1);
-    if (copy != NULL) {
-        memcpy(copy, text, length_bytes);
-        copy[length_bytes] = '\0';
-    }
-    return copy;
-}
-
-static bool set_place(struct script *script, const char *path)
-{
+    struct script *script = sim_calloc(1, sizeof *script);
     const char *slash = strrchr(path, '/');
-    script->path = copy_bytes(path, strlen(path));
-    if (slash == NULL) {
-        script->folder = copy_bytes(".", 1);
-    } else {
-        script->folder = copy_bytes(path, slash == path ? 1 : (size_t)(slash - path));
-    }
-    if (script->path == NULL || script->folder == NULL) {
-        return false;
-    }
+    script->path = sim_copy_text(path);
+    script->folder =
+        slash == NULL
+            ? sim_copy_text(".")
+            : sim_copy_view(rp_view_make(path, slash == path ? 1 : (size_t)(slash - path)));
     script->root = realpath(script->folder, NULL);
     if (script->root == NULL) {
-        script->root = copy_bytes(script->folder, strlen(script->folder));
-    }
-    return script->root != NULL;
-}
-
-int script_new(const char *path, uint64_t seed, FILE *log, struct script **script_out)
-{
-    struct script *script = calloc(1, sizeof *script);
-    if (script == NULL) {
-        return RP_ERR_NOMEM;
+        script->root = sim_copy_text(script->folder);
     }
     script->seed = seed;
     script->log = log;
     sim_rng_init(&script->math_rng, seed, "script-math", rp_view_text(""), 0);
     sim_rng_init(&script->story_rng, seed, "script-rng", rp_view_text(""), 0);
     sim_rng_init(&script->draw_rng, seed, "script-draw", rp_view_text(""), 0);
-    if (!set_place(script, path)) {
-        script_free(script);
-        return RP_ERR_NOMEM;
-    }
-    script->lua = lua_newstate(allocate, script);
-    if (script->lua == NULL) {
-        script_free(script);
-        return RP_ERR_NOMEM;
-    }
+    script->lua = sim_must(lua_newstate(allocate, script));
     memcpy(lua_getextraspace(script->lua), &script, sizeof script);
     lua_sethook(script->lua, count_hook, LUA_MASKCOUNT, HOOK_INSTRUCTIONS);
     lua_pushcfunction(script->lua, open_sandbox);
     if (lua_pcall(script->lua, 0, 0, 0) != LUA_OK) {
-        script_free(script);
-        return RP_ERR_NOMEM;
+        sim_out_of_memory();
     }
-    *script_out = script;
-    return 0;
+    return script;
 }
 
 void script_free(struct script *script)
 {
-    if (script == NULL) {
-        return;
-    }
-    if (script->lua != NULL) {
-        lua_close(script->lua);
-    }
+    lua_close(script->lua);
+    sim_builder_clear(&script->json);
     sim_text_clear(&script->loading);
     free(script->path);
     free(script->folder);

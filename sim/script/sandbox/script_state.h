@@ -7,10 +7,13 @@
 #include <lua.h>
 #include <lualib.h>
 
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/cluster/world.h"
 #include "sim/engine/rng.h"
-#include "sim/script/script.h"
-#include "sim/base/text.h"
+#include "sim/result/result.h"
+#include "sim/script/sandbox/constants.h"
 
 struct script_attacker;
 struct script_record;
@@ -35,38 +38,37 @@ struct script {
     struct sim_text loading; /* owned; of the file that Lua is reading: an error of Lua leaves it */
     char *folder;            /* owned; of the path, "." when it names none */
     char *root;              /* owned; the folder with links resolved */
-    char *
-        config_json; /* owned; what the scenario and --config set for all nodes; NULL: not read yet */
-    FILE *log;       /* borrowed; NULL: none */
+    char *config_json;       /* owned; what the scenario and --config set for all nodes */
+    const char *release;     /* borrowed; the value of `--set release=`, or NULL */
+    struct sim_builder json; /* owned here, so that a Lua error cannot leak it */
+    FILE *log;               /* borrowed; NULL: none */
     uint64_t seed;
     uint64_t file_count;   /* files asked of flushes so far */
     rp_time_ns restart_ns; /* what a process takes to end, and its successor to start */
     rp_time_ns redial_ns;  /* sim_net_set_redial */
     struct sim_rng math_rng, story_rng, draw_rng; /* math.random, c.rng, ranges */
-    struct sim_world_spec spec;                   /* owned when has_spec */
-    bool has_spec;
-    struct rp_config scratch_config; /* owned when has_scratch: of the latest call that gave one */
-    bool has_scratch;
-    struct sim_world_spec further_spec; /* owned when has_further: of the latest c:cluster */
-    bool has_further;
+    struct sim_world_spec spec;                   /* owned */
+    struct rp_config scratch_config;              /* owned; of the latest call that gave one */
+    struct sim_world_spec further_spec;           /* owned; of the latest c:cluster */
+    lua_Integer named_count; /* tables and functions that `tostring` has numbered */
+    bool has_hinted_at_identity;
     struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
     struct script_story *story; /* owned; NULL until the run */
-    struct script_attacker *attackers;  /* in Lua's memory; newest first */
-    struct script_record *record;       /* owned; NULL: the run is not recorded */
+    struct script_attacker *attackers; /* in Lua's memory; newest first */
+    struct script_record *record;      /* owned; NULL: the run is not recorded */
+    uint64_t task_number;              /* of the running coroutine; 0 for the `run` function */
+    /* Reports a value that was drawn from the range at `index`. NULL unless the run is recorded. */
+    void (*on_draw)(lua_State *lua, int index, int64_t value, bool is_duration);
     struct sim_warnings early_warnings; /* raised before the world exists */
     char error[SCRIPT_TEXT_MAX];
 };
 
 /* ---- The sandbox (script_sandbox.c) ----------------------------------------------------------- */
 
-/* A state with the libraries that a scenario sees, and `seed` behind its math.random.
- * Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int script_new(const char *path, uint64_t seed, FILE *log, struct script **script_out);
+/* A state with the libraries that a scenario sees, and `seed` behind its math.random. */
+struct script *script_new(const char *path, uint64_t seed, FILE *log);
 void script_free(struct script *script); /* not its story, spec and world: script.c's */
 struct script *script_of(lua_State *lua);
-/* The cluster that the running call is about: that of its receiver (`c`, `c.net`, a node, an
- * attacker), else the scenario's own. */
-struct sim_world *script_world(lua_State *lua);
 
 /* Counts work that the library does on the script's behalf; raises the limit's error. */
 void script_spend(lua_State *lua, uint64_t units);
@@ -75,11 +77,16 @@ void script_rest(struct script *script);
 
 /* Calls the function below `argument_count` arguments. False: `script->error` is set, with the place.
  * The results are left on the stack. */
-bool script_call(struct script *script, int argument_count, int result_count);
+bool script_pcall(struct script *script, int argument_count, int result_count);
+/* Calls `function` in the same way, with `data` as a light userdata. */
+bool script_pcall_with(struct script *script, lua_CFunction function, const void *data,
+                       int result_count);
 /* Makes `script->error` of the error value on top of `thread`, whose stack still shows where. */
 void script_take_error(struct script *script, lua_State *thread);
 /* The limit of memory was hit in `thread`, whose stack shows where if it still can. */
 void script_out_of_memory(struct script *script, lua_State *thread);
+/* Copies an error message, with unprintable bytes escaped. */
+void script_copy_error(char error_out[SCRIPT_TEXT_MAX], const char *message);
 /* The nearest Lua line at or below the running or sleeping function, as "name:line: "; "" when there is
  * none. Without Lua's memory, which may be what ran out. */
 void script_write_place(lua_State *lua, char *text_out, size_t text_bytes);
@@ -95,13 +102,19 @@ bool script_load_text(lua_State *lua, const char *name, struct rp_view text);
  * outside (then errno is 0), links resolved. Owned by the caller (free). */
 char *script_resolve(const struct script *script, const char *name);
 
-/* Bounded or deterministic replacements, each into the open tables of the standard libraries. */
-void script_open_pairs(lua_State *lua);
+/* Installs the bounded or deterministic replacements of standard functions. */
+void script_open_pairs(lua_State *lua);     /* pairs, next, tostring, print */
+void script_open_libraries(lua_State *lua); /* string, table, math.random */
 /* A line in the run's log, with the virtual time, as print makes it. */
-void script_say(struct script *script, const char *text); /* pairs, next, tostring, print */
-void script_open_strings(lua_State *lua);                 /* string.* */
-void script_open_table(lua_State *lua);                   /* table.* */
-void script_open_random(lua_State *lua);                  /* math.random, math.randomseed */
+void script_say(struct script *script, const char *text);
+
+/* Works like lua_next, but visits the keys in the fixed order of the sandbox's `pairs`. */
+bool script_next(lua_State *lua, int table);
+/* Sorts the list on top of the stack, stably. Each round of merges costs `work` instructions per element. */
+void script_sort(lua_State *lua, lua_Integer count, uint64_t work,
+                 bool (*is_top_less)(lua_State *));
+lua_Integer script_draw_between(lua_State *lua, struct sim_rng *rng, lua_Integer low,
+                                lua_Integer high);
 
 /* Is the pattern found in the subject, as by string.find? Counted as work; raises its errors. */
 bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern);
@@ -112,13 +125,16 @@ const char *script_tostring(lua_State *lua, int index, size_t *length_out);
  * (sim/base/printable.h). Gives the text, which stays on top. */
 const char *script_keep_zeros(lua_State *lua);
 /* "reader-2" before "reader-10": the text before the last digits, then the number, then all. */
-int script_compare_ids(const char *left, const char *right);
+int script_compare_ids(struct rp_view left, struct rp_view right);
 
-/* The objects' `__name`, by which a call knows its receiver. */
-#define SCRIPT_NODE_TYPE       "node"
-#define SCRIPT_CLUSTER_TYPE    "c"
-#define SCRIPT_NET_TYPE        "c.net"
-#define SCRIPT_CONTROLLER_TYPE "set"
-#define SCRIPT_MACHINE_TYPE    "m"
+/* Returns the bytes of the string at `index`, which Lua owns. */
+static inline struct rp_view script_view(lua_State *lua, int index)
+{
+    size_t length_bytes = 0;
+    const char *text = luaL_checklstring(lua, index, &length_bytes);
+    return rp_view_make(text, length_bytes);
+}
+
+#define SCRIPT_NODE_TYPE "node" /* the name of the metatable of nodes */
 
 #endif

@@ -7,34 +7,74 @@
 
 #define DEFAULT_TIMEOUT_NS (300 * RP_NS_PER_S)
 
+enum script_condition_kind {
+    SCRIPT_CONDITION_WAIT,       /* a coroutine waits until it holds */
+    SCRIPT_CONDITION_EVENTUALLY, /* must hold in time */
+    SCRIPT_CONDITION_ALWAYS      /* must hold after each event, or every so often */
+};
+
+/* Something to be looked at after each instant. */
+struct script_condition {
+    enum script_condition_kind kind;
+    struct script_goal goal;
+    int function_reference;    /* the Lua function that replaces `goal.holds`, or LUA_NOREF */
+    struct script_task *task;  /* WAIT */
+    rp_time_ns due_ns;         /* RP_TIME_NEVER: no limit */
+    struct sim_range every_ns; /* ALWAYS: 0 is every event */
+    uint64_t number;           /* of an ALWAYS with an interval; else 0 */
+    bool is_over, was_looked_at;
+    struct script_condition *next;
+    char what[]; /* a copy of `goal.what` */
+};
+
 /* ---- Conditions -------------------------------------------------------------------------------- */
 
-struct script_condition *script_condition_add(lua_State *lua, enum script_condition_kind kind,
-                                              const char *what, rp_time_ns timeout_ns)
+/* An instant of its own, so that a time that is up is noticed then. */
+static void touch_instant(void *context, uint64_t argument)
+{
+    (void)context;
+    (void)argument;
+}
+
+/* A goal without `holds` stands for the Lua function on top of the stack, which is taken. */
+static struct script_condition *add_condition(lua_State *lua, enum script_condition_kind kind,
+                                              struct script_goal goal, rp_time_ns timeout_ns)
 {
     struct script *script = script_of(lua);
-    struct script_story *story = script->story;
-    struct script_condition *condition = calloc(1, sizeof *condition);
-    size_t what_bytes = strlen(what) + 1;
-    if (condition != NULL) {
-        condition->what = malloc(what_bytes);
+    const int reference = goal.holds == NULL ? luaL_ref(lua, LUA_REGISTRYINDEX) : LUA_NOREF;
+    const size_t what_bytes = strlen(goal.what) + 1;
+    struct script_condition *condition = sim_calloc(1, sizeof *condition + what_bytes);
+    *condition = (struct script_condition){kind, goal, reference, script_running_task(lua),
+                                           .due_ns = RP_TIME_NEVER};
+    memcpy(condition->what, goal.what, what_bytes);
+    if (timeout_ns != RP_TIME_NEVER) {
+        condition->due_ns = script_now(lua) + timeout_ns;
+        (void)sim_world_at(script->world, condition->due_ns, touch_instant, script, 0);
     }
-    if (condition == NULL || condition->what == NULL) {
-        free(condition);
-        luaL_error(lua, "out of memory");
-        return NULL;
-    }
-    memcpy(condition->what, what, what_bytes);
-    condition->kind = kind;
-    condition->function_reference = LUA_NOREF;
-    rp_time_ns now_ns = sim_world_now(script->world);
-    condition->due_ns = timeout_ns == RP_TIME_NEVER ? RP_TIME_NEVER : now_ns + timeout_ns;
-    *story->last = condition;
-    story->last = &condition->next;
+    *script->story->last = condition;
+    script->story->last = &condition->next;
     return condition;
 }
 
-void script_condition_end(struct script *script, struct script_condition *condition)
+int script_await(lua_State *lua, struct script_goal goal, rp_time_ns timeout_ns,
+                 lua_KContext context, lua_KFunction next)
+{
+    (void)add_condition(lua, SCRIPT_CONDITION_WAIT, goal, timeout_ns);
+    return script_yield(lua, context, next);
+}
+
+bool script_story_has_eventually(const struct script_story *story)
+{
+    const struct script_condition *condition = story->first;
+    for (; condition != NULL; condition = condition->next) {
+        if (condition->kind == SCRIPT_CONDITION_EVENTUALLY && !condition->is_over) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void end_condition(struct script *script, struct script_condition *condition)
 {
     if (condition->is_over) {
         return;
@@ -45,9 +85,9 @@ void script_condition_end(struct script *script, struct script_condition *condit
     }
     luaL_unref(script->lua, LUA_REGISTRYINDEX, condition->function_reference);
     condition->function_reference = LUA_NOREF;
-    if (condition->let_go != NULL) {
-        condition->let_go(condition->context);
-        condition->let_go = NULL;
+    if (condition->goal.let_go != NULL) {
+        condition->goal.let_go(condition->goal.context);
+        condition->goal.let_go = NULL;
     }
 }
 
@@ -64,14 +104,14 @@ static int refuse_function(lua_State *lua)
 /* False also when the script is over by an error in it. */
 static bool condition_holds(struct script *script, struct script_condition *condition)
 {
-    if (condition->holds != NULL) {
-        return condition->holds(condition->context, script);
+    if (condition->goal.holds != NULL) {
+        return condition->goal.holds(condition->goal.context, script);
     }
     lua_State *lua = script->lua;
     lua_rawgeti(lua, LUA_REGISTRYINDEX, condition->function_reference);
     script_rest(script);
     script->is_condition = true;
-    bool is_ok = script_call(script, 0, 1);
+    bool is_ok = script_pcall(script, 0, 1);
     script->is_condition = false;
     if (!is_ok) {
         script_story_fail(script);
@@ -82,7 +122,7 @@ static bool condition_holds(struct script *script, struct script_condition *cond
         lua_pushcfunction(lua, refuse_function);
         lua_pushstring(lua, condition->what);
         lua_rawgeti(lua, LUA_REGISTRYINDEX, condition->function_reference);
-        (void)script_call(script, 2, 0);
+        (void)script_pcall(script, 2, 0);
         script_story_fail(script);
         return false;
     }
@@ -95,14 +135,14 @@ static void fail_condition(struct script *script, struct script_condition *condi
 {
     char detail[768];
     (void)snprintf(detail, sizeof detail, "%s", condition->what);
-    if (condition->describe != NULL) {
+    if (condition->goal.describe != NULL) {
         size_t used = strlen(detail);
         (void)snprintf(detail + used, sizeof detail - used, ": ");
         used = strlen(detail);
-        condition->describe(condition->context, script, detail + used, sizeof detail - used);
+        condition->goal.describe(condition->goal.context, detail + used, sizeof detail - used);
     }
     enum script_condition_kind kind = condition->kind;
-    script_condition_end(script, condition);
+    end_condition(script, condition);
     switch (kind) {
     case SCRIPT_CONDITION_WAIT: script_story_timed_out(script, "story/wait", detail); break;
     case SCRIPT_CONDITION_EVENTUALLY:
@@ -131,10 +171,9 @@ static void look_at(struct script *script, struct script_condition *condition)
     if (holds) {
         struct script_task *task = condition->task;
         bool is_wait = condition->kind == SCRIPT_CONDITION_WAIT;
-        script_condition_end(script, condition);
+        end_condition(script, condition);
         if (is_wait) {
-            lua_pushboolean(script->lua, 1);
-            script_task_wake(task, true);
+            script_task_complete(task, NULL, NULL);
         } else {
             script_story_end_if_complete(script);
         }
@@ -148,7 +187,6 @@ static void sweep_conditions(struct script_story *story)
         struct script_condition *condition = *link;
         if (condition->is_over) {
             *link = condition->next;
-            free(condition->what);
             free(condition);
         } else {
             link = &condition->next;
@@ -212,25 +250,6 @@ void script_conditions_at_return(struct script *script)
     }
 }
 
-/* An instant of its own, so that a time that is up is noticed then. */
-static void touch_instant(void *context, uint64_t argument)
-{
-    (void)context;
-    (void)argument;
-}
-
-static void arm_due(struct script *script, const struct script_condition *condition)
-{
-    if (condition->due_ns != RP_TIME_NEVER) {
-        (void)sim_world_at(script->world, condition->due_ns, touch_instant, script, 0);
-    }
-}
-
-void script_condition_arm(lua_State *lua, struct script_condition *condition)
-{
-    arm_due(script_of(lua), condition);
-}
-
 static void look_again(void *context, uint64_t number)
 {
     struct script *script = context;
@@ -250,14 +269,20 @@ static void look_again(void *context, uint64_t number)
     look_at(script, condition);
 }
 
+void script_conditions_end(struct script *script)
+{
+    for (struct script_condition *at = script->story->first; at != NULL; at = at->next) {
+        end_condition(script, at);
+    }
+}
+
 void script_conditions_free(struct script_story *story)
 {
     for (struct script_condition *condition = story->first; condition != NULL;) {
         struct script_condition *next = condition->next;
-        if (condition->let_go != NULL) {
-            condition->let_go(condition->context);
+        if (condition->goal.let_go != NULL) {
+            condition->goal.let_go(condition->goal.context);
         }
-        free(condition->what);
         free(condition);
         condition = next;
     }
@@ -265,11 +290,12 @@ void script_conditions_free(struct script_story *story)
 
 /* ---- wait, settle, always, eventually ----------------------------------------------------------- */
 
-static int return_result(lua_State *lua, int status, lua_KContext context)
+static int return_true(lua_State *lua, int status, lua_KContext context)
 {
     (void)status;
     (void)context;
-    return lua_gettop(lua) == 0 ? 0 : 1;
+    lua_pushboolean(lua, 1);
+    return 1;
 }
 
 static uint64_t option_timeout(lua_State *lua, int index, const char *what)
@@ -280,19 +306,11 @@ static uint64_t option_timeout(lua_State *lua, int index, const char *what)
 
 static int call_wait(lua_State *lua)
 {
-    struct script *script = script_of(lua);
-    struct script_task *task = script_running_task(lua, "c:wait");
     script_take_function(lua, 2, "c:wait");
     uint64_t timeout_ns = option_timeout(lua, 3, "c:wait: timeout");
     const char *what = lua_isnoneornil(lua, 4) ? "a wait timed out" : script_tostring(lua, 4, NULL);
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, what, timeout_ns);
-    condition->task = task;
     lua_pushvalue(lua, 2);
-    condition->function_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
-    arm_due(script, condition);
-    lua_settop(lua, 0);
-    return script_yield(lua, task, 0, return_result);
+    return script_await(lua, (struct script_goal){.what = what}, timeout_ns, 0, return_true);
 }
 
 static bool is_settled(void *context, struct script *script)
@@ -306,80 +324,70 @@ static void let_go_settling(void *context)
     sim_settling_free(context);
 }
 
-static void describe_unsettled(void *context, struct script *script, char *text_out,
-                               size_t text_bytes)
+static void describe_unsettled(void *context, char *text_out, size_t text_bytes)
 {
-    (void)script;
     sim_settling_text(context, text_out, text_bytes);
 }
 
 static int call_settle(lua_State *lua)
 {
-    struct script *script = script_of(lua);
-    struct script_task *task = script_running_task(lua, "c:settle");
     uint64_t timeout_ns = option_timeout(lua, 2, "c:settle: timeout");
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_WAIT, "settle timed out", timeout_ns);
-    struct sim_settling *settling = sim_settling_new(script_world(lua));
-    condition->task = task;
-    condition->holds = is_settled;
-    condition->context = settling;
-    condition->let_go = let_go_settling;
-    condition->describe = describe_unsettled;
-    arm_due(script, condition);
-    lua_settop(lua, 0);
-    return script_yield(lua, task, 0, return_result);
+    const struct script_goal goal = {"settle timed out", is_settled,
+                                     sim_must(sim_settling_new(script_world(lua))), let_go_settling,
+                                     describe_unsettled};
+    return script_await(lua, goal, timeout_ns, 0, return_true);
 }
 
 static int call_eventually(lua_State *lua)
 {
-    script_check_change(lua, "c:eventually");
-    const char *name = script_take_text(lua, 2, "c:eventually: name");
+    const struct script_goal goal = {.what = script_take_text(lua, 2, "c:eventually: name")};
     script_take_function(lua, 3, "c:eventually");
     uint64_t within_ns = script_draw_duration(lua, 4, "c:eventually: within");
-    struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_EVENTUALLY, name, within_ns);
-    lua_pushvalue(lua, 3);
-    condition->function_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
-    arm_due(script_of(lua), condition);
+    lua_settop(lua, 3);
+    (void)add_condition(lua, SCRIPT_CONDITION_EVENTUALLY, goal, within_ns);
     return 0;
 }
+
+static const struct script_option always_options[] = {
+    {"every", SCRIPT_INTERVAL, .to = SCRIPT_WHOLE(struct sim_range)},
+    {0},
+};
 
 static int call_always(lua_State *lua)
 {
-    static const char *const keys[] = {"every", NULL};
-    script_check_change(lua, "c:always");
     struct script *script = script_of(lua);
-    struct script_story *story = script->story;
-    const char *name = script_take_text(lua, 2, "c:always: name");
+    const struct script_goal goal = {.what = script_take_text(lua, 2, "c:always: name")};
     script_take_function(lua, 3, "c:always");
     struct sim_range every_ns = {0, 0};
-    if (!lua_isnoneornil(lua, 4)) {
-        script_check_keys(lua, 4, "c:always", keys);
-        if (script_get(lua, 4, "every")) {
-            every_ns = script_take_interval(lua, -1, "c:always: every");
-        }
-        lua_pop(lua, 1);
-    }
+    script_read_options(lua, &every_ns);
+    lua_settop(lua, 3);
     struct script_condition *condition =
-        script_condition_add(lua, SCRIPT_CONDITION_ALWAYS, name, RP_TIME_NEVER);
+        add_condition(lua, SCRIPT_CONDITION_ALWAYS, goal, RP_TIME_NEVER);
     condition->every_ns = every_ns;
-    lua_pushvalue(lua, 3);
-    condition->function_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     if (every_ns.high == 0) {
-        story->every_event_count += 1;
+        script->story->every_event_count += 1;
         return 0;
     }
-    condition->number = ++story->task_number;
-    (void)sim_world_at(script->world, sim_world_now(script->world), look_again, script,
-                       condition->number);
+    condition->number = ++script->story->task_number;
+    (void)sim_world_at(script->world, script_now(lua), look_again, script, condition->number);
     return 0;
 }
 
-const luaL_Reg script_condition_methods[] = {
-    {"wait", call_wait},
-    {"settle", call_settle},
-    {"always", call_always},
-    {"eventually", call_eventually},
-    {NULL, NULL},
+const struct script_call script_condition_calls[] = {
+    SCRIPT_CALL("c:wait", call_wait, JUDGE, SLEEPS, "Waits until a function returns true.",
+                SCRIPT_PARAMETERS({"fn", SCRIPT_FUNCTION}, {"timeout?", SCRIPT_DURATION},
+                                  {"what?", SCRIPT_TEXT}),
+                .result = "true"),
+    SCRIPT_CALL("c:settle", call_settle, WAIT, SLEEPS,
+                "Waits until all running nodes have all files and are idle.",
+                SCRIPT_PARAMETERS({"timeout?", SCRIPT_DURATION}), .result = "true"),
+    SCRIPT_CALL("c:always", call_always, JUDGE, CHANGES,
+                "Requires a function to return true after every event.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION}),
+                .options = always_options),
+    SCRIPT_CALL("c:eventually", call_eventually, JUDGE, CHANGES,
+                "Requires a function to return true within a time.",
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION},
+                                  {"within", SCRIPT_DURATION})),
+    {0},
 };

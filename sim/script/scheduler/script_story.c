@@ -1,67 +1,45 @@
-/* Coroutines of the story. Each resume is an event of the world's queue, so it is in the fingerprint;
+/* Coroutines of the story. Each resume is an event of the clock, so it is in the fingerprint;
  * between two waits of a coroutine the virtual clock stands still. */
 #include "sim/run/run.h"
 #include "sim/script/scheduler/script_story_internal.h"
-#include "sim/workload/workload.h"
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
-#include "sim/cluster/pod.h"
 #include "sim/script/record/script_record.h"
+#include "sim/workload/workload.h"
 
 /* What a coroutine costs of the instructions that a script has between sleeps. */
 #define TASK_WORK 500u
-/* Sleeps that may begin at one moment. */
-#define TURNS_MAX 200000u
 
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
-void script_story_fail(struct script *script)
+static void end_story(struct script_story *story, const char *error)
 {
-    struct script_story *story = script->story;
     if (!story->is_dropped) {
         story->is_dropped = true;
-        sim_world_story_error(script->world, script->error);
+        story->clock.end(story->clock.context, error);
     }
+}
+
+void script_story_fail(struct script *script)
+{
+    end_story(script->story, script->error);
 }
 
 void script_story_timed_out(struct script *script, const char *place, const char *detail)
 {
-    struct script_story *story = script->story;
-    if (story->is_dropped) {
-        return;
+    if (!script->story->is_dropped) {
+        sim_world_fail_liveness(script->world, place, detail);
+        end_story(script->story, NULL);
     }
-    sim_world_fail_liveness(script->world, place, detail);
-    story->is_dropped = true;
-    sim_world_story_done(script->world);
-}
-
-bool script_story_has_eventually(const struct script_story *story)
-{
-    const struct script_condition *condition = story->first;
-    for (; condition != NULL; condition = condition->next) {
-        if (condition->kind == SCRIPT_CONDITION_EVENTUALLY && !condition->is_over) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* The story returned. What must hold eventually is waited for: else it would never be judged. */
 void script_story_end_if_complete(struct script *script)
 {
-    struct script_story *story = script->story;
-    if (story->is_done && !story->is_dropped && !script_story_has_eventually(story)) {
-        story->is_dropped = true;
-        sim_world_story_done(script->world);
+    if (script->story->is_done && !script_story_has_eventually(script->story)) {
+        end_story(script->story, NULL);
     }
-}
-
-uint64_t script_story_task(const struct script *script)
-{
-    const struct script_task *task = script->story == NULL ? NULL : script->story->running;
-    return task == NULL || task->is_main ? 0 : task->number;
 }
 
 bool script_story_is_dropped(const struct script *script)
@@ -71,16 +49,15 @@ bool script_story_is_dropped(const struct script *script)
 
 /* ---- Tasks ------------------------------------------------------------------------------------ */
 
-static void free_task(struct script_task *task)
+rp_time_ns script_now(lua_State *lua)
 {
-    lua_State *lua = task->script->lua;
-    luaL_unref(lua, LUA_REGISTRYINDEX, task->thread_reference);
-    luaL_unref(lua, LUA_REGISTRYINDEX, task->result_reference);
-    task->thread_reference = LUA_NOREF;
-    task->result_reference = LUA_NOREF;
-    task->thread = NULL;
-    task->next_idle = task->script->story->idle;
-    task->script->story->idle = task;
+    const struct script_clock *clock = &script_of(lua)->story->clock;
+    return clock->now(clock->context);
+}
+
+struct script_task *script_running_task(lua_State *lua)
+{
+    return script_of(lua)->story->running;
 }
 
 static void run_task(struct script_task *task, int argument_count)
@@ -90,11 +67,13 @@ static void run_task(struct script_task *task, int argument_count)
     int result_count = 0;
     script_rest(script);
     story->running = task;
+    script->task_number = task->is_main ? 0 : task->number;
     int status = lua_resume(task->thread, script->lua, argument_count, &result_count);
     story->running = NULL;
+    script->task_number = 0;
     script_record_rest(script);
     if (status == LUA_YIELD && !script->is_over) {
-        lua_pop(task->thread, result_count);
+        RP_ASSERT(result_count == 0 && task->call != NULL);
         return;
     }
     if (status == LUA_ERRMEM) {
@@ -105,9 +84,12 @@ static void run_task(struct script_task *task, int argument_count)
         script_story_fail(script);
         return;
     }
-    bool is_main = task->is_main;
-    free_task(task);
-    if (is_main) {
+    luaL_unref(script->lua, LUA_REGISTRYINDEX, task->thread_reference);
+    task->thread = NULL;
+    task->next_idle = story->idle;
+    story->idle = task;
+    story->task_count -= 1;
+    if (task->is_main) {
         story->is_done = true;
         script_conditions_at_return(script);
         script_story_end_if_complete(script);
@@ -117,127 +99,129 @@ static void run_task(struct script_task *task, int argument_count)
 static void resume_event(void *context, uint64_t number)
 {
     struct script_task *task = context;
-    struct script *script = task->script;
-    if (script->story->is_dropped || task->thread == NULL || task->number != number) {
+    if (task->script->story->is_dropped || task->thread == NULL || task->number != number) {
         return;
     }
-    task->is_waiting = false;
-    task->call = NULL;
-    int argument_count = 0;
-    if (task->result_reference != LUA_NOREF) {
-        lua_rawgeti(task->thread, LUA_REGISTRYINDEX, task->result_reference);
-        luaL_unref(script->lua, LUA_REGISTRYINDEX, task->result_reference);
-        task->result_reference = LUA_NOREF;
-        argument_count = 1;
+    const int argument_count = task->result_count;
+    for (int row = 0; row < argument_count; row += 1) {
+        lua_rawgeti(task->thread, LUA_REGISTRYINDEX, task->result_references[row]);
+        luaL_unref(task->script->lua, LUA_REGISTRYINDEX, task->result_references[row]);
     }
+    task->result_count = 0;
+    task->call = NULL;
     run_task(task, argument_count);
 }
 
-void script_task_wake(struct script_task *task, bool has_result)
+/* A time that has passed stands for now. */
+static void resume_at(struct script_task *task, rp_time_ns at_ns)
+{
+    struct script_story *story = task->script->story;
+    const rp_time_ns now_ns = script_now(task->script->lua);
+    task->due_ns = at_ns < now_ns ? now_ns : at_ns;
+    task->sequence = ++story->sequence;
+    story->clock.schedule(story->clock.context, task->due_ns, resume_event, task, task->number);
+}
+
+void script_task_complete(struct script_task *task, lua_CFunction push, const void *data)
 {
     struct script *script = task->script;
-    if (has_result) {
-        /* Out of memory here has no protection above it: then there is no result. */
-        task->result_reference = luaL_ref(script->lua, LUA_REGISTRYINDEX);
+    const int base = lua_gettop(script->lua);
+    if (script->story->is_dropped) {
+        return;
     }
-    (void)sim_world_at(script->world, sim_world_now(script->world), resume_event, task,
-                       task->number);
+    if (push != NULL && !script_pcall_with(script, push, data, LUA_MULTRET)) {
+        script_story_fail(script);
+        return;
+    }
+    task->result_count = lua_gettop(script->lua) - base;
+    RP_ASSERT(task->result_count <= 2);
+    for (int row = task->result_count; row > 0; row -= 1) {
+        task->result_references[row - 1] = luaL_ref(script->lua, LUA_REGISTRYINDEX);
+    }
+    resume_at(task, 0);
 }
 
 static void wake_by_wait(void *context, int error)
 {
-    struct script_task *task = context;
     (void)error; /* a node that died first has stopped as well */
-    if (!task->script->story->is_dropped) {
-        script_task_wake(task, false);
+    script_task_complete(context, NULL, NULL);
+}
+
+struct sim_wait script_task_wait(lua_State *lua)
+{
+    return (struct sim_wait){wake_by_wait, script_running_task(lua)};
+}
+
+void script_check_change(lua_State *lua)
+{
+    if (script_of(lua)->is_condition) {
+        luaL_error(lua, "%s: a condition may not change the world", script_call_name(lua));
     }
 }
 
-struct sim_wait script_task_wait(struct script_task *task)
+void script_check_sleep(lua_State *lua)
 {
-    struct sim_wait wait = {wake_by_wait, task};
-    return wait;
-}
-
-struct script_task *script_running_task(lua_State *lua, const char *call)
-{
-    script_check_sleep(lua, call);
-    struct script_story *story = script_of(lua)->story;
-    if (story == NULL || story->running == NULL || story->running->thread != lua) {
-        luaL_error(lua, "%s: only the story may sleep", call);
-        return NULL;
+    const char *call = script_call_name(lua);
+    struct script_task *task = script_running_task(lua);
+    if (script_of(lua)->is_condition) {
+        luaL_error(lua, "%s: a condition may not sleep", call);
+    } else if (!lua_isyieldable(lua)) {
+        luaL_error(lua, "%s: cannot sleep here (inside a sort, an iterator or a metamethod)", call);
+    } else {
+        RP_ASSERT(task != NULL && task->thread == lua); /* Scenarios cannot create coroutines. */
+        task->call = call;
     }
-    story->running->call = call;
-    return story->running;
 }
 
-int script_yield(lua_State *lua, struct script_task *task, lua_KContext context, lua_KFunction next)
+int script_yield(lua_State *lua, lua_KContext context, lua_KFunction next)
 {
-    task->is_waiting = true;
+    struct script_task *task = script_running_task(lua);
+    task->call = task->call != NULL ? task->call : script_call_name(lua);
     return lua_yieldk(lua, 0, context, next);
 }
 
-/* Who sleeps for no time stays at one moment for ever. */
-static void check_turns(lua_State *lua, struct script_story *story, rp_time_ns now_ns)
+int script_sleep(lua_State *lua, rp_time_ns duration_ns, lua_KContext context, lua_KFunction next)
 {
-    if (story->turn_ns != now_ns) {
-        story->turn_ns = now_ns;
-        story->turn_count = 0;
+    struct script_story *story = script_of(lua)->story;
+    const rp_time_ns now_ns = script_now(lua);
+    if (duration_ns >= RP_TIME_NEVER - now_ns) {
+        return luaL_error(lua, "%s: the time is too far away", script_call_name(lua));
     }
-    story->turn_count += 1;
-    if (story->turn_count > TURNS_MAX) {
+    /* Detect a loop of zero-length sleeps, which would never advance virtual time. */
+    story->turn_count = story->turn_ns == now_ns ? story->turn_count + 1 : 1;
+    story->turn_ns = now_ns;
+    if (story->turn_count > story->clock.instant_sleeps_max) {
         script_spend(lua, UINT64_MAX);
     }
+    resume_at(story->running, now_ns + duration_ns);
+    return script_yield(lua, context, next);
 }
 
-int script_sleep(lua_State *lua, struct script_task *task, rp_time_ns duration_ns,
-                 lua_KContext context, lua_KFunction next)
-{
-    struct sim_world *world = task->script->world;
-    check_turns(lua, task->script->story, sim_world_now(world));
-    (void)sim_world_at(world, sim_world_now(world) + duration_ns, resume_event, task, task->number);
-    return script_yield(lua, task, context, next);
-}
-
-static struct script_task *find_free_task(struct script *script)
-{
-    struct script_task *task = script->story->idle;
-    if (task != NULL) {
-        script->story->idle = task->next_idle;
-    } else {
-        task = calloc(1, sizeof *task);
-        if (task == NULL) {
-            return NULL;
-        }
-        task->script = script;
-        task->thread_reference = task->result_reference = LUA_NOREF;
-        task->next = script->story->tasks;
-        script->story->tasks = task;
-    }
-    return task;
-}
-
-/* A coroutine of the function on top of the stack, which is taken. Raises out of memory. */
+/* A coroutine of the function on top of the stack, which is taken. */
 static struct script_task *new_task(lua_State *lua)
 {
     struct script *script = script_of(lua);
+    struct script_story *story = script->story;
+    if (story->task_count == story->clock.task_count_max) {
+        luaL_error(lua, "more than %d functions wait for their time", (int)story->task_count);
+    }
     script_spend(lua, TASK_WORK);
     lua_State *thread = lua_newthread(lua);
-    struct script_task *task = find_free_task(script);
-    if (task == NULL) {
-        luaL_error(lua, "out of memory");
-        return NULL;
-    }
-    task->thread_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
+    const int reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     lua_xmove(lua, thread, 1);
-    task->thread = thread;
-    task->number = ++script->story->task_number;
-    task->is_main = task->is_endless = task->is_waiting = false;
-    task->call = NULL;
+    struct script_task *task = story->idle;
+    if (task != NULL) {
+        story->idle = task->next_idle;
+    } else {
+        task = sim_calloc(1, sizeof *task);
+        task->next = story->tasks;
+        story->tasks = task;
+    }
+    story->task_count += 1;
+    *task =
+        (struct script_task){script, thread, reference, ++story->task_number, .next = task->next};
     return task;
 }
-
-/* ---- The world's side -------------------------------------------------------------------------- */
 
 static int begin_protected(lua_State *lua)
 {
@@ -247,24 +231,44 @@ static int begin_protected(lua_State *lua)
     task->is_main = true;
     lua_rawgeti(lua, LUA_REGISTRYINDEX, story->cluster_reference);
     lua_xmove(lua, task->thread, 1);
-    lua_pushlightuserdata(lua, task);
-    return 1;
+    return 0;
 }
 
-static void begin(void *context)
+void script_story_begin(void *context)
 {
     struct script *script = context;
-    lua_pushcfunction(script->lua, begin_protected);
-    if (!script_call(script, 0, 1)) {
+    RP_ASSERT(script->story->tasks == NULL);
+    if (script_pcall_with(script, begin_protected, NULL, 0)) {
+        run_task(script->story->tasks, 1);
+    } else {
         script_story_fail(script);
-        return;
     }
-    struct script_task *task = lua_touserdata(script->lua, -1);
-    lua_pop(script->lua, 1);
-    run_task(task, 1);
 }
 
 /* ---- What the end of the story cuts off -------------------------------------------------------- */
+
+const struct script_task *script_story_next_task(const struct script *script)
+{
+    const struct script_task *next = NULL;
+    for (const struct script_task *task = script->story->tasks; task != NULL; task = task->next) {
+        const bool is_earlier = next == NULL || task->due_ns < next->due_ns ||
+                                (task->due_ns == next->due_ns && task->sequence < next->sequence);
+        next = task->thread != NULL && !task->is_endless && is_earlier ? task : next;
+    }
+    return next;
+}
+
+void script_task_place(const struct script_task *task, char *text_out, size_t text_bytes)
+{
+    lua_Debug function;
+    if (task->call != NULL) {
+        script_write_place(task->thread, text_out, text_bytes);
+        return;
+    }
+    lua_pushvalue(task->thread, 1);
+    (void)lua_getinfo(task->thread, ">S", &function);
+    (void)snprintf(text_out, text_bytes, "%s:%d: ", function.short_src, function.linedefined);
+}
 
 /* " at 6 of 1000 files" for a flush that has a node; else "". False: no file is left to flush. */
 static bool write_progress(const struct script_task *task, char *text_out, size_t text_bytes)
@@ -291,15 +295,12 @@ static bool is_unfinished(const struct script_task *task)
 static void write_hint(const struct script_task *task, FILE *log)
 {
     char place[128], progress[64];
-    script_write_place(task->thread, place, sizeof place);
+    script_task_place(task, place, sizeof place);
     (void)write_progress(task, progress, sizeof progress);
     if (task->call == NULL) {
-        lua_Debug function;
-        lua_pushvalue(task->thread, 1);
-        (void)lua_getinfo(task->thread, ">S", &function);
-        (void)fprintf(
-            log, "hint: %s:%d: this function was never called: the story ended before its time\n",
-            function.short_src, function.linedefined);
+        (void)fprintf(log,
+                      "hint: %sthis function was never called: the story ended before its time\n",
+                      place);
         return;
     }
     (void)fprintf(
@@ -324,43 +325,25 @@ static void hint_at_unfinished(struct script *script)
     }
 }
 
-static void drop(void *context)
+void script_story_drop(struct script *script)
 {
-    struct script *script = context;
     if (script->story->is_done) {
         hint_at_unfinished(script);
     }
     script->story->is_dropped = true;
     script_record_end(script);
-    struct script_condition *condition = script->story->first;
-    for (; condition != NULL; condition = condition->next) {
-        script_condition_end(script, condition);
-    }
-    script_attackers_end(script);
+    script_conditions_end(script);
 }
 
-int script_story_new(struct script *script)
+void script_story_new(struct script *script, const struct script_clock *clock)
 {
-    struct script_story *story = calloc(1, sizeof *story);
-    if (story == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    story->face.context = script;
-    story->face.begin = begin;
-    story->face.instant = script_conditions_after_instant;
-    story->face.event = script_conditions_after_event;
-    story->face.dropped = drop;
-    story->last = &story->first;
-    story->run_reference = story->cluster_reference = LUA_NOREF;
-    script->story = story;
-    return 0;
+    script->story = sim_calloc(1, sizeof *script->story);
+    script->story->clock = *clock;
+    script->story->last = &script->story->first;
 }
 
 void script_story_free(struct script_story *story)
 {
-    if (story == NULL) {
-        return;
-    }
     script_conditions_free(story);
     for (struct script_task *task = story->tasks; task != NULL;) {
         struct script_task *next = task->next;
@@ -370,140 +353,109 @@ void script_story_free(struct script_story *story)
     free(story);
 }
 
-const struct sim_story *script_story_face(struct script *script)
+void script_story_set(lua_State *lua, int table)
 {
-    return &script->story->face;
-}
-
-void script_story_set(struct script *script)
-{
-    script->story->run_reference = luaL_ref(script->lua, LUA_REGISTRYINDEX);
-    script->story->cluster_reference = luaL_ref(script->lua, LUA_REGISTRYINDEX);
+    if (!script_get(lua, table, "run") || !lua_isfunction(lua, -1)) {
+        luaL_error(lua, "run: expected a function, got %s", luaL_typename(lua, -1));
+    }
+    script_of(lua)->story->run_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
+    script_of(lua)->story->cluster_reference = luaL_ref(lua, LUA_REGISTRYINDEX);
 }
 
 /* ---- sleep, now, go, at, every ------------------------------------------------------------------ */
 
-static int return_nothing(lua_State *lua, int status, lua_KContext context)
-{
-    (void)lua;
-    (void)status;
-    (void)context;
-    return 0;
-}
-
 static int call_sleep(lua_State *lua)
 {
-    struct script_task *task = script_running_task(lua, "c:sleep");
-    uint64_t duration_ns = script_draw_duration(lua, 2, "c:sleep");
-    return script_sleep(lua, task, duration_ns, 0, return_nothing);
+    return script_sleep(lua, script_draw_duration(lua, 2, "c:sleep"), 0, NULL);
 }
 
 static int call_now(lua_State *lua)
 {
-    script_check_self(lua, "c:now");
-    rp_time_ns now_ns = sim_world_now(script_of(lua)->world);
-    lua_pushnumber(lua, (lua_Number)now_ns / (lua_Number)RP_NS_PER_S);
+    lua_pushnumber(lua, (lua_Number)script_now(lua) / (lua_Number)RP_NS_PER_S);
     return 1;
 }
 
 static int call_go(lua_State *lua)
 {
-    script_check_change(lua, "c:go");
     script_take_function(lua, 2, "c:go");
     lua_settop(lua, 2);
-    script_task_wake(new_task(lua), false);
+    resume_at(new_task(lua), 0);
     return 0;
 }
 
 static int call_at(lua_State *lua)
 {
-    script_check_change(lua, "c:at");
-    struct script *script = script_of(lua);
     uint64_t at_ns = script_draw_duration(lua, 2, "c:at");
     script_take_function(lua, 3, "c:at");
     lua_settop(lua, 3);
-    struct script_task *task = new_task(lua);
-    rp_time_ns now_ns = sim_world_now(script->world);
-    (void)sim_world_at(script->world, at_ns < now_ns ? now_ns : at_ns, resume_event, task,
-                       task->number);
+    resume_at(new_task(lua), at_ns);
     return 0;
 }
 
-/* Of `every`, which may be a range. */
 rp_time_ns script_draw_interval(struct script *script, struct sim_range every_ns)
 {
     rp_time_ns drawn_ns = sim_rng_range(&script->draw_rng, every_ns);
     return drawn_ns == 0 ? 1 : drawn_ns;
 }
 
-rp_time_ns script_next_tick(struct script *script, struct sim_range every_ns, rp_time_ns due_ns,
-                            rp_time_ns now_ns)
-{
-    if (due_ns > now_ns) {
-        return due_ns;
-    }
-    return every_ns.low == every_ns.high
-               ? due_ns + ((now_ns - due_ns) / every_ns.low + 1) * every_ns.low
-               : now_ns + script_draw_interval(script, every_ns);
-}
+/* The upvalues of the coroutine of c:every are the binding, the ends of the interval, and the function. */
+static int tick_slept(lua_State *lua, int status, lua_KContext due_ns);
 
-struct sim_range script_take_interval(lua_State *lua, int index, const char *what)
+/* Sleeps until the next tick. Ticks count from the first one, and those that have passed are skipped. */
+static int tick_returned(lua_State *lua, int status, lua_KContext last_ns)
 {
-    struct sim_range every_ns = script_take_duration_range(lua, index, what);
-    if (every_ns.high == 0) {
-        luaL_error(lua, "%s: the interval is zero", what);
-    }
-    return every_ns;
-}
-
-/* The coroutine of `every`: upvalues are the ends of the interval, and the function. */
-static int tick_slept(lua_State *lua, int status, lua_KContext next_ns);
-
-static int tick_returned(lua_State *lua, int status, lua_KContext next_ns)
-{
-    struct script *script = script_of(lua);
-    struct sim_range every_ns = {(uint64_t)lua_tointeger(lua, lua_upvalueindex(1)),
-                                 (uint64_t)lua_tointeger(lua, lua_upvalueindex(2))};
-    rp_time_ns now_ns = sim_world_now(script->world);
-    rp_time_ns due_ns = script_next_tick(script, every_ns, (rp_time_ns)next_ns, now_ns);
+    const struct sim_range every_ns = {(uint64_t)lua_tointeger(lua, lua_upvalueindex(2)),
+                                       (uint64_t)lua_tointeger(lua, lua_upvalueindex(3))};
+    const rp_time_ns now_ns = script_now(lua);
+    const rp_time_ns wait_ns = every_ns.low == every_ns.high
+                                   ? every_ns.low - (now_ns - (rp_time_ns)last_ns) % every_ns.low
+                                   : script_draw_interval(script_of(lua), every_ns);
     (void)status;
-    script_rest(script);
-    return script_sleep(lua, script->story->running, due_ns - now_ns, (lua_KContext)due_ns,
-                        tick_slept);
+    script_rest(script_of(lua));
+    return script_sleep(lua, wait_ns, (lua_KContext)(now_ns + wait_ns), tick_slept);
 }
 
-static int tick_slept(lua_State *lua, int status, lua_KContext next_ns)
+static int tick_slept(lua_State *lua, int status, lua_KContext due_ns)
 {
     (void)status;
     lua_settop(lua, 0);
-    lua_pushvalue(lua, lua_upvalueindex(3));
-    lua_callk(lua, 0, 0, next_ns, tick_returned);
-    return tick_returned(lua, LUA_OK, next_ns);
+    lua_pushvalue(lua, lua_upvalueindex(4));
+    lua_callk(lua, 0, 0, due_ns, tick_returned);
+    return tick_returned(lua, LUA_OK, due_ns);
 }
 
 static int tick(lua_State *lua)
 {
-    rp_time_ns now_ns = sim_world_now(script_of(lua)->world);
-    return tick_returned(lua, LUA_OK, (lua_KContext)now_ns);
+    return tick_returned(lua, LUA_OK, (lua_KContext)script_now(lua));
 }
 
 static int call_every(lua_State *lua)
 {
-    script_check_change(lua, "c:every");
     struct sim_range every_ns = script_take_interval(lua, 2, "c:every");
     script_take_function(lua, 3, "c:every");
-    lua_settop(lua, 3);
+    lua_pushvalue(lua, lua_upvalueindex(1));
     lua_pushinteger(lua, (lua_Integer)every_ns.low);
     lua_pushinteger(lua, (lua_Integer)every_ns.high);
-    lua_rotate(lua, 3, -1);
-    lua_pushcclosure(lua, tick, 3);
+    lua_pushvalue(lua, 3);
+    lua_pushcclosure(lua, tick, 4);
     struct script_task *task = new_task(lua);
     task->is_endless = true;
-    script_task_wake(task, false);
+    resume_at(task, 0);
     return 0;
 }
 
-const luaL_Reg script_story_methods[] = {
-    {"sleep", call_sleep}, {"now", call_now},     {"go", call_go},
-    {"at", call_at},       {"every", call_every}, {NULL, NULL},
+const struct script_call script_time_calls[] = {
+    SCRIPT_CALL("c:sleep", call_sleep, TIME, SLEEPS, "Lets virtual time pass.",
+                SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}), .works_in_drills = true),
+    SCRIPT_CALL("c:now", call_now, LOOK, READS, "Returns the virtual time in seconds.",
+                .result = "number", .works_in_drills = true),
+    SCRIPT_CALL("c:go", call_go, TIME, CHANGES, "Runs a function concurrently.",
+                SCRIPT_PARAMETERS({"fn", SCRIPT_FUNCTION}), .works_in_drills = true),
+    SCRIPT_CALL("c:at", call_at, TIME, CHANGES, "Runs a function concurrently at a virtual time.",
+                SCRIPT_PARAMETERS({"time", SCRIPT_DURATION}, {"fn", SCRIPT_FUNCTION}),
+                .works_in_drills = true),
+    SCRIPT_CALL("c:every", call_every, TIME, CHANGES, "Runs a function at an interval.",
+                SCRIPT_PARAMETERS({"interval", SCRIPT_INTERVAL}, {"fn", SCRIPT_FUNCTION}),
+                .works_in_drills = true),
+    {0},
 };

@@ -5,8 +5,12 @@
 
 #include "sim/script/scheduler/script_story.h"
 
+struct script_condition;
+
 struct script_story {
-    struct sim_story face;
+    struct script_clock clock;
+    size_t task_count;
+    uint64_t sequence;           /* counts the resumes that were scheduled */
     struct script_task *tasks;   /* owned; all, free ones too */
     struct script_task *idle;    /* borrowed; those that are free */
     struct script_task *running; /* borrowed; NULL outside of resumes */
@@ -20,20 +24,15 @@ struct script_story {
     bool is_done, is_dropped; /* the story returned; the world let go of it */
 };
 
-/* ---- script_story.c ---- */
+/* The world lets go of a story that returned and waits for nothing any more. */
+void script_story_end_if_complete(struct script *script);
+/* Draws from `every`, which may be a range. A tick is never at the time of the last one. */
+rp_time_ns script_draw_interval(struct script *script, struct sim_range every_ns);
 
 /* Does a condition keep the story that must hold eventually? */
 bool script_story_has_eventually(const struct script_story *story);
-/* The world lets go of a story that returned and waits for nothing any more. */
-void script_story_end_if_complete(struct script *script);
-
-/* ---- script_condition.c ---- */
-
-void script_condition_end(struct script *script, struct script_condition *condition);
-void script_conditions_free(struct script_story *story);
-/* After all events of one time; after each event; when the story has returned. */
-void script_conditions_after_instant(void *script);
-void script_conditions_after_event(void *script);
 void script_conditions_at_return(struct script *script);
+void script_conditions_end(struct script *script);
+void script_conditions_free(struct script_story *story);
 
 #endif

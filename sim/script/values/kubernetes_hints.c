@@ -8,7 +8,7 @@
 
 #define CONTROLLERS "c:statefulset and c:deployment"
 #define FIELD       "here it is a field of " CONTROLLERS
-#define OF_PROBE    "here it stands in a probe of " CONTROLLERS
+#define PROBE_FIELD "here it stands in a probe of " CONTROLLERS
 #define GRACE                                                                                      \
     "here it is 'grace', of n:stop, n:restart, n:replace and c:rotate; " CONTROLLERS               \
     " have terminationGracePeriodSeconds"
@@ -21,23 +21,23 @@
 #define MANIFEST                                                                                   \
     "no counterpart: " CONTROLLERS " take fields without the levels of a manifest; see: "          \
     "replisim import-k8s --help"
-#define OF_CONTROLLER(call) "here it is set:" call ", where set is from " CONTROLLERS_EITHER
-#define CONTROLLERS_EITHER  "c:statefulset or c:deployment"
+#define CONTROLLER_CALL(call) "here it is set:" call ", where set is from " CONTROLLERS_EITHER
+#define CONTROLLERS_EITHER    "c:statefulset or c:deployment"
 
 struct translation {
     const char *name, *hint;
 };
 
-/* What kubectl does, in place of calls. As options these are ordinary words. */
+/* These kubectl verbs get a hint only when they are used as calls, not as option keys. */
 static const struct translation calls[] = {
-    {"autoscale", OF_CONTROLLER("scale")},
+    {"autoscale", CONTROLLER_CALL("scale")},
     {"cordon", "here it is c:machine(n):cordon()"},
     {"delete", "here it is n:delete_pod; c:delete(path) deletes a file"},
     {"drain", "here it is c:machine(n):drain()"},
     {"exec",
      "no counterpart: pods run no commands here; n:files, n:query and n:stats look into one"},
-    {"rollout", OF_CONTROLLER("rollout")},
-    {"scale", OF_CONTROLLER("scale")},
+    {"rollout", CONTROLLER_CALL("rollout")},
+    {"scale", CONTROLLER_CALL("scale")},
     {"taint", "here c:machine(n):cordon() keeps pods away"},
     {"uncordon", "here it is c:machine(name):uncordon()"},
 };
@@ -54,12 +54,12 @@ static const struct translation names[] = {
     {"emptyDir", FIELD "; n:replace and c:rotate have volume = \"lost\""},
     {"env", SETTINGS},
     {"envFrom", SETTINGS},
-    {"failureThreshold", OF_PROBE},
+    {"failureThreshold", PROBE_FIELD},
     {"gracePeriodSeconds", GRACE},
     {"httpGet", "here a probe has 'path', without this level"},
     {"image", "here it is 'release', one of " RP_RELEASE_NAMES},
     {"imagePullPolicy", "no counterpart: images are not pulled here"},
-    {"initialDelaySeconds", OF_PROBE},
+    {"initialDelaySeconds", PROBE_FIELD},
     {"labels", MANIFEST},
     {"lifecycle", "here " CONTROLLERS " have preStop = \"5s\", for a hook that sleeps"},
     {"limits", RESOURCES "; 'limit' is the virtual time that a story may take"},
@@ -73,7 +73,7 @@ static const struct translation names[] = {
     {"minReadySeconds", FIELD},
     {"nodeAffinity", PLACEMENT},
     {"nodeSelector", PLACEMENT},
-    {"periodSeconds", OF_PROBE},
+    {"periodSeconds", PROBE_FIELD},
     {"persistentVolumeClaim", VOLUME},
     {"persistentVolumeClaimRetentionPolicy", "here it is a field of c:statefulset"},
     {"podAffinity", PLACEMENT},
@@ -97,11 +97,11 @@ static const struct translation names[] = {
     {"startupProbe", FIELD},
     {"storageClassName",
      "no counterpart: 'storage' sets the speed of all disks, n:disk the faults of one"},
-    {"successThreshold", OF_PROBE},
+    {"successThreshold", PROBE_FIELD},
     {"tcpSocket", "here a probe has path = \"/healthz\" for that"},
     {"template", MANIFEST},
     {"terminationGracePeriodSeconds", GRACE},
-    {"timeoutSeconds", OF_PROBE},
+    {"timeoutSeconds", PROBE_FIELD},
     {"tolerations", "here it is 'tolerationSeconds', of " CONTROLLERS},
     {"topologyKey", PLACEMENT},
     {"topologySpreadConstraints", PLACEMENT},

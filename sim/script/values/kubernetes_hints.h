@@ -1,11 +1,10 @@
-/* What names from Kubernetes are called in scenarios. */
+/* Hints for users who write a name from Kubernetes in a scenario. */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_KUBERNETES_HINTS_H
 #define REPLISIM_SIM_SCRIPT_VALUES_KUBERNETES_HINTS_H
 
-/* Where the counterpart of that name is, or that there is none; NULL: no name of Kubernetes. Case and
- * underscores do not matter. */
+/* Returns the hint for a field name from Kubernetes, or NULL for any other name. Ignores case and underscores. */
 const char *script_kubernetes_hint(const char *name);
-/* The same for what was called, as in `c:drain(...)`. */
+/* Returns the hint for a kubectl verb that was used as a call, as in `c:drain(...)`, or NULL. */
 const char *script_kubernetes_call_hint(const char *name);
 
 #endif

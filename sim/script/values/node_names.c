@@ -4,18 +4,18 @@
 
 #include "sim/cluster/pod.h"
 
-#define RUN_COUNT_MAX 8
+#define RANGE_COUNT_MAX 8
 
 static void add_text(struct script_node_names *names, const char *text, uint64_t node_count)
 {
     size_t used = strlen(names->text);
-    if (names->run_count == RUN_COUNT_MAX || used + strlen(text) + 2 >= sizeof names->text) {
-        names->left_out_count += node_count;
+    if (names->range_count == RANGE_COUNT_MAX || used + strlen(text) + 2 >= sizeof names->text) {
+        names->omitted_count += node_count;
         return;
     }
     (void)snprintf(names->text + used, sizeof names->text - used, "%s%s", used == 0 ? "" : ", ",
                    text);
-    names->run_count += 1;
+    names->range_count += 1;
 }
 
 void script_node_names_add_role(struct script_node_names *names, const char *role, uint64_t first,
@@ -44,8 +44,8 @@ int script_refuse_node(lua_State *lua, const char *problem, const char *name,
                        const struct script_node_names *names)
 {
     const char *more = "";
-    if (names->left_out_count > 0) {
-        more = lua_pushfstring(lua, " and %I more", (LUAI_UACINT)names->left_out_count);
+    if (names->omitted_count > 0) {
+        more = lua_pushfstring(lua, " and %I more", (LUAI_UACINT)names->omitted_count);
     }
     return luaL_error(
         lua, "%s; there are %s%s%s", problem, names->text[0] == '\0' ? "none" : names->text, more,
@@ -53,9 +53,9 @@ int script_refuse_node(lua_State *lua, const char *problem, const char *name,
                            : "");
 }
 
-/* ---- Of a running cluster -------------------------------------------------------------------- */
+/* ---- Nodes of a running cluster -------------------------------------------------------------- */
 
-/* "reader-12" is "reader" and 12; false: the name does not end with such a number. */
+/* Splits "reader-12" into "reader" and 12. Returns false if the name does not end with a number. */
 static bool split_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1],
                        uint64_t *number_out)
 {
@@ -71,10 +71,11 @@ static bool split_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1
 
 static int compare_names(const void *left, const void *right)
 {
-    return script_compare_ids(*(const char *const *)left, *(const char *const *)right);
+    return script_compare_ids(rp_view_text(*(const char *const *)left),
+                              rp_view_text(*(const char *const *)right));
 }
 
-/* Names with consecutive numbers are told by the first and the last. */
+/* Adds sorted names, and merges those with consecutive numbers into ranges. */
 static void add_sorted(struct script_node_names *names, const char *const *sorted, size_t count)
 {
     char role[SCRIPT_NAME_BYTES_MAX + 1] = "", next_role[SCRIPT_NAME_BYTES_MAX + 1];
@@ -101,16 +102,14 @@ static void add_sorted(struct script_node_names *names, const char *const *sorte
 int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
                           struct sim_world *world)
 {
-    struct script_node_names names;
-    memset(&names, 0, sizeof names);
+    struct script_node_names names = {.range_count = 0};
     size_t pod_count = sim_world_pod_count(world), count = 0;
     const char **sorted = lua_newuserdatauv(lua, (pod_count + 1) * sizeof *sorted, 0);
-    lua_createtable(lua, (int)pod_count, 0); /* keeps the texts */
+    lua_createtable(lua, (int)pod_count, 0); /* This table keeps the strings alive. */
     for (size_t index = 0; index < pod_count; index += 1) {
         const struct sim_pod *pod = sim_world_pod_at(world, index);
         if (!sim_pod_is_gone(pod)) {
-            struct rp_view id = sim_pod_name(pod);
-            sorted[count++] = lua_pushlstring(lua, (const char *)id.bytes, id.length_bytes);
+            sorted[count++] = script_push_view(lua, sim_pod_name(pod));
             lua_rawseti(lua, -2, (lua_Integer)count);
         }
     }

@@ -1,22 +1,21 @@
-/* Lists of node names for messages: "reader-1 to reader-50, writer-1". */
+/* Abbreviates lists of node names for error messages: "reader-1 to reader-50, writer-1". */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_NODE_NAMES_H
 #define REPLISIM_SIM_SCRIPT_VALUES_NODE_NAMES_H
 
-#include "sim/script/sandbox/script_state.h"
+#include "sim/script/values/script_fields.h"
 
 struct script_node_names {
     char text[400];
-    size_t run_count, left_out_count;
+    size_t range_count, omitted_count;
 };
 
-/* "role-1 to role-COUNT"; nothing when the count is 0. */
+/* Adds "role-FIRST to role-LAST", or nothing if that range is empty. */
 void script_node_names_add_role(struct script_node_names *names, const char *role, uint64_t first,
                                 uint64_t last);
-/* Raises "PROBLEM; there are ...", and says how numbers begin where `name`, which is no node, has an
- * ordinal of Kubernetes. */
+/* Raises "PROBLEM; there are ...". If the unknown `name` ends with "-0", adds that node numbers begin with 1. */
 int script_refuse_node(lua_State *lua, const char *problem, const char *name,
                        const struct script_node_names *names);
-/* The same, with the nodes of a cluster that have not been replaced. */
+/* Raises the same error with the names of all nodes of a cluster that have not been replaced. */
 int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
                           struct sim_world *world);
 

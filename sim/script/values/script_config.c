@@ -1,18 +1,13 @@
-/* Configuration keys: of a `config` table, and of --config on the command line. */
-#include <stdlib.h>
-
+/* Reads configuration keys from `config` tables and from --config on the command line. */
 #include "protocol/base/error.h"
-#include "sim/script/declare/script_declare.h"
-#include "sim/script/values/script_fields.h"
-#include "sim/script/scheduler/script_story.h"
+#include "sim/script/values/handles.h"
 
-/* Keys of the command line and their texts. */
+/* The registry keeps the keys of --config, with their values as strings, under this name. */
 #define COMMAND_KEY "script.config"
 
 /* ---- One key ----------------------------------------------------------------------------------- */
 
-/* `cluster.` in front of a key is what its own page has; here it may be left out. */
-static struct rp_view plain_key(struct rp_view key)
+struct rp_view script_plain_config_key(struct rp_view key)
 {
     static const char prefix[] = "cluster.";
     size_t length = sizeof prefix - 1;
@@ -20,7 +15,7 @@ static struct rp_view plain_key(struct rp_view key)
     return has_prefix ? rp_view_make(key.bytes + length, key.length_bytes - length) : key;
 }
 
-static void refuse_unknown(lua_State *lua, const char *before, const char *key)
+static void refuse_unknown(lua_State *lua, const char *prefix, const char *key)
 {
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, key);
@@ -28,37 +23,37 @@ static void refuse_unknown(lua_State *lua, const char *before, const char *key)
         rp_nearest_try(&nearest, rp_config_key_at(index)->name);
     }
     const char *meant = script_nearest_text(lua, &nearest);
-    luaL_error(lua, "%s%s: unknown key%s", before, key,
+    luaL_error(lua, "%s%s: unknown key%s", prefix, key,
                meant[0] == '\0' ? "; see: replisim list config" : meant);
 }
 
-/* What a pod's place in its cluster decides would be written over. */
-static void refuse_placed(lua_State *lua, const char *before, struct rp_view key)
+/* Refuses the keys that the simulator sets for each pod, and those that only a real process has. */
+static void refuse_reserved(lua_State *lua, const char *prefix, struct rp_view key)
 {
-    static const char *const placed[] = {"node_id", "seeds", "advertise_addr",
-                                         "raft_advertise_addr", "raft_bootstrap"};
+    static const char *const derived[] = {"node_id", "seeds", "advertise_addr",
+                                          "raft_advertise_addr", "raft_bootstrap"};
     static const char *const real[] = {"control_addr", "storage.local_path", "shared_secret_file",
                                        "second_shared_secret_file"};
     for (size_t row = 0; row < sizeof real / sizeof real[0]; row += 1) {
         if (rp_view_equal(key, rp_view_text(real[row]))) {
-            luaL_error(lua, "%s%s: cannot be set: only a real process has it", before, real[row]);
+            luaL_error(lua, "%s%s: cannot be set: only a real process has it", prefix, real[row]);
         }
     }
-    for (size_t row = 0; row < sizeof placed / sizeof placed[0]; row += 1) {
-        if (rp_view_equal(key, rp_view_text(placed[row]))) {
+    for (size_t row = 0; row < sizeof derived / sizeof derived[0]; row += 1) {
+        if (rp_view_equal(key, rp_view_text(derived[row]))) {
             luaL_error(lua, "%s%s: cannot be set: it follows from the node's place in the cluster",
-                       before, placed[row]);
+                       prefix, derived[row]);
         }
     }
 }
 
-/* The key is at `key` of the stack, its value above it. `before` stands in front of the key in errors. */
-static void set_key(lua_State *lua, int key, const char *before, struct rp_config *config)
+/* Sets the key at stack index `key` to the value above it. Errors put `prefix` before the key. */
+static void set_key(lua_State *lua, int key, const char *prefix, struct rp_config *config)
 {
     struct rp_config_value value;
     char note[160] = "";
     memset(&value, 0, sizeof value);
-    struct rp_view name = plain_key(script_take_path(lua, key, before));
+    struct rp_view name = script_plain_config_key(script_take_path(lua, key, prefix));
     switch (lua_type(lua, key + 1)) {
     case LUA_TBOOLEAN:
         value.kind = RP_CONFIG_BOOL;
@@ -71,41 +66,28 @@ static void set_key(lua_State *lua, int key, const char *before, struct rp_confi
         break;
     case LUA_TSTRING:
         value.kind = RP_CONFIG_TEXT;
-        value.text = script_take_path(lua, key + 1, before);
+        value.text = script_take_path(lua, key + 1, prefix);
         break;
     default:
-        luaL_error(lua, "%s%s: expected a value, got %s", before, lua_tostring(lua, key),
+        luaL_error(lua, "%s%s: expected a value, got %s", prefix, lua_tostring(lua, key),
                    luaL_typename(lua, key + 1));
     }
-    refuse_placed(lua, before, name);
+    refuse_reserved(lua, prefix, name);
     int error = rp_config_set(config, name, &value, note);
     if (error == RP_ERR_NOT_FOUND) {
-        refuse_unknown(lua, before, lua_tostring(lua, key));
+        refuse_unknown(lua, prefix, lua_tostring(lua, key));
     } else if (error != 0) {
-        luaL_error(lua, "%s%s", before, note); /* which begins with the key */
+        luaL_error(lua, "%s%s", prefix, note); /* The message begins with the key. */
     }
 }
 
 /* ---- Tables ------------------------------------------------------------------------------------ */
 
-static void take_table(lua_State *lua, int table, const char *before, struct rp_config *config)
+static void take_table(lua_State *lua, int table, const char *prefix, struct rp_config *config)
 {
-    lua_getglobal(lua, "next"); /* that of the sandbox, which has an order */
-    int next = lua_gettop(lua);
-    lua_pushnil(lua);
-    for (;;) {
-        lua_pushvalue(lua, next);
-        lua_pushvalue(lua, table);
-        lua_pushvalue(lua, next + 1);
-        lua_call(lua, 2, 2);
-        lua_remove(lua, next + 1); /* the key before */
-        if (lua_isnil(lua, next + 1)) {
-            break;
-        }
-        set_key(lua, next + 1, before, config);
-        lua_settop(lua, next + 1);
+    for (lua_pushnil(lua); script_next(lua, table); lua_pop(lua, 1)) {
+        set_key(lua, lua_gettop(lua) - 1, prefix, config);
     }
-    lua_settop(lua, next - 1);
 }
 
 void script_take_config(lua_State *lua, int index, const char *what, struct rp_config *config)
@@ -118,31 +100,20 @@ void script_take_config(lua_State *lua, int index, const char *what, struct rp_c
     lua_pop(lua, 1);
 }
 
-const struct rp_config *script_take_scratch_config(lua_State *lua, int options, const char *what)
+const struct rp_config *script_take_scratch_config(lua_State *lua, const char *what)
 {
     struct script *script = script_of(lua);
-    if (!script_get(lua, options, "config")) {
-        lua_pop(lua, 1);
-        return NULL;
-    }
-    if (script->has_scratch) {
-        rp_config_clear(&script->scratch_config);
-        script->has_scratch = false;
-    }
-    if (rp_config_copy(&sim_world_spec(script_world(lua))->cluster.config,
-                       &script->scratch_config) != 0) {
-        luaL_error(lua, "out of memory");
-    }
-    script->has_scratch = true;
+    rp_config_clear(&script->scratch_config);
+    const struct rp_config *base = &sim_world_spec(script_world(lua))->cluster.config;
+    sim_must_succeed(rp_config_copy(base, &script->scratch_config));
     script_take_config(lua, -1, what, &script->scratch_config);
-    lua_pop(lua, 1);
     return &script->scratch_config;
 }
 
 /* ---- The command line -------------------------------------------------------------------------- */
 
-/* Of two names of one key the later counts, so the earlier goes. The table is on the top of the stack. */
-static void forget_other_names(lua_State *lua, struct rp_view name)
+/* Removes all aliases of a key from the table on top of the stack, so that the last setting wins. */
+static void remove_aliases(lua_State *lua, struct rp_view name)
 {
     const struct rp_config_key *key = rp_config_key_find(name);
     for (size_t row = 0; key != NULL && rp_config_alias_at(row) != NULL; row += 1) {
@@ -158,28 +129,24 @@ static void forget_other_names(lua_State *lua, struct rp_view name)
 
 bool script_keep_command_config(lua_State *lua, const char *set)
 {
-    static const char before[] = SCRIPT_SET_CONFIG;
-    size_t length = sizeof before - 1;
-    if (strncmp(set, before, length) != 0) {
+    static const char prefix[] = SCRIPT_SET_CONFIG;
+    size_t length = sizeof prefix - 1;
+    if (strncmp(set, prefix, length) != 0) {
         return false;
     }
     const char *key = set + length, *equals = strchr(key, '=');
     if (equals == NULL || equals == key) {
         return luaL_error(lua, "%s: expected key=value", set) != 0;
     }
-    struct rp_view name = plain_key(rp_view_make(key, (size_t)(equals - key)));
+    struct rp_view name = script_plain_config_key(rp_view_make(key, (size_t)(equals - key)));
     if (rp_config_is_secret(name)) {
-        /* It would stand in results, databases and logs. */
+        /* The secret would appear in results, databases and logs. */
         return luaL_error(lua, "--config %s: a secret is set in the scenario only",
                           rp_config_key_find(name)->name) != 0;
     }
-    if (lua_getfield(lua, LUA_REGISTRYINDEX, COMMAND_KEY) == LUA_TNIL) {
-        lua_newtable(lua);
-        lua_copy(lua, -1, -2);
-        lua_setfield(lua, LUA_REGISTRYINDEX, COMMAND_KEY);
-    }
-    forget_other_names(lua, name);
-    (void)lua_pushlstring(lua, (const char *)name.bytes, name.length_bytes);
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, COMMAND_KEY);
+    remove_aliases(lua, name);
+    script_push_view(lua, name);
     (void)lua_pushstring(lua, equals + 1);
     lua_rawset(lua, -3);
     lua_pop(lua, 1);
@@ -197,42 +164,4 @@ void script_take_command_config(lua_State *lua, struct rp_config *config)
         take_table(lua, lua_gettop(lua), SCRIPT_SET_CONFIG, config);
     }
     lua_pop(lua, 1);
-}
-
-/* ---- For the result ---------------------------------------------------------------------------- */
-
-/* Into the table on top. Numbers of the command line are texts, and become numbers. */
-static void add_keys(lua_State *lua, int table)
-{
-    int target = lua_gettop(lua);
-    for (lua_pushnil(lua); lua_next(lua, table) != 0; lua_settop(lua, target + 1)) {
-        struct rp_view key = plain_key(rp_view_text(lua_tostring(lua, -2)));
-        if (rp_config_is_secret(key)) {
-            continue; /* a secret stands in no result */
-        }
-        (void)lua_pushlstring(lua, (const char *)key.bytes, key.length_bytes);
-        if (lua_type(lua, -2) != LUA_TSTRING ||
-            lua_stringtonumber(lua, lua_tostring(lua, -2)) == 0) {
-            lua_pushvalue(lua, -2);
-        }
-        lua_rawset(lua, target);
-    }
-}
-
-void script_note_config(lua_State *lua, int table)
-{
-    struct script *script = script_of(lua);
-    int base = lua_gettop(lua);
-    bool has_command = script_push_command_config(lua);
-    lua_newtable(lua);
-    if (table != 0) {
-        add_keys(lua, table);
-    }
-    if (has_command) {
-        add_keys(lua, base + 1);
-    }
-    free(script->config_json);
-    script->config_json = NULL;
-    script->config_json = script_copy_text(lua, script_push_json(lua, base + 2));
-    lua_settop(lua, base);
 }

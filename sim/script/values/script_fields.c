@@ -3,54 +3,6 @@
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 #include "protocol/release_version.h"
-#include "sim/script/record/script_record.h"
-
-/* Objects by the letters before the colon of their calls, and the names of their types. */
-static const struct {
-    const char *prefix, *type, *shown;
-} receivers[] = {
-    {"c", SCRIPT_CLUSTER_TYPE, "c"},        {"n", SCRIPT_NODE_TYPE, "n"},
-    {"net", SCRIPT_NET_TYPE, "c.net"},      {"rng", "rng", "c.rng"},
-    {"set", SCRIPT_CONTROLLER_TYPE, "set"}, {"m", SCRIPT_MACHINE_TYPE, "m"},
-};
-
-void script_check_self(lua_State *lua, const char *call)
-{
-    size_t length = strcspn(call, ":");
-    for (size_t row = 0; row < sizeof receivers / sizeof receivers[0]; row += 1) {
-        if (strlen(receivers[row].prefix) != length ||
-            strncmp(receivers[row].prefix, call, length) != 0) {
-            continue;
-        }
-        bool is_it = lua_type(lua, 1) == LUA_TUSERDATA &&
-                     luaL_getmetafield(lua, 1, "__name") == LUA_TSTRING &&
-                     strcmp(lua_tostring(lua, -1), receivers[row].type) == 0;
-        if (!is_it) {
-            luaL_error(lua, "%s: call it with a colon, as in %s:%s(...)", call,
-                       receivers[row].shown, call + length + 1);
-        }
-        lua_pop(lua, 1);
-    }
-}
-
-void script_check_change(lua_State *lua, const char *call)
-{
-    script_check_self(lua, call);
-    if (script_of(lua)->is_condition) {
-        luaL_error(lua, "%s: a condition may not change the world", call);
-    }
-}
-
-void script_check_sleep(lua_State *lua, const char *call)
-{
-    script_check_self(lua, call);
-    if (script_of(lua)->is_condition) {
-        luaL_error(lua, "%s: a condition may not sleep", call);
-    }
-    if (!lua_isyieldable(lua)) {
-        luaL_error(lua, "%s: cannot sleep here (inside a sort, an iterator or a metamethod)", call);
-    }
-}
 
 /* ---- Tables ---------------------------------------------------------------------------------- */
 
@@ -114,14 +66,16 @@ bool script_get(lua_State *lua, int table, const char *key)
     return lua_rawget(lua, table) != LUA_TNIL;
 }
 
-/* ---- Literals -------------------------------------------------------------------------------- */
-
-static struct rp_view text_view(lua_State *lua, int index)
+bool script_get_computed(lua_State *lua, int table, const char *key, int params)
 {
-    size_t length_bytes = 0;
-    const char *text = lua_tolstring(lua, index, &length_bytes);
-    return rp_view_make(text, length_bytes);
+    if (script_get(lua, table, key) && lua_isfunction(lua, -1)) {
+        lua_pushvalue(lua, params);
+        lua_call(lua, 1, 1);
+    }
+    return !lua_isnil(lua, -1);
 }
+
+/* ---- Literals -------------------------------------------------------------------------------- */
 
 static void refuse(lua_State *lua, int index, const char *what, const char *wanted)
 {
@@ -138,7 +92,7 @@ static struct sim_range take_range(lua_State *lua, int index, const char *what,
     struct sim_range range = {0, 0};
     int error = RP_ERR_SYNTAX;
     if (lua_type(lua, index) == LUA_TSTRING) {
-        error = script_literal_range(text_view(lua, index), kind, &range);
+        error = script_literal_range(script_view(lua, index), kind, &range);
     } else if (lua_type(lua, index) == LUA_TNUMBER && kind == SCRIPT_RANGE_DURATION) {
         int64_t duration_ns = 0;
         error = script_literal_seconds(lua_tonumber(lua, index), SCRIPT_UNSIGNED, &duration_ns);
@@ -159,7 +113,16 @@ struct sim_range script_take_duration_range(lua_State *lua, int index, const cha
                       RP_QUANTITY_DURATION_FORMS ", or a range such as \"1ms..5ms\"");
 }
 
-struct sim_range script_take_size_range(lua_State *lua, int index, const char *what)
+struct sim_range script_take_interval(lua_State *lua, int index, const char *what)
+{
+    struct sim_range every_ns = script_take_duration_range(lua, index, what);
+    if (every_ns.high == 0) {
+        luaL_error(lua, "%s: the interval is zero", what);
+    }
+    return every_ns;
+}
+
+static struct sim_range take_size_range(lua_State *lua, int index, const char *what)
 {
     return take_range(lua, index, what, SCRIPT_RANGE_SIZE,
                       RP_QUANTITY_SIZE_FORMS ", or a range such as \"1KiB..1MiB\"");
@@ -167,34 +130,33 @@ struct sim_range script_take_size_range(lua_State *lua, int index, const char *w
 
 struct sim_range script_take_body_range(lua_State *lua, int index, const char *what)
 {
-    struct sim_range range = script_take_size_range(lua, index, what);
+    struct sim_range range = take_size_range(lua, index, what);
     if (range.high > SCRIPT_BODY_BYTES_MAX) {
         luaL_error(lua, "%s: more than 1 TiB in one file", what);
     }
     return range;
 }
 
-struct sim_range script_take_count_range(lua_State *lua, int index, const char *what)
+/* Adds `offset` to the drawn value, which makes ranges with negative ends possible. */
+static uint64_t draw(lua_State *lua, int index, struct sim_range range, uint64_t offset,
+                     bool is_duration)
 {
-    return take_range(lua, index, what, SCRIPT_RANGE_COUNT,
-                      "a whole number of 0 or more, or a range such as \"3..7\"");
+    struct script *script = script_of(lua);
+    const uint64_t drawn = offset + sim_rng_range(&script->draw_rng, range);
+    if (script->on_draw != NULL && range.low != range.high) {
+        script->on_draw(lua, index, (int64_t)drawn, is_duration);
+    }
+    return drawn;
 }
 
-static uint64_t draw(lua_State *lua, int index, struct sim_range range, const char *unit)
+uint64_t script_draw(lua_State *lua, int index, struct sim_range range, bool is_duration)
 {
-    uint64_t drawn = sim_rng_range(&script_of(lua)->draw_rng, range);
-    script_record_drew(lua, index, range, (int64_t)drawn, unit);
-    return drawn;
+    return draw(lua, index, range, 0, is_duration);
 }
 
 uint64_t script_draw_duration(lua_State *lua, int index, const char *what)
 {
-    return draw(lua, index, script_take_duration_range(lua, index, what), "ns");
-}
-
-uint64_t script_draw_count(lua_State *lua, int index, const char *what)
-{
-    return draw(lua, index, script_take_count_range(lua, index, what), "");
+    return script_draw(lua, index, script_take_duration_range(lua, index, what), true);
 }
 
 int64_t script_draw_signed_duration(lua_State *lua, int index, const char *what)
@@ -205,30 +167,29 @@ int64_t script_draw_signed_duration(lua_State *lua, int index, const char *what)
         error = script_literal_seconds(lua_tonumber(lua, index), SCRIPT_SIGNED, &low_ns);
         high_ns = low_ns;
     } else if (lua_type(lua, index) == LUA_TSTRING) {
-        error = script_literal_signed_range(text_view(lua, index), &low_ns, &high_ns);
+        error = script_literal_signed_range(script_view(lua, index), &low_ns, &high_ns);
     }
     if (error != 0) {
         refuse(lua, index, what, "a duration such as \"-5s\" or a range such as \"-5s..5s\"");
     }
     struct sim_range width = {0, (uint64_t)high_ns - (uint64_t)low_ns};
-    int64_t drawn_ns = low_ns + (int64_t)sim_rng_range(&script_of(lua)->draw_rng, width);
-    script_record_drew(lua, index, width, drawn_ns, "ns");
-    return drawn_ns;
+    return (int64_t)draw(lua, index, width, (uint64_t)low_ns, true);
 }
 
 uint64_t script_draw_size(lua_State *lua, int index, const char *what)
 {
-    return draw(lua, index, script_take_size_range(lua, index, what), "");
+    return script_draw(lua, index, take_size_range(lua, index, what), false);
 }
 
-uint64_t script_draw_count_to(lua_State *lua, int index, const char *what, uint64_t max)
+uint64_t script_draw_count(lua_State *lua, int index, const char *what, uint64_t max)
 {
-    struct sim_range range = script_take_count_range(lua, index, what);
+    struct sim_range range = take_range(lua, index, what, SCRIPT_RANGE_COUNT,
+                                        "a whole number of 0 or more, or a range such as \"3..7\"");
     if (range.high > max) {
         luaL_error(lua, "%s: %I is above the limit of %I", what, (LUAI_UACINT)range.high,
                    (LUAI_UACINT)max);
     }
-    return draw(lua, index, range, "");
+    return script_draw(lua, index, range, false);
 }
 
 uint64_t script_take_rate(lua_State *lua, int index, const char *what)
@@ -236,7 +197,7 @@ uint64_t script_take_rate(lua_State *lua, int index, const char *what)
     uint64_t rate = 0;
     int error = RP_ERR_SYNTAX;
     if (lua_type(lua, index) == LUA_TSTRING) {
-        error = rp_quantity_rate(text_view(lua, index), &rate);
+        error = rp_quantity_rate(script_view(lua, index), &rate);
     } else if (lua_type(lua, index) == LUA_TNUMBER) {
         error = script_literal_count(lua_tonumber(lua, index), &rate);
     }
@@ -251,7 +212,7 @@ uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t
     uint64_t count = 0;
     int error = RP_ERR_SYNTAX;
     if (lua_type(lua, index) == LUA_TSTRING) {
-        error = rp_quantity_count(text_view(lua, index), &count);
+        error = rp_quantity_count(script_view(lua, index), &count);
     } else if (lua_type(lua, index) == LUA_TNUMBER) {
         error = script_literal_count(lua_tonumber(lua, index), &count);
     }
@@ -272,7 +233,7 @@ sim_chance script_take_chance(lua_State *lua, int index, const char *what)
     if (lua_type(lua, index) == LUA_TNUMBER) {
         probability = lua_tonumber(lua, index);
     } else if (lua_type(lua, index) == LUA_TSTRING &&
-               rp_quantity_share(text_view(lua, index), &probability) != 0) {
+               rp_quantity_share(script_view(lua, index), &probability) != 0) {
         probability = -1;
     }
     if (script_literal_chance(probability, &chance) != 0) {
@@ -326,7 +287,7 @@ enum rp_release script_take_release(lua_State *lua, int index, const char *what)
     struct script *script = script_of(lua);
     char note[RP_RELEASE_NOTE_BYTES] = "";
     if (lua_type(lua, index) != LUA_TSTRING ||
-        !rp_release_resolve(text_view(lua, index), &release, note)) {
+        !rp_release_resolve(script_view(lua, index), &release, note)) {
         if (note[0] != '\0') {
             luaL_error(lua, "%s: %s", what, note);
         }
@@ -345,12 +306,14 @@ struct rp_view script_take_path(lua_State *lua, int index, const char *what)
     if (lua_type(lua, index) != LUA_TSTRING) {
         luaL_error(lua, "%s: expected a path, got %s", what, luaL_typename(lua, index));
     }
-    return text_view(lua, index);
+    return script_view(lua, index);
 }
 
-void script_push_view(lua_State *lua, struct rp_view view)
+/* ---- Values for Lua -------------------------------------------------------------------------- */
+
+const char *script_push_view(lua_State *lua, struct rp_view view)
 {
-    lua_pushlstring(lua, view.length_bytes == 0 ? "" : (const char *)view.bytes, view.length_bytes);
+    return lua_pushlstring(lua, (const char *)view.bytes, view.length_bytes);
 }
 
 void script_set_view(lua_State *lua, const char *key, struct rp_view view)
@@ -359,37 +322,67 @@ void script_set_view(lua_State *lua, const char *key, struct rp_view view)
     lua_setfield(lua, -2, key);
 }
 
-/* ---- Objects --------------------------------------------------------------------------------- */
-
-/* Upvalues: the methods and the kind of object. */
-static int find_method(lua_State *lua)
+void script_set_text(lua_State *lua, const char *key, const char *text)
 {
-    lua_settop(lua, 2);
-    lua_pushvalue(lua, 2);
-    if (lua_rawget(lua, lua_upvalueindex(1)) != LUA_TNIL) {
-        return 1;
-    }
-    return script_refuse_method(lua, lua_tostring(lua, lua_upvalueindex(2)), lua_upvalueindex(1));
+    lua_pushstring(lua, text);
+    lua_setfield(lua, -2, key);
 }
 
-void *script_push_object_sized(lua_State *lua, const char *kind, const luaL_Reg *methods,
-                               size_t size_bytes)
+void script_set_integer(lua_State *lua, const char *key, uint64_t number)
 {
-    void *block = lua_newuserdatauv(lua, size_bytes == 0 ? 1 : size_bytes, 1);
-    if (luaL_newmetatable(lua, kind)) {
-        lua_newtable(lua);
-        script_set_methods(lua, kind, methods);
-        lua_pushstring(lua, kind);
-        lua_pushcclosure(lua, find_method, 2);
-        lua_setfield(lua, -2, "__index");
-        lua_pushboolean(lua, 0);
-        lua_setfield(lua, -2, "__metatable");
+    lua_pushinteger(lua, (lua_Integer)number);
+    lua_setfield(lua, -2, key);
+}
+
+void script_set_flag(lua_State *lua, const char *key, bool flag)
+{
+    lua_pushboolean(lua, flag);
+    lua_setfield(lua, -2, key);
+}
+
+void script_push_merged(lua_State *lua, int base, int changes)
+{
+    const int tables[2] = {lua_absindex(lua, base), lua_absindex(lua, changes)};
+    lua_newtable(lua);
+    const int merged = lua_gettop(lua);
+    for (size_t row = 0; row < 2; row += 1) {
+        for (lua_pushnil(lua); lua_istable(lua, tables[row]) && lua_next(lua, tables[row]) != 0;) {
+            lua_pushvalue(lua, -2);
+            lua_insert(lua, -2);
+            lua_rawset(lua, merged);
+        }
+        lua_settop(lua, merged);
     }
-    lua_setmetatable(lua, -2);
+}
+
+void *script_push_block(lua_State *lua, size_t size_bytes, lua_CFunction finalize)
+{
+    void *block = memset(lua_newuserdatauv(lua, size_bytes, 2), 0, size_bytes);
+    if (finalize != NULL) {
+        lua_createtable(lua, 0, 1);
+        lua_pushcfunction(lua, finalize);
+        lua_setfield(lua, -2, "__gc");
+        lua_setmetatable(lua, -2);
+    }
     return block;
 }
 
-void script_push_object(lua_State *lua, const char *kind, const luaL_Reg *methods)
+static int collect_buffer(lua_State *lua)
 {
-    (void)script_push_object_sized(lua, kind, methods, 0);
+    rp_buffer_clear(lua_touserdata(lua, 1));
+    return 0;
+}
+
+struct rp_buffer *script_push_buffer(lua_State *lua, size_t max_bytes)
+{
+    struct rp_buffer *buffer = script_push_block(lua, sizeof *buffer, collect_buffer);
+    rp_buffer_init(buffer, sim_libc_alloc(), max_bytes);
+    return buffer;
+}
+
+void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer)
+{
+    script_push_view(lua, rp_buffer_view(buffer));
+    rp_buffer_clear(buffer); /* the bytes need not wait for the collector */
+    lua_replace(lua, -2);
 }

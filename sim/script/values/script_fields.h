@@ -5,17 +5,10 @@
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_SCRIPT_FIELDS_H
 #define REPLISIM_SIM_SCRIPT_VALUES_SCRIPT_FIELDS_H
 
+#include "protocol/base/buffer.h"
 #include "protocol/base/nearest.h"
 #include "sim/script/sandbox/script_state.h"
 #include "sim/script/values/script_literal.h"
-
-/* The receiver of `call` is what the call belongs to, which its first letters name ("c:", "net:",
- * "rng:"); else it was written with a dot, or stolen. */
-void script_check_self(lua_State *lua, const char *call);
-/* Raised when a condition is being evaluated: those may not change the world, nor sleep. Both check
- * the receiver as well. */
-void script_check_change(lua_State *lua, const char *call);
-void script_check_sleep(lua_State *lua, const char *call);
 
 /* Returns the length of the list at `index`. Raises an error that shows `example` if it is not a plain list. */
 size_t script_take_list(lua_State *lua, int index, const char *what, const char *example);
@@ -23,15 +16,16 @@ size_t script_take_list(lua_State *lua, int index, const char *what, const char 
 void script_check_keys(lua_State *lua, int index, const char *what, const char *const *keys);
 /* Pushes table[key] (nil when `table` is no table) and says whether it is there. */
 bool script_get(lua_State *lua, int table, const char *key);
+/* Works like script_get, but replaces a function by its result for the parameters at `params`. */
+bool script_get_computed(lua_State *lua, int table, const char *key, int params);
 
 /* As a single one, or drawn from a range of them: at this use. */
 uint64_t script_draw_duration(lua_State *lua, int index, const char *what);
-uint64_t script_draw_count(lua_State *lua, int index, const char *what);
 struct sim_range script_take_duration_range(lua_State *lua, int index, const char *what);
-struct sim_range script_take_size_range(lua_State *lua, int index, const char *what);
+/* A duration or a range of them that is not always zero. */
+struct sim_range script_take_interval(lua_State *lua, int index, const char *what);
 /* Of a file that a node makes: with a bound, since its bytes are really hashed. */
 struct sim_range script_take_body_range(lua_State *lua, int index, const char *what);
-struct sim_range script_take_count_range(lua_State *lua, int index, const char *what);
 uint64_t script_take_rate(lua_State *lua, int index, const char *what);
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max);
 sim_chance script_take_chance(lua_State *lua, int index, const char *what);
@@ -42,23 +36,48 @@ const char *script_take_text(lua_State *lua, int index, const char *what);
 const char *script_take_name(lua_State *lua, int index, const char *what);
 /* A path: any bytes, NUL included. Borrowed from the stack. */
 struct rp_view script_take_path(lua_State *lua, int index, const char *what);
-void script_push_view(lua_State *lua, struct rp_view view);
-/* view as field `key` of the table on top. */
-void script_set_view(lua_State *lua, const char *key, struct rp_view view);
 /* From a range too; negative ends as well. */
 int64_t script_draw_signed_duration(lua_State *lua, int index, const char *what);
 uint64_t script_draw_size(lua_State *lua, int index, const char *what);
 /* As script_take_count, but also from a range. */
-uint64_t script_draw_count_to(lua_State *lua, int index, const char *what, uint64_t max);
+uint64_t script_draw_count(lua_State *lua, int index, const char *what, uint64_t max);
+/* Draws from a range that was read at `index`, and reports the value to the recorder. */
+uint64_t script_draw(lua_State *lua, int index, struct sim_range range, bool is_duration);
 /* A release by name. */
 enum rp_release script_take_release(lua_State *lua, int index, const char *what);
 
-/* An object with methods; an unknown name is an error that says so. With the userdata's block of
- * `size_bytes` returned, or none. */
-void *script_push_object_sized(lua_State *lua, const char *kind, const luaL_Reg *methods,
-                               size_t size_bytes);
-void script_push_object(lua_State *lua, const char *kind, const luaL_Reg *methods);
-void script_push_rng(lua_State *lua);
+/* ---- Values for Lua ---------------------------------------------------------------------------- */
+
+/* Pushes a string and returns Lua's NUL-terminated copy. */
+const char *script_push_view(lua_State *lua, struct rp_view view);
+/* These functions set a field of the table on top of the stack. */
+void script_set_view(lua_State *lua, const char *key, struct rp_view view);
+void script_set_text(lua_State *lua, const char *key, const char *text);
+void script_set_integer(lua_State *lua, const char *key, uint64_t number);
+void script_set_flag(lua_State *lua, const char *key, bool flag);
+/* Pushes a new table with the fields of `base`, overridden by those of `changes`. Ignores what is not a table. */
+void script_push_merged(lua_State *lua, int base, int changes);
+/* Pushes a zeroed userdata with two user values. `finalize` is its __gc, and may be NULL. */
+void *script_push_block(lua_State *lua, size_t size_bytes, lua_CFunction finalize);
+/* Pushes an empty buffer that Lua's collector frees, so that an error cannot leak it. */
+struct rp_buffer *script_push_buffer(lua_State *lua, size_t max_bytes);
+/* Replaces the buffer on top of the stack by a string of its bytes. */
+void script_finish_buffer(lua_State *lua, struct rp_buffer *buffer);
+
+/* ---- Configuration keys (script_config.c) ------------------------------------------------------ */
+
+/* Sets the keys of the table at `index` in `config`, in their order. */
+void script_take_config(lua_State *lua, int index, const char *what, struct rp_config *config);
+/* Returns the cluster's configuration with the keys of the table on top applied. It is valid until the next call. */
+const struct rp_config *script_take_scratch_config(lua_State *lua, const char *what);
+/* Stores a setting that begins with SCRIPT_SET_CONFIG for all clusters. Returns false for any other setting. */
+bool script_keep_command_config(lua_State *lua, const char *set);
+/* Pushes the table of the stored keys. Pushes nil and returns false if there are none. */
+bool script_push_command_config(lua_State *lua);
+/* Applies the stored keys to `config`. */
+void script_take_command_config(lua_State *lua, struct rp_config *config);
+/* Returns a configuration key without its optional prefix "cluster.". */
+struct rp_view script_plain_config_key(struct rp_view key);
 
 /* ---- Misspelt words (script_nearest.c) --------------------------------------------------------- */
 
@@ -71,7 +90,5 @@ size_t script_take_word(lua_State *lua, int index, const char *what, const char 
 /* Raises "WHAT: 'WORD' is unknown", with the nearest word and the whole list. */
 int script_refuse_word(lua_State *lua, const char *what, const char *word,
                        const char *const *words);
-/* Raises the error for the key at 2, which the table at `methods` lacks. */
-int script_refuse_method(lua_State *lua, const char *object, int methods);
 
 #endif

@@ -1,5 +1,8 @@
 #include "sim/script/values/script_literal.h"
 
+#include <stdio.h>
+#include <stdlib.h>
+
 #include "protocol/base/error.h"
 #include "protocol/base/quantity.h"
 
@@ -143,4 +146,14 @@ int script_literal_chance(double probability, sim_chance *chance_out)
     /* Scaling by a power of two is exact; the half rounds what lies between two steps. */
     *chance_out = (sim_chance)(probability * (double)SIM_CHANCE_ALWAYS + 0.5);
     return 0;
+}
+
+void script_literal_put_number(struct sim_builder *text, double number)
+{
+    char digits[40];
+    int digit_count = 15;
+    do {
+        (void)snprintf(digits, sizeof digits, "%.*g", digit_count++, number);
+    } while (digit_count <= 17 && strtod(digits, NULL) != number);
+    sim_builder_text(text, digits);
 }

@@ -8,6 +8,7 @@
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_SCRIPT_LITERAL_H
 #define REPLISIM_SIM_SCRIPT_VALUES_SCRIPT_LITERAL_H
 
+#include "sim/base/builder.h"
 #include "sim/engine/rng.h"
 
 /* The longest duration: 100 years, so that sums of a few never overflow. */
@@ -33,5 +34,8 @@ RP_MUST_USE int script_literal_range(struct rp_view text, enum script_range_kind
 RP_MUST_USE int script_literal_signed_range(struct rp_view text, int64_t *low_ns_out,
                                             int64_t *high_ns_out);
 RP_MUST_USE int script_literal_chance(double probability, sim_chance *chance_out);
+
+/* Appends the shortest text that reads back as the same finite number. */
+void script_literal_put_number(struct sim_builder *text, double number);
 
 #endif

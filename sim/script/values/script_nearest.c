@@ -1,6 +1,5 @@
 /* What a misspelt word was probably meant to be. */
 #include "sim/script/values/kubernetes_hints.h"
-#include "sim/script/script_call_kinds.h"
 #include "sim/script/values/script_fields.h"
 
 const char *script_nearest_text(lua_State *lua, const struct rp_nearest *nearest)
@@ -62,33 +61,4 @@ size_t script_take_word(lua_State *lua, int index, const char *what, const char 
     }
     (void)script_refuse_word(lua, what, word, words);
     return 0; /* not reached: the error was raised */
-}
-
-/* " (...)": what Kubernetes calls so, or the same call of another object; else the nearest word. */
-static const char *called_text(lua_State *lua, const struct rp_nearest *nearest)
-{
-    const char *hint = script_kubernetes_call_hint(nearest->word);
-    if (hint != NULL) {
-        return lua_pushfstring(lua, " (%s)", hint);
-    }
-    const char *object = script_call_object(nearest->word);
-    return object == NULL ? script_nearest_text(lua, nearest)
-                          : lua_pushfstring(lua, " (here it is %s:%s)", object, nearest->word);
-}
-
-int script_refuse_method(lua_State *lua, const char *object, int methods)
-{
-    struct rp_nearest nearest;
-    const char *name = script_tostring(lua, 2, NULL);
-    methods = lua_absindex(lua, methods);
-    rp_nearest_init(&nearest, name);
-    lua_pushnil(lua);
-    while (lua_next(lua, methods) != 0) { /* in any order: the nearest is one */
-        lua_pop(lua, 1);
-        if (lua_type(lua, -1) == LUA_TSTRING) {
-            rp_nearest_try(&nearest, lua_tostring(lua, -1));
-        }
-    }
-    return luaL_error(lua, "%s.%s: there is no such call or field%s", object, name,
-                      called_text(lua, &nearest));
 }

@@ -4,7 +4,7 @@
 #include "protocol/release.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/text.h"
-#include "sim/script/script_call_kinds.h"
+#include "sim/script/api.h"
 #include "sim/script/values/script_literal.h"
 
 static struct rp_view text_argument(lua_State *lua)

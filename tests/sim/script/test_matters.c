@@ -9,8 +9,8 @@
 
 #include "fault/catalog.h"
 #include "sim/result/result.h"
+#include "sim/script/api.h"
 #include "sim/script/script.h"
-#include "sim/script/scheduler/script_story.h"
 #include "tests/lib/test.h"
 
 #define STORY   REPLISIM_SOURCE_DIR "/tests/sim/stories/matters.lua"
@@ -116,14 +116,13 @@ TEST(every_registered_call_has_a_row)
 {
     struct rows rows;
     read_rows(&rows);
-    const struct script_method_table *table = script_method_tables;
-    for (; table->object != NULL; table += 1) {
-        for (const luaL_Reg *method = table->methods; method->name != NULL; method += 1) {
-            char name[80];
-            (void)snprintf(name, sizeof name, "%s:%s", table->object, method->name);
-            bool is_by_key = strcmp(name, "n:disk") == 0; /* a row for each key */
-            ck_assert_msg(is_by_key || has_row(&rows, name), "%s has no row", name);
-        }
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        char name[80];
+        (void)snprintf(name, sizeof name, "%s:%s", script_call_variable(call),
+                       script_call_method(call));
+        bool is_by_key = strcmp(name, "n:disk") == 0; /* a row for each key */
+        ck_assert_msg(is_by_key || has_row(&rows, name), "%s has no row", name);
     }
     free(rows.text);
 }

@@ -2,8 +2,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/buffer.h"
-#include "sim/script/sandbox/script_state.h"
-#include "sim/script/attacker/script_message.h"
+#include "sim/script/values/script_fields.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
@@ -17,13 +16,12 @@
 /* Runs a chunk; its error, or its first result as text, or "" are in `text_out`. */
 static bool run_chunk(const char *chunk, uint64_t seed, char text_out[SCRIPT_TEXT_MAX])
 {
-    struct script *script = NULL;
-    ck_assert_int_eq(script_new("folder/case.lua", seed, NULL, &script), 0);
+    struct script *script = script_new("folder/case.lua", seed, NULL);
     ck_assert_int_eq(luaL_loadbufferx(script->lua, chunk, strlen(chunk), "@case.lua", "t"), LUA_OK);
     const uint64_t used_bytes = SCRIPT_MEMORY_BYTES_MAX / ALL_PARTS * USED_PARTS;
     script->memory.used_bytes += used_bytes;
     script->work = SCRIPT_INSTRUCTIONS_MAX / ALL_PARTS * USED_PARTS;
-    bool is_ok = script_call(script, 0, 1);
+    bool is_ok = script_pcall(script, 0, 1);
     script->memory.used_bytes -= used_bytes;
     const char *text = is_ok ? lua_tostring(script->lua, -1) : script->error;
     (void)snprintf(text_out, SCRIPT_TEXT_MAX, "%s", text == NULL ? "" : text);
@@ -212,10 +210,10 @@ TEST(random_numbers_come_from_the_seed)
 /* scenario-api, ids: numbers within ids count as numbers. */
 TEST(ids_are_ordered_by_number)
 {
-    ck_assert_int_lt(script_compare_ids("reader-2", "reader-10"), 0);
-    ck_assert_int_lt(script_compare_ids("reader-10", "writer-1"), 0);
-    ck_assert_int_eq(script_compare_ids("reader-2", "reader-2"), 0);
-    ck_assert_int_gt(script_compare_ids("reader-3", "reader-2"), 0);
+    ck_assert_int_lt(script_compare_ids(rp_view_text("reader-2"), rp_view_text("reader-10")), 0);
+    ck_assert_int_lt(script_compare_ids(rp_view_text("reader-10"), rp_view_text("writer-1")), 0);
+    ck_assert_int_eq(script_compare_ids(rp_view_text("reader-2"), rp_view_text("reader-2")), 0);
+    ck_assert_int_gt(script_compare_ids(rp_view_text("reader-3"), rp_view_text("reader-2")), 0);
 }
 
 /* ---- Buffers --------------------------------------------------------------------------------- */
@@ -237,13 +235,12 @@ static int fill_and_finish(lua_State *lua)
  * stays. */
 TEST(buffer_outlives_no_error)
 {
-    struct script *script = NULL;
     struct test_alloc memory;
     test_alloc_init(&memory);
-    ck_assert_int_eq(script_new("folder/case.lua", 1, NULL, &script), 0);
+    struct script *script = script_new("folder/case.lua", 1, NULL);
     lua_pushcfunction(script->lua, fill_and_finish);
     lua_pushlightuserdata(script->lua, &memory);
-    ck_assert(!script_call(script, 1, 1));
+    ck_assert(!script_pcall(script, 1, 1));
     script->memory.used_bytes -= SCRIPT_MEMORY_BYTES_MAX;
     script_free(script);
     ck_assert_uint_eq(memory.live_count, 0);

@@ -4,9 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/script/api.h"
 #include "sim/script/script.h"
-#include "sim/script/script_call_kinds.h"
-#include "sim/script/scheduler/script_story.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/shrink_lua.h"
 
@@ -30,15 +29,13 @@ static void run(const char *text, FILE *record, struct script_outcome *outcome)
 /* A call without a row would be dropped from every small scenario without a word. */
 TEST(every_call_is_known)
 {
-    for (const struct script_method_table *table = script_method_tables; table->object != NULL;
-         table += 1) {
-        for (const luaL_Reg *method = table->methods; method->name != NULL; method += 1) {
-            ck_assert_msg(script_call_of(table->object, method->name) != SCRIPT_CALL_UNKNOWN,
-                          "%s:%s is not in sim/script/script_call_kinds.c", table->object,
-                          method->name);
-        }
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        const char *method = script_call_method(call);
+        ck_assert_msg(script_call_named(method, strlen(method)) != SCRIPT_CALL_UNKNOWN,
+                      "%s has no kind", call->name);
     }
-    ck_assert_int_eq(script_call_of("c", "nonsense"), SCRIPT_CALL_UNKNOWN);
+    ck_assert_int_eq(script_call_named("nonsense", 8), SCRIPT_CALL_UNKNOWN);
     ck_assert_int_eq(script_call_named("flush", 5), SCRIPT_CALL_WORK);
     ck_assert_int_eq(script_call_named("stop", 4), SCRIPT_CALL_FAULT);
 }
@@ -79,15 +76,13 @@ static bool is_recorded(const char *record, const char *object, const char *meth
 
 static void check_recorded(const char *story)
 {
-    for (const struct script_method_table *table = script_method_tables; table->object != NULL;
-         table += 1) {
-        for (const luaL_Reg *method = table->methods; method->name != NULL; method += 1) {
-            enum script_call call = script_call_of(table->object, method->name);
-            bool is_acting =
-                call == SCRIPT_CALL_FAULT || call == SCRIPT_CALL_WORK || call == SCRIPT_CALL_WAIT;
-            ck_assert_msg(!is_acting || is_recorded(story, table->object, method->name),
-                          "%s:%s was not recorded", table->object, method->name);
-        }
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        bool is_acting = call->kind == SCRIPT_CALL_FAULT || call->kind == SCRIPT_CALL_WORK ||
+                         call->kind == SCRIPT_CALL_WAIT;
+        ck_assert_msg(!is_acting ||
+                          is_recorded(story, script_call_variable(call), script_call_method(call)),
+                      "%s was not recorded", call->name);
     }
 }
 

@@ -1,0 +1,236 @@
+#include "sim/script/api.h"
+
+#include "sim/script/attacker/script_attacker.h"
+#include "sim/script/calls/calls.h"
+#include "sim/script/declare/script_declare.h"
+#include "sim/script/kubernetes/calls.h"
+#include "sim/script/record/script_record.h"
+#include "sim/script/values/kubernetes_hints.h"
+
+/* The reference lists the calls of each object in this order. */
+static const struct script_call *const tables[] = {
+    script_time_calls,
+    script_condition_calls,
+    script_check_calls,
+    script_cluster_calls,
+    script_node_calls,
+    script_flush_calls,
+    script_propose_calls,
+    script_compact_calls,
+    script_reconcile_calls,
+    script_consensus_calls,
+    script_further_cluster_calls,
+    script_disk_calls,
+    script_hostile_calls,
+    script_nemesis_calls,
+    script_net_calls,
+    script_rng_calls,
+    script_attacker_calls,
+    script_rule_calls,
+    script_flood_calls,
+    script_controller_calls,
+    script_pod_calls,
+    script_machine_calls,
+};
+
+const struct script_call *script_call_at(size_t index)
+{
+    for (size_t table = 0; table < sizeof tables / sizeof tables[0]; table += 1) {
+        for (const struct script_call *call = tables[table]; call->name != NULL; call += 1) {
+            if (index-- == 0) {
+                return call;
+            }
+        }
+    }
+    return NULL;
+}
+
+static enum script_object object_of(const struct script_call *call)
+{
+    const struct rp_view prefix = rp_view_make(call->name, strcspn(call->name, ":"));
+    enum script_object object = 0;
+    while (!rp_view_equal(prefix, rp_view_text(script_objects[object].prefix))) {
+        object += 1;
+        RP_ASSERT(object < SCRIPT_OBJECT_COUNT);
+    }
+    return object;
+}
+
+const char *script_call_variable(const struct script_call *call)
+{
+    return script_objects[object_of(call)].variable;
+}
+
+enum script_call_kind script_call_named(const char *method, size_t length)
+{
+    enum script_call_kind first = SCRIPT_CALL_UNKNOWN;
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        if (call->kind < first &&
+            rp_view_equal(rp_view_text(script_call_method(call)), rp_view_make(method, length))) {
+            first = call->kind;
+        }
+    }
+    return first;
+}
+
+/* ---- Methods ----------------------------------------------------------------------------------- */
+
+/* Every method is a closure of this function. It applies the guard, and then runs the call in the same stack frame. */
+static int dispatch(lua_State *lua)
+{
+    const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
+    /* The calls of attackers report a wrong receiver in Lua's own words. */
+    if (binding->guard != SCRIPT_UNGUARDED && binding->object != SCRIPT_OBJECT_ATTACKER) {
+        script_check_receiver(lua);
+    }
+    if (binding->guard == SCRIPT_CHANGES) {
+        script_check_change(lua);
+    } else if (binding->guard == SCRIPT_SLEEPS) {
+        script_check_sleep(lua);
+    }
+    return binding->function(lua);
+}
+
+/* Suggests the counterpart of a kubectl verb, or the same call of another object, or the nearest method name. */
+static const char *suggest_method(lua_State *lua, const char *name, int methods)
+{
+    const char *hint = script_kubernetes_call_hint(name);
+    if (hint != NULL) {
+        return lua_pushfstring(lua, " (%s)", hint);
+    }
+    enum script_object first = SCRIPT_OBJECT_COUNT;
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        if (strcmp(script_call_method(call), name) == 0 && object_of(call) < first) {
+            first = object_of(call);
+        }
+    }
+    if (first != SCRIPT_OBJECT_COUNT) {
+        return lua_pushfstring(lua, " (here it is %s:%s)", script_objects[first].variable, name);
+    }
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, name);
+    for (lua_pushnil(lua); lua_next(lua, methods) != 0; lua_pop(lua, 1)) {
+        rp_nearest_try(&nearest, lua_tostring(lua, -2));
+    }
+    return script_nearest_text(lua, &nearest);
+}
+
+/* The __index of all objects. Its upvalue is the table of methods. */
+static int index_object(lua_State *lua)
+{
+    const struct script_handle *handle = lua_touserdata(lua, 1);
+    lua_pushvalue(lua, 2);
+    if (lua_rawget(lua, lua_upvalueindex(1)) != LUA_TNIL || script_push_field(lua)) {
+        return 1;
+    }
+    const bool is_pod = handle->object == SCRIPT_OBJECT_NODE && handle->subject != NULL;
+    const char *name = script_tostring(lua, 2, NULL);
+    return luaL_error(lua, "%s.%s: there is no such call or field%s",
+                      is_pod ? "n" : script_objects[handle->object].type, name,
+                      suggest_method(lua, name, lua_upvalueindex(1)));
+}
+
+static int push_name(lua_State *lua)
+{
+    const char *name = script_self_name(lua);
+    script_push_view(lua, name != NULL ? rp_view_text(name) : sim_pod_name(script_self(lua)));
+    return 1;
+}
+
+void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *binding))
+{
+    const int methods = lua_gettop(lua) + 1; /* the first of one table per object */
+    for (int object = 0; object < SCRIPT_OBJECT_COUNT; object += 1) {
+        lua_newtable(lua);
+        (void)luaL_newmetatable(lua, script_objects[object].type);
+        lua_pushvalue(lua, -2);
+        lua_pushcclosure(lua, index_object, 1);
+        lua_setfield(lua, -2, "__index");
+        script_set_flag(lua, "__metatable", false);
+        if (object == SCRIPT_OBJECT_NODE || object == SCRIPT_OBJECT_CONTROLLER ||
+            object == SCRIPT_OBJECT_MACHINE) {
+            lua_pushcfunction(lua, push_name);
+            lua_setfield(lua, -2, "__tostring");
+        }
+        lua_pop(lua, 1);
+    }
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        struct script_binding *binding = lua_newuserdatauv(lua, sizeof *binding, 0);
+        *binding = (struct script_binding){call, object_of(call), call->function, call->guard};
+        if (rebind != NULL) {
+            rebind(binding);
+        }
+        lua_pushcclosure(lua, dispatch, 1);
+        script_record_wrap(lua, call);
+        lua_setfield(lua, methods + (int)binding->object, script_call_method(call));
+    }
+    lua_settop(lua, methods - 1);
+}
+
+int script_open_api(lua_State *lua)
+{
+    script_bind_api(lua, NULL);
+    return 0;
+}
+
+/* ---- The reference ----------------------------------------------------------------------------- */
+
+static const char *annotation_of(enum script_type type)
+{
+#define ANNOTATION(name, annotation) annotation,
+    static const char *const annotations[] = {SCRIPT_TYPE_TABLE(ANNOTATION)};
+    return annotations[type];
+}
+
+static json_t *options_json(const struct script_option *option, unsigned variant)
+{
+    json_t *options = json_array();
+    for (; option != NULL && option->key != NULL; option += 1) {
+        if (!script_option_applies(option, variant)) {
+            continue;
+        }
+        json_t *words = json_array();
+        for (size_t row = 0; option->words != NULL && option->words[row] != NULL; row += 1) {
+            json_array_append_new(words, json_string(option->words[row]));
+        }
+        const bool is_implied = option->words != NULL || option->options != NULL;
+        const char *type = option->annotation != NULL ? option->annotation
+                           : is_implied               ? NULL
+                                                      : annotation_of(option->type);
+        json_array_append_new(
+            options, json_pack("{ss ss* ss* so so sb sb sb}", "key", option->key, "type", type,
+                               "summary", option->summary, "words", words, "options",
+                               options_json(option->options, SCRIPT_OWN_CLUSTER), "required",
+                               option->is_required || option->if_missing != NULL, "may_be_false",
+                               option->may_be_false, "may_be_function", option->may_be_function));
+    }
+    return options;
+}
+
+json_t *script_api_json(void)
+{
+    json_t *calls = json_array();
+    const struct script_call *call = NULL;
+    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
+        json_t *parameters = json_array();
+        for (size_t row = 0; row < SCRIPT_PARAMETER_MAX && call->parameters[row].name != NULL;
+             row += 1) {
+            json_array_append_new(parameters,
+                                  json_pack("{ss ss}", "name", call->parameters[row].name, "type",
+                                            annotation_of(call->parameters[row].type)));
+        }
+        json_array_append_new(
+            calls,
+            json_pack("{ss ss ss ss so so sb sb ss* sb}", "object", script_call_variable(call),
+                      "method", script_call_method(call), "kind", script_call_text(call->kind),
+                      "summary", call->summary, "parameters", parameters, "options",
+                      options_json(call->options, call->variant), "needs_options",
+                      call->needs_options, "accepts_false", call->accepts_false, "result",
+                      call->result, "works_in_drills", call->works_in_drills));
+    }
+    return json_pack("{so so}", "calls", calls, "scenario",
+                     options_json(script_scenario_options, 0));
+}

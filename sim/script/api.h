@@ -1,0 +1,25 @@
+/* All calls of the scenario API (values/call.h). */
+#ifndef REPLISIM_SIM_SCRIPT_API_H
+#define REPLISIM_SIM_SCRIPT_API_H
+
+#include <jansson.h>
+
+#include "sim/script/values/call.h"
+
+/* Returns the call with this number, or NULL past the last one. */
+const struct script_call *script_call_at(size_t index);
+/* Returns how scenarios write the object of a call, such as "n" or "c.net". */
+const char *script_call_variable(const struct script_call *call);
+/* Returns the first kind, in the order of the enum, among the calls of all objects that have this method name. */
+enum script_call_kind script_call_named(const char *method, size_t length);
+
+/* Returns the calls and the keys of a scenario's table as a new document, which `replisim list calls` renders. */
+json_t *script_api_json(void);
+
+/* Creates the metatables of all objects. Call it as a Lua function. */
+int script_open_api(struct lua_State *lua);
+/* Does the same, and lets `rebind` change how each call is implemented. */
+struct script_binding;
+void script_bind_api(struct lua_State *lua, void (*rebind)(struct script_binding *binding));
+
+#endif

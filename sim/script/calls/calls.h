@@ -1,0 +1,50 @@
+/* The tables of calls in this folder, and what other files need of their implementations. */
+#ifndef REPLISIM_SIM_SCRIPT_CALLS_CALLS_H
+#define REPLISIM_SIM_SCRIPT_CALLS_CALLS_H
+
+#include "fault/disk.h"
+#include "fault/hostile.h"
+#include "sim/script/scheduler/script_story.h"
+
+extern const struct script_call script_check_calls[], script_cluster_calls[],
+    script_compact_calls[], script_consensus_calls[], script_disk_calls[], script_flush_calls[],
+    script_further_cluster_calls[], script_hostile_calls[], script_nemesis_calls[],
+    script_net_calls[], script_node_calls[], script_propose_calls[], script_reconcile_calls[],
+    script_rng_calls[];
+
+/* The options of n:disk, n:clock and n:hostile are read into these structs, in simulations and in drills. */
+struct script_disk_options {
+    bool is_any; /* An empty table ends all faults. */
+    struct script_disk_change {
+        bool is_given, is_set; /* The fault begins if is_set, and ends otherwise. */
+        uint64_t value;
+    } changes[FAULT_DISK_COUNT];
+};
+struct script_clock_options {
+    bool has_skew, has_jump, has_drift;
+    int64_t skew_ns, jump_ns, drift_ppm;
+};
+struct script_hostile_options {
+    struct fault_hostile_spec spec;
+    rp_time_ns duration_ns; /* 0 means until the scenario ends. */
+};
+
+#define SCRIPT_GRACE_NS (30 * RP_NS_PER_S) /* the default of the option `grace` */
+
+/* A call that follows a flush polls until the path is registered, for at most a minute. Returns true while it should
+ * sleep for SCRIPT_REGISTERED_POLL_NS. `since` is 0 at first, and is passed on as the context of that sleep. */
+#define SCRIPT_REGISTERED_POLL_NS (5 * RP_NS_PER_MS)
+bool script_awaits_registration(struct sim_world *world, struct rp_view path, lua_KContext *since);
+/* Sleeps briefly and continues in `again`, so that load survives restarts. `since` is as above. If the `run` function
+ * itself waits for five minutes, `liveness` is violated with `reason` as its message. */
+int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
+                            lua_KFunction again);
+/* Raises an error if the node is a reader whose files the leader would not register. */
+void script_check_writes(lua_State *lua, struct sim_pod *pod);
+/* Returns the receiver's pod, or raises an error if a pod with another name has replaced it. */
+struct sim_pod *script_present_self(lua_State *lua);
+/* Pushes the bytes of the command that the table at `fields` describes. Missing fields get the values that `pod`
+ * would use. Errors begin with `call`. */
+void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call);
+
+#endif

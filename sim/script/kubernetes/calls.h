@@ -1,0 +1,36 @@
+/* The scenario calls about controllers, pods and machines, which sim/kubernetes simulates. */
+#ifndef REPLISIM_SIM_SCRIPT_KUBERNETES_CALLS_H
+#define REPLISIM_SIM_SCRIPT_KUBERNETES_CALLS_H
+
+#include "sim/kubernetes/kubernetes.h"
+#include "sim/script/scheduler/script_story.h"
+
+extern const struct script_call script_controller_calls[], script_machine_calls[],
+    script_pod_calls[];
+
+/* The default timeout of a rollout or a drain. */
+#define SCRIPT_KUBERNETES_TIMEOUT_NS (600 * RP_NS_PER_S)
+/* A call that makes the control plane work is charged this many Lua instructions. */
+#define SCRIPT_KUBERNETES_WORK 20000
+
+/* Receives the options of calls that change a controller, or that wait. */
+struct script_kubernetes_options {
+    struct sim_controller_spec spec; /* points to memory on the Lua stack */
+    bool is_awaited;
+    rp_time_ns timeout_ns;
+    bool changes_template;
+};
+
+/* The variants of script_controller_options. */
+enum { SCRIPT_STATEFULSET = 1, SCRIPT_DEPLOYMENT = 2, SCRIPT_CREATES = 4, SCRIPT_WAITS = 8 };
+#define SCRIPT_WAITING_PASS (-1) /* `wait` and `timeout` are read before the keys are checked. */
+extern const struct script_option script_controller_options[], script_waiting_options[];
+
+/* Checks and reads the fields of a controller, for the kind of controller that `options->spec` has. */
+void script_read_controller(lua_State *lua, struct script_kubernetes_options *options);
+/* Reads `wait` and `timeout`. */
+void script_read_waiting(lua_State *lua, struct script_kubernetes_options *options);
+/* Returns the machine of a node's pod, or raises an error if there is no pod or it is not scheduled. */
+struct sim_machine *script_take_machine_of(lua_State *lua, struct sim_pod *node);
+
+#endif

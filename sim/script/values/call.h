@@ -1,0 +1,152 @@
+/* The declaration of a scenario call and its options. Everything else that knows of calls is derived from these rows:
+ * the methods of objects, the recorder, drills, suggestions for misspelt names, the API fuzzer, docs/calls.md and the
+ * definitions for editors. This header needs no Lua, so that the users of sim/script/api.h need none. */
+#ifndef REPLISIM_SIM_SCRIPT_VALUES_CALL_H
+#define REPLISIM_SIM_SCRIPT_VALUES_CALL_H
+
+#include "protocol/base/types.h"
+
+struct lua_State;
+struct script_value;
+
+/* X(name, annotation): the types of parameters and options, with their names for the Lua language server. Types up to
+ * CHANCE are stored as integers. A DURATION, SIZE or DRAWN_COUNT may be a range, from which one value is drawn. */
+#define SCRIPT_TYPE_TABLE(X)                                                                       \
+    X(FLAG, "boolean")                                                                             \
+    X(WORD, "string")   /* is stored as its index in `words` */                                    \
+    X(EITHER, "string") /* a WORD out of two; errors say "is neither ... nor" */                   \
+    X(CHOICE, "string") /* one of two words, stored as whether it is the first */                  \
+    X(RELEASE, "string")                                                                           \
+    X(COUNT, "replisim.Count")                                                                     \
+    X(DRAWN_COUNT, "replisim.Count")                                                               \
+    X(DURATION, "replisim.Duration")                                                               \
+    X(SIGNED_DURATION, "replisim.Duration")                                                        \
+    X(SIZE, "replisim.Size")                                                                       \
+    X(RATE, "replisim.Rate")                                                                       \
+    X(CHANCE, "replisim.Probability")                                                              \
+    X(DURATION_RANGE, "replisim.Duration")                                                         \
+    X(INTERVAL, "replisim.Duration") /* a DURATION_RANGE that is not always zero */                \
+    X(FILE_SIZE, "replisim.Size")    /* is stored as a range */                                    \
+    X(TEXT, "string")                                                                              \
+    X(NAME, "string")                                                                              \
+    X(PATH, "string") /* is stored as a view */                                                    \
+    X(CONFIG, "replisim.Config")                                                                   \
+    X(NODE, "replisim.NodeOrId")                                                                   \
+    X(TABLE, "table")          /* has `options` of its own */                                      \
+    X(NODES, "replisim.Nodes") /* This type and the following ones need a `read` function. */      \
+    X(NUMBER, "number")                                                                            \
+    X(FUNCTION, "function")                                                                        \
+    X(LIST, "any[]")                                                                               \
+    X(MESSAGE_TYPE, "string")                                                                      \
+    X(MESSAGE, "table|string")                                                                     \
+    X(COMMAND, "table")                                                                            \
+    X(CAPTURE, "replisim.Capture")                                                                 \
+    X(ANY, "any")
+
+#define SCRIPT_TYPE_ENUM(name, annotation) SCRIPT_##name,
+enum script_type { SCRIPT_TYPE_TABLE(SCRIPT_TYPE_ENUM) };
+
+/* The place of a member in the struct that receives the options. */
+struct script_member {
+    size_t offset, size_bytes;
+};
+/* NOLINTBEGIN(bugprone-macro-parentheses) */
+#define SCRIPT_MEMBER(type, member)                                                                \
+    {                                                                                              \
+        offsetof(type, member), sizeof(((type *)0)->member)                                        \
+    }
+/* NOLINTEND(bugprone-macro-parentheses) */
+/* The target is a single variable, not a struct. */
+#define SCRIPT_WHOLE(type)                                                                         \
+    {                                                                                              \
+        0, sizeof(type)                                                                            \
+    }
+#define SCRIPT_WORDS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+/* Selects how errors name an option: "n:stop: grace", "n:stop" or "grace". */
+enum script_label { SCRIPT_LABEL_BOTH, SCRIPT_LABEL_TABLE, SCRIPT_LABEL_KEY };
+
+/* One key of a table. Errors list the keys in the order of their rows. A zeroed row ends an array of rows. */
+struct script_option {
+    const char *key;
+    enum script_type type;
+    struct script_member to;                        /* receives the value */
+    struct script_member given;                     /* a bool that is set if the key is present */
+    void (*read)(const struct script_value *value); /* replaces the reader of the type */
+    bool is_manual;                                 /* The function of the call reads the key. */
+    /* Rows are read by ascending pass, and in their order within a pass. Ranges draw random numbers, so a change of
+     * that order changes the runs of existing scenarios. */
+    int pass;
+    unsigned variant; /* The row applies only to tables that have all of these bits. */
+    const char *const *words;
+    const struct script_option *options;
+    uint64_t min, max;      /* `min` defaults to 1; a `max` of zero is no limit. */
+    const char *if_smaller; /* enforces `min`; follows the name of the option in the error */
+    const char *if_missing; /* makes the key required, with this error */
+    bool is_required;       /* A missing key is read as nil, which its type refuses. */
+    bool may_be_function;   /* A function of the scenario's parameters may compute the value. */
+    bool may_be_false;      /* `read` accepts false too. */
+    enum script_label label;
+    const char *annotation; /* replaces that of the type */
+    const char *summary;
+};
+
+/* The kind tells the recorder and the shrinker what a call does. */
+enum script_call_kind {
+    SCRIPT_CALL_FAULT,  /* begins or ends a fault */
+    SCRIPT_CALL_WORK,   /* does what users and operators do */
+    SCRIPT_CALL_WAIT,   /* waits for the cluster */
+    SCRIPT_CALL_TIME,   /* orders the steps of the scenario */
+    SCRIPT_CALL_JUDGE,  /* evaluates a function or a value of the scenario */
+    SCRIPT_CALL_LOOK,   /* changes nothing */
+    SCRIPT_CALL_RANDOM, /* injects random faults, which are recorded one by one */
+    SCRIPT_CALL_UNKNOWN
+};
+
+/* The guard is checked before the function of a call runs. Each one includes those above it. */
+enum script_guard {
+    SCRIPT_UNGUARDED, /* The function checks its receiver itself. */
+    SCRIPT_READS,     /* The receiver must be the right kind of object. */
+    SCRIPT_CHANGES,   /* A condition, such as the function of c:wait, may not make the call. */
+    SCRIPT_SLEEPS     /* The caller must be able to yield. */
+};
+
+#define SCRIPT_PARAMETER_MAX 3
+
+struct script_call {
+    const char *name; /* "n:stop": the prefix of an object (handles.h), a colon and the method */
+    int (*function)(struct lua_State *lua);
+    enum script_call_kind kind;
+    enum script_guard guard;
+    const char *summary;
+    int argument; /* tells apart calls that share a function */
+    struct script_parameter {
+        const char *name; /* ends with "?" if the argument is optional */
+        enum script_type type;
+    } parameters[SCRIPT_PARAMETER_MAX];
+    const struct script_option *options; /* the keys of a table that follows the parameters */
+    unsigned variant;                    /* selects among the rows of `options` */
+    bool needs_options;                  /* The table may not be omitted. */
+    bool accepts_false;                  /* The function accepts false in place of the table. */
+    const char *label;                   /* replaces `name` in errors about options */
+    const char *result;                  /* as an annotation for the Lua language server */
+    bool works_in_drills;
+};
+
+/* Declares one row. The summary may be followed by designated members. A zeroed row ends an array of rows. */
+#define SCRIPT_CALL(call, c_function, call_kind, call_guard, ...)                                  \
+    {                                                                                              \
+        .name = (call), .function = (c_function), .kind = SCRIPT_CALL_##call_kind,                 \
+        .guard = SCRIPT_##call_guard, .summary = __VA_ARGS__                                       \
+    }
+#define SCRIPT_PARAMETERS(...) .parameters = {__VA_ARGS__}
+
+static inline bool script_option_applies(const struct script_option *option, unsigned variant)
+{
+    return (option->variant & ~variant) == 0;
+}
+
+const char *script_call_text(enum script_call_kind kind);
+const char *script_call_method(const struct script_call *call); /* "stop" */
+
+#endif

@@ -1,0 +1,231 @@
+#include "sim/script/values/handles.h"
+
+#include "sim/kubernetes/kubernetes.h"
+#include "sim/script/values/node_names.h"
+
+#define HANDLES_KEY "script.handles" /* The registry maps each subject to its object. */
+
+const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
+    [SCRIPT_OBJECT_CLUSTER] = {"c", "c", "c"},
+    [SCRIPT_OBJECT_NODE] = {"n", "n", SCRIPT_NODE_TYPE},
+    [SCRIPT_OBJECT_NET] = {"net", "c.net", "c.net"},
+    [SCRIPT_OBJECT_RNG] = {"rng", "c.rng", "rng"},
+    [SCRIPT_OBJECT_ATTACKER] = {"a", "a", "attacker"},
+    [SCRIPT_OBJECT_CONTROLLER] = {"set", "set", "set"},
+    [SCRIPT_OBJECT_MACHINE] = {"m", "m", "m"},
+};
+
+static struct script_handle *any_handle(lua_State *lua, int index)
+{
+    return lua_type(lua, index) == LUA_TUSERDATA ? lua_touserdata(lua, index) : NULL;
+}
+
+struct script_handle *script_to_handle(lua_State *lua, int index, enum script_object object)
+{
+    struct script_handle *handle = any_handle(lua, index);
+    return handle != NULL && handle->object == object ? handle : NULL;
+}
+
+void *script_self(lua_State *lua)
+{
+    const struct script_handle *handle = any_handle(lua, 1);
+    RP_ASSERT(handle != NULL && handle->subject != NULL);
+    return handle->subject;
+}
+
+struct sim_pod *script_self_node(lua_State *lua)
+{
+    if (script_to_handle(lua, 1, SCRIPT_OBJECT_NODE) == NULL) {
+        luaL_error(lua, "a call of a node is written with a colon, as in n:up()");
+    }
+    return script_self(lua);
+}
+
+const char *script_self_name(lua_State *lua)
+{
+    if (script_to_handle(lua, 1, SCRIPT_OBJECT_CONTROLLER) != NULL) {
+        return sim_controller_name(script_self(lua));
+    }
+    return script_to_handle(lua, 1, SCRIPT_OBJECT_MACHINE) != NULL
+               ? sim_machine_name(script_self(lua))
+               : NULL;
+}
+
+struct sim_world *script_world(lua_State *lua)
+{
+    const struct script_handle *handle = any_handle(lua, 1);
+    return handle != NULL && handle->world != NULL ? handle->world : script_of(lua)->world;
+}
+
+/* ---- Objects for Lua --------------------------------------------------------------------------- */
+
+void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes)
+{
+    RP_ASSERT(size_bytes >= sizeof handle);
+    struct script_handle *object = script_push_block(lua, size_bytes, NULL);
+    *object = handle;
+    luaL_setmetatable(lua, script_objects[handle.object].type);
+    return object;
+}
+
+void script_push_unique(lua_State *lua, struct script_handle handle)
+{
+    (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, HANDLES_KEY);
+    if (lua_rawgetp(lua, -1, handle.subject) == LUA_TNIL) {
+        lua_pop(lua, 1);
+        script_push_object(lua, handle, sizeof handle);
+        lua_pushvalue(lua, -1);
+        lua_rawsetp(lua, -3, handle.subject);
+    }
+    lua_remove(lua, -2);
+}
+
+void script_push_node(lua_State *lua, struct sim_pod *pod)
+{
+    if (pod == NULL) {
+        lua_pushnil(lua);
+        return;
+    }
+    script_push_unique(lua, (struct script_handle){SCRIPT_OBJECT_NODE, sim_pod_world(pod), pod});
+}
+
+void script_push_cluster(lua_State *lua, struct sim_world *world)
+{
+    const size_t size_bytes = sizeof(struct script_handle);
+    script_push_object(lua, (struct script_handle){SCRIPT_OBJECT_CLUSTER, world, NULL}, size_bytes);
+    lua_newtable(lua);
+    lua_rotate(lua, -3, -1);
+    lua_setfield(lua, -2, "params");
+    script_set_integer(lua, "seed", script_of(lua)->seed);
+    script_push_object(lua, (struct script_handle){.object = SCRIPT_OBJECT_RNG}, size_bytes);
+    lua_setfield(lua, -2, "rng");
+    script_push_object(lua, (struct script_handle){SCRIPT_OBJECT_NET, world, NULL}, size_bytes);
+    lua_setfield(lua, -2, "net");
+    lua_setiuservalue(lua, -2, 1);
+}
+
+/* Pushes a field of a node. These fields change when the node restarts or is replaced. */
+static bool push_node_field(lua_State *lua, const struct sim_pod *pod, const char *key)
+{
+    static const struct {
+        const char *key;
+        struct rp_view (*get)(const struct sim_pod *pod);
+    } fields[] = {{"id", sim_pod_id},
+                  {"goes_by", sim_pod_goes_by},
+                  {"role", sim_pod_role},
+                  {"addr", sim_pod_address},
+                  {"zone", sim_pod_zone}};
+    for (size_t row = 0; row < sizeof fields / sizeof fields[0]; row += 1) {
+        if (strcmp(key, fields[row].key) == 0) {
+            script_push_view(lua, fields[row].get(pod));
+            return true;
+        }
+    }
+    lua_pushstring(lua, rp_release_name(sim_pod_release(pod)));
+    return strcmp(key, "release") == 0;
+}
+
+bool script_push_field(lua_State *lua)
+{
+    const struct script_handle *node = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
+    if (node != NULL && node->subject != NULL) {
+        return push_node_field(lua, node->subject, luaL_checkstring(lua, 2));
+    }
+    if (script_self_name(lua) != NULL) {
+        lua_pushstring(lua, script_self_name(lua));
+        return lua_type(lua, 2) == LUA_TSTRING && strcmp(lua_tostring(lua, 2), "name") == 0;
+    }
+    /* A cluster keeps its fields in its user value. */
+    const bool has_fields = lua_getiuservalue(lua, 1, 1) == LUA_TTABLE;
+    lua_pushvalue(lua, 2);
+    return has_fields && lua_rawget(lua, -2) != LUA_TNIL;
+}
+
+const char *script_push_label(lua_State *lua, const struct sim_pod *pod)
+{
+    return script_push_view(lua, sim_pod_label(pod));
+}
+
+/* ---- Nodes as arguments ------------------------------------------------------------------------ */
+
+/* Looks up an id in the receiver's cluster, then a label, then the name of a pod. */
+static struct sim_pod *named_node(lua_State *lua, int index, const char *what)
+{
+    struct sim_world *world = script_world(lua);
+    if (lua_type(lua, index) != LUA_TSTRING) {
+        luaL_error(lua, "%s: expected a node or its id, got %s", what, luaL_typename(lua, index));
+    }
+    struct rp_view name = script_take_path(lua, index, what);
+    struct sim_pod *pod = sim_world_named(world, name);
+    pod = pod == NULL ? sim_world_labelled(world, name) : pod;
+    pod = pod == NULL ? sim_kube_node_named(world, name) : pod;
+    if (pod == NULL) {
+        const char *id = lua_tostring(lua, index);
+        const char *problem = lua_pushfstring(lua, "%s: unknown node '%s'", what, id);
+        (void)script_refuse_node_of(lua, problem, id, world);
+    }
+    return pod;
+}
+
+static struct sim_pod *take_any_node(lua_State *lua, int index, const char *what)
+{
+    const struct script_handle *handle = script_to_handle(lua, index, SCRIPT_OBJECT_NODE);
+    return handle != NULL ? handle->subject : named_node(lua, index, what);
+}
+
+struct sim_pod *script_take_node(lua_State *lua, int index, const char *what)
+{
+    struct sim_pod *pod = take_any_node(lua, index, what);
+    bool is_cluster_call = script_to_handle(lua, 1, SCRIPT_OBJECT_CLUSTER) != NULL;
+    if (is_cluster_call && sim_pod_world(pod) != script_world(lua)) {
+        luaL_error(lua, "%s: node '%s' is of another cluster", what, script_push_label(lua, pod));
+    }
+    return pod;
+}
+
+typedef struct sim_pod *(*take_node_fn)(lua_State *lua, int index, const char *what);
+
+static struct sim_pod **take_nodes(lua_State *lua, int index, const char *what, size_t *count_out,
+                                   take_node_fn take_node)
+{
+    struct sim_world *world = script_world(lua);
+    index = lua_absindex(lua, index);
+    bool is_list = lua_istable(lua, index);
+    bool is_all =
+        lua_type(lua, index) == LUA_TSTRING && strcmp(lua_tostring(lua, index), "all") == 0;
+    size_t count = 1;
+    if (is_list) {
+        count = (size_t)luaL_len(lua, index);
+    } else if (is_all) {
+        count = sim_world_pod_count(world);
+    }
+    if (count > SCRIPT_NODE_COUNT_MAX) {
+        luaL_error(lua, "%s: too many nodes", what);
+    }
+    struct sim_pod **pods = lua_newuserdatauv(lua, (count + 1) * sizeof(struct sim_pod *), 0);
+    size_t taken = 0;
+    for (size_t at = 0; at < count; at += 1) {
+        if (is_list) {
+            lua_rawgeti(lua, index, (lua_Integer)at + 1);
+            pods[taken++] = take_node(lua, -1, what);
+            lua_pop(lua, 1);
+        } else if (!is_all) {
+            pods[taken++] = take_node(lua, index, what);
+        } else if (!sim_pod_is_gone(sim_world_pod_at(world, at))) {
+            pods[taken++] = sim_world_pod_at(world, at);
+        }
+    }
+    *count_out = taken;
+    return pods;
+}
+
+struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, size_t *count_out)
+{
+    return take_nodes(lua, index, what, count_out, script_take_node);
+}
+
+struct sim_pod **script_take_any_nodes(lua_State *lua, int index, const char *what,
+                                       size_t *count_out)
+{
+    return take_nodes(lua, index, what, count_out, take_any_node);
+}

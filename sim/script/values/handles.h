@@ -1,0 +1,64 @@
+/* The objects that a scenario holds, such as clusters, nodes and controllers. Each is a userdata that begins with a
+ * struct script_handle. No other userdata is ever passed to a scenario. */
+#ifndef REPLISIM_SIM_SCRIPT_VALUES_HANDLES_H
+#define REPLISIM_SIM_SCRIPT_VALUES_HANDLES_H
+
+#include "sim/cluster/pod.h"
+#include "sim/script/values/script_fields.h"
+
+enum script_object {
+    SCRIPT_OBJECT_CLUSTER,
+    SCRIPT_OBJECT_NODE,
+    SCRIPT_OBJECT_NET,
+    SCRIPT_OBJECT_RNG,
+    SCRIPT_OBJECT_ATTACKER,
+    SCRIPT_OBJECT_CONTROLLER,
+    SCRIPT_OBJECT_MACHINE,
+    SCRIPT_OBJECT_COUNT
+};
+
+struct script_object_names {
+    const char *prefix;   /* precedes the colon in the names of its calls: "net" */
+    const char *variable; /* how the manual writes the object: "c.net" */
+    const char *type;     /* the name of its metatable */
+};
+extern const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT];
+
+struct script_handle {
+    enum script_object object;
+    struct sim_world *world; /* NULL stands for the scenario's own cluster. */
+    void *subject;           /* the pod, controller or machine */
+};
+
+/* Returns the handle at `index`, or NULL if the value is not an object of that kind. */
+struct script_handle *script_to_handle(lua_State *lua, int index, enum script_object object);
+/* Returns the subject of the receiver, which the guard of the running call has checked. */
+void *script_self(lua_State *lua);
+/* Returns the pod of the receiver, or raises an error if the receiver is not a node. */
+struct sim_pod *script_self_node(lua_State *lua);
+/* Returns the name of the receiver if it is a controller or a machine, and NULL otherwise. */
+const char *script_self_name(lua_State *lua);
+/* Returns the cluster of the receiver, or else the scenario's own. */
+struct sim_world *script_world(lua_State *lua);
+
+/* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
+void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes);
+/* Pushes the one object of a subject, so that objects compare equal. */
+void script_push_unique(lua_State *lua, struct script_handle handle);
+void script_push_node(lua_State *lua, struct sim_pod *pod); /* Pushes nil for NULL. */
+/* Replaces the table of parameters on top of the stack by a cluster object. */
+void script_push_cluster(lua_State *lua, struct sim_world *world);
+/* Pushes the field of the receiver whose key is at index 2. Returns false if there is no such field. */
+bool script_push_field(lua_State *lua);
+/* Pushes the label of a pod for an error message, and returns it. */
+const char *script_push_label(lua_State *lua, const struct sim_pod *pod);
+
+/* Reads a node, given as an object, an id or a label ("other/reader-1"). Calls of a cluster accept only its own. */
+struct sim_pod *script_take_node(lua_State *lua, int index, const char *what);
+/* Reads a node, a list of nodes or "all". The array stays on the stack. */
+struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, size_t *count_out);
+/* Works like script_take_nodes, but accepts nodes of any cluster. */
+struct sim_pod **script_take_any_nodes(lua_State *lua, int index, const char *what,
+                                       size_t *count_out);
+
+#endif
