@@ -137,6 +137,18 @@ expect 0 '' "three files on a disk that is down"
 grep -q 'gives up getting writer-1-000002.parquet' out.txt || fail "files without their names: $(cat out.txt)"
 ! grep -q 'version [0-9]' out.txt || fail "files are taken for versions: $(cat out.txt)"
 
+# A path with line breaks stays on the line of its event, and cannot pose as a heading.
+cat >breaks.lua <<'LUA'
+return { name = "breaks", about = "x", closing = "short", cluster = { readers = 1 }, run = function(c)
+  c:flush{ path = "db/cpu/a\n# b.parquet", bytes = "1KiB" }
+  c:sleep("1s")
+  c:check(#c:manifest() == 0, "reader-1 has a file")
+end }
+LUA
+run explain breaks.lua -q
+expect 0 '' "a path with a line break"
+grep -Fq 'reader-1 has the file: db/cpu/a\x0a# b.parquet' out.txt || fail "the path is split: $(cat out.txt)"
+
 # Without a page the next command makes one.
 run explain deleted.lua -q
 grep -q '^next: replisim explain deleted.lua --seed 1 --out cause$' out.txt || fail "no next command: $(cat out.txt)"

@@ -223,6 +223,7 @@ static void render(lua_State *lua, void *context)
     const char *text = lua_tolstring(lua, -1, &length_bytes);
     if (text == NULL) {
         (void)luaL_error(lua, "%s.%s returned no string", rendering->module, rendering->function);
+        return;
     }
     sim_builder_append(rendering->text, rp_view_make(text, length_bytes));
 }

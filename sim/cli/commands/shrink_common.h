@@ -1,4 +1,4 @@
-/* What shrink and explain share: their options, progress, and the words about a failure. */
+/* The commands shrink and explain share these options, the progress line and the errors of a search. */
 #ifndef REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
 #define REPLISIM_SIM_CLI_COMMANDS_SHRINK_COMMON_H
 

@@ -30,6 +30,7 @@ local recording = {}
 --- Returns the first `count` fields of a line, with numbers converted, and the rest of the line.
 ---@param line string
 ---@param count integer
+---@return any first
 ---@return any ...
 local function split(line, count)
   if count == 0 then return line end

@@ -257,7 +257,7 @@ static void run_text(const struct shrink_trials *trials, const struct job *job,
     };
     memset(report_out, 0, sizeof *report_out);
     if (script_run_file(&options, &outcome) != 0) {
-        _Exit(3); /* out of memory */
+        sim_out_of_memory();
     }
     report_out->is_complete = true;
     report_out->end = (int)outcome.end;
