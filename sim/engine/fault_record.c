@@ -34,13 +34,12 @@ static void insert_setting(struct sim_fault_record *record, struct sim_fault_set
                            const char *key, const char *value)
 {
     RP_ASSERT(record->setting_count < FAULT_DISK_COUNT);
-    struct sim_fault_setting setting = {rp_view_text(key), rp_view_text(value)};
     size_t index = record->setting_count++;
-    for (; index > 0 && rp_view_compare(storage->items[index - 1].key, setting.key) > 0;
+    for (; index > 0 && strcmp((const char *)storage->items[index - 1].key.bytes, key) > 0;
          index -= 1) {
         storage->items[index] = storage->items[index - 1];
     }
-    storage->items[index] = setting;
+    storage->items[index] = (struct sim_fault_setting){rp_view_text(key), rp_view_text(value)};
     record->settings = storage->items;
 }
 

@@ -34,7 +34,7 @@ void sim_staleness_free(struct sim_staleness *stale);
  * never decrease; earlier events have time 0. Repeating a known state has no effect. */
 void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t file,
                          bool is_lacking, rp_time_ns now_ns);
-void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says says,
+void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
                         rp_time_ns now_ns);
 /* Records that a node that is down will not start again. It counts as absent since it went down. */
 void sim_staleness_retire(struct sim_staleness *stale, uint64_t number);

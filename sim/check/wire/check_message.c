@@ -496,7 +496,7 @@ static void on_after_allocated(struct check_pod *pod, size_t size_bytes)
     }
 }
 
-void check_message_late_goodbye(struct check_pod *pod)
+void check_message_late_leave(struct check_pod *pod)
 {
     call_of(pod)->is_late_goodbye = true;
 }

@@ -280,7 +280,7 @@ static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *
         return;
     }
     if (!was_signed(checks, goodbye_of(signer, seen))) {
-        check_message_late_goodbye(pod);
+        check_message_late_leave(pod);
     }
 }
 

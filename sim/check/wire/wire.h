@@ -6,7 +6,7 @@
 #include "sim/check/model/macs.h"
 
 /* Records that the leave notice that the node is judging comes from an earlier process of a member that has rejoined. */
-void check_message_late_goodbye(struct check_pod *pod);
+void check_message_late_leave(struct check_pod *pod);
 /* Judges the open connections of an idle node. */
 void check_message_idle(struct check_pod *pod);
 /* Returns the frame of the request that the node has just judged, or NULL unless it arrived alone and in one piece. */
