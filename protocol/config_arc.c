@@ -14,7 +14,7 @@
 
 /* ---- Keys -------------------------------------------------------------------------------------- */
 
-/* These keys are not simulated, but decide whether peers replicate at all. */
+/* These keys are not simulated, but decide whether peers replicate files at all. */
 static const struct rp_config_key EXTRA_KEYS[] = {
     {.name = "storage.backend", .kind = RP_CONFIG_TEXT, .rule = ""},
     {.name = "shared_storage_mode", .kind = RP_CONFIG_BOOL, .rule = ""},
@@ -149,7 +149,7 @@ static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_k
         (void)snprintf(setting->number, sizeof setting->number, "%" PRId64, integer);
         is_same = is_decimal && meant == (double)integer;
     } else {
-        /* The only key with a fraction is a share, which has its default outside 0 to 1. */
+        /* The only fractional key is a share. A value outside 0 to 1 selects its default. */
         double number = cast_number(kind, text);
         bool is_share = number > 0 && number < 1;
         int length =

@@ -28,7 +28,7 @@ struct rp_arc_setting {
 
 /* Reads one assignment of a file. Returns false if it concerns neither replication nor the three keys above. */
 bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out);
-/* The same for an environment variable. Also returns false for an empty value, which Arc treats as unset. */
+/* Reads an environment variable. Also returns false for an empty value, which Arc treats as unset. */
 bool rp_arc_read_variable(const char *name, struct rp_view value,
                           struct rp_arc_setting *setting_out);
 

@@ -13,7 +13,7 @@
 struct reading {
     rp_config_take take;
     void *context;
-    const struct rp_config_key *seen[SEEN_MAX]; /* and in which line */
+    const struct rp_config_key *seen[SEEN_MAX]; /* with their line numbers */
     uint32_t lines[SEEN_MAX];
     size_t seen_count;
 };
@@ -25,7 +25,7 @@ static bool begins_with(const char *text, const char *beginning)
     return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
-/* Arc takes keys in either case. */
+/* Converts a key to lower case, because Arc accepts either case. */
 static void lower(struct rp_view key, char text_out[KEY_BYTES])
 {
     size_t length = key.length_bytes < KEY_BYTES ? key.length_bytes : KEY_BYTES - 1;
@@ -37,7 +37,7 @@ static void lower(struct rp_view key, char text_out[KEY_BYTES])
     text_out[length] = '\0';
 }
 
-/* Arc's keys of [cluster] that replication of files does not need; "..._" stands for all that begin so. */
+/* Arc's keys in [cluster] that file replication does not need. A name that ends in "_" is a prefix. */
 static const char *const OTHERS[] = {"route_timeout",
                                      "route_retries",
                                      "replication_lag_limit",
@@ -75,7 +75,7 @@ static int refuse_unknown(const char *key, char note[160])
     return RP_ERR_SYNTAX;
 }
 
-/* A table without a key of ours, or a key without its table, may be a slip that leaves every default as it is. */
+/* An unknown table, or a key outside its table, may be a typo that would silently leave the defaults in place. */
 static int judge_foreign(const char *key, char note[160])
 {
     const char *dot = strchr(key, '.');
@@ -95,7 +95,7 @@ static int judge_foreign(const char *key, char note[160])
     return nearest.best == NULL ? 0 : RP_ERR_SYNTAX;
 }
 
-/* `known_out` is NULL for a key that is none of ours. */
+/* Looks up a key. `known_out` is NULL if replisim does not use it. */
 static int find_key(const char *key, const char **name_out, const struct rp_config_key **known_out,
                     char note[160])
 {
@@ -123,7 +123,7 @@ int rp_config_file_check_key(struct rp_view key, char note_out[160])
 
 /* ---- Reading ------------------------------------------------------------------------------------- */
 
-/* TOML allows a key once; of two names of one key, too, only one can count. */
+/* Rejects a key that is set twice, whether by the same name or by an alias. */
 static int note_seen(struct reading *reading, const struct rp_config_key *key, uint32_t line,
                      char note[160])
 {

@@ -1,8 +1,8 @@
-/* The configuration of a real process: Arc's `arc.toml`, and variables of the environment, which stand above it.
+/* The configuration of a real process: Arc's `arc.toml`, and variables of the environment, which override it.
  *
- * [cluster] and [reconciliation] have the keys of config.h; a key there that nobody knows is an error, since it would
- * silently leave a default. Of Arc's other sections only those keys are taken that config.h has. All of this is text:
- * who opens files, and asks the environment, is the host. */
+ * [cluster] and [reconciliation] have the keys of config.h; a key there that is unknown is an error, since it would
+ * silently leave a default. Of Arc's other sections only those keys are taken that config.h has. This module only
+ * parses text; the host opens files and reads the environment. */
 #ifndef REPLISIM_PROTOCOL_CONFIG_FILE_H
 #define REPLISIM_PROTOCOL_CONFIG_FILE_H
 
@@ -23,7 +23,7 @@ typedef int (*rp_config_take)(void *context, const char *key, const struct rp_to
 RP_MUST_USE int rp_config_file_read(struct rp_view text, const struct rp_alloc *alloc,
                                     rp_config_take take, void *context,
                                     char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
-/* The same into a configuration. */
+/* Reads a file into a configuration, as rp_config_file_read does. */
 RP_MUST_USE int rp_config_file_apply(struct rp_config *config, struct rp_view text,
                                      char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
 /* Sets one key from its entry. Errors: as rp_config_set_text. */
@@ -32,10 +32,10 @@ RP_MUST_USE int rp_config_file_set(struct rp_config *config, const char *key,
 /* Checks the full key of an entry. Errors: RP_ERR_SYNTAX (it is probably misspelled or misplaced). */
 RP_MUST_USE int rp_config_file_check_key(struct rp_view key, char note_out[160]);
 
-/* "ARC_CLUSTER_NODE_ID", "ARC_RECONCILIATION_ENABLED": the variable of a key, by any of its names. */
+/* Writes the environment variable for any name of a key, such as "ARC_CLUSTER_NODE_ID". */
 void rp_config_variable(const char *key, char name_out[RP_CONFIG_VARIABLE_BYTES]);
-/* Sets what the environment has; an empty variable counts as none. `look_up` as getenv. Errors: as rp_config_set_text;
- * `note_out` begins with the variable. */
+/* Applies the environment variables and ignores empty ones. `look_up` works like getenv. Errors: as
+ * rp_config_set_text; `note_out` then begins with the variable's name. */
 RP_MUST_USE int rp_config_environment_apply(struct rp_config *config,
                                             char *(*look_up)(const char *name),
                                             char note_out[RP_CONFIG_FILE_NOTE_BYTES]);

@@ -7,8 +7,8 @@
 
 #define RP_ROLE_NAMES "standalone, writer, reader, compactor"
 
-/* The role of a node that says `text` of itself, in constant memory or as it was given. Empty: the release
- * has no place for such a node. */
+/* Returns the role of a node that declares `text`, either as a constant or as `text` itself. Returns an empty view
+ * if the release does not accept such a node. */
 struct rp_view rp_role_of(const struct rp_traits *traits, struct rp_view text);
 
 #endif

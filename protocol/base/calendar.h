@@ -1,4 +1,4 @@
-/* Dates of the proleptic Gregorian calendar, and their count of days since 1970-01-01. */
+/* Converts between dates of the proleptic Gregorian calendar and days since 1970-01-01. */
 #ifndef REPLISIM_PROTOCOL_BASE_CALENDAR_H
 #define REPLISIM_PROTOCOL_BASE_CALENDAR_H
 
@@ -15,7 +15,7 @@ int64_t rp_days_of_date(struct rp_date date);
 struct rp_date rp_date_of_days(int64_t days);
 int64_t rp_days_in_month(int64_t year, int64_t month);
 
-/* Rounds down, also below zero; `by` is positive. */
+/* Divides and rounds down, also for negative values. `by` must be positive. */
 static inline int64_t rp_floor_div(int64_t value, int64_t by)
 {
     return value / by - (value % by < 0);

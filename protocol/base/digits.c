@@ -24,7 +24,7 @@ struct rp_view rp_decimal_signed(int64_t value, char text[RP_DECIMAL_MAX])
     return rp_view_make(text + at, RP_DECIMAL_MAX - at);
 }
 
-/* The loops over hex have a fixed length, no table and no early end, so compilers take 16 bytes at a time. */
+/* The hex loops have a fixed length, no table and no early exit, so compilers can vectorize them. */
 
 static char hex_digit(uint8_t value)
 {
@@ -40,7 +40,7 @@ void rp_hex_write(const uint8_t bytes[restrict RP_SHA256_SIZE],
     }
 }
 
-/* Above 15: not a digit. */
+/* Returns the digit's value, or a number above 15 if it is not a hex digit. */
 static uint8_t hex_value(uint8_t character)
 {
     uint8_t digit = (uint8_t)(character - '0');

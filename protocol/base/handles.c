@@ -16,7 +16,7 @@ void rp_handles_clear(struct rp_handles *handles)
     rp_handles_init(handles, handles->alloc);
 }
 
-/* Ports keep their connections in arrays, and the lower bits of a handle are its place there. So these bits seldom
+/* Ports keep their connections in arrays, and the lower bits of a handle are its index there. So these bits seldom
  * collide, and the few places that are used again and again stay in the cache. */
 static struct rp_handle **chain_of(const struct rp_handles *handles, uint64_t number)
 {
@@ -71,7 +71,7 @@ void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
     }
     *place = handle->next;
     handles->count -= 1;
-    /* After a burst, single entries would each fall on another cold part of a large table. */
+    /* Shrink after a burst, or each later entry would touch another cold part of a large table. */
     if (handles->count == 0 && handles->chain_count > CHAIN_COUNT_MIN) {
         rp_handles_clear(handles);
     }

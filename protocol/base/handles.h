@@ -1,5 +1,5 @@
 /* Finds structs by a number, such as the handle of a connection. Each struct embeds its entry, so a search reads
- * one pointer and then the struct that it wants anyway. There is no order, and so no walk. */
+ * one pointer and then the struct that it wants anyway. There is no order and no iteration. */
 #ifndef REPLISIM_PROTOCOL_BASE_HANDLES_H
 #define REPLISIM_PROTOCOL_BASE_HANDLES_H
 
@@ -7,7 +7,7 @@
 
 struct rp_handle {
     uint64_t number;        /* unchanged while it is in a table */
-    struct rp_handle *next; /* in its chain */
+    struct rp_handle *next; /* the next entry in its chain */
 };
 
 struct rp_handles {
@@ -18,13 +18,13 @@ struct rp_handles {
 };
 
 void rp_handles_init(struct rp_handles *handles, const struct rp_alloc *alloc);
-void rp_handles_clear(struct rp_handles *handles); /* frees; the table may be used again */
+void rp_handles_clear(struct rp_handles *handles); /* the table may be reused afterwards */
 
-/* Its number is not in the table. Errors: RP_ERR_NOMEM; nothing changed then. */
+/* Adds an entry whose number is not in the table yet. Errors: RP_ERR_NOMEM, which changes nothing. */
 RP_MUST_USE int rp_handles_add(struct rp_handles *handles, struct rp_handle *handle);
-/* It is in the table. */
+/* Removes an entry, which must be in the table. */
 void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle);
-/* NULL: absent. */
+/* Returns the entry with this number, or NULL. */
 struct rp_handle *rp_handles_find(const struct rp_handles *handles, uint64_t number);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 
-/* A list that knows its first item only: new items come first. */
+/* Adds an item at the front of a list that has no `last` pointer. */
 #define RP_LIST_ADD(first, item)                                                                   \
     do {                                                                                           \
         (item)->previous = NULL;                                                                   \
@@ -24,7 +24,7 @@
         }                                                                                          \
     } while (0)
 
-/* A queue, in any order: the item comes after `before`, or first when that is NULL. */
+/* Inserts the item after `before`, or at the front if `before` is NULL. */
 #define RP_QUEUE_INSERT(first, last, before, item)                                                 \
     do {                                                                                           \
         (item)->next = (before) == NULL ? (first) : (before)->next;                                \

@@ -33,7 +33,7 @@ void rp_multimap_remove(struct rp_multimap *map, const struct rp_multimap_link *
         newer->older = link->older;
     } else if (link->older != NULL) {
         int error = rp_table_put(&map->latest, link->older->key, link->older, NULL);
-        RP_ASSERT(error == 0); /* replaces an equal key: needs no memory */
+        RP_ASSERT(error == 0); /* replacing an equal key needs no memory */
     } else {
         (void)rp_table_remove(&map->latest, link->key);
     }

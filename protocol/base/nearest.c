@@ -12,7 +12,7 @@ static size_t least(size_t a, size_t b, size_t c)
     return least < c ? least : c;
 }
 
-/* Letters put in, taken out or changed between the two; two that changed places count as one. */
+/* Returns the edit distance. Swapping two adjacent letters counts as one edit. */
 static size_t distance(const char *left, size_t left_length, const char *right, size_t right_length)
 {
     size_t rows[3][WORD_LENGTH_MAX + 1];
@@ -48,12 +48,12 @@ void rp_nearest_try(struct rp_nearest *nearest, const char *candidate)
     if (word_length > WORD_LENGTH_MAX || length > WORD_LENGTH_MAX) {
         return;
     }
-    /* A third of the letters may be wrong; or it is the beginning that is right. */
+    /* A candidate matches if at most a third of its letters differ, or if it begins with the word. */
     size_t bound = (length > word_length ? length : word_length) / 3;
     size_t apart = distance(nearest->word, word_length, candidate, length);
     bool is_beginning = word_length >= 3 && strncmp(candidate, nearest->word, word_length) == 0;
     apart = is_beginning && apart > 1 ? 1 : apart;
-    size_t far = 2 * apart + !is_beginning; /* of two as near, the one that is begun */
+    size_t far = 2 * apart + !is_beginning; /* a prefix match wins a tie */
     bool is_nearer = far < nearest->distance ||
                      (far == nearest->distance && strcmp(candidate, nearest->best) < 0);
     if (apart > 0 && apart <= (bound < 1 ? 1 : bound) && is_nearer) {

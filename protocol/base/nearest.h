@@ -1,11 +1,11 @@
-/* The word that a misspelt one was probably meant to be. */
+/* Finds the word that the user probably meant by a misspelt one. */
 #ifndef REPLISIM_PROTOCOL_BASE_NEAREST_H
 #define REPLISIM_PROTOCOL_BASE_NEAREST_H
 
 #include <stddef.h>
 
 struct rp_nearest {
-    const char *word, *best; /* borrowed; best is NULL when nothing comes near */
+    const char *word, *best; /* borrowed; best is NULL if no candidate is close */
     size_t distance;
 };
 

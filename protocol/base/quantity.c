@@ -2,7 +2,7 @@
 
 #include "protocol/base/error.h"
 
-/* Wide enough for eighteen digits times the nanoseconds of a day, or a pebibyte. */
+/* This type holds eighteen digits times the nanoseconds of a day, or times a pebibyte. */
 __extension__ typedef unsigned __int128 wide_uint;
 
 #define DIGITS_MAX  18
@@ -32,7 +32,7 @@ static uint8_t lower(uint8_t byte)
     return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte | 0x20) : byte;
 }
 
-/* Takes `word` off the front, in either case. `exact` is a letter whose case counts, or 0. */
+/* Consumes `word` in either case. `exact` is a letter whose case must match, or 0. */
 static bool take_word(struct rp_view *text, const char *word, char exact)
 {
     size_t length = strlen(word);
@@ -57,7 +57,7 @@ struct decimal {
     uint64_t digits, scale;
 };
 
-/* Takes "12", "1.5", ".5" or "5." and the spaces around it. */
+/* Consumes a number such as "12", "1.5", ".5" or "5.", and the spaces around it. */
 static bool take_decimal(struct rp_view *text, struct decimal *decimal_out)
 {
     struct decimal decimal = {0, 1};
@@ -95,7 +95,7 @@ static bool take_sign(struct rp_view *text)
     return is_negative;
 }
 
-/* decimal * numerator / denominator, as a whole number that fits an int64_t. */
+/* Computes decimal * numerator / denominator, which must be a whole number that fits an int64_t. */
 static int scale_whole(const struct decimal *decimal, uint64_t numerator, uint64_t denominator,
                        uint64_t *value_out)
 {
@@ -128,7 +128,7 @@ int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out)
                   : text.length_bytes > 0 && text.bytes[0] == '0' ? 8
                                                                   : 10;
     wide_uint magnitude = 0;
-    /* An underscore stands between two digits, or after the prefix of the base. */
+    /* An underscore is allowed between two digits, or after the prefix of the base. */
     bool is_after_digit = false, is_underscore_allowed = base != 10;
     for (; text.length_bytes > 0; skip(&text, 1)) {
         const char *digit = memchr(DIGITS, lower(text.bytes[0]), base);
@@ -165,7 +165,7 @@ int rp_quantity_share(struct rp_view text, double *share_out)
         return rp_quantity_number(text, share_out);
     }
     skip_spaces(&rest);
-    /* One division, so that "25%" is the same number as 0.25. */
+    /* Divide only once, so that "25%" is exactly the same number as 0.25. */
     *share_out = (double)decimal.digits / ((double)decimal.scale * 100);
     return rest.length_bytes == 0 ? 0 : RP_ERR_SYNTAX;
 }
@@ -188,7 +188,7 @@ int rp_quantity_flag(struct rp_view text, bool *flag_out)
 #define MINUTE_NS (60 * RP_NS_PER_S)
 #define HOUR_NS   (60 * MINUTE_NS)
 
-/* Longer names first where one begins with another. */
+/* A name must come before any name that is its prefix. */
 static const struct {
     const char *name;
     uint64_t ns;
@@ -214,7 +214,7 @@ static const struct {
     {"d", 24 * HOUR_NS},
 };
 
-/* A unit ends where no letter follows. 0: none. */
+/* Consumes a unit, which no letter may follow. Returns its length in nanoseconds, or 0. */
 static uint64_t take_duration_unit(struct rp_view *text)
 {
     for (size_t row = 0; row < ROWS(DURATION_UNITS); row += 1) {
@@ -258,7 +258,7 @@ int rp_quantity_duration(struct rp_view text, uint64_t plain_ns, int64_t *durati
 
 /* ---- Sizes and rates ------------------------------------------------------------------------- */
 
-/* Longer names first where one begins with another. */
+/* A name must come before any name that is its prefix. */
 static const struct {
     const char *name;
     uint64_t factor;
@@ -294,7 +294,7 @@ int rp_quantity_size(struct rp_view text, uint64_t plain_bytes, uint64_t *size_b
     }
     uint64_t factor = plain_bytes;
     if (text.length_bytes > 0) {
-        /* Kubernetes' "m" is a thousandth, others' a million. */
+        /* "m" means a thousandth in Kubernetes, but a million elsewhere. */
         bool is_milli = text.bytes[0] == 'm' && (text.length_bytes == 1 || text.bytes[1] == ' ');
         factor = take_prefix(&text);
         (void)take_word(&text, "B", 0);

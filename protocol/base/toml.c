@@ -34,7 +34,7 @@ static bool is_word_sign(int byte)
            (byte >= '0' && byte <= '9') || byte == '_' || byte == '-';
 }
 
-/* The first cause stays. */
+/* Records an error, unless there is an earlier one. */
 static bool refuse(struct rp_toml *toml, const char *cause)
 {
     toml->cause = toml->cause == NULL ? cause : toml->cause;
@@ -53,7 +53,7 @@ static bool is_triple(const struct rp_toml *toml, int quote)
     return sign(toml) == quote && sign_at(toml, 1) == quote && sign_at(toml, 2) == quote;
 }
 
-/* "\r\n" is one. */
+/* Consumes a line end. "\r\n" counts as one. */
 static bool take_line_end(struct rp_toml *toml)
 {
     bool is_there = is_line_end(sign(toml));
@@ -79,7 +79,7 @@ static void skip_comment(struct rp_toml *toml)
     }
 }
 
-/* Blanks, comments and empty lines. */
+/* Skips blanks, comments and empty lines. */
 static void skip_lines(struct rp_toml *toml)
 {
     do {
@@ -141,7 +141,7 @@ static bool take_code_point(struct rp_toml *toml, int digits)
     return true;
 }
 
-/* A backslash at the end of a line of """: as if the lines went on without a break. */
+/* Consumes a backslash at the end of a line within """, which joins the lines. */
 static bool take_continuation(struct rp_toml *toml)
 {
     size_t at = toml->at;
@@ -156,7 +156,7 @@ static bool take_continuation(struct rp_toml *toml)
     return true;
 }
 
-/* Behind the backslash. */
+/* Reads the part of an escape sequence that follows the backslash. */
 static bool take_escape(struct rp_toml *toml, bool has_lines)
 {
     static const char NAMES[] = "btnfre\"\\", BYTES[] = "\b\t\n\f\r\033\"\\";
@@ -177,7 +177,7 @@ static bool take_escape(struct rp_toml *toml, bool has_lines)
     return true;
 }
 
-/* One sign of a string, or a break between its lines. */
+/* Reads one character of a string, or one line break. */
 static bool take_string_sign(struct rp_toml *toml, int quote, bool has_lines)
 {
     if (sign(toml) == END || (is_line_end(sign(toml)) && !has_lines)) {
@@ -195,7 +195,7 @@ static bool take_string_sign(struct rp_toml *toml, int quote, bool has_lines)
     return true;
 }
 
-/* """ and ''': up to two quotes may stand before the closing three. */
+/* Reads a multi-line string. Up to two quotes may precede the closing three. */
 static bool take_long_string(struct rp_toml *toml, int quote)
 {
     toml->at += 3;
@@ -238,7 +238,7 @@ static bool put_decimal(struct rp_toml *toml, size_t begin)
     return true;
 }
 
-/* A decimal number with at most one point and one exponent, "inf" or "nan". */
+/* Returns true for "inf", "nan" or a decimal number with at most one point and one exponent. */
 static bool is_number(const char *word)
 {
     const char *at = word + (*word == '+' || *word == '-');
@@ -261,7 +261,7 @@ static bool is_number(const char *word)
     return whole > 0 && *at == '\0';
 }
 
-/* In a shape, "0" stands for any digit. */
+/* Matches the input against a pattern in which "0" stands for any digit. */
 static bool has_shape(const struct rp_toml *toml, const char *shape)
 {
     for (size_t ahead = 0; shape[ahead] != '\0'; ahead += 1) {
@@ -324,7 +324,7 @@ static bool take_key_part(struct rp_toml *toml)
     return true;
 }
 
-/* a.b."c": at the end of what the table gives. */
+/* Reads a dotted key such as a.b."c" and appends it to the table's name. */
 static bool take_key(struct rp_toml *toml)
 {
     bool is_first = true;
@@ -448,7 +448,7 @@ static bool take_assignment(struct rp_toml *toml, struct rp_toml_entry *entry)
         return false;
     }
     if (!take_value(toml, 0, &entry->kind) || !take_end(toml)) {
-        toml->line = sign(toml) == END ? entry->line : toml->line; /* where it was not closed */
+        toml->line = sign(toml) == END ? entry->line : toml->line; /* report where it was opened */
         return false;
     }
     entry->key = rp_view_make(toml->key, toml->key_bytes);
@@ -456,7 +456,7 @@ static bool take_assignment(struct rp_toml *toml, struct rp_toml_entry *entry)
     return true;
 }
 
-/* Signs that word processors and web pages put in the place of plain ones are told by number: they look right. */
+/* Characters that word processors substitute for plain ones are reported by number, because they look correct. */
 static void write_note(const struct rp_toml *toml, char note[NOTE_BYTES])
 {
     static const struct {

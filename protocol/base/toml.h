@@ -9,7 +9,7 @@
 
 #include "protocol/base/types.h"
 
-#define RP_TOML_DEPTH_MAX  64 /* of arrays and inline tables */
+#define RP_TOML_DEPTH_MAX  64 /* nesting of arrays and inline tables */
 #define RP_TOML_NOTE_BYTES 192
 
 enum rp_toml_kind {
@@ -25,7 +25,7 @@ struct rp_toml_entry {
     struct rp_view key; /* "cluster.seeds": the table's name and the key's, joined by dots */
     enum rp_toml_kind kind;
     struct rp_view value;
-    uint32_t line; /* of the key; from 1 */
+    uint32_t line; /* the key's line, from 1 */
 };
 
 struct rp_toml {
@@ -37,15 +37,15 @@ struct rp_toml {
     size_t table_bytes, key_bytes, value_bytes;
     size_t inline_bytes[RP_TOML_DEPTH_MAX]; /* length of the key of each open inline table */
     size_t inline_count;
-    const char *cause; /* of the first error */
+    const char *cause; /* describes the first error */
 };
 
-/* The text outlives the reader. Errors: RP_ERR_NOMEM. */
+/* The text must outlive the reader. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_toml_init(struct rp_toml *toml, const struct rp_alloc *alloc,
                              struct rp_view text);
 void rp_toml_clear(struct rp_toml *toml);
 
-/* The next assignment; its views hold until the next call. `has_entry_out` is false at the end. Errors: RP_ERR_SYNTAX
+/* Reads an assignment, valid until the next call. `has_entry_out` is false at the end. Errors: RP_ERR_SYNTAX
  * (`note_out` says what is wrong in line `toml->line`, without that number); nothing can be read after it. */
 RP_MUST_USE int rp_toml_next(struct rp_toml *toml, struct rp_toml_entry *entry_out,
                              bool *has_entry_out, char note_out[160]);

@@ -4,7 +4,7 @@
 #include "protocol/manifest/manifest_merge.h"
 #include "protocol/manifest/manifest_state.h"
 
-/* What a command makes of a state, and what callbacks tell of it (behaviour.md 1.3). */
+/* Applies a command to a state, and reports the changes through callbacks (behaviour.md 1.3). */
 
 /* ---- Effects --------------------------------------------------------------------------------- */
 
@@ -66,10 +66,10 @@ struct change {
     struct rp_effects *effects;
     const struct rp_traits *traits;
     uint64_t index;
-    bool has_untold; /* something has changed that no callback tells of */
+    bool has_untold; /* something has changed that no callback reports */
 };
 
-/* fd4a73a: the whole batch is judged before anything of it is applied. */
+/* Since Arc's commit fd4a73a, the whole batch is validated before any of it is applied. */
 static int precheck_files(const struct rp_command *command, const struct rp_traits *traits)
 {
     for (size_t i = 0; i < command->operation_count; i++) {
@@ -83,7 +83,7 @@ static int precheck_files(const struct rp_command *command, const struct rp_trai
     return 0;
 }
 
-/* The same registration once more changes nothing of a merge: its sender had no answer. */
+/* A repeated registration leaves a merge unchanged: its sender only missed the answer. */
 static int begin_merge(struct change *change, const struct rp_command_operation *operation)
 {
     struct rp_view path = operation->entry->path;
@@ -100,8 +100,8 @@ static const struct rp_file_entry *find_file(const struct rp_state *state, struc
     return rp_tree_find(&tree, state->files, key);
 }
 
-/* May an output wait under this name? Not in the place of a file in force, whose rows it would hide; and
- * not once more, since nobody may have it any more. Its registration came late then. */
+/* Returns true if an output may wait under this name. It may not replace a current file, whose rows it would hide.
+ * It may not wait a second time either: that registration is late, and nobody may have the file any more. */
 static bool may_wait(const struct change *change, const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
@@ -146,7 +146,7 @@ static int apply_register(struct change *change, const struct rp_command_operati
     return 0;
 }
 
-/* An absent path is a success without effect. `successor` may be empty. */
+/* Deleting an absent path succeeds without effect. `successor` may be empty. */
 static int delete_file(struct change *change, struct rp_view path, struct rp_view successor,
                        struct rp_view reason)
 {
@@ -198,7 +198,7 @@ static bool may_be_replaced(const struct rp_state *state,
            rp_merge_is_waiting(state, output);
 }
 
-/* Is what the operation was made for still so? */
+/* Returns true if the operation's precondition still holds. */
 static bool is_still_so(const struct rp_state *state, const struct rp_command_operation *operation)
 {
     if (operation->replaced_by.length_bytes > 0) {
@@ -225,7 +225,7 @@ static int apply_delete(struct change *change, const struct rp_command_operation
     return rp_merge_name(change->next, operation->path, operation->replaced_by, change->index);
 }
 
-/* The files that named the output, as they were before the first of them goes. */
+/* Deletes the files that named the output, as they were listed before the first deletion. */
 static int delete_merged(struct change *change, struct rp_view output, struct rp_view reason)
 {
     struct rp_tree tree = rp_state_tree(change->next, RP_TREE_BY_PATH);
@@ -243,7 +243,7 @@ static int delete_merged(struct change *change, struct rp_view output, struct rp
     return error;
 }
 
-/* The output comes first: whoever waited for a source waits for it instead. */
+/* Makes a merge current. The output comes first, so that whoever waited for a source waits for it instead. */
 static int put_in_force(struct change *change, struct rp_view output, struct rp_view reason)
 {
     const struct rp_file_entry *entry = find_file(change->next, output);
@@ -300,7 +300,7 @@ static int set_node(struct change *change, const struct rp_node_record *record)
     return error;
 }
 
-/* A raft id keeps the index at which it was first recorded for its node: its order of birth. */
+/* A raft id keeps the index at which it was first recorded for its node, which gives its order of joining. */
 static int apply_node(struct change *change, const struct rp_node_record *record)
 {
     if (record->id.length_bytes == 0) {
@@ -334,7 +334,7 @@ static int apply_remove_node(struct change *change, struct rp_view id)
     return error;
 }
 
-/* The record of `id` with another state or another part among the writers. */
+/* Changes the state or the writer state in the record of `id`. */
 static int alter_node(struct change *change, struct rp_view id, const struct rp_view *state,
                       const struct rp_view *writer_state)
 {
@@ -425,7 +425,7 @@ static int apply_by_type(struct change *change, const struct rp_command *command
     }
 }
 
-/* What a leader takes from others it applies as well, however high its number. */
+/* A leader also applies every command type that it accepts from others, however high its number. */
 static bool is_known(const struct rp_traits *traits, uint8_t type)
 {
     return type < traits->first_command_type_unknown ||

@@ -104,7 +104,7 @@ static int drop(struct rp_state *state, struct rp_view path)
     return error;
 }
 
-/* Goes through the entries as they were, which stay as long as the old root is held. */
+/* Iterates over the old entries, which stay valid as long as the old root is held. */
 static int drop_named(struct rp_state *state, struct rp_view output)
 {
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* After a verdict: the rest of that round, and three more. One failed dial must not clear a foreign folder. */
+/* After a verdict, finish that round and try three more. One failed dial must not clear a foreign folder. */
 #define ROUNDS_AFTER_VERDICT 4u
 #define ID_RANDOM_BITS       20u
 #define NUMBER_DIGITS        16u

@@ -24,7 +24,7 @@
 enum rp_folder_verdict {
     RP_FOLDER_ACCEPTED,
     RP_FOLDER_UNRELATED, /* the two share no history, but the peer may be the misplaced one */
-    RP_FOLDER_FOREIGN,   /* likewise, and the peer's cluster takes precedence */
+    RP_FOLDER_FOREIGN,   /* no shared history, and the peer's cluster takes precedence */
     RP_FOLDER_IN_USE,    /* an earlier process with this raft id still runs */
     RP_FOLDER_REPLACED,  /* a later process with this raft id has taken part in consensus */
     RP_FOLDER_VERDICT_COUNT
@@ -43,11 +43,11 @@ struct rp_folder_record {
     bool is_own, is_applied;
 };
 
-/* Starts zeroed. */
+/* The state of the check. It starts zeroed. */
 struct rp_folder_check {
     uint64_t applied_id, applied_index; /* the cluster id of the latest applied record with one */
     uint64_t tentative_id; /* read from the stored log or drawn, so perhaps never committed */
-    /* The node's own record first, then the latest ones of others. */
+    /* The node's own record comes first, followed by the latest records of others. */
     struct {
         uint64_t index, raft_id;
         char address[RP_FOLDER_ADDRESS_BYTES_MAX];
@@ -59,8 +59,8 @@ struct rp_folder_check {
         RP_FOLDER_REDIRECT_SKIPPED,
         RP_FOLDER_REDIRECT_FOLLOWED
     } redirects;
-    uint32_t rounds_due;   /* that must end without a verdict before the folder is cleared */
-    rp_time_ns refusal_ns; /* from when a final verdict refuses the folder; 0: none came */
+    uint32_t rounds_due;   /* rounds that must end without a verdict to clear the folder */
+    rp_time_ns refusal_ns; /* when a final verdict refuses the folder; 0 if none came */
 };
 
 void rp_folder_check_record(struct rp_folder_check *check, const struct rp_folder_record *record);
@@ -72,7 +72,7 @@ void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns
 /* Returns the `version` text in `text`: the whole claim for a join, or only the cluster id if `session` is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
-/* Accepts any bytes. */
+/* Parses a claim. Any bytes are accepted. */
 struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
 
 /* Returns true if the folder is refused now. `is_active`: the node leads, or consensus has received a message since
@@ -80,7 +80,7 @@ struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
 bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
                              bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);
-/* The node has joined, or a member of its own cluster has asked to. */
+/* Clears the folder, because the node has joined or a member of its own cluster has asked to join. */
 void rp_folder_check_clear(struct rp_folder_check *check);
 
 /* Return the word on the wire (wire.md 5.1), and the advice for the operator. */

@@ -1,5 +1,5 @@
-/* Connections that others opened. The first frame, due within ten seconds, decides which session takes
- * a connection over (wire.md 1.3). */
+/* Inbound connections. The first frame must arrive within ten seconds, and decides which session takes the
+ * connection over (wire.md 1.3). */
 #ifndef REPLISIM_PROTOCOL_NODE_NODE_INBOUND_H
 #define REPLISIM_PROTOCOL_NODE_NODE_INBOUND_H
 
@@ -9,8 +9,8 @@
 struct node_inbound;
 
 struct node_session_type {
-    struct node_link_owner events; /* of the connection, once the session has taken over */
-    /* The connection is aborted: the session ends without an answer. */
+    struct node_link_owner events; /* the connection's events, once the session has taken over */
+    /* Called when the connection is aborted. The session ends without an answer. */
     void (*cancel)(void *session);
     bool is_transfer; /* it sends a body */
 };
@@ -20,15 +20,15 @@ void node_inbound_attach(struct node_inbound *inbound, const struct node_session
                          void *session);
 struct rp_node *node_inbound_node(const struct node_inbound *inbound);
 struct node_link *node_inbound_link(struct node_inbound *inbound);
-/* In the order of acceptance, from 1. */
+/* Returns the connection's number in the order of acceptance, from 1. */
 uint64_t node_inbound_number(const struct node_inbound *inbound);
-/* Sends a message; a failure to encode or send just closes. */
+/* Sends a message, or closes the connection if it cannot be encoded or sent. */
 void node_inbound_answer(struct node_inbound *inbound, const struct rp_message *message);
 /* Closes the connection (what was sent is delivered) and frees `inbound`. */
 void node_inbound_end(struct node_inbound *inbound);
 
 void node_inbound_accept(struct rp_node *node, rp_conn conn);
-/* Aborts the connections; those that send a body may be left alone. */
+/* Aborts all inbound connections. `is_transfer_spared` exempts those that are sending a body. */
 void node_inbound_end_all(struct rp_node *node, bool is_transfer_spared);
 
 #endif

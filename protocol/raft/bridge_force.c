@@ -1,4 +1,4 @@
-/* A new cluster from the log of this member (behaviour.md 15.5, generation.h).
+/* Forces a new cluster from the log of this member (behaviour.md 15.5, generation.h).
  *
  * Before the library starts, the whole log is replaced by one snapshot at the beginning of the new generation. Storing
  * it is the only step, so a crash leaves the old log or the new one. libraft's raft_recover is not used: it goes on in
@@ -16,8 +16,8 @@
 
 /* ---- The snapshot ---------------------------------------------------------------------------- */
 
-/* The others stay as standbys. So the new leader calls them, and those that live hear of it even if they have a leader
- * of their own. Errors: RP_ERR_NOMEM. */
+/* Adds the other members as standbys. The new leader then contacts them, so that live ones learn of it even if they
+ * have a leader of their own. Errors: RP_ERR_NOMEM. */
 static int add_members(const struct raft *raft, const struct raft_configuration *former,
                        struct raft_configuration *members)
 {
@@ -57,7 +57,7 @@ static int make_members(const struct raft *raft, const struct rp_stored_log *log
     return error;
 }
 
-/* The manifest at the end of the log, as that of entry `index`. */
+/* Writes the manifest at the end of the log as the state at entry `index`. */
 static int write_state(struct rp_manifest *manifest, const struct rp_stored_log *log,
                        uint64_t index, struct raft_buffer *buffer_out)
 {
@@ -95,8 +95,8 @@ static int make_state(const struct rp_bridge *bridge, const struct rp_stored_log
     return error;
 }
 
-/* Up to ten members differ by their places in the list. The rest is left to the time, since a volume that is restored
- * brings its place back. */
+/* Up to ten members get different histories by their position in the list. The time decides the rest, since a
+ * restored volume brings its position back. */
 static uint64_t choose_history(const struct rp_bridge *bridge,
                                const struct raft_configuration *members)
 {
@@ -119,7 +119,7 @@ static void forget_snapshot(struct rp_bridge *bridge)
     memset(&bridge->forcing, 0, sizeof bridge->forcing);
 }
 
-/* An io fails only when it is closed. */
+/* The io fails only when it is closed. */
 static void on_stored(struct raft_io_snapshot_put *request, int status)
 {
     struct rp_bridge *bridge = request->data;
@@ -175,7 +175,7 @@ static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *
 
 /* ---- Deciding -------------------------------------------------------------------------------- */
 
-/* An option that was left in a manifest must not split the cluster at each restart. */
+/* An option that was left in a Kubernetes manifest must not split the cluster at each restart. */
 static void start_as_it_is(struct rp_bridge *bridge, uint64_t generation)
 {
     char text[TEXT_BYTES];

@@ -1,11 +1,11 @@
-/* Members whose log has gone back, as on a volume that was restored from a snapshot (behaviour.md 15.6).
+/* Handles members whose log has gone back, as on a volume that was restored from a snapshot (behaviour.md 15.6).
  *
  * A leader never lowers what it believes a member to have. libraft takes the member's refusals for late ones, and sends
  * it nothing more. Only the next leadership asks anew, so this one ends. In Arc's releases the leader adds the member
  * again instead, if it can. */
 #include "protocol/raft/bridge_internal.h"
 
-/* One member is watched at a time: the end of the leadership helps all. */
+/* Only one member is watched at a time, because ending the leadership helps all of them. */
 static void suspect(struct rp_bridge *bridge, uint64_t raft_id, rp_time_ns patience_ns)
 {
     struct bridge_setback *setback = &bridge->setback;
@@ -58,7 +58,7 @@ void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
         return;
     }
     setback->heard_ns = rp_bridge_now(bridge);
-    if (!is_behind) { /* the refusal was a late one */
+    if (!is_behind) { /* the refusal was outdated */
         memset(setback, 0, sizeof *setback);
     } else if (setback->heard_ns - setback->since_ns >= patience_ns &&
                !rp_members_renew(bridge->members, raft_id)) {

@@ -17,7 +17,7 @@
 #define RP_GENERATION_MAX          10u
 
 #define RP_GENERATION_HISTORIES 100u
-/* The rest is room: each generation has a million terms and 10^10 entries at least. */
+/* The remaining branches are headroom: each generation has at least a million terms and 10^10 entries. */
 #define RP_BRANCH_COUNT    90u
 #define RP_HISTORY_TERMS   UINT64_C(100000)
 #define RP_HISTORY_INDEXES UINT64_C(1000000000)
@@ -32,7 +32,7 @@ static inline uint64_t rp_generation_of_index(uint64_t index)
     return index / RP_HISTORY_INDEXES / RP_GENERATION_HISTORIES + 1;
 }
 
-/* The latest that a member has heard of. */
+/* Returns the latest generation that a member has learned of. */
 static inline uint64_t rp_generation_known(uint64_t term, uint64_t last_index)
 {
     const uint64_t of_term = rp_generation_of_term(term);
@@ -40,7 +40,7 @@ static inline uint64_t rp_generation_known(uint64_t term, uint64_t last_index)
     return of_term > of_log ? of_term : of_log;
 }
 
-/* All of the first generation is history 0. */
+/* Returns the history of a log index. The whole first generation is history 0. */
 static inline uint64_t rp_history_of(uint64_t index)
 {
     return rp_generation_of_index(index) == 1 ? 0 : index / RP_HISTORY_INDEXES;

@@ -1,4 +1,4 @@
-/* Rows that are sorted by raft id, each of which begins with it. */
+/* Binary search in rows that begin with a raft id and are sorted by it. */
 #ifndef REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
 #define REPLISIM_PROTOCOL_RAFT_ID_ROWS_H
 
@@ -11,8 +11,8 @@ static inline uint64_t rp_id_rows_id(const void *rows, size_t row_bytes, size_t 
     return raft_id;
 }
 
-/* The place of that id, or where it belongs. `guess` is looked at first, and may be any number: a follower hears
- * from its leader and hardly from anybody else. */
+/* Returns the position of that id, or where it belongs. `guess` is tried first and may be any number, since a
+ * follower receives almost all messages from its leader. */
 static inline size_t rp_id_rows_place(const void *rows, size_t row_bytes, size_t count,
                                       uint64_t raft_id, size_t guess)
 {

@@ -1,5 +1,5 @@
-/* What libraft 0.22.1 gets wrong, and what keeps it from harm. Its newest source, of December 2025, has the same
- * defects. Each guard can go when the library that the build asks for has the defect mended; then its test in
+/* The defects of libraft 0.22.1, and the guard for each. Its newest source, of December 2025, has the same
+ * defects. Each guard can go when the library that the build asks for has the defect fixed; then its test in
  * tests/sim/consensus/test_libraft_guards.c passes without the guard.
  *
  *  1 A write that failed is forgotten: the member says later that it has the entry.
@@ -14,7 +14,7 @@
  *  5 The first write after an idle moment waits for the next heartbeat. So heartbeats may follow each other quickly;
  *    the io's tick still says how often they are sent.
  *  6 A snapshot that was lost on its way is waited for 30 s. So it is sent again after two election time-outs.
- *  7 32 entries at most are on their way to a follower, which makes a burst slow over a long line. So more may be.
+ *  7 32 entries at most are on their way to a follower, which makes a burst slow over a distant link. So more may be.
  *  8 A leader that stores a snapshot while it reads one to send it names the term of the older one, and the follower
  *    never accepts an entry after it. So the term comes from the log.
  *  9 A snapshot taken between two changes of the members that were committed at once holds the members of before. So
@@ -24,11 +24,11 @@
  *    own disk never had. So it begins a new term first.
  * 12 A member that has cut its log takes entries from before the cut for new ones, and appends them. So what its
  *    snapshot has is taken out of each request: it is committed, and the leader has the same.
- * 13 Who refuses a candidate for its low term answers with that low term. When the member with the best log has the
- *    lowest term, nobody is ever elected. So the answer names the term of its sender.
- * 14 A leader sends all entries that a member has not confirmed yet with each heartbeat, and with each new one. On a slow
- *    line the repetitions keep the answers away for good. So a request goes on behind what was sent before, until the
- *    member says that it lacks something, or an election time-out is over. (Its test: the slow lines of sim.world.)
+ * 13 A member that refuses a candidate for its low term answers with that low term. When the member with the best log
+ *    has the lowest term, nobody is ever elected. So the answer names the term of its sender.
+ * 14 A leader sends all entries that a member has not confirmed yet with each heartbeat, and with each new one. On a
+ *    slow link the repetitions keep the answers away for good. So a request goes on behind what was sent before, until
+ *    the member says that it lacks something, or an election time-out is over. (Its test: the slow links of sim.world.)
  * 15 A follower that gets an answer to its former candidacy looks up in which round of the election it is, where its
  *    leader's address lies by then: one time in 256 it takes over the answer's term. So answers reach candidates only.
  * 16 A start writes the first and the last entry's index and term into 64 bytes, and aborts when they do not fit. So a
@@ -48,7 +48,7 @@
 
 #include <string.h>
 
-/* Milliseconds. With 1 a snapshot is sent twice. */
+/* With a gap of 1 ms, a snapshot would be sent twice. */
 #define HEARTBEAT_GAP_MS         5
 #define ENTRIES_ON_THEIR_WAY_MAX 1024
 
@@ -77,7 +77,7 @@ raft_term rp_guards_term_of(const struct raft *raft, raft_index index)
     return index == trail->snapshot.index ? trail->snapshot.term : 0;
 }
 
-/* The snapshot of a forced cluster is of a later term than the one that is stored beside it. */
+/* The snapshot of a forced cluster has a later term than the stored one. */
 static int begin_term(struct raft *raft)
 {
     const raft_term snapshot_term = raft->trail.snapshot.term;
@@ -125,7 +125,7 @@ void rp_guards_tick(const struct rp_guards *guards)
 
 /* ---- Completed requests ---------------------------------------------------------------------- */
 
-/* All requests begin alike. The library's header names no type for a transfer. */
+/* All requests share one header. The library's public header defines no type for a transfer. */
 enum { TRANSFER_TYPE = RAFT_CHANGE + 1 };
 
 static void call_back(struct raft_apply *request)
@@ -143,7 +143,7 @@ static void call_back(struct raft_apply *request)
     }
 }
 
-/* A ring of links {next, previous}, of which the library's is the head. */
+/* The completed requests form a ring of {next, previous} links, whose head is in the library. */
 void rp_guards_call_back(const struct rp_guards *guards)
 {
     void **head = guards->raft->legacy.requests;
@@ -158,7 +158,7 @@ void rp_guards_call_back(const struct rp_guards *guards)
 
 /* ---- Sending ------------------------------------------------------------------------------- */
 
-/* Leaves out what the member was sent a moment ago: the request goes on behind it. */
+/* Omits the entries that the member was sent a moment ago, so that the request continues after them. */
 static void skip_what_was_sent(struct rp_guards *guards, raft_id id,
                                struct raft_append_entries *request)
 {
@@ -250,7 +250,7 @@ static void commit_change_before(struct rp_guards *guards, const struct raft_mes
     hand_over(guards, &empty);
 }
 
-/* The first entries go; all of them with their memory. */
+/* Drops the first entries. If that is all of them, their memory is freed too. */
 static void skip_entries(struct raft_append_entries *request, unsigned count)
 {
     request->n_entries -= count;
@@ -275,7 +275,7 @@ static void skip_what_snapshot_has(const struct raft *raft, struct raft_append_e
     }
 }
 
-/* How many entries come before the next change, not counting one at the beginning. */
+/* Returns how many entries precede the next membership change, ignoring a change at the very start. */
 static unsigned count_until_change(const struct raft_append_entries *request)
 {
     unsigned count = 1;
@@ -285,7 +285,7 @@ static unsigned count_until_change(const struct raft_append_entries *request)
     return count;
 }
 
-/* Copies the first entries, with one block for their bytes. NULL: no memory. */
+/* Copies the first entries, with one block for their bytes. Returns NULL if memory is short. */
 static struct raft_entry *copy_entries(const struct raft_entry *entries, unsigned count)
 {
     size_t size_bytes = 1;
@@ -311,7 +311,7 @@ static struct raft_entry *copy_entries(const struct raft_entry *entries, unsigne
     return copies;
 }
 
-/* Hands the first entries over and leaves the others. False: no memory. */
+/* Hands the first entries to the library and keeps the others. Returns false if memory is short. */
 static bool hand_over_first(struct rp_guards *guards, struct raft_message *message, unsigned count)
 {
     struct raft_append_entries *rest = &message->append_entries;
@@ -351,7 +351,7 @@ static void receive_entries(struct rp_guards *guards, struct raft_message *messa
 
 /* ---- Votes ----------------------------------------------------------------------------------- */
 
-/* NULL: this node votes, or is no member. */
+/* Returns this node's entry in the configuration if it is a member without a vote, and otherwise NULL. */
 static struct raft_server *own_seat_without_vote(const struct raft *raft)
 {
     for (unsigned at = 0; at < raft->configuration.n; at += 1) {
@@ -421,7 +421,7 @@ int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id
 
 /* ---- Receiving ------------------------------------------------------------------------------- */
 
-/* The term in which the sender leads; 0: the message is none of a leader. */
+/* Returns the term in which the sender leads, or 0 if the message is not from a leader. */
 static raft_term leader_term_of(const struct raft_message *message)
 {
     if (message->type == RAFT_APPEND_ENTRIES) {
@@ -488,7 +488,7 @@ void rp_guards_drop(struct raft_message *message)
     }
 }
 
-/* The library has no call for it, but steps down at any word of a later term. */
+/* The library has no call for this, but it steps down on any message with a later term. */
 void rp_guards_step_down(struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;

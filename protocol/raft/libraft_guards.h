@@ -9,46 +9,46 @@
 
 struct rp_guards {
     struct raft *raft; /* borrowed */
-    /* The latest entries that a member was sent, and when; by its id. Who shares a place is sent them again. */
+    /* The latest entries sent to each member, and when. Members whose ids share a slot are sent them again. */
     struct {
         raft_id id;
         raft_index last_index;
         raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
-    raft_time leader_heard_at; /* when a leader that is not outdated last spoke */
+    raft_time leader_heard_at; /* the last message from a current leader */
     bool votes_without_log;    /* as a member of Arc's consensus does (behaviour.md 15.1) */
-    raft_io_tick_cb tick;      /* the library's */
+    raft_io_tick_cb tick;      /* the library's tick callback */
     raft_io_recv_cb receive;
     int (*send)(struct raft_io *io, struct raft_io_send *request,
                 const struct raft_message *message, raft_io_send_cb done);
 };
 
-/* Once the library is initialised. */
+/* Call this once the library is initialised. */
 void rp_guards_init(struct rp_guards *guards, struct raft *raft);
-/* Once it has started. Errors: what the io gives when it cannot write a term. */
+/* Call this once the library has started. Errors: those of the io when it cannot write a term. */
 int rp_guards_started(const struct rp_guards *guards);
-/* Tells the library that time passes. */
+/* Advances the library's time. */
 void rp_guards_tick(const struct rp_guards *guards);
 /* Hands a message to the library, which takes over its payload. */
 void rp_guards_receive(struct rp_guards *guards, struct raft_message *message);
 /* As raft_assign with RAFT_VOTER, but the change is submitted at once, whatever the member's log lacks. */
 int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
                          raft_change_cb done);
-/* A leader becomes a follower, in a new term. Not from inside the library. */
+/* Makes a leader a follower in a new term. It must not be called from inside the library. */
 void rp_guards_step_down(struct rp_guards *guards);
-/* Does a leader send other entries than those that are committed here? The library must not get them. */
+/* Returns true if a leader sends entries that contradict committed ones. The library must not get them. */
 bool rp_guards_is_contradiction(const struct rp_guards *guards, const struct raft_message *message);
-/* Frees the payload of a message that the library is not to get. */
+/* Frees the payload of a message that is withheld from the library. */
 void rp_guards_drop(struct raft_message *message);
-/* In place of the io's send. */
+/* Replaces the io's send function. */
 int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done);
-/* Calls back for the requests that the library has completed. After each call into the library, and never from
- * inside one. */
+/* Runs the callbacks of the requests that the library has completed. Call this after each call into the library, and
+ * never from inside one. */
 void rp_guards_call_back(const struct rp_guards *guards);
-/* May the library take a snapshot of its own now? */
+/* Returns true if the library may take a snapshot of its own now. */
 bool rp_guards_may_snapshot(const struct rp_guards *guards);
-/* The term of an entry that is being applied. */
+/* Returns the term of an entry that is being applied. */
 raft_term rp_guards_term_of(const struct raft *raft, raft_index index);
 
 #endif

@@ -11,7 +11,7 @@
 #define MAC_BYTES    RP_SHA256_HEX
 #define BLOCK_BYTES  64u
 #define NUMBER_BYTES 8u
-/* An entry, and a member, takes so much at least. */
+/* An encoded entry or member takes at least this many bytes. */
 #define ROW_BYTES        24u
 #define MEMBER_COUNT_MAX 4096u
 
@@ -24,7 +24,7 @@ struct wire_field {
 };
 struct wire_kind {
     const char *name;
-    enum raft_message_type type; /* libraft's */
+    enum raft_message_type type; /* libraft's type */
     const struct wire_field *fields;
     size_t count;
 };
@@ -49,7 +49,7 @@ static const struct wire_field ENVELOPE[] = {
     NUMBER("session", session),
 };
 #define ENVELOPE_COUNT (sizeof ENVELOPE / sizeof ENVELOPE[0])
-/* Behind the kind and the other numbers of the envelope. */
+/* The offset of the session, which follows the kind and the other numbers of the envelope. */
 #define SESSION_AT (1 + (ENVELOPE_COUNT - 1) * NUMBER_BYTES)
 
 static const struct wire_field APPEND[] = {
@@ -144,7 +144,7 @@ void rp_raft_message_init(struct rp_raft_message *message, enum rp_raft_kind kin
     message->kind = kind;
     message->body.type = KINDS[kind].type;
     if (kind == RP_RAFT_VOTE || kind == RP_RAFT_VOTE_RESULT || kind == RP_RAFT_APPEND_RESULT) {
-        message->body.request_vote.version = 2; /* all begin with it */
+        message->body.request_vote.version = 2; /* every body begins with its version */
     }
 }
 
@@ -280,7 +280,7 @@ static bool is_signed_by(struct rp_raft_signer *signer, const char *key, struct 
     return CRYPTO_memcmp(expected, mac, MAC_BYTES) == 0;
 }
 
-/* wire.md 8.10: both are always computed, so the time does not tell which secret signed. */
+/* wire.md 8.10: both are always computed, so the timing does not reveal which secret signed. */
 bool rp_raft_verify(struct rp_raft_signer *signer, struct rp_view bytes,
                     const uint8_t mac[MAC_BYTES])
 {
@@ -302,11 +302,11 @@ bool rp_raft_is_authentic(struct rp_raft_signer *signer, struct rp_view bytes)
 
 /* ---- Bytes, both ways -------------------------------------------------------------------------- */
 
-/* One walk over a message, which writes it or reads it. */
+/* One pass over a message, which either writes or reads it. */
 struct walk {
-    struct rp_buffer *out; /* NULL: it reads */
+    struct rp_buffer *out; /* NULL when reading */
     struct rp_view in;
-    int error; /* the first one; nothing more is done then */
+    int error; /* the first error, after which nothing is done */
 };
 
 static void put_number(uint8_t *bytes, uint64_t number)
@@ -365,7 +365,7 @@ static void walk_row(struct walk *walk, uint64_t *first, uint64_t *second, struc
     walk_view(walk, view);
 }
 
-/* How many rows follow. */
+/* Reads or writes the number of rows that follow. */
 static uint64_t walk_count(struct walk *walk, uint64_t count, uint64_t max)
 {
     walk_number(walk, &count);
@@ -434,7 +434,7 @@ static void write_members(struct walk *walk, const struct raft_install_snapshot 
     }
 }
 
-/* With a NUL behind, in the library's memory. */
+/* Returns a NUL-terminated copy in the library's memory. */
 static char *copy_text(struct rp_view view)
 {
     char *text = raft_malloc(view.length_bytes + 1);
@@ -480,7 +480,7 @@ static bool has_data(const struct rp_raft_message *message)
     return message->kind == RP_RAFT_SNAPSHOT || rp_raft_kind_is_ours(message->kind);
 }
 
-/* The kind is known. */
+/* Reads or writes the head of a message whose kind is already known. */
 static void walk_head(struct walk *walk, struct rp_raft_message *message)
 {
     for (size_t field = 0; field < rp_raft_field_count(message); field += 1) {
@@ -496,7 +496,7 @@ static void walk_head(struct walk *walk, struct rp_raft_message *message)
 
 int rp_raft_message_encode_head(const struct rp_raft_message *message, struct rp_buffer *bytes_out)
 {
-    struct rp_raft_message copy = *message; /* borrows all; the walk only reads it */
+    struct rp_raft_message copy = *message; /* a shallow copy, which is only read */
     struct walk walk = {.out = bytes_out};
     walk.error = rp_buffer_append_byte(bytes_out, (uint8_t)message->kind);
     walk_head(&walk, &copy);

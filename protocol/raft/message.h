@@ -13,28 +13,28 @@
 struct rp_raft_message {
     enum rp_raft_kind kind;
     uint64_t source, target; /* raft ids */
-    uint64_t number;         /* message_guard.h */
-    uint64_t source_session; /* the life of its sender */
-    uint64_t session;        /* and that of its target */
+    uint64_t number;         /* see message_guard.h */
+    uint64_t source_session; /* identifies the sender's process */
+    uint64_t session;        /* identifies the target's process */
     struct rp_view source_address, cluster_name;
-    /* The library's. Not used are its ids and address, and the bytes of a snapshot, which are `data`. */
+    /* The library's message. Its ids and address are unused, and the bytes of a snapshot are in `data`. */
     struct raft_message body;
-    struct rp_view data; /* also the payload of our own kinds */
+    struct rp_view data; /* a snapshot, or the payload of our own kinds */
 };
 
-/* The kind of what the library sends. */
+/* Returns the kind of a message that the library sends. */
 enum rp_raft_kind rp_raft_kind_of(const struct raft_message *body);
-/* Bytes that a member gave to its `send_aux` (bridge.h); not empty. */
+/* Returns the kind of the non-empty bytes that a member passed to `send_aux` (bridge.h). */
 enum rp_raft_kind rp_raft_kind_of_aux(struct rp_view bytes);
-/* Those that carry `data`. */
+/* Returns true for the kinds that are not libraft's, whose payload is `data`. */
 bool rp_raft_kind_is_ours(enum rp_raft_kind kind);
 
-/* Begins a message without payload: all zeroes, but for what the library wants to see. */
+/* Initializes a message without payload. All fields are zero, except those that the library requires. */
 void rp_raft_message_init(struct rp_raft_message *message, enum rp_raft_kind kind);
 
 /* ---- Fields ---------------------------------------------------------------------------------- */
 
-/* The numbers and flags of a message, envelope first. */
+/* These functions access the numbers and flags of a message, starting with the envelope. */
 size_t rp_raft_field_count(const struct rp_raft_message *message);
 const char *rp_raft_field_name(const struct rp_raft_message *message, size_t field);
 bool rp_raft_field_is_flag(const struct rp_raft_message *message, size_t field);
@@ -43,12 +43,12 @@ void rp_raft_field_set(struct rp_raft_message *message, size_t field, uint64_t v
 
 /* ---- Proofs ---------------------------------------------------------------------------------- */
 
-/* Signs with the shared secret, under a key of its own, which is no key of the peer channel. */
+/* A signer uses a key that is derived from the shared secret and differs from the keys of the peer channel. */
 struct rp_raft_signer;
 /* Keeps no view of the secret. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_raft_signer_new(const struct rp_alloc *alloc, struct rp_view secret,
                                    struct rp_raft_signer **signer_out);
-/* MACs of this secret verify too; nothing is signed with it. Empty: none. Keeps no view. */
+/* Accepts MACs of a second secret too, but never signs with it. An empty secret means none. Keeps no view. */
 void rp_raft_signer_accept_second(struct rp_raft_signer *signer, struct rp_view secret);
 void rp_raft_signer_free(struct rp_raft_signer *signer); /* NULL is fine */
 void rp_raft_sign(struct rp_raft_signer *signer, struct rp_view bytes, char mac_out[RP_SHA256_HEX]);
@@ -60,17 +60,17 @@ bool rp_raft_verify(struct rp_raft_signer *signer, struct rp_view bytes,
 /* Appends the message, with room for its MAC. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 RP_MUST_USE int rp_raft_message_encode(const struct rp_raft_message *message,
                                        struct rp_buffer *bytes_out);
-/* Appends what comes before the bytes of `data`; they and the MAC follow. Errors: likewise. */
+/* Appends what comes before the bytes of `data`; they and the MAC follow. Errors: as above. */
 RP_MUST_USE int rp_raft_message_encode_head(const struct rp_raft_message *message,
                                             struct rp_buffer *bytes_out);
-/* Names the life of the target in the head, and signs head and data: when the session is known. All that was encoded
- * may be the head. */
+/* Writes the target's session into the head, and signs head and data. Call it once the session is known. The head
+ * may be the whole encoded message. */
 void rp_raft_message_seal(uint8_t *head, size_t head_bytes, struct rp_view data, uint64_t session,
                           struct rp_raft_signer *signer, char mac_out[RP_SHA256_HEX]);
 
-/* Does the MAC at the end of the bytes verify? */
+/* Returns true if the MAC at the end of the bytes is valid. */
 bool rp_raft_is_authentic(struct rp_raft_signer *signer, struct rp_view bytes);
-/* What the bytes say, whoever made them. Texts and `data` are borrowed from them; entries and members are the library's
+/* Decodes bytes without authenticating them. Texts and `data` are borrowed from them; entries and members are the library's
  * own memory. Errors: RP_ERR_INVALID, RP_ERR_NOMEM; then there is nothing to clear. */
 RP_MUST_USE int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message_out);
 /* Frees the payload of a decoded message that the library did not take over. */

@@ -84,7 +84,7 @@ static bool take_number(struct rp_raft_numbers *numbers, uint64_t number)
     if (number > numbers->top) {
         move_top(numbers, number);
     } else if (numbers->top - number >= RP_RAFT_GUARD_WINDOW) {
-        return false; /* so late that it cannot be told from a recording */
+        return false; /* too old to distinguish from a replay */
     }
     uint64_t bit = number % RP_RAFT_GUARD_WINDOW;
     uint64_t mask = UINT64_C(1) << (bit % 64);
@@ -99,7 +99,7 @@ bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_messag
     if (peer == NULL || message->source_session < peer->session) {
         return false;
     }
-    if (message->source_session > peer->session) { /* a new life counts from 1 again */
+    if (message->source_session > peer->session) { /* a new process counts from 1 again */
         peer->session = message->source_session;
         forget_taken(&peer->messages);
         forget_taken(&peer->snapshots);

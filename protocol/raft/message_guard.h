@@ -1,9 +1,9 @@
-/* Which consensus messages a member takes: those for this cluster, this member and this life of it, each once.
- *
- * libraft tolerates doubles, but not what was true once: entries of a former cluster of the same name, or the vote of a
- * member that has lost its disk. So messages carry numbers, which each life counts from 1 for each peer. Delivered
- * late, once, a message is taken, as any network may delay. Snapshots are counted apart, since thousands of other
- * messages may overtake one. */
+/* Decides which consensus messages a member accepts: those for this cluster, this member and this
+ * process, each only once. libraft tolerates duplicates, but not outdated facts, such as entries of
+ * a former cluster with the same name, or the vote of a member that has lost its disk. So each
+ * process numbers its messages to each peer from 1. A late message is still accepted once, since any
+ * network may delay. Snapshots are numbered separately, since thousands of other messages may
+ * overtake one. */
 #ifndef REPLISIM_PROTOCOL_RAFT_MESSAGE_GUARD_H
 #define REPLISIM_PROTOCOL_RAFT_MESSAGE_GUARD_H
 
@@ -14,14 +14,14 @@ struct rp_raft_message;
 
 #define RP_RAFT_GUARD_WINDOW 1024u
 
-/* What was sent to a peer and taken from it. */
+/* The message numbers sent to a peer and accepted from it. */
 struct rp_raft_numbers {
     uint64_t sent;
-    uint64_t top; /* the highest number taken */
+    uint64_t top; /* the highest number accepted */
     uint64_t seen[RP_RAFT_GUARD_WINDOW / 64];
 };
 struct rp_raft_guard_peer {
-    uint64_t session; /* of its present life, as far as we heard */
+    uint64_t session; /* the latest known session of the peer */
     struct rp_raft_numbers messages, snapshots;
 };
 
@@ -36,16 +36,16 @@ struct rp_raft_guard {
     struct rp_view cluster_name;
     struct rp_raft_guard_row *rows; /* owned; sorted by raft id */
     size_t count, capacity;
-    size_t latest; /* where the row was that was used last */
+    size_t latest; /* the index of the row that was used last */
 };
 
-/* The number for the next message to that member; 0: no memory. */
+/* Returns the number for the next message to that member, or 0 if memory is short. */
 uint64_t rp_raft_guard_next(struct rp_raft_guard *guard, uint64_t target, enum rp_raft_kind kind);
-/* It names our cluster, our raft id and our session. */
+/* Returns true if the message names our cluster, our raft id and our session. */
 bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
                             const struct rp_raft_message *message);
-/* False: it was taken before, belongs to an earlier life of its sender, or is too old to tell; or no memory. For
- * authenticated messages alone: each sender takes a place. */
+/* Returns false if the message was accepted before, comes from an earlier process of its sender, or is too old to
+ * check, or if memory is short. Pass only authenticated messages, because each sender takes a row. */
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message);
 /* Returns the latest session from which a message of that member was taken, or 0. */
 uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id);

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* The first byte of each. */
+/* The kind is the first byte of each message. */
 enum rp_raft_kind {
     RP_RAFT_APPEND = 1,
     RP_RAFT_APPEND_RESULT,
@@ -12,11 +12,11 @@ enum rp_raft_kind {
     RP_RAFT_VOTE_RESULT,
     RP_RAFT_SNAPSHOT,
     RP_RAFT_TIMEOUT_NOW,
-    RP_RAFT_AUX,  /* our own: for a read index */
-    RP_RAFT_LEAVE /* and before a stop */
+    RP_RAFT_AUX,  /* not libraft's: for a read index */
+    RP_RAFT_LEAVE /* not libraft's: sent before a stop */
 };
 
-/* "RequestVote", "AppendEntries", ...; the names of docs/wire.md. */
+/* Returns the name that docs/wire.md uses, such as "RequestVote" or "AppendEntries". */
 const char *rp_raft_kind_name(enum rp_raft_kind kind);
 bool rp_raft_kind_parse(const char *name, enum rp_raft_kind *kind_out);
 

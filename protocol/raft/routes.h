@@ -1,4 +1,4 @@
-/* Where the members of a raft cluster are to be found, as one of them has heard. */
+/* The addresses of the members of a raft cluster, as far as one member knows them. */
 #ifndef REPLISIM_PROTOCOL_RAFT_ROUTES_H
 #define REPLISIM_PROTOCOL_RAFT_ROUTES_H
 
@@ -9,21 +9,21 @@ struct rp_raft_route {
     char *address; /* owned */
 };
 
-/* Sorted by raft id. */
+/* The routes are sorted by raft id. */
 struct rp_raft_routes {
     const struct rp_alloc *alloc;
     struct rp_raft_route *rows;
     size_t count, capacity;
-    size_t latest; /* where the row was that was set last */
+    size_t latest; /* the index of the row that was set last */
 };
 
-/* A hint: an empty address, and one for which memory is short, change nothing. */
+/* Records an address as a hint. Nothing changes if it is empty or memory is short. */
 void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct rp_view address);
-/* Borrowed until the next set; empty: unknown. */
+/* Returns the address, borrowed until the next set, or an empty view if it is unknown. */
 struct rp_view rp_raft_routes_get(const struct rp_raft_routes *routes, uint64_t raft_id);
 void rp_raft_routes_clear(struct rp_raft_routes *routes);
 
-/* A copy with a NUL behind; NULL: no memory. */
+/* Returns a NUL-terminated copy, or NULL if memory is short. */
 char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view);
 
 #endif

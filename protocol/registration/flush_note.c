@@ -47,7 +47,7 @@ int rp_flush_note_encode(const struct rp_flush_note *note, struct rp_buffer *jso
 int rp_flush_note_decode(struct rp_view json, struct rp_arena *arena,
                          struct rp_flush_note *note_out)
 {
-    struct rp_view text; /* what is decoded borrows from it */
+    struct rp_view text; /* the decoded note borrows from this copy */
     memset(note_out, 0, sizeof *note_out);
     int error = rp_arena_copy(arena, json, &text);
     if (error == 0) {

@@ -7,7 +7,7 @@
 #define SUFFIX        ".parquet"
 #define SEGMENT_COUNT 7
 
-/* False: not that many, or one that is empty, hidden or internal. */
+/* Returns false if the number of segments is wrong, or if one is empty, hidden or internal. */
 static bool split(struct rp_view path, struct rp_view segments_out[SEGMENT_COUNT])
 {
     size_t count = 0;
@@ -33,7 +33,7 @@ static bool has_suffix(struct rp_view name)
            memcmp(name.bytes + name.length_bytes - suffix_bytes, SUFFIX, suffix_bytes) == 0;
 }
 
-/* -1: not exactly `length` digits. */
+/* Returns the number, or -1 unless the text has exactly `length` digits. */
 static int64_t number_of(struct rp_view digits, size_t length)
 {
     int64_t number = 0;

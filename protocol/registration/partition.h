@@ -1,5 +1,5 @@
-/* What a path tells of its file: database/measurement/year/month/day/hour/name.parquet, as the database
- * names what it flushes. */
+/* Parses the paths that the database gives to the files that it flushes, which have the form
+ * database/measurement/year/month/day/hour/name.parquet. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_PARTITION_H
 #define REPLISIM_PROTOCOL_REGISTRATION_PARTITION_H
 
@@ -10,7 +10,7 @@ struct rp_partition {
     struct rp_wall_time time;             /* the beginning of the hour, UTC */
 };
 
-/* False: it is another kind of name. Hidden and internal ones begin with '.' or '_'. */
+/* Returns false for any other kind of name. Hidden and internal names begin with '.' or '_'. */
 bool rp_partition_of(struct rp_view path, struct rp_partition *partition_out);
 
 #endif

@@ -4,7 +4,7 @@
 #include "protocol/replication/presence.h"
 #include "protocol/wire/json.h"
 
-#define FILE_BYTES_MIN 128 /* what a file takes in the note, at least */
+#define FILE_BYTES_MIN 128 /* the least size of a file's entry in the note */
 
 struct checked_file {
     const struct rp_file_entry *entry; /* owned reference */
@@ -14,8 +14,8 @@ struct checked_file {
 
 struct rp_progress {
     const struct rp_alloc *alloc;
-    struct rp_presence *known;  /* owned: of earlier lives */
-    struct checked_file *files; /* owned array: theirs and ours */
+    struct rp_presence *known;  /* owned: files that earlier processes checked */
+    struct checked_file *files; /* owned array: their files and this process's */
     size_t count, count_max;
 };
 

@@ -24,7 +24,7 @@
 #include "protocol/wire/hasher.h"
 
 #define ADDRESS_BYTES (REAL_HOST_BYTES + 16)
-#define ORDER_NS      RP_NS_PER_S /* signals this close together are one order to stop */
+#define ORDER_NS      RP_NS_PER_S /* signals this close together count as one */
 /* A new node that met Arc has this long to get into a cluster through another seed address. */
 #define OTHER_SEEDS_NS RP_NS_PER_S
 #define SIGNAL_COUNT   3
@@ -37,7 +37,7 @@ struct host {
     struct real_clock *clock;
     struct real_log *log;
     struct rp_log_port unlimited_log; /* `write` is NULL until the log is open */
-    struct real_tls_context *tls;     /* NULL: plain TCP */
+    struct real_tls_context *tls;     /* NULL for plain TCP */
     struct real_net *net;
     struct real_store *store;
     struct rp_hasher *hasher;
@@ -45,27 +45,27 @@ struct host {
     struct real_lag *lag;
     struct real_refusals refusals;
     struct real_milestones milestones;
-    struct rp_observer observer; /* of the node: shows all to the last three */
+    struct rp_observer observer; /* the node's observer, which feeds the last three */
     struct rp_entry_pool *pool;
     struct rp_node *node;
-    struct real_control *control; /* NULL: there is none */
+    struct real_control *control; /* NULL if there is no control address */
     struct rp_ports ports;
-    struct rp_ports node_ports; /* the same, but for what was put around the node */
+    struct rp_ports node_ports; /* the same ports, as the caller has wrapped them */
     bool is_surrounded;         /* `opened` was called */
     struct real_random_pool random;
-    struct rp_timer end; /* from the loop, and not from within the node */
+    struct rp_timer end; /* ends the run from the loop, outside the node */
     bool is_stopping, is_closed;
-    rp_time_ns stopping_ns; /* since when */
-    int error;              /* what the run ends with */
+    rp_time_ns stopping_ns; /* when the stop began */
+    int error;              /* the result of the run */
     bool has_met_foreign_peer;
     rp_time_ns foreign_peer_ns; /* when it was last logged */
     char *note;
-    char last_error[160]; /* in the log, of a part of the process */
+    char last_error[160]; /* the last error that any part has logged */
 };
 
 /* ---- The log ----------------------------------------------------------------------------------- */
 
-/* The parts log why they failed, and return only that they did. */
+/* Keeps the last error, because the parts only log why they failed and do not return it. */
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct host *host = state;
@@ -81,7 +81,7 @@ static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 
 /* ---- Addresses --------------------------------------------------------------------------------- */
 
-/* Of what opens an address: which setting is wrong. */
+/* Names the setting that is wrong after an address could not be opened. */
 static int blame(const struct host *host, const char *key, const char *address, int error)
 {
     if (error == RP_ERR_INVALID) {
@@ -91,8 +91,8 @@ static int blame(const struct host *host, const char *key, const char *address, 
     return error;
 }
 
-/* Where others find what listens at `listen_address`: the host's name stands for "any address". `port` is 0 where the
- * address has the right one. */
+/* Sets the address that peers use to reach `listen_address`, with the host's name in place of a wildcard. `port` is
+ * 0 if the address already has the right one. */
 static int advertise(struct host *host, const char *key, const char *listen_address, unsigned port)
 {
     struct real_address address;
@@ -113,7 +113,7 @@ static int advertise(struct host *host, const char *key, const char *listen_addr
     return rp_config_set_text(&host->config, rp_view_text(key), rp_view_text(text), note);
 }
 
-/* A name that stays the same as long as the node is at its place. */
+/* Derives a node id that stays the same as long as the node runs at the same place. */
 static int name_node(struct host *host)
 {
     char name[REAL_HOST_BYTES], text[REAL_HOST_BYTES + 16], note[160];
@@ -131,8 +131,8 @@ static int name_node(struct host *host)
 
 /* ---- Ends -------------------------------------------------------------------------------------- */
 
-/* Everything that was opened. The clock is first, as a node that is freed leaves its timers as they are. The loop empties
- * itself. */
+/* Closes everything that was opened. The clock comes first, because a freed node does not disarm its timers. The
+ * loop then runs empty. */
 static void close_all(struct host *host)
 {
     if (host->is_closed) {
@@ -173,7 +173,7 @@ static void on_end(void *context)
     close_all(context);
 }
 
-/* Whoever calls this may be called by the node, whose memory must outlive the call. */
+/* Ends the run from the loop. The caller may be inside the node, whose memory must outlive that call. */
 static void end_soon(struct host *host)
 {
     struct rp_clock_port *clock = &host->ports.clock;
@@ -319,7 +319,7 @@ static int open_control(struct host *host)
 
 /* ---- Birth ------------------------------------------------------------------------------------- */
 
-/* Before the loop runs, so that signals are heard from the first moment on. */
+/* Call this before the loop runs, so that no signal is missed. */
 static void open_signals(struct host *host)
 {
     static const int NUMBERS[SIGNAL_COUNT] = {SIGTERM, SIGINT, SIGHUP};
@@ -331,7 +331,7 @@ static void open_signals(struct host *host)
     }
 }
 
-/* Blocks of a body come and go: the allocator would give each back to the system, which has to clear the next one. */
+/* Keeps freed memory. Otherwise each block of a body would go back to the system, which must zero the next one. */
 static void keep_memory(void)
 {
 #ifdef __GLIBC__
@@ -340,7 +340,7 @@ static void keep_memory(void)
 #endif
 }
 
-/* Every peer, and every file that is served or fetched, is an open file of the process. */
+/* Raises the limit on open files, since every peer and every file in transfer needs one. */
 static void allow_files(void)
 {
     struct rlimit limit;
@@ -383,7 +383,7 @@ static int listens_already(void *state)
     return 0;
 }
 
-/* It listens before there is a node, which is to know its own address; nobody is accepted before the loop runs. */
+/* Listens before the node exists, which needs its own address. Nothing is accepted until the loop runs. */
 static int open_net(struct host *host)
 {
     const char *address = host->config.coordinator_addr;
@@ -591,8 +591,8 @@ static int open_all(struct host *host)
     return error;
 }
 
-/* A cluster is formed only on request. Were it formed whenever a node knows nobody, one that has lost its disk would
- * start a second cluster beside its own, and take files for it. */
+/* A cluster is formed only on request. If a node formed one whenever it knows no peers, a node that has lost its
+ * disk would start a second cluster and accept files for it. */
 static int judge_start(const struct rp_config *config, char note_out[160])
 {
     if (config->is_raft_bootstrap || config->seeds[0] != '\0' ||
@@ -605,7 +605,7 @@ static int judge_start(const struct rp_config *config, char note_out[160])
     return RP_ERR_INVALID;
 }
 
-/* Before anything is written: a wrong --data must leave no folder behind. */
+/* This check runs before anything is written, so that a wrong --data leaves no folder behind. */
 static int judge_force(const struct real_host_spec *spec, char note_out[160])
 {
     if (!rp_release_can_force(rp_release_traits(spec->release))) {
@@ -619,7 +619,7 @@ static int judge_force(const struct real_host_spec *spec, char note_out[160])
     return 0;
 }
 
-/* behaviour.md 13.1, 13.2. Where there is no cluster to take part in, a process would have nothing to do. */
+/* behaviour.md 13.1, 13.2. A process without a cluster to take part in would have nothing to do. */
 static int judge(const struct real_host_spec *spec, char note_out[160])
 {
     const struct rp_traits *traits = rp_release_traits(spec->release);

@@ -1,4 +1,4 @@
-/* A node as a process: the ports of this folder, the node above them, and its control address, on one loop. */
+/* Runs a node as a real process: its ports, the node itself and its control address, on one event loop. */
 #ifndef REPLISIM_PROTOCOL_UV_HOST_H
 #define REPLISIM_PROTOCOL_UV_HOST_H
 
@@ -7,18 +7,18 @@
 #include "protocol/ports.h"
 #include "protocol/release.h"
 
-/* What the caller puts around the node, such as a record of what it observes, or ports that give trouble. Each call may
- * be NULL. All run on the loop of the process. */
+/* Hooks with which the caller wraps the node, for example to record its observations or to inject faults into its
+ * ports. Each may be NULL. All run on the loop of the process. */
 struct real_host_around {
     void *context;
-    /* The ports are open, and the node is about to be made. It gets what is in `ports` afterwards; the rest of the process
-     * keeps what was there. `config` is the node's. Errors: any, which ends the run. */
+    /* Called when the ports are open, just before the node is created. The node gets what is in `ports` afterwards;
+     * the rest of the process keeps the originals. `config` is the node's. Any error ends the run. */
     int (*opened)(void *context, const struct rp_config *config, struct rp_ports *ports);
-    /* For a net port of its own: what the network is to tell, in place of the node's events. */
+    /* Returns the handlers for network events if the caller has wrapped the net port. */
     const struct rp_net_events *(*net_events)(void *context,
                                               const struct rp_net_events *node_events);
     void (*see)(void *context, const struct rp_observation *seen);
-    /* The node is gone, and no timer fires any more. The log still writes. Also after an error of `opened`. */
+    /* Called when the node is gone and no timer fires any more, even after `opened` failed. The log still works. */
     void (*closed)(void *context);
 };
 
@@ -27,16 +27,15 @@ struct real_host_spec {
     const struct rp_config
         *config; /* copied; an empty node id, or address for peers, is filled in */
     enum rp_release release;
-    uint32_t
-        forced_generation; /* a new cluster from this node's log (behaviour.md 15.5); 0: none */
+    uint32_t forced_generation; /* forces a new cluster (behaviour.md 15.5), unless 0 */
     int log_fd;
     enum rp_log_level log_least;
-    struct real_host_around around; /* all zero: nothing */
+    struct real_host_around around; /* all zero for no hooks */
 };
 
 #define REAL_HOST_NOTE_BYTES 640u
 
-/* Runs until the process is told to stop: SIGTERM and SIGINT stop the node in order (behaviour.md 13.4), a second one
+/* Runs until the process is stopped: SIGTERM and SIGINT stop the node gracefully (behaviour.md 13.4), a second one
  * at once, a third one kills it. Those that come within a second of the first count as the first. SIGHUP reloads the
  * certificates. SIGPIPE is ignored from here on, and SIGHUP after the run.
  * Errors: RP_ERR_INVALID (`note_out` says what to change), RP_ERR_IO (`note_out` or the log says why), RP_ERR_CANCELLED

@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/log.h"
 
-/* A leader that this node has no record of yet is told when there is one. */
+/* Logs the leader. If this node has no record of it yet, that happens once the record arrives. */
 static void tell_leader(struct real_milestones *milestones)
 {
     struct rp_consensus_status status = milestones->consensus->status(milestones->consensus->state);

@@ -1,13 +1,13 @@
-/* Tells the log how a node finds its cluster: that it is a member, is ready, and who leads; and now and then why it is
- * no member yet. */
+/* Logs how a node finds its cluster: that it is a member, that it is ready, and who leads. Until it is a member, the
+ * reason is logged from time to time. */
 #ifndef REPLISIM_PROTOCOL_UV_MILESTONES_H
 #define REPLISIM_PROTOCOL_UV_MILESTONES_H
 
 #include "protocol/node/node.h"
 #include "protocol/uv/ports/address.h"
 
-#define REAL_MILESTONES_PATIENCE_NS (5 * RP_NS_PER_S)  /* then it says why the node is no member */
-#define REAL_MILESTONES_PAUSE_NS    (60 * RP_NS_PER_S) /* until it says so again */
+#define REAL_MILESTONES_PATIENCE_NS (5 * RP_NS_PER_S)  /* before the reason is logged */
+#define REAL_MILESTONES_PAUSE_NS    (60 * RP_NS_PER_S) /* before it is logged again */
 
 struct real_milestones {
     struct rp_node *node; /* borrowed */
@@ -16,21 +16,21 @@ struct real_milestones {
     struct rp_log_port log;
     const char *own_address;          /* borrowed */
     struct rp_timer timer;            /* an observer may not ask the node anything */
-    bool is_member, is_ready;         /* as told */
+    bool is_member, is_ready;         /* as last logged */
     const char *staleness;            /* as logged: constant, or NULL */
-    uint64_t leader_raft_id;          /* as told; 0: none */
-    rp_time_ns complaint_ns;          /* when the next one is due */
-    char asked[REAL_HOST_BYTES + 16]; /* who was last asked to let the node in; "": nobody */
-    int asked_error;                  /* 0: it answered */
+    uint64_t leader_raft_id;          /* as last logged, or 0 */
+    rp_time_ns complaint_ns;          /* when the reason is logged next */
+    char asked[REAL_HOST_BYTES + 16]; /* the last seed asked, or "" */
+    int asked_error;                  /* 0 if that seed answered */
     bool is_asked_own;                /* `asked` is this node, as long as no other was asked */
     bool is_asking_own;               /* the join that is under way has arrived here */
 };
 
-/* Before the node starts. The ports and the address are borrowed; a clock that is closed ends it. */
+/* Call this before the node starts. The ports and the address are borrowed. Closing the clock ends the logging. */
 void real_milestones_begin(struct real_milestones *milestones, struct rp_node *node,
                            const char *own_address, const struct rp_clock_port *clock,
                            const struct rp_consensus_port *consensus, struct rp_log_port log);
-/* For all that the node shows. */
+/* Takes every observation of the node. */
 void real_milestones_see(struct real_milestones *milestones, const struct rp_observation *seen);
 
 #endif

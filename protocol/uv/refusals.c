@@ -12,7 +12,7 @@
 
 /* ---- Requests of others ------------------------------------------------------------------------ */
 
-/* The stamp is the sender's word, and may be any number. */
+/* The timestamp comes from the sender, and may be any number. */
 static void explain_stamp(int64_t stamp_unix_s, int64_t now_unix_s, char reason_out[100])
 {
     bool is_ahead = stamp_unix_s > now_unix_s;

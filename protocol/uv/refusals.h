@@ -10,7 +10,7 @@
 #define REAL_REFUSALS_FILE_COUNT 256u
 
 struct real_refusals_file {
-    uint64_t path_hash; /* 0: unused */
+    uint64_t path_hash; /* 0 if the slot is unused */
     bool is_damaged;    /* it was logged as damaged, and not yet as repaired */
     char causes[400];   /* why the current pull has failed so far */
 };

@@ -1,4 +1,4 @@
-/* What a message signs that is signed whole (wire.md 8.9): a label, the nonce, what it says, and last the
+/* Lists the signed fields of a fully signed message (wire.md 8.9): a label, the nonce, its content, and finally the
  * time of signing. */
 #include "protocol/base/digits.h"
 #include "protocol/base/panic.h"
@@ -30,7 +30,7 @@ static void put_bool(const struct list *list, bool value)
     put_text(list, value ? "true" : "false");
 }
 
-/* Nanoseconds since 1970, modulo 2^64, as the reference counts them. */
+/* Returns nanoseconds since 1970 modulo 2^64, as Arc counts them. */
 static int64_t nanoseconds_of(struct rp_wall_time time)
 {
     return (int64_t)((uint64_t)time.unix_s * RP_NS_PER_S + (uint64_t)time.nsec);

@@ -5,7 +5,7 @@
 #include "protocol/wire/auth.h"
 
 struct plain_hash {
-    struct rp_hash hash; /* first */
+    struct rp_hash hash; /* must be the first member */
     struct rp_hasher *hasher;
     struct rp_sha256 *sha256; /* owned */
     struct plain_hash *next_idle;
@@ -13,7 +13,7 @@ struct plain_hash {
 
 struct rp_hasher {
     const struct rp_alloc *alloc; /* borrowed */
-    struct plain_hash *idle;      /* owned: as many as were once open at the same time */
+    struct plain_hash *idle;      /* owned: closed hashes, kept for reuse */
     size_t open_count;
 };
 

@@ -1,4 +1,4 @@
-/* The hash port (ports.h) by OpenSSL: of a real process, and under the simulator's own. */
+/* The hash port (ports.h), implemented with OpenSSL. Real processes use it, and the simulator builds on it. */
 #ifndef REPLISIM_PROTOCOL_WIRE_HASHER_H
 #define REPLISIM_PROTOCOL_WIRE_HASHER_H
 
@@ -8,7 +8,7 @@ struct rp_hasher;
 
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_hasher_new(const struct rp_alloc *alloc, struct rp_hasher **hasher_out);
-void rp_hasher_free(struct rp_hasher *hasher); /* all its hashes are closed; NULL is fine */
+void rp_hasher_free(struct rp_hasher *hasher); /* close its hashes first; NULL is allowed */
 struct rp_hash_port rp_hasher_port(struct rp_hasher *hasher);
 
 #endif

@@ -24,7 +24,7 @@ static inline bool rp_lanes_any(rp_lanes marks)
     return (halves[0] | halves[1]) != 0;
 }
 
-/* The index of the first lane that is not 0. There is one. */
+/* Returns the index of the first nonzero lane, which must exist. */
 static inline size_t rp_lanes_first(rp_lanes marks)
 {
     rp_lane_halves halves = (rp_lane_halves)marks;

@@ -12,7 +12,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 
-/* RFC 2104 */
+/* The pads of RFC 2104. */
 #define INNER_PAD 0x36
 #define OUTER_PAD 0x5c
 
@@ -80,7 +80,7 @@ void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX])
 
 /* ---- MACs ------------------------------------------------------------------------------------ */
 
-/* All that is derived from the key lies in here, none of it on the stack. */
+/* Everything that is derived from the key is kept here, and none of it on the stack. */
 struct rp_hmac {
     const struct rp_alloc *alloc; /* borrowed */
     SHA256_CTX inner, outer;      /* after the block of the padded key */

@@ -4,7 +4,7 @@
 
 #include "protocol/base/types.h"
 
-/* One running hash. It is begun when it is made, and may be begun again at any time. */
+/* One running hash. It starts when it is created, and may be restarted at any time. */
 struct rp_sha256;
 
 /* Errors: RP_ERR_NOMEM. */
@@ -12,7 +12,7 @@ RP_MUST_USE int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **h
 void rp_sha256_free(struct rp_sha256 *hash); /* wipes it */
 void rp_sha256_begin(struct rp_sha256 *hash);
 void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes);
-/* Ends the hash. Lowercase, not terminated. */
+/* Finishes the hash and writes it as lowercase hex without a NUL. */
 void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX]);
 
 /* A prepared key, and one running MAC. */

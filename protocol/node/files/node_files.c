@@ -9,12 +9,12 @@ static const struct {
     enum node_file_fact fact;
     enum node_file_answer answer;
 } RULES[] = {
-    /* What is about to change needs no second look. */
+    /* A file that is about to change does not need to be scrubbed. */
     {NODE_USE_SCRUB, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_SCRUB, NODE_FILE_IS_PULLED, NODE_FILE_LATER},
 
-    /* An earlier life may have flushed the path anew, and died before it heard that the former
-     * version is registered. What lies there is the newer one then. */
+    /* An earlier process may have flushed the path again, and died before it learned that the former version is
+     * registered. The file on the disk is then the newer one. */
     {NODE_USE_FETCH, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
 
     /* The store may finish two publications in any order. A rewrite that turns out to be stale must not overwrite the
@@ -22,26 +22,26 @@ static const struct {
     {NODE_USE_FETCH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
 
-    /* Other bytes of our own are newer than the manifest's. The same bytes are welcome, since a
-     * crash may have damaged our copy. */
+    /* Different local bytes are newer than the manifest's. The same bytes may be published, since a crash may have
+     * damaged the local copy. */
     {NODE_USE_PUBLISH, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_NEWER, NODE_FILE_NEVER},
 
-    /* A new flush of the path may be nowhere else yet. One that fails leaves the deleted copy
-     * where it was, so its end is awaited. */
+    /* A new flush of the path may exist nowhere else yet. A failed flush leaves the deleted copy in place, so the
+     * removal waits for its end. */
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
 
-    /* A merge has changed files, not rows: queries read the copy until the merged file is here. */
+    /* A merge changes files but not rows, so queries read the copy until the merged file is here. */
     {NODE_USE_REMOVE_DELETED, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
 
-    /* A file that is on its way into the manifest, or to this disk, is no orphan. */
+    /* A file that is on its way into the manifest, or to this disk, is not an orphan. */
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_PULLED, NODE_FILE_LATER},
-    /* What was never deleted may be the only copy of its rows. */
+    /* A file that was never deleted may be the only copy of its rows. */
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNHEARD_OF, NODE_FILE_NEVER},
 
     /* Another file took the name of the output. */

@@ -13,40 +13,40 @@ bool node_flush_is_idle(const struct rp_node *node);
 
 /* ---- Storing ---- */
 
-/* The flush path without its registration, in two steps. Check: may it be flushed? And its hash.
- * Store: `done` comes from an event, or at once when memory is short. Errors as rp_node_flush. */
+/* These two steps flush a file without registering it. The first validates and hashes it. The second stores it, and
+ * calls `done` from an event, or at once if memory is short. Errors: as rp_node_flush. */
 RP_MUST_USE int node_flush_check(struct rp_node *node, struct rp_flush_request *request);
 void node_flush_store(struct rp_node *node, struct rp_flush_request *request);
 /* Carries out rp_node_flush, once the data folder is not in doubt. */
 void node_flush_accept(struct rp_node *node, struct rp_flush_request *request);
 bool node_flush_is_storing(const struct rp_node *node);
 void node_flush_cancel(struct rp_node *node);
-/* No partial download is being removed any more (node_file_make_room). */
+/* Reports that all partial downloads have been removed (node_file_make_room). */
 void node_flush_room_made(struct rp_node *node);
 
 /* ---- Registration ---- */
 
-void node_registrar_run(struct rp_node *node); /* carries out what the registrar wants */
+void node_registrar_run(struct rp_node *node); /* carries out the registrar's actions */
 void node_registrar_leader_changed(struct rp_node *node);
-/* From within apply and restore: the manifest has a new entry, or all of it is new. */
+/* Called from within apply and restore, when the manifest has a new entry or was replaced. */
 void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry);
 void node_registrar_restored(struct rp_node *node);
-/* What is open is registered within the registrar's limit, or kept for the next life. */
+/* Registers pending files within the registrar's time limit, or keeps them for the next start. */
 void node_registrar_stop(struct rp_node *node);
 void node_registrar_stop_batched(struct rp_node *node); /* all at once, instead of one by one */
 void node_registrar_stop_now(struct rp_node *node);     /* ends a drain that takes too long */
-void node_registrar_retry(struct rp_node *node);        /* ends the pauses between tries */
-/* Whether every file that this process or an earlier one has flushed is in the manifest. */
+void node_registrar_retry(struct rp_node *node);        /* ends the pauses between retries */
+/* Returns true if every file that this process or an earlier one has flushed is in the manifest. */
 bool node_flush_is_registered(const struct rp_node *node);
 bool node_registrar_is_stopped(const struct rp_node *node);
 struct rp_registrar_counters node_registrar_counters(const struct rp_node *node);
 
 /* ---- Files that an earlier life flushed and did not get registered ---- */
 
-/* They are registered when the manifest is current. */
+/* Starts to read the notes of earlier flushes. Their files are registered once the manifest is current. */
 void node_flush_notes_start(struct rp_node *node);
 void node_recovery_start(struct rp_node *node);
-/* The manifest has lost a file that nobody deleted: the disk is listed once more for files to register. */
+/* Lists the disk again for files to register, because the manifest has lost a file that nobody deleted. */
 void node_recovery_again(struct rp_node *node);
 
 #endif

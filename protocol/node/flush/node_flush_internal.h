@@ -1,4 +1,4 @@
-/* What the files of the flushes share; nobody else includes it. */
+/* Declarations shared by the files of this folder. */
 #ifndef REPLISIM_PROTOCOL_NODE_FLUSH_NODE_FLUSH_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_FLUSH_NODE_FLUSH_INTERNAL_H
 
@@ -7,11 +7,11 @@
 #include "protocol/registration/flush_note.h"
 
 struct node_flushes {
-    struct node_flush *first; /* those that are being stored */
+    struct node_flush *first; /* flushes that are being stored */
     struct rp_hash *hash;
     struct rp_registrar *registrar;
     struct rp_timer registrar_timer;
-    rp_time_ns left_ns; /* when the last leader went, if nobody leads */
+    rp_time_ns left_ns; /* when the last leader was lost, while there is none */
     bool is_registrar_stopped;
     struct node_flush_notes *notes;
     struct node_recovery *recovery;
@@ -21,12 +21,12 @@ struct node_flushes {
 
 RP_MUST_USE int node_registrar_init(struct rp_node *node);
 void node_registrar_clear(struct rp_node *node);
-/* Refused while nothing is stored: what is stored has to be registered. */
+/* A flush can be refused only before it is stored, because a stored file must be registered. */
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
-/* The file is stored. node_registrar_run follows. Errors: as rp_registrar_step. */
+/* Queues a stored file. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
                                      bool is_update);
-/* An earlier life's, and on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
+/* Queues a file that an earlier process left on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
                                        uint64_t known_index);
 
@@ -36,21 +36,21 @@ RP_MUST_USE int node_flush_notes_init(struct rp_node *node);
 void node_flush_notes_clear(struct rp_node *node);
 void node_flush_notes_stop(struct rp_node *node);
 bool node_flush_notes_are_idle(const struct rp_node *node);
-/* Does this node register what an earlier life left? */
+/* Returns true if this node registers files that an earlier process left. */
 bool node_flush_is_registered_later(const struct rp_node *node);
-/* Would the next life not know what to do with this flush? Then its note is written first. */
+/* Returns true if the next process could not recover this flush without a note, which is then written first. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
 /* A flush has put a new version under `path`. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path);
-/* This version needs no note any more. */
+/* Reports that this version no longer needs a note. */
 void node_flush_note_over(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_recovery.c ---- */
 
 RP_MUST_USE int node_recovery_init(struct rp_node *node);
 void node_recovery_clear(struct rp_node *node);
-void node_recovery_run(struct rp_node *node); /* begins as soon as all is known that it needs */
+void node_recovery_run(struct rp_node *node);      /* starts as soon as its inputs are known */
 void node_recovery_restored(struct rp_node *node); /* from within restore */
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */

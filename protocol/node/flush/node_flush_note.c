@@ -6,9 +6,9 @@
 
 /* Notes of flushes (behaviour.md 2).
  *
- * Whatever ends a life, the next one has to register what was flushed. It finds new files by looking at its disk
- * (node_recovery.c). But of a path that has a history, it could not tell an unregistered version from an old
- * copy. So before such a version gets its name, a note says what it is. The next life compares it with the
+ * However a process ends, the next one has to register what was flushed. It finds new files by looking at its disk
+ * (node_recovery.c). But for a path with a history, it could not tell an unregistered version from an old
+ * copy. So before such a version gets its name, a note says what it is. The next process compares it with the
  * disk, and hands what is there to the registrar.
  *
  *   flush -> note -> file -> registrar: registered, or overtaken -> remove the note
@@ -21,26 +21,26 @@
 /* A note that is on the disk. */
 struct noted_flush {
     struct noted_flush *next;
-    bool is_over; /* nobody needs it any more */
-    bool is_own;  /* of a flush of this life, whose file may still be to come */
+    bool is_over; /* it is no longer needed */
+    bool is_own;  /* this process wrote it, and its file may not exist yet */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
 };
 
 struct node_flush_notes {
     struct rp_node *node;
     struct noted_flush *noted;  /* owned list */
-    struct noted_flush *tidied; /* the one that is being removed */
+    struct noted_flush *tidied; /* the note that is being removed */
     struct node_call tidy_call;
     struct rp_timer tidy_timer;
 
-    /* Those of an earlier life. */
+    /* The state for reading the notes of an earlier process. */
     bool is_unread;
-    unsigned failed_count; /* of readings */
+    unsigned failed_count; /* failed reads */
     struct rp_timer retry_timer;
     struct node_call call;
-    struct rp_buffer cursor; /* name of the present one */
+    struct rp_buffer cursor; /* the name of the current note */
     struct node_note note;
-    struct rp_arena arena; /* of `left` */
+    struct rp_arena arena; /* holds `left` */
     struct rp_flush_note left;
     const struct rp_file_entry *checked; /* owned reference */
     bool is_written_over;                /* a flush has replaced `checked` since its check began */
@@ -49,9 +49,9 @@ struct node_flush_notes {
 
 /* ---- Notes of this life --------------------------------------------------------------------------- */
 
-/* What the manifest knows of a path, or may still come to know, does not tell which version lies on the disk.
- * Nor does the path of such a file tell whose rows it has, if it is not one that the database makes,
- * or which signed request brought it. */
+/* A note is needed if the manifest knows the path, or may still learn of it, since that does not show which version
+ * is on the disk. It is also needed if the path does not reveal whose rows the file has, or if a signed request
+ * brought the file. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
@@ -75,7 +75,7 @@ static struct noted_flush *find_noted(struct node_flush_notes *notes,
     return noted;
 }
 
-/* NULL: out of memory, and the next life removes the note. */
+/* Returns NULL if memory is short. The next process then removes the note. */
 static struct noted_flush *open_noted(struct node_flush_notes *notes,
                                       const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
@@ -113,7 +113,7 @@ static void forget_noted(struct node_flush_notes *notes, struct noted_flush *not
 
 static void tidy(struct node_flush_notes *notes);
 
-/* One that is needed again has been written anew meanwhile. */
+/* A note that is needed again has been rewritten meanwhile. */
 static void on_tidied(void *owner, int error)
 {
     struct node_flush_notes *notes = owner;
@@ -133,7 +133,7 @@ static void on_tidied(void *owner, int error)
     tidy(notes);
 }
 
-/* Removes notes that are over, one after another. */
+/* Removes the notes that are no longer needed, one after another. */
 static void tidy(struct node_flush_notes *notes)
 {
     const struct rp_store_port *store = &notes->node->ports.store;
@@ -171,7 +171,7 @@ void node_flush_note_over(struct rp_node *node, const struct rp_file_record *rec
 
 /* ---- Notes of an earlier life --------------------------------------------------------------------- */
 
-/* Until all are read, no file that they may name is removed or overwritten (node_files.c). After ten minutes
+/* Until all notes are read, no file that they may name is removed or overwritten (node_files.c). After ten minutes
  * of failed reading the node goes on without them. */
 
 static void read_next_note(struct node_flush_notes *notes);
@@ -185,7 +185,7 @@ static void end_notes(struct node_flush_notes *notes)
     node_kick(notes->node);
 }
 
-/* All of them again: what is with the registrar already changes nothing there. */
+/* Reads all notes again. Files that the registrar already has are not affected. */
 static void note_failed(struct node_flush_notes *notes)
 {
     rp_buffer_reset(&notes->cursor);
@@ -199,7 +199,7 @@ static void note_failed(struct node_flush_notes *notes)
     }
 }
 
-/* The one at the cursor. The end of a note of this life is told by the registrar. */
+/* Drops the note at the cursor. For a note of this process, the registrar reports when it can go. */
 static void drop_note(struct node_flush_notes *notes)
 {
     struct noted_flush *noted =
@@ -233,7 +233,7 @@ static void recover(struct node_flush_notes *notes)
     }
 }
 
-/* A check would read on in the file that it has opened, and find the former version there. */
+/* A running check would keep reading the file that it has opened, and find the former version there. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path)
 {
     struct node_flush_notes *notes = node->flushes->notes;
@@ -243,7 +243,7 @@ void node_flush_note_stored(struct rp_node *node, struct rp_view path)
     }
 }
 
-/* What was written over since, or never got its name, is nowhere any more. */
+/* A version that was overwritten since, or never got its name, no longer exists. */
 static void on_checked(void *owner, bool is_present)
 {
     struct node_flush_notes *notes = owner;
@@ -319,7 +319,7 @@ static void on_note_listed(void *owner, int error)
     if (error != 0 || rp_buffer_append(&notes->cursor, name) != 0) {
         note_failed(notes);
     } else if (name.length_bytes != RP_FLUSH_NOTE_NAME_BYTES) {
-        read_next_note(notes); /* somebody else's */
+        read_next_note(notes); /* this file is not a note */
     } else {
         (void)open_noted(notes, (const char *)name.bytes);
         node_note_read(&notes->note, rp_buffer_view(&notes->cursor), on_flush_note);

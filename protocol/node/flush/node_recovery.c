@@ -5,21 +5,21 @@
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 
-/* Files that an earlier life flushed and never got registered (behaviour.md 2).
+/* Recovers files that an earlier process flushed but never registered (behaviour.md 2).
  *
- * A flush becomes visible in one step, so whatever ended that life, a visible file is whole.
+ * A flush becomes visible in one step, so however that process ended, a visible file is whole.
  *
- * Most of them are told by the disk alone. Once in each life, as soon as the manifest is current, it is
- * listed. A file in a folder of the database that the manifest neither names nor remembers as deleted was
- * never in it, and is registered like a new one.
+ * Most of them are found by the disk alone. Once per start, as soon as the manifest is
+ * current, the disk is listed. A file in a folder of the database that the manifest
+ * neither names nor remembers as deleted was never in it, and is registered like a new
+ * one.
  *
  *   wait -> list -> for each such file: open, hash, register -> done
  *
  * This is sure only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
  * deleted before that are gone. Where one was, or an older release kept the log, an unknown file may be
- * the copy of a deleted one. It stays as it is, and a note says up to which stamp files are left alone in
- * later lives, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from
- * being registered. */
+ * the copy of a deleted one. It stays as it is, and a note says up to which stamp files are left alone after later
+ * starts, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from being registered. */
 
 #define NOTE_NAME      "recovery:unknown"
 #define NOTE_BYTES_MAX 64
@@ -42,11 +42,11 @@ struct node_recovery {
     struct node_note note;
     struct rp_timer retry_timer;
     struct node_consensus_call index_call;
-    uint64_t known_index;   /* of the snapshot with which this life began; 0: none */
-    uint64_t barrier_index; /* what the manifest must have, where catch-up does not see to it */
+    uint64_t known_index;   /* of the snapshot at the start, or 0 */
+    uint64_t barrier_index; /* the index to reach if catch-up does not ensure one */
     int64_t left_unix_ns;   /* files up to this stamp stay as they are */
     struct rp_buffer cursor;
-    struct rp_arena arena; /* of the files */
+    struct rp_arena arena; /* holds the list of files */
     struct left_file *first, **end;
     struct rp_hash *hash;
     struct rp_store_stat stat;
@@ -80,7 +80,7 @@ static void finish(struct node_recovery *recovery)
     }
 }
 
-/* The disk refused, or there is no room: goes on soon where it was. */
+/* Retries soon from the same position, after a disk error or while there is no room. */
 static void try_again(struct node_recovery *recovery)
 {
     node_arm_after(recovery->node, &recovery->retry_timer, RETRY_NS);
@@ -105,7 +105,7 @@ static void close_reader(struct node_recovery *recovery)
     recovery->reader = 0;
 }
 
-/* The stamp is the time of the flush, so that all lives make the same registration of it. */
+/* The stamp is the time of the flush, so that every process makes the same registration. */
 static int register_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
@@ -114,7 +114,7 @@ static int register_file(struct node_recovery *recovery)
     rp_hash_finish(recovery->hash, sha256);
     if (!is_unregistered(node, recovery->first->path) ||
         !rp_partition_of(recovery->first->path, &partition)) {
-        return 0; /* somebody was faster */
+        return 0; /* it is registered already */
     }
     struct rp_file_record record = {
         .path = recovery->first->path,
@@ -153,7 +153,7 @@ static void on_read(void *owner, int error)
     struct node_recovery *recovery = owner;
     struct rp_chunk chunk = recovery->call.request.chunk;
     if (error != 0 || is_over(recovery) || chunk.length_bytes == 0) {
-        end_file(recovery, error); /* one that is shorter than it was is another file */
+        end_file(recovery, error); /* a file that has shrunk is a different file */
         return;
     }
     rp_hash_update(recovery->hash, chunk);
@@ -174,7 +174,7 @@ static void read_more(struct node_recovery *recovery)
                 left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
 }
 
-/* After the opening, so that what is read has this stamp or is gone. */
+/* The stat follows the open, so the file that is read either has this stamp or is gone. */
 static void on_stated(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
@@ -225,7 +225,7 @@ static void read_next(struct node_recovery *recovery)
 
 /* ---- The note ------------------------------------------------------------------------------------- */
 
-/* A copy of a file that was deleted before `known_index` had been removed when that was written. */
+/* Copies of files that were deleted before `known_index` were already removed when that snapshot was written. */
 static bool is_memory_long_enough(const struct node_recovery *recovery)
 {
     uint64_t forgotten_index = rp_manifest_forgotten_index(recovery->node->manifest);
@@ -273,7 +273,7 @@ static void leave_all(struct node_recovery *recovery)
     }
 }
 
-/* A note that makes no sense counts as none. */
+/* An unreadable note is ignored. */
 static int64_t decode_note(struct node_recovery *recovery)
 {
     struct note note = {INT64_MIN};
@@ -359,7 +359,7 @@ static void on_listed(void *owner, int error)
         return;
     }
     error = error == 0 ? take_page(recovery, page) : error;
-    if (error != 0) { /* the disk may be better soon: all of it again */
+    if (error != 0) { /* the disk may recover soon, so start over */
         try_again(recovery);
     } else if (page->has_more && page->item_count > 0) {
         list_more(recovery);
@@ -411,7 +411,7 @@ void node_recovery_run(struct rp_node *node)
         node_file_ask(node, NODE_USE_REGISTER, rp_view_make(NULL, 0)) != NODE_FILE_FREE) {
         return;
     }
-    /* Where catch-up is off, nobody else asks whether the manifest is current. */
+    /* Without catch-up, nothing else checks whether the manifest is current. */
     bool is_told = rp_readiness_has_barrier(node->readiness) || recovery->barrier_index != 0;
     if (!is_told) {
         ask_index(recovery);
@@ -462,7 +462,7 @@ void node_recovery_stop(struct rp_node *node)
     node_call_cancel(&recovery->note.call);
 }
 
-/* What comes before anybody leads is the snapshot on this disk. */
+/* A restore before any leader is known comes from the snapshot on this disk. */
 void node_recovery_restored(struct rp_node *node)
 {
     if (!node_consensus_status(node).has_leader) {

@@ -1,7 +1,7 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush_internal.h"
 
-/* The ports of the registrar, which gets what was stored into the manifest (behaviour.md 2). */
+/* Connects the registrar, which gets stored files into the manifest, to the node's ports (behaviour.md 2). */
 
 /* ---- What is to be registered ----------------------------------------------------------------- */
 
@@ -29,7 +29,7 @@ static bool is_kept_until_seen(const struct rp_node *node)
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
 }
 
-/* Until this life has passed its barrier, the log may still bring an older version of the path and its
+/* Until this process has passed its barrier, the log may still bring an older version of the path and its
  * deletion. That deletion does not concern the new version. */
 static bool may_have_versions(const struct rp_node *node, struct rp_view path)
 {
@@ -45,7 +45,7 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     event.is_rewrite = may_have_versions(node, record->path);
     int error = rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && is_kept_until_seen(node)) {
-        error = 0; /* the next life registers it */
+        error = 0; /* the next process registers it */
     }
     see_queued(node, record, error);
     return error;
@@ -59,16 +59,16 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
 
 /* ---- What the registrar wants ------------------------------------------------------------------- */
 
-/* What has waited for longer than this may have vanished from the disk meanwhile, by somebody else's hand.
- * Registered, it would be a file that nobody has. */
+/* A file that has waited longer than this is checked on the disk first. If something else has removed it meanwhile,
+ * its registration would name a file that nobody has. */
 #define LOOK_AFTER_NS RP_NS_PER_S
 
 struct registration {
     struct rp_node_proposal proposal;
     struct rp_node *node;
     uint64_t ticket;
-    struct node_call call;             /* the look at the disk */
-    const struct rp_file_entry *entry; /* owned reference; NULL: no look */
+    struct node_call call;             /* checks the file on the disk */
+    const struct rp_file_entry *entry; /* owned reference; NULL unless a check runs */
     size_t command_bytes;
     uint8_t command[];
 };
@@ -102,7 +102,7 @@ static void propose(struct registration *registration)
                     rp_view_make(registration->command, registration->command_bytes));
 }
 
-/* Only a disk that says so makes a file absent. */
+/* A file counts as absent only if the disk says so, not after another error. */
 static void on_looked(void *owner, int error)
 {
     struct registration *registration = owner;
@@ -152,7 +152,7 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
     struct registration *registration =
         rp_allocate_zeroed(node->ports.alloc, sizeof *registration + action->command.length_bytes);
     if (registration == NULL) {
-        return; /* the registrar tries again when no answer comes */
+        return; /* the registrar retries if no answer comes */
     }
     registration->node = node;
     registration->ticket = action->ticket;
@@ -195,12 +195,12 @@ static void see_register_done(struct rp_node *node, const struct rp_registrar_ac
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
         drop_refused(node, action->record);
     }
-    if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next life takes it up */
+    if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next process resumes it */
         node_flush_note_over(node, action->record);
     }
 }
 
-/* Files of an earlier life may be proposed once the manifest is known to be current. */
+/* Files of an earlier process may be proposed once the manifest is known to be current. */
 static void compare_recovered(struct rp_node *node)
 {
     if (node_is_manifest_current(node) &&
@@ -250,7 +250,7 @@ void node_registrar_leader_changed(struct rp_node *node)
     step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
-/* From within apply: the actions wait for node_work. */
+/* Called from within apply, so the actions wait for node_work. */
 void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry)
 {
     struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_SEEN);

@@ -7,8 +7,8 @@
 
 struct node_join {
     struct rp_node *node;
-    struct node_inbound *inbound; /* NULL: gone, the answer is not wanted any more */
-    struct rp_arena texts;        /* the request's, which outlive its frame */
+    struct node_inbound *inbound; /* NULL once the joining node has gone */
+    struct rp_arena texts;        /* the request's texts, which outlive its frame */
     struct rp_view nonce;
     bool skips_consensus;
     struct rp_node_record record;
@@ -177,7 +177,7 @@ static int copy_record(struct node_join *join, const struct rp_join_request *req
     return 0;
 }
 
-/* The asker is gone. The call under way returns to the session and frees it. */
+/* Handles a joining node that has gone. The pending call returns to the session and frees it. */
 static void cancel(void *session)
 {
     struct node_join *join = session;
@@ -187,7 +187,7 @@ static void cancel(void *session)
 static void on_ended(void *session, int error)
 {
     struct node_join *join = session;
-    if (error != 0) { /* a half-close of the asker still wants its answer */
+    if (error != 0) { /* after a half-close the peer still wants its answer */
         node_inbound_end(join->inbound);
         join->inbound = NULL;
     }
@@ -195,8 +195,8 @@ static void on_ended(void *session, int error)
 
 static const struct node_session_type SESSION = {.events = {.ended = on_ended}, .cancel = cancel};
 
-/* The record is proposed before the membership changes. Then the node table has the new raft id, and
- * the former one, of a disk that was emptied, is removed from consensus first. */
+/* The record is proposed before the membership changes. Then the node table has the new raft id, and the former id,
+ * which belonged to a wiped disk, is removed from consensus first. */
 static void record_and_admit(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
@@ -245,7 +245,7 @@ static void redirect(struct node_inbound *inbound, struct rp_view nonce,
     answer(inbound, nonce, &message);
 }
 
-/* Returns true after answering with a verdict against the asker's data folder. */
+/* Returns true after answering with a verdict against the joining node's data folder. */
 static bool refuse_folder(struct node_inbound *inbound, const struct rp_join_request *request,
                           const struct rp_consensus_status *status)
 {
@@ -273,7 +273,7 @@ static void refuse_with_names(struct node_inbound *inbound, struct rp_view their
     struct rp_buffer text;
     rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     for (size_t row = 0; row < sizeof parts / sizeof parts[0]; row += 1) {
-        rp_ignore(rp_buffer_append(&text, parts[row])); /* out of memory: a shorter text */
+        rp_ignore(rp_buffer_append(&text, parts[row])); /* without memory the text is shorter */
     }
     message.as.join_response.error = rp_buffer_view(&text);
     node_inbound_answer(inbound, &message);
@@ -331,9 +331,9 @@ static const char *refusal_of(const struct rp_node *node, const struct rp_join_r
                                                : "shared secret authentication required";
 }
 
-/* Learns the consensus address of the asker, which is needed if it moved while no leader can record that. A
- * join that is not signed for this node may be a recording of one made to another node. It is believed
- * only without a leader; with one the address comes by the log. */
+/* Learns the consensus address of the joining node, which is needed if it moved while no leader can record that. A
+ * join that is not signed for this node may be a recording of one made to another node. It is trusted only without a
+ * leader; otherwise the address comes from the log. */
 static void learn_route(struct rp_node *node, const struct rp_join_request *request,
                         enum node_join_proof proof, const struct rp_consensus_status *status)
 {

@@ -133,7 +133,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
         return RP_FOLDER_REPLACED;
     }
     if (folder->refusal_ns == 0) {
-        rp_folder_check_clear(folder); /* the asker is of this node's own cluster */
+        rp_folder_check_clear(folder); /* the peer belongs to this node's own cluster */
     }
     return heard < claim.session && is_active && record != NULL &&
                    !rp_view_equal(record->address, request->coord_addr)
@@ -141,7 +141,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                : RP_FOLDER_ACCEPTED;
 }
 
-/* wire.md 8.12: the nonce of the join makes a verdict fresh, so it has no time. */
+/* wire.md 8.12: the nonce of the join makes a verdict fresh, so it needs no timestamp. */
 static struct rp_auth_tuple verdict_tuple(const struct rp_node *node, struct rp_view nonce,
                                           struct rp_view verdict)
 {

@@ -23,10 +23,10 @@
 /* A file that may be on this disk. */
 struct local_file {
     const struct rp_file_entry *entry; /* owned reference */
-    /* Peers are named by a hash of their id; 0 is none. */
-    uint64_t holder;       /* holds it in this round */
+    /* Peers are identified by a hash of their id. 0 stands for no peer. */
+    uint64_t holder;       /* a peer that holds it in this round */
     uint64_t verifier;     /* the holder that is asked to verify it */
-    rp_time_ns trusted_ns; /* from then on two unverified copies suffice; 0: two were never seen */
+    rp_time_ns trusted_ns; /* from when two unverified copies suffice; 0 until two are seen */
     bool is_safe;
 };
 
@@ -36,11 +36,11 @@ struct node_handover {
     struct local_file *files; /* owned */
     size_t file_count, unsafe_count;
     size_t stated_count;    /* files that were compared with the disk */
-    uint64_t listed_index;  /* of the manifest when `files` was made */
-    uint64_t barrier_index; /* 0: the leader has not named one */
+    uint64_t listed_index;  /* the manifest's index when `files` was made */
+    uint64_t barrier_index; /* 0 until the leader has named one */
     bool is_list_final;     /* nothing was left to register by then */
     bool is_stating;        /* the result of `disk_call` belongs to this list */
-    bool has_found_damage;  /* a peer has, so only verified copies count */
+    bool has_found_damage;  /* a peer found damage, so only verified copies count */
     bool is_over;
     const char *logged_reason;
     struct rp_timer timer;
@@ -52,7 +52,7 @@ struct node_handover {
     struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
     uint64_t born_sequence;                       /* peers before this one were asked */
     size_t asked_count, open_count;
-    size_t taker_count, former_taker_count; /* peers that take files over; in the previous round */
+    size_t taker_count, former_taker_count; /* peers that take files over: now, last round */
 };
 
 /* ---- The local files ------------------------------------------------------------------------------ */
@@ -74,7 +74,7 @@ static void drop_files(struct node_handover *handover)
     handover->is_list_final = handover->is_stating = false;
 }
 
-/* Lists the manifest and the sources that may stand in for a merge. Out of memory: the next round does. */
+/* Lists the manifest and the sources that may stand in for a merge. If memory is short, the next round retries. */
 static void list_files(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
@@ -155,7 +155,7 @@ static int compare_lacking(const void *path, const void *file)
                            ((const struct rp_lacking_file *)file)->path);
 }
 
-/* Whether the peer lacks the file, or a file that it was merged into. */
+/* Returns true if the peer lacks the file, or a file that it was merged into. */
 static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack,
                        struct rp_view path)
 {
@@ -292,7 +292,7 @@ static const struct rp_peer *next_peer(struct node_handover *handover, size_t *c
 }
 
 /* Names the files that the peer is to verify, and those without a known holder. The latter include merged
- * sources, which peers do not fetch unasked. */
+ * sources, which peers do not fetch by themselves. */
 static void name_files(struct node_handover *handover, uint64_t peer)
 {
     struct rp_heartbeat *question = &handover->question;

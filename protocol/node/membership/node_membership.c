@@ -14,7 +14,7 @@ static void on_request(struct node_inbound *inbound, const struct rp_message *me
     case RP_MSG_FETCH_FILE: node_serve_begin(inbound, &message->as.fetch_file); return;
     case RP_MSG_FORWARD_APPLY: node_forwarded_begin(inbound, payload, rest); return;
     case RP_MSG_LEAVE_NOTIFY: node_leave_received(node_inbound_node(inbound), message); break;
-    default: break; /* wire.md 1.3: no request */
+    default: break; /* wire.md 1.3: not a request */
     }
     node_inbound_end(inbound);
 }
@@ -50,7 +50,7 @@ void node_membership_propose(struct rp_node *node, struct membership_proposal *p
 
 /* ---- Roles ------------------------------------------------------------------------------------- */
 
-/* The primary writer and the active compactor, as far as files are concerned. The leader gives a role
+/* Assigns the roles of primary writer and active compactor. The leader gives a role
  * that is vacant, or whose holder is down or cannot write, to the next healthy node of that kind, through the log.
  * Every node warns when compactors are known and not exactly one is elected. A cluster without
  * compactors, and one with a single writer, stay quiet. */
@@ -127,7 +127,7 @@ static void give(struct rp_node *node, enum rp_command_type type, const struct r
     }
 }
 
-/* One role; `count_min`: fewer nodes of the kind leave nothing to decide. */
+/* Checks one role. With fewer than `count_min` nodes of its kind there is nothing to decide. */
 static void look(struct rp_node *node, enum rp_command_type type, const char *role,
                  size_t count_min)
 {
@@ -147,7 +147,7 @@ static void look(struct rp_node *node, enum rp_command_type type, const char *ro
     }
     bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
     if (is_other && !node->membership->role.is_pending) {
-        vacancy->absent_count = 0; /* the heir has missed no check */
+        vacancy->absent_count = 0; /* the successor has missed no check */
         give(node, type, heir, holder);
     }
 }

@@ -1,8 +1,8 @@
-/* Who belongs to the cluster: this node joins it, greets and checks the others, keeps the registry of
- * peers in step with the node table, gives roles as a leader, and says goodbye. Besides, it knows which
- * part answers what comes in on a connection.
- *
- * Called by the node's life alone, all but init and clear on a node that is not standalone. */
+/* Cluster membership. The node joins, greets and checks its peers, keeps its
+ * registry in step with the node table, assigns roles as a leader, and sends
+ * leave notices. This module also dispatches inbound requests. Only
+ * protocol/node/life calls it, and on a standalone node only its init and clear
+ * functions. */
 #ifndef REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_H
 #define REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_H
 
@@ -11,34 +11,34 @@
 
 struct rp_node;
 
-/* Makes node->peers, too. Errors: RP_ERR_NOMEM. */
+/* Also creates node->peers. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_membership_init(struct rp_node *node);
 void node_membership_clear(struct rp_node *node);
 
 void node_health_start(struct rp_node *node);    /* heartbeats and health checks */
 void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is known */
-/* A join is under way that is signed for the leader, and so may be admitted. */
+/* Returns true while a join is under way that is signed for the leader, and so may be admitted. */
 bool node_join_is_with_leader(const struct rp_node *node);
-/* From within apply and restore: a record of the node table is new or another. */
+/* Called from within apply and restore, when a record of the node table is new or has changed. */
 void node_registry_take(struct rp_node *node, const struct rp_node_record *record);
-/* What these records, and new peers, give to do. */
+/* Does the work that new records and new peers have caused. */
 void node_registry_run(struct rp_node *node);
 void node_membership_run(struct rp_node *node);
 bool node_membership_is_idle(const struct rp_node *node);
 
 void node_health_stop(struct rp_node *node);
 void node_discovery_stop(struct rp_node *node);
-/* Tells every known peer that this node stops. Awaited: only those that answered a dial, until they have read it. */
+/* Sends a leave notice to every known peer. With `is_awaited`, waits until the reachable ones have read it. */
 void node_leave_broadcast(struct rp_node *node, bool is_awaited);
 bool node_leave_is_sent(const struct rp_node *node);
 
-/* Before that, what only this node holds goes to others (node_handover.c). Errors: RP_ERR_NOMEM. */
+/* Before the leave notice, peers take over the files that only this node holds (node_handover.c). Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_handover_init(struct rp_node *node);
 void node_handover_clear(struct rp_node *node);
-/* The node goes on registering, serving and sending heartbeats. */
+/* Begins the handover. The node keeps registering, serving and sending heartbeats. */
 void node_handover_begin(struct rp_node *node);
 bool node_handover_is_over(const struct rp_node *node);
-/* Over, or out of time: tells what nobody else has. */
+/* Ends the handover when it is complete or out of time, and reports the files that no peer has. */
 void node_handover_end(struct rp_node *node);
 
 /* node_vouch.c: verifies copies for peers that stop. Errors: RP_ERR_NOMEM. */
@@ -47,7 +47,7 @@ void node_vouch_clear(struct rp_node *node);
 bool node_vouch_is_idle(const struct rp_node *node);
 
 /* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
-uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0: none yet */
+uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0 until there is one */
 bool node_folder_is_on_hold(struct rp_node *node);
 /* Returns true while the folder may be refused, and a new file would be stranded in it. */
 bool node_folder_is_in_doubt(struct rp_node *node);

@@ -10,7 +10,7 @@
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/files/node_files.h"
 
-/* A command of which the manifest will show whether it came true. One at a time. */
+/* A proposal whose success shows in the manifest. It carries one command at a time. */
 struct membership_proposal {
     struct rp_node_proposal proposal;
     bool is_pending;
@@ -19,16 +19,16 @@ struct membership_proposal {
 struct node_membership {
     /* node_join.c */
     struct rp_timer discovery_timer;
-    rp_time_ns discovery_pause_ns; /* until the next try */
+    rp_time_ns discovery_pause_ns; /* until the next retry */
     struct rp_buffer asked_address;
-    struct rp_buffer asked_id; /* whom the join is signed for; empty: whoever answers */
+    struct rp_buffer asked_id; /* the join's addressee; empty if it is for anybody */
     size_t next_seed;
     struct membership_proposal self; /* our own record */
     rp_time_ns began_ns;
     char asked_nonce[RP_NONCE_HEX];
     bool is_asking;    /* a join is under way */
-    bool has_joined;   /* in this life, as a leader told us */
-    bool has_proposed; /* our own record, in this life */
+    bool has_joined;   /* a leader has confirmed it to this process */
+    bool has_proposed; /* this process has proposed its own record */
     uint32_t redirect_count;
     bool guards_joins; /* rp_node_guard_joins */
     unsigned probe_step;
@@ -37,26 +37,26 @@ struct node_membership {
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;
-    /* Since the last health check: did a peer answer our heartbeat, did one of a peer come? */
+    /* Whether a peer has answered our heartbeat since the last health check, and whether one has sent us its own. */
     bool is_dial_answered, is_dialled;
-    /* Since then, too: who took a heartbeat of ours and closed without an answer, by its place in the
-     * order of births (0: nobody), and whether another one did so as well. */
+    /* The first peer since then that closed on our heartbeat without an answer, by its order of joining (0 if none
+     * did), and whether a second peer did so too. */
     uint64_t first_refuser;
     bool has_two_refusers;
-    /* Checks in a row that found a leader whom nobody reaches, or whom all turn away. */
+    /* Consecutive checks that found a leader whom nobody reaches, or whom all refuse. */
     uint32_t shut_out_count;
     struct node_consensus_call hand_over_call;
     struct node_note probe;
     struct node_call probe_call;  /* before and after the note is written */
-    uint32_t failed_probe_count;  /* in a row */
+    uint32_t failed_probe_count;  /* consecutive failures */
     uint32_t stalled_check_count; /* checks in a row without progress of log or store */
     uint64_t unstored_index;
     bool was_unwritable; /* at the last check */
     /* node_registry.c */
     bool has_unregistered;     /* records of the node table that the registry has no room for */
     bool has_new_unregistered; /* since the last work */
-    bool tells_departures;     /* since the last health check, until all are told */
-    uint64_t removal_term;     /* of our leadership at the last health check; 0: there was none */
+    bool tells_departures;     /* since the last health check, until all are reported */
+    uint64_t removal_term;     /* our term as leader at the last health check, or 0 */
     struct membership_proposal removal;
     struct membership_proposal departure;
     /* roles: node_membership.c */
@@ -65,8 +65,8 @@ struct node_membership {
     struct membership_proposal role;
     /* aliases: node_registry.c */
     char alias_text[RP_ALIAS_BYTES_MAX];
-    uint64_t held_raft_id; /* our own, once this life has seen it recorded under our name; else 0 */
-    bool is_name_held;     /* it was at the last look, and no record has come since */
+    uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
+    bool is_name_held;     /* true at the last check, and no record has come since */
     /* node_leave.c */
     size_t leave_count; /* notices on their way */
 };
@@ -79,7 +79,7 @@ void node_join_begin(struct node_inbound *inbound, const struct rp_message *mess
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);
-/* Judges the claim in a join whose second MAC holds. Returns true after writing a signed verdict against the folder
+/* Judges the claim in a join whose second MAC is valid. Returns true after writing a signed verdict against the folder
  * into `info`, which `mac` must outlive. */
 bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
                          const struct rp_consensus_status *status, struct rp_leader_info *info,
@@ -91,21 +91,21 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
 struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES]);
 
 /* node_join.c */
-/* Reports a join that was sent or believed to observers. */
+/* Reports to observers a join that was sent or accepted. */
 void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
                    const struct rp_join_request *request, struct rp_view peer_id, bool is_for_us);
-/* A leader that has to see to it proposes its record. */
+/* Proposes this node's own record if it leads and the record needs an update. */
 void node_self_record_check(struct rp_node *node);
-/* Does the replicated record say of us what we say: raft id, addresses, second MACs? */
+/* Returns true if the replicated record matches this node's raft id, addresses and use of second MACs. */
 bool node_own_record_holds(const struct rp_node *node);
 
-/* The record of this node has to change: it asks at once, with short pauses. */
+/* Joins again at once, with short pauses, because this node's record has to change. */
 void node_discovery_again(struct rp_node *node);
 
 /* The second MAC of a join (wire.md 8.7). */
 enum node_join_proof {
     NODE_JOIN_FOR_US,      /* signed for us, or of a node from which no second MAC is due */
-    NODE_JOIN_FOR_ANYBODY, /* signed as it came, by an asker that did not know whom it asks */
+    NODE_JOIN_FOR_ANYBODY, /* signed by a node that did not know its addressee */
     NODE_JOIN_UNPROVEN     /* changed, stripped, or signed for another node */
 };
 enum node_join_proof node_join_prove(const struct rp_node *node,
@@ -117,25 +117,25 @@ RP_MUST_USE int node_join_bind(const struct rp_node *node, struct rp_join_reques
 
 /* node_registry.c: this node takes its alias if it has lost its name. */
 void node_alias_check(struct rp_node *node);
-/* The name under which a leader records the asker: its own, or its alias, in `text`. A leader whose own name goes
- * to the asker takes its alias, and uses node->command. */
+/* Returns the name to record for a joining node: its own, or its alias in `text`. A leader whose own name goes
+ * to that node takes its alias, and uses node->command. */
 struct rp_view node_alias_settle(struct rp_node *node, const struct rp_join_request *request,
                                  char text[RP_ALIAS_BYTES_MAX]);
-/* Is it known that the process with that raft id had the name? */
+/* Returns true if the process with that raft id is known to have had the name. */
 bool node_had_name(const struct rp_node *node, struct rp_view name, uint64_t raft_id);
-/* Does the node table have the alias of that name and raft id? */
+/* Returns true if the node table has the alias of that name and raft id. */
 bool node_alias_is_recorded(const struct rp_node *node, struct rp_view name, uint64_t raft_id);
 
 /* node_leave.c */
 void node_leave_received(struct rp_node *node, const struct rp_message *message);
 
 /* node_health.c */
-/* Into node->frame. `question` has the fields of a stopping node (node_handover.c), or is zeroed.
+/* Encodes into node->frame. `question` has the fields of a stopping node (node_handover.c), or is zeroed.
  * Errors: as node_sign and node_encode. */
 RP_MUST_USE int node_heartbeat_encode(struct rp_node *node, const struct rp_heartbeat *question,
                                       struct rp_view *frame_out);
 void node_heartbeat_received(struct node_inbound *inbound, const struct rp_message *request);
-/* Peers that were just learned of get a heartbeat at once. */
+/* Sends a heartbeat at once to newly discovered peers. */
 void node_health_greet(struct rp_node *node);
 
 /* node_handover.c and node_vouch.c */
@@ -153,10 +153,10 @@ void node_vouch_peer_left(struct rp_node *node);
 void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
                        struct rp_heartbeat_ack *ack);
 
-/* node_registry.c: the node table says that it has left. This may be about its former life, if the present one
- * joined just then. */
+/* node_registry.c: returns true if the node table says that the node has left. That may concern its former process,
+ * if the current one has only just joined. */
 bool node_record_has_left(const struct rp_node_record *record);
-/* At each health check. */
+/* Runs at each health check. */
 void node_registry_check(struct rp_node *node);
 /* A leader writes the leave notices that it has received into the node table. */
 void node_registry_record_departures(struct rp_node *node);

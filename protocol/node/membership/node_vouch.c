@@ -11,7 +11,7 @@
 struct node_vouch {
     struct rp_node *node;
     /* Copies that this node verifies for a stopping peer, from the last one backwards. */
-    const struct rp_file_entry **queue; /* owned, and each reference */
+    const struct rp_file_entry **queue; /* owned, as is each reference */
     size_t queue_count;
     rp_time_ns queue_expiry_ns;
     const struct rp_file_entry *verifying; /* owned reference, or NULL */
@@ -217,7 +217,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         return;
     }
     if (!node->is_stopping && node->config.is_replication_enabled) {
-        /* A node that has just joined has applied nothing, and 0 would say that it takes nothing over. */
+        /* A node that has just joined has applied nothing, but index 0 would mean that it takes nothing over. */
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
         if (question->has_verify) {
@@ -228,7 +228,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
     rp_ignore(sign(node, ack));
     node_room_hold(node);
     if (ack->has_lacking) {
-        node_pull_hope(node); /* this may be the last chance to fetch what was given up */
+        node_pull_hope(node); /* this may be the last chance to fetch abandoned files */
     }
 }
 

@@ -8,18 +8,18 @@
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_propose_init(struct rp_node *node);
 void node_propose_clear(struct rp_node *node);
-/* Looks whom to forward to: the leader may be another, or have another address. Cheap. */
+/* Updates where commands are forwarded to, since the leader or its address may have changed. This is cheap. */
 void node_propose_leader_changed(struct rp_node *node);
-void node_propose_rename(struct rp_node *node); /* the node goes by another name */
+void node_propose_rename(struct rp_node *node); /* the node's name has changed */
 void node_propose_stop(struct rp_node *node);
 bool node_propose_is_idle(const struct rp_node *node);
 
-/* Looks at the log as soon as we lead, so that no proposal has to wait for it. */
+/* Reads the log as soon as this node leads, so that no proposal has to wait for that. */
 void node_commits_leader_changed(struct rp_node *node);
 
-/* A leadership began: which connections are overtaken (forward_server.h)? From within events, too. */
+/* Marks connections of earlier leaderships as overtaken (forward_server.h). May be called from within events. */
 void node_forwarded_leader_changed(struct rp_node *node);
-/* A session takes over the connection, and ends it. `rest`: bytes that came after the first frame. */
+/* A session takes over the connection, and ends it. `rest` holds the bytes after the first frame. */
 void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload,
                           struct rp_view rest);
 

@@ -1,4 +1,4 @@
-/* What the files of the proposals share; nobody else includes it. */
+/* Declarations shared by the files of this folder. */
 #ifndef REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_INTERNAL_H
 
@@ -10,38 +10,38 @@ struct node_proposals {
     /* node_propose.c */
     struct node_pending_proposal *pending;
     uint64_t next_request;
-    struct rp_timer answer_timer; /* for answers, which never come from within the call */
+    struct rp_timer answer_timer; /* delivers answers outside the caller's stack */
     struct rp_forward_client *forward;
     struct node_link link;
     struct rp_timer forward_timer;
     struct rp_buffer leader_address, leader_id;
-    uint64_t leader_raft_id, peers_version; /* what those two are the answer to */
+    uint64_t leader_raft_id, peers_version; /* what the two buffers above were derived from */
 
     /* node_propose.c: commits */
-    uint64_t settled_term; /* of our leadership, once we have applied the whole log */
+    uint64_t settled_term; /* our term as leader, once the whole log is applied */
     uint64_t settling_term;
     struct node_consensus_call settling_call;
-    struct node_commit *first_commit, *last_commit; /* those that wait, in order */
+    struct node_commit *first_commit, *last_commit; /* the waiting commits, in order */
 
-    /* node_forwarded.c: commands come on connections after this one, since those up to it are of an
+    /* node_forwarded.c: commands are accepted only on connections after this one. Earlier connections belong to an
      * earlier leadership. */
     uint64_t forward_floor, forward_term;
 };
 
 /* ---- Commits, node_propose.c ---- */
 
-/* A proposal of ours as the leader, for ourselves or for a node that forwarded it (behaviour.md 3).
+/* A commit is a leader's proposal, for itself or for a node that forwarded it (behaviour.md 3).
  *
  * The same registration may arrive twice, when the answer to the first one got lost. Committed again it
  * would undo later changes of the file, so it is only answered. To recognise it, the leader must have applied
  * the whole log. Commands about files therefore wait, in their order, when a leadership begins and after a
  * proposal that timed out. */
 
-/* Embedded in its owner, which stays until `done`. One command at a time. */
+/* The owner embeds this struct and must live until `done`. It carries one command at a time. */
 struct node_commit {
     struct node_consensus_call call;
     struct rp_buffer command; /* while it waits for the log */
-    struct node_commit *next; /* likewise */
+    struct node_commit *next; /* while it waits for the log */
     bool is_waiting, is_given_up;
     bool
         is_guarded; /* a rewrite in a mixed cluster: it is judged after all earlier commands are applied */
@@ -50,19 +50,19 @@ struct node_commit {
     void *owner;
 };
 
-/* `done`: 0, what the command came to when it was applied, or an error of the consensus port. */
+/* `done` gets 0, the error of applying the command, or an error of the consensus port. */
 void node_commit_init(struct node_commit *commit, struct rp_node *node,
                       void (*done)(void *owner, int error), void *owner);
-/* `done` never comes from within. Errors: RP_ERR_NOMEM, nothing begun then. */
+/* `done` is never called from within this function. Errors: RP_ERR_NOMEM, in which case nothing begins. */
 RP_MUST_USE int node_commit_begin(struct node_commit *commit, struct rp_view command);
-/* `done` is still to come. */
+/* Returns true if `done` has not been called yet. */
 bool node_commit_is_open(const struct node_commit *commit);
-/* The owner needs no answer: a command that still waits is not proposed. `done` comes all the same. */
+/* Abandons the commit: a command that still waits is not proposed. `done` is still called. */
 void node_commit_give_up(struct node_commit *commit);
 void node_commits_init(struct rp_node *node);
 
-/* node_forwarded.c: who forwards a command to us (`context` is the node), and in which role. False: nobody whom
- * this release knows. */
+/* node_forwarded.c: looks up the role of a node that forwards a command. `context` is this node. Returns false if
+ * this release does not know the sender. */
 bool node_find_sender(void *context, struct rp_view sender, struct rp_view *role_out);
 
 #endif

@@ -15,7 +15,7 @@ static void conclude(struct node_ask *ask, enum node_ask_answer answer)
     ask->answered(ask->owner, answer);
 }
 
-/* In the order in which they became known. */
+/* Returns the next peer, in the order in which they became known. */
 static const struct rp_peer *next_peer(struct node_ask *ask)
 {
     size_t cursor = 0;
@@ -82,7 +82,7 @@ static const struct rp_peer *asked_peer(const struct node_ask *ask)
     return NULL;
 }
 
-/* A body that takes longer than one request may is continued, and one with a wrong checksum is reported. */
+/* Resumes a body that needs more time than one request has, and reports a body with a wrong checksum. */
 static bool follow_up(struct node_ask *ask, const struct rp_peer *peer,
                       const struct rp_fetch_action *end)
 {

@@ -67,7 +67,7 @@ static void on_connected(void *owner, int error)
         .value = (uint64_t)event.wall_unix_s,
         .value2 = fetch->byte_offset,
     };
-    if (error == 0) { /* the request is signed when its connection stands */
+    if (error == 0) { /* the request is signed once it is connected */
         node_see(fetch->node, &seen);
     }
     node_fetch_step(fetch, &event);

@@ -9,9 +9,9 @@
 #include "protocol/replication/fetch_client.h"
 
 struct node_fetch_owner {
-    /* An ack, a piece of the body, or the end. False: the fetch is over, and may have begun anew. */
+    /* Receives an ack, a piece of the body, or the end. Returns false if the fetch is over; it may have begun again. */
     bool (*act)(void *owner, const struct rp_fetch_action *action);
-    /* All actions of an event were carried out; may be NULL. */
+    /* Called after all actions of an event have been carried out. May be NULL. */
     void (*acted)(void *owner);
 };
 
@@ -19,26 +19,26 @@ struct node_fetch {
     struct rp_node *node;
     const struct node_fetch_owner *vtable;
     void *owner;
-    struct rp_fetch_client *client; /* NULL: nothing is being fetched */
+    struct rp_fetch_client *client; /* NULL while nothing is being fetched */
     struct node_link link;
     struct rp_timer timer;
     char nonce[RP_NONCE_HEX];
-    /* For observers. */
+    /* These members are only reported to observers. */
     struct rp_view path, peer_id;
     uint64_t byte_offset;
 };
 
 void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
                      const struct node_fetch_owner *vtable, void *owner);
-/* Completes the request with what all requests of a node have in common. An empty `peer_id` is not told
- * to observers. Its texts, and the path, are borrowed until the end. Errors: as rp_fetch_client_new. */
+/* Completes the request with what all requests of a node have in common. An empty `peer_id` is not shown to
+ * observers. Its texts, and the path, are borrowed until the end. Errors: as rp_fetch_client_new. */
 RP_MUST_USE int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *request,
                                    struct rp_view peer_id);
-/* Dials. */
+/* Starts the fetch by dialling the address. */
 void node_fetch_begin(struct node_fetch *fetch, struct rp_view address);
-/* An event from the owner, not from within `act`. */
+/* Delivers an event from the owner. It must not be called from within `act`. */
 void node_fetch_step(struct node_fetch *fetch, struct rp_fetch_event *event);
-/* Closes the connection. Nothing is being fetched: nothing. */
+/* Closes the connection. Does nothing if no fetch is running. */
 void node_fetch_end(struct node_fetch *fetch);
 void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the connection */
 
@@ -61,24 +61,23 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
 
 enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 
-/* Embedded in its owner; one question at a time. */
+/* The owner embeds this struct. It asks one question at a time. */
 struct node_ask {
     struct node_fetch fetch;
-    const struct rp_file_entry *entry; /* owned reference; NULL: nothing is asked */
+    const struct rp_file_entry *entry; /* owned reference; NULL while idle */
     uint64_t born_sequence;            /* peers before it were asked */
-    bool is_doubtful;                  /* one of them may hold it */
+    bool is_doubtful;                  /* one of those may hold the file */
     bool is_verifying;                 /* set by the owner */
     bool is_reporting;                 /* only one peer is contacted */
     struct rp_hash *hash;
-    rp_time_ns
-        heard_since_ns; /* an unhealthy peer not heard from since then is no doubt; 0: any is */
+    rp_time_ns heard_since_ns; /* unhealthy peers silent since then are ignored; 0: none is */
     void (*answered)(void *owner, enum node_ask_answer answer);
     bool (*may_ask)(void *owner,
                     const struct rp_peer *peer); /* set by the owner; NULL: all peers */
     void *owner;
 };
 
-/* `answered` comes once for each question, and may begin the next one. It may come from within
+/* `answered` is called once for each question, and may begin the next one. It may be called from within
  * node_ask_begin, when there is nobody to ask. */
 void node_ask_init(struct node_ask *ask, struct rp_node *node,
                    void (*answered)(void *owner, enum node_ask_answer answer), void *owner);
@@ -91,7 +90,7 @@ static inline bool node_ask_is_open(const struct node_ask *ask)
 {
     return ask->entry != NULL;
 }
-/* The question is dropped without an answer. Nothing is asked: nothing. */
+/* Drops the open question, if any, without an answer. */
 void node_ask_end(struct node_ask *ask);
 void node_ask_clear(struct node_ask *ask); /* ends it, and frees what it holds */
 

@@ -2,7 +2,7 @@
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/node_context.h"
 
-/* Files that nobody has (behaviour.md 11).
+/* Detects files that no node has (behaviour.md 11).
  *
  * A node that starts is not ready while it lacks a file. When the last copy of one is lost, it would never
  * be, and neither would any node that starts after it. So once nothing else is in the way, the node asks the
@@ -13,10 +13,10 @@
 struct node_lost {
     struct rp_node *node;
     struct node_ask ask;
-    struct rp_timer timer;              /* the pause after an answer that gave hope */
-    const struct rp_file_entry **files; /* owned array of references: what is asked for, or NULL */
+    struct rp_timer timer;              /* the pause after a peer may have a file */
+    const struct rp_file_entry **files; /* owned references to ask for, or NULL */
     size_t file_count, asked_count;
-    rp_time_ns began_ns; /* since when the node can hear its peers; RP_TIME_NEVER: it may not */
+    rp_time_ns began_ns; /* since when it reaches its peers, or RP_TIME_NEVER */
     struct rp_buffer text;
 };
 
@@ -49,7 +49,7 @@ static void on_timer(void *context)
     node_settle(lost->node);
 }
 
-/* Lists what failed. Out of memory: nothing, until something else happens. */
+/* Lists the files whose pull failed. If memory is short, the list stays empty until the next event. */
 static void list_files(struct node_lost *lost)
 {
     struct rp_node *node = lost->node;
@@ -68,7 +68,7 @@ static void list_files(struct node_lost *lost)
     }
 }
 
-/* Nothing changed while the others were asked. */
+/* Returns true if the list has not changed while the peers were asked. */
 static bool is_list_complete(const struct node_lost *lost)
 {
     const struct rp_node *node = lost->node;
@@ -139,7 +139,7 @@ void node_lost_run(struct rp_node *node)
     if (lost->files != NULL && lost->asked_count == lost->file_count) {
         conclude(lost);
     } else if (lost->files != NULL) {
-        /* Nobody knows how long those were gone that this life has never heard. */
+        /* For peers that this process has never reached, it is unknown how long they have been gone. */
         bool is_old = now_ns - lost->began_ns >= RP_ABSENT_NS;
         lost->ask.heard_since_ns = is_old ? now_ns - RP_ABSENT_NS : 0;
         node_ask_begin(&lost->ask, lost->files[lost->asked_count]);

@@ -25,7 +25,7 @@ static struct control_conn *find(struct real_control *control, rp_conn id)
     return conn;
 }
 
-/* The network forgot it, or is about to. */
+/* Forgets a connection that the network has closed, or is about to close. */
 static void forget(struct control_conn *conn)
 {
     struct real_control *control = conn->control;
@@ -56,7 +56,7 @@ static void on_watch(void *context)
     rp_time_ns now_ns = clock->now_ns(clock->state);
     for (struct control_conn *conn = control->conns, *next; conn != NULL; conn = next) {
         next = conn->next;
-        /* While a body is written, or is with the host, it is the client who waits. */
+        /* While a body is being written or the host is working on it, the client is waiting and is not idle. */
         bool is_busy =
             conn->upload != NULL && (conn->upload->is_writing || conn->upload->is_with_host);
         if (!is_busy && now_ns - conn->active_ns > REAL_CONTROL_IDLE_NS) {
@@ -199,7 +199,7 @@ static void answer_get(struct control_conn *conn, struct rp_view target)
     }
 }
 
-/* wire.md 8.10: with both secrets, whichever signed. Errors: as real_control_check. */
+/* wire.md 8.10: checks the signature with both secrets, whichever signed. Errors: as real_control_check. */
 static int check_order(const struct real_control *control, struct rp_view header,
                        int64_t now_unix_s, struct real_control_order *order)
 {
@@ -211,7 +211,7 @@ static int check_order(const struct real_control *control, struct rp_view header
     return first_error == RP_ERR_AUTH ? second_error : first_error;
 }
 
-/* NULL: it may give this order, once. */
+/* Returns why the request is refused, or NULL if the client may make it this once. */
 static const char *why_not_allowed(struct control_conn *conn, const struct real_http_head *head,
                                    struct real_control_order *order)
 {
@@ -245,7 +245,7 @@ static void ask_for_body(struct control_conn *conn)
     if (rp_block_new(conn->control->alloc, sizeof REAL_HTTP_CONTINUE - 1, &block, &bytes) == 0) {
         memcpy(bytes, REAL_HTTP_CONTINUE, sizeof REAL_HTTP_CONTINUE - 1);
         (void)port->send(port->state, conn->id,
-                         rp_chunk_of(block)); /* the first bytes: there is room */
+                         rp_chunk_of(block)); /* the first bytes always fit */
         rp_block_release(block);
     }
 }
@@ -299,7 +299,7 @@ static void answer(struct control_conn *conn, const struct real_http_head *head)
     }
 }
 
-/* The head, which may end in the middle of the chunk. */
+/* Consumes the request's head, which may end in the middle of the chunk. */
 static void take_head(struct control_conn *conn, struct rp_chunk chunk)
 {
     struct real_http_head head;
@@ -318,7 +318,7 @@ static void take_head(struct control_conn *conn, struct rp_chunk chunk)
     case REAL_HTTP_TOO_LARGE: control_refuse(conn, 431, "the head is too long"); return;
     case REAL_HTTP_NO_LENGTH: control_refuse(conn, 411, "the body needs a Content-Length"); return;
     }
-    conn = find(control, id); /* it may be answered and gone */
+    conn = find(control, id); /* it may have been answered and closed */
     size_t begun = head.head_bytes - former;
     if (conn != NULL && conn->upload != NULL && chunk.length_bytes > begun) {
         control_upload_take(conn->upload, rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));

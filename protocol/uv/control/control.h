@@ -3,7 +3,7 @@
  *     GET  /healthz      200 while the process answers
  *     GET  /readyz       200 when the node is ready, else 503
  *     GET  /health       as /healthz, under Arc's name
- *     GET  /ready        as in Arc: 200 until the node is told to stop, even during catch-up
+ *     GET  /ready        as in Arc: 200 until the node is asked to stop, even during catch-up
  *     GET  /metrics      for Prometheus
  *     GET  /status       the same and the peers, as JSON
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
@@ -23,7 +23,7 @@
 
 /* Concurrent uploads; fewer if the process may open few files. Further ones get 503. */
 #define REAL_CONTROL_UPLOADS_MAX 64u
-/* A client that neither sends nor takes anything for so long is cut off. */
+/* A client that neither sends nor receives anything for this long is disconnected. */
 #define REAL_CONTROL_IDLE_NS (30 * RP_NS_PER_S)
 
 struct real_control_host {
@@ -33,19 +33,19 @@ struct real_control_host {
     /* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
     int (*write_metrics)(void *context, struct rp_buffer *out);
     int (*write_status)(void *context, struct rp_buffer *out);
-    /* As real_request_run. The body of a flush is staged in the store, and `has_sha256` is set. */
+    /* Works like real_request_run. The body of a flush is staged in the store, and `has_sha256` is set. */
     void (*run)(void *context, struct real_request *request);
-    /* As rp_node_write_failed. */
+    /* Works like rp_node_write_failed. */
     bool (*write_failed)(void *context, int error, uint64_t size_bytes);
 };
 
 struct real_control_spec {
     struct rp_view address;              /* "host:port", copied; port 0: any */
     struct rp_view secret, cluster_name; /* copied */
-    struct rp_view second_secret;        /* copied; accepted too; empty: none */
+    struct rp_view second_secret;        /* copied; also accepted; may be empty */
     struct real_control_host host;       /* copied */
     bool is_reader;                      /* signed requests are refused */
-    struct rp_store_port store;          /* the node's */
+    struct rp_store_port store;          /* the node's store */
     struct rp_clock_port clock;
     struct rp_hash_port hash;
     struct rp_log_port log;
@@ -53,7 +53,7 @@ struct real_control_spec {
 
 struct real_control;
 
-/* Listens. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (the address), RP_ERR_IO (it is taken; the log says more). */
+/* Starts to listen. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (the address), RP_ERR_IO (it is taken; the log says more). */
 RP_MUST_USE int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                  const struct real_control_spec *spec,
                                  struct real_control **control_out);

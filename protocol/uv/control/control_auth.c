@@ -13,7 +13,7 @@
 
 #define SCHEME "Replisim "
 
-/* The parts are hashed one by one, each behind its length, so that none can pass into the next. */
+/* Each part is hashed after its length, so that no bytes can move from one part into the next. */
 static int make_mac(const struct real_control_key *key, const struct real_control_order *order,
                     char hex_out[RP_SHA256_HEX + 1])
 {
@@ -65,7 +65,7 @@ int real_control_sign(const struct real_control_key *key, const struct real_cont
     return error;
 }
 
-/* "Replisim TIME" ahead of three words of known length. */
+/* Parses "Replisim TIME", followed by three words of known length. */
 static bool take_header(struct rp_view header, struct real_control_order *order,
                         struct rp_view *mac_out)
 {

@@ -1,4 +1,4 @@
-/* Who may give orders at the control address: whoever has the secret of the cluster.
+/* Authenticates requests to the control address with the cluster's secret.
  *
  *     Authorization: Replisim TIME NONCE SHA256 MAC
  *
@@ -16,21 +16,21 @@ struct real_control_key {
     struct rp_view secret, cluster_name;
 };
 
-/* What is signed. Views are borrowed. */
+/* The signed fields of a request. The views are borrowed. */
 struct real_control_order {
     struct rp_view method, target;
     uint64_t length_bytes;
-    struct rp_view sha256; /* of the body, hex */
+    struct rp_view sha256; /* the body's hash, in hex */
     struct rp_view nonce;  /* hex */
     int64_t time_unix_s;
 };
 
-/* The value of the header. Errors: RP_ERR_INVALID (no secret, or a hash or nonce of another length). */
+/* Writes the header's value. Errors: RP_ERR_INVALID (no secret, or a hash or nonce of another length). */
 RP_MUST_USE int real_control_sign(const struct real_control_key *key,
                                   const struct real_control_order *order,
                                   char text_out[REAL_CONTROL_AUTH_BYTES]);
 /* Takes time, nonce and hash from the header into `order`, which has the rest. Errors: RP_ERR_AUTH (also without a
- * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). A replay is the caller's to find. */
+ * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). The caller must detect replays. */
 RP_MUST_USE int real_control_check(const struct real_control_key *key, struct rp_view header,
                                    int64_t now_unix_s, struct real_control_order *order);
 /* Returns the id by which the cluster remembers a request (behaviour.md 1.10); never 0. It does not depend on the

@@ -8,11 +8,11 @@
 
 /* ---- Responses --------------------------------------------------------------------------------- */
 
-/* A client may repeat a request after 503. */
+/* The HTTP status for each error. A client may repeat a request after 503. */
 static const struct {
     int error;
     unsigned status;
-    const char *text; /* NULL: that of the error */
+    const char *text; /* NULL selects the error's own text */
 } REFUSALS[] = {
     {RP_ERR_AUTH, 400, "the body is not the one that was signed"},
     {RP_ERR_INVALID, 400, "the path is too long, or cannot be stored on this disk"},
@@ -92,7 +92,7 @@ static void on_discarded(struct rp_store_request *call, int error)
     respond(call->context);
 }
 
-/* Responds after a body that the node has not taken is off the disk. */
+/* Responds, after removing from the disk any body that the node has not taken. */
 static void finish(struct control_upload *upload, int error)
 {
     const struct rp_store_port *store = &upload->control->spec.store;

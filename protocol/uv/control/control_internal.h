@@ -1,4 +1,4 @@
-/* Private to the control address: a connection, and the body that comes over it. */
+/* Declarations that are private to the control address: a connection, and the body that arrives on it. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
 
@@ -12,11 +12,11 @@ struct control_upload;
 struct control_conn {
     struct real_control *control;
     rp_conn id;
-    struct rp_buffer head;         /* what came of the request's head */
-    struct rp_buffer text;         /* the answer, which `answer` lends */
-    struct rp_chunk answer;        /* what is still to be sent */
-    struct control_upload *upload; /* owned by itself; NULL: none, or it is over */
-    rp_time_ns active_ns;          /* when something moved last */
+    struct rp_buffer head;         /* the received part of the request's head */
+    struct rp_buffer text;         /* the response, which `answer` points into */
+    struct rp_chunk answer;        /* the unsent part of the response */
+    struct control_upload *upload; /* frees itself; NULL if there is none */
+    rp_time_ns active_ns;          /* when bytes last moved */
     struct control_conn *next;
 };
 
@@ -36,7 +36,7 @@ struct real_control {
 /* Sends the answer and closes. */
 void control_answer(struct control_conn *conn, unsigned status, const char *type,
                     struct rp_view body);
-/* {"error":"..."} */
+/* Answers with the body {"error":"..."}. */
 void control_refuse(struct control_conn *conn, unsigned status, const char *text);
 
 /* ---- Signed requests (control_flush.c) ---------------------------------------------------------- */
@@ -44,7 +44,7 @@ void control_refuse(struct control_conn *conn, unsigned status, const char *text
 /* A signed request, from its head to its response. */
 struct control_upload {
     struct real_control *control;
-    struct control_conn *conn; /* NULL: it is gone */
+    struct control_conn *conn; /* NULL once it has closed */
     struct control_upload *next;
     uint64_t length_bytes, written_bytes;
     struct rp_hash *hash;
@@ -54,7 +54,7 @@ struct control_upload {
     bool is_with_host;
     int error; /* for the response */
     struct real_request request;
-    char path[]; /* which the request lends */
+    char path[]; /* the request points to this copy */
 };
 
 /* Begins a request whose signature is valid. Returns false if no body is expected; the connection may be gone then. */
@@ -62,9 +62,9 @@ RP_MUST_USE bool control_upload_begin(struct control_conn *conn, struct rp_view 
                                       const struct real_control_order *order, bool is_delete);
 /* Takes a piece of the body; the connection is paused until it is written. */
 void control_upload_take(struct control_upload *upload, struct rp_chunk chunk);
-/* The connection is gone: a request that the host has not got yet is dropped. */
+/* Reports that the connection is gone. A request that has not reached the host yet is dropped. */
 void control_upload_leave(struct control_upload *upload);
-/* Frees it without calling a port. */
+/* Frees the upload without calling a port. */
 void control_upload_free(struct control_upload *upload);
 
 #endif

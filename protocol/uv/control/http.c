@@ -7,7 +7,7 @@
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
-/* The next word of a line; blanks behind it are left out. */
+/* Consumes the next word of a line, and the blanks after it. */
 static struct rp_view take_word(struct rp_view *rest)
 {
     const uint8_t *blank =
@@ -79,7 +79,7 @@ static enum real_http_verdict take_field(struct rp_view line, struct real_http_h
     return REAL_HTTP_READY;
 }
 
-/* Up to the line end, which is left out. False: there is none. */
+/* Consumes a line and returns it without its line end. Returns false if no line is complete. */
 static bool take_line(struct rp_view bytes, size_t *at, struct rp_view *line_out)
 {
     const uint8_t *begin = bytes.bytes + *at;

@@ -6,7 +6,7 @@
 const double REAL_LAG_BOUNDS_S[REAL_LAG_BOUND_COUNT] = {0.01, 0.025, 0.05, 0.1, 0.25, 0.5,
                                                         1,    2.5,   5,    10,  60,   600};
 
-/* A version of a file that was registered in this life, and has not come yet. */
+/* A version of a file that was registered while this process ran, and has not arrived yet. */
 struct owed {
     int64_t made_unix_ns;
     uint64_t version;
@@ -40,7 +40,7 @@ static void forget(struct real_lag *lag, struct rp_view path)
     rp_release(lag->alloc, rp_table_remove(&lag->owed, path));
 }
 
-/* Where there is no memory its copy will count as a refill. */
+/* Starts to wait for a version. If memory is short, its copy will count as a refill. */
 static void owe(struct real_lag *lag, const struct rp_observation *seen)
 {
     forget(lag, seen->path);

@@ -1,8 +1,8 @@
 /* Replication lag of a real node: how long after the registration of a file its copy was there.
  *
- * As in simulated runs, a copy is late only where the node heard of the file in this life and lacked it since. All other
+ * As in simulated runs, a copy is late only where the node learned of the file while running and lacked it since. All other
  * copies are refills: files that are older than the process, or that it had and lost. Files of a snapshot count as such,
- * too. The clocks of two machines are compared: a negative lag counts as none. */
+ * too. The clocks of two hosts are compared, so a negative lag counts as 0. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 
@@ -11,21 +11,21 @@
 
 #define REAL_LAG_BOUND_COUNT 12
 
-/* Of copies that were fetched in this life. */
+/* Metrics of the copies that this process has fetched. */
 struct real_lag_figures {
-    uint64_t refill_count; /* in none of the others */
+    uint64_t refill_count; /* refills count in no other member */
     uint64_t count, sum_ns, last_ns, worst_ns;
-    uint64_t counts[REAL_LAG_BOUND_COUNT]; /* up to each bound, those below it included */
+    uint64_t counts[REAL_LAG_BOUND_COUNT]; /* cumulative counts, by upper bound */
 };
 extern const double REAL_LAG_BOUNDS_S[REAL_LAG_BOUND_COUNT];
 
 struct real_lag;
 
-/* The life begins now. `node_id` is borrowed. Errors: RP_ERR_NOMEM. */
+/* Starts measuring now. `node_id` is borrowed. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int real_lag_new(const struct rp_alloc *alloc, const struct rp_clock_port *clock,
                              struct rp_view node_id, struct real_lag **lag_out);
 const struct rp_observer *real_lag_observer(const struct real_lag *lag);
 const struct real_lag_figures *real_lag_figures(const struct real_lag *lag);
-void real_lag_free(struct real_lag *lag); /* after its node */
+void real_lag_free(struct real_lag *lag); /* call it after freeing the node */
 
 #endif

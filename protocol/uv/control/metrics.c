@@ -10,7 +10,7 @@
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/generation.h"
 
-/* The first error stays, so that a long text needs one check. */
+/* A writer keeps its first error, so that a long text needs only one check. */
 struct writer {
     struct rp_buffer *out;
     int error;
@@ -61,10 +61,10 @@ static void counter(struct writer *writer, const char *name, const char *help, u
         name, help, name, name, value);
 }
 
-/* In the order of RP_PULL_COUNTER_TABLE. */
+/* The rows follow the order of RP_PULL_COUNTER_TABLE. */
 static const struct {
     const char *name, *help;
-    bool is_gauge; /* says how much there is now, and may fall */
+    bool is_gauge; /* a current amount, which may fall */
 } PULLS[] = {
     {"enqueued", "files that were queued to be fetched", false},
     {"skipped_self", "files that were not fetched: this node made them", false},
@@ -120,7 +120,7 @@ static void write_lag(struct writer *writer, const struct real_lag_figures *lag)
           lag->count, NAME, seconds(lag->sum_ns), NAME, lag->count);
 }
 
-/* Members whose votes make a majority, as far as this node knows. */
+/* Counts the members that have a vote, as far as this node knows. */
 static size_t count_voters(const struct rp_bridge *consensus)
 {
     struct rp_member_view members[RP_PEER_COUNT_MAX];
@@ -132,7 +132,7 @@ static size_t count_voters(const struct rp_bridge *consensus)
     return voter_count;
 }
 
-/* False while the gate refuses queries: what is missing is then not known yet. */
+/* Returns false while the gate refuses queries, because the missing files are not known yet. */
 static bool count_missing(const struct real_subject *subject, uint64_t *count_out)
 {
     if (rp_node_is_query_gated(subject->node)) {
@@ -182,7 +182,7 @@ int real_metrics_write(const struct real_subject *subject, struct rp_buffer *out
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-/* `before` is what stands between the last member and the quote. */
+/* `before` is the text between the previous member and the opening quote. */
 static void write_string(struct writer *writer, const char *before, struct rp_view value)
 {
     write_text(writer, rp_view_text(before));
@@ -194,7 +194,7 @@ static const char *flag(bool is_true)
     return is_true ? "true" : "false";
 }
 
-/* All whom the node lists, itself included. */
+/* Writes every node that this node lists, including itself. */
 static void write_peers(struct writer *writer, const struct rp_node *node)
 {
     size_t cursor = 0;

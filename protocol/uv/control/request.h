@@ -10,7 +10,7 @@
 
 #include "protocol/node/node.h"
 
-/* The caller owns it until `done`, which comes once, unless the process closes its ports first. */
+/* The caller owns it until `done`, which is called once, unless the process closes its ports first. */
 struct real_request {
     /* Errors: those of rp_node_flush; RP_ERR_OVERTAKEN (the request has taken effect before), RP_ERR_NO_LEADER,
      * RP_ERR_NOT_FOUND (the path to delete is not in the manifest), RP_ERR_TIMEOUT (a deletion may still commit). */
@@ -22,7 +22,7 @@ struct real_request {
     struct rp_flush_request file; /* a deletion uses only `path` and `request_id` */
     bool has_found_file;          /* result: the path held a file */
 
-    /* Private. */
+    /* The remaining members are private. */
     struct rp_node *node;
     const struct rp_ports *ports;
     rp_time_ns begun_ns;

@@ -28,7 +28,7 @@ static bool take_port(struct rp_view text, struct real_address *address, int *po
     return *port_out <= 65535;
 }
 
-/* An IPv6 address has colons of its own, and stands in brackets. */
+/* An IPv6 address contains colons, so it is enclosed in brackets. */
 static bool take_host(struct rp_view text, struct real_address *address)
 {
     bool is_bracketed =

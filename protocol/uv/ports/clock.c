@@ -7,16 +7,15 @@
 
 struct entry {
     rp_time_ns
-        deadline_ns; /* not before the time of arming, so that a timer that arms itself waits its turn */
-    uint64_t number;        /* counts the calls of `arm`: equal deadlines fire in that order */
-    struct rp_timer *timer; /* borrowed; its port_handle is this entry's place, from 1 */
+        deadline_ns; /* at least the time of arming, so a timer that rearms itself waits its turn */
+    uint64_t number; /* counts the calls of `arm`: equal deadlines fire in that order */
+    struct rp_timer *timer; /* borrowed; its port_handle is this entry's index plus 1 */
 };
 
 struct real_clock {
     const struct rp_alloc *alloc;
     uv_timer_t wake;
-    uv_idle_t
-        soon; /* for what is due: a timer of libuv without delay may keep its loop from all else */
+    uv_idle_t soon; /* runs due timers; a zero-delay libuv timer could starve the loop */
     int open_handles;
     struct entry *heap; /* owned */
     size_t count, capacity;
@@ -61,7 +60,7 @@ static void rise(struct real_clock *clock, size_t at, struct entry entry)
     place(clock, at, entry);
 }
 
-/* To where it belongs, from a place that is free. */
+/* Moves an entry from a free position to where it belongs in the heap. */
 static void settle(struct real_clock *clock, size_t at, struct entry entry)
 {
     for (size_t child = 2 * at + 1; child < clock->count; child = 2 * at + 1) {
@@ -93,7 +92,7 @@ static void make_room(struct real_clock *clock)
     if (clock->count == clock->capacity) {
         size_t capacity = clock->capacity == 0 ? 64 : clock->capacity * 2;
         struct entry *heap = rp_resize(clock->alloc, clock->heap, capacity * sizeof *heap);
-        RP_ASSERT(heap != NULL); /* `arm` has no error: a node without its timers is no node */
+        RP_ASSERT(heap != NULL); /* `arm` cannot fail, and a node cannot work without timers */
         clock->heap = heap;
         clock->capacity = capacity;
     }
@@ -124,7 +123,7 @@ static void schedule(struct real_clock *clock)
               0);
 }
 
-/* Timers that are armed meanwhile stand behind all that were due, and wait for the next turn of the loop. */
+/* Fires the due timers. Timers that are armed meanwhile wait for the next turn of the loop. */
 static void fire_due(struct real_clock *clock)
 {
     rp_time_ns now_ns = uv_hrtime();

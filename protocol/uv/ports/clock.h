@@ -1,6 +1,6 @@
 /* The clock port of a real process: CLOCK_MONOTONIC and CLOCK_REALTIME, and any number of timers on one of libuv's.
  *
- * libuv counts milliseconds, so a timer fires up to two of them late, and never early. The armed ones stand in a heap:
+ * libuv counts milliseconds, so a timer fires up to two of them late, and never early. The armed ones are kept in a heap:
  * arming and disarming take a microsecond among a hundred thousand, and no memory of their own. */
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_CLOCK_H
 #define REPLISIM_PROTOCOL_UV_PORTS_CLOCK_H
@@ -14,9 +14,9 @@ struct real_clock;
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int real_clock_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                struct real_clock **clock_out);
-/* Valid until the loop runs again after real_clock_close. */
+/* The port is valid until the loop runs again after real_clock_close. */
 struct rp_clock_port real_clock_port(struct real_clock *clock);
-/* No timer is armed any more, or can be: who owns one may go. The object frees itself from the loop. */
+/* Disarms all timers for good, so their owners may be freed. The object frees itself from the loop. */
 void real_clock_close(struct real_clock *clock);
 
 #endif

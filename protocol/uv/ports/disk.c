@@ -29,7 +29,7 @@ struct disk_durable {
 
 /* ---- The way to a name ------------------------------------------------------------------------ */
 
-/* -1 and errno, as openat. */
+/* Opens a name below the root. Returns -1 and sets errno, as openat does. */
 static int open_beneath(int root_fd, const char *name, int flags)
 {
     struct open_how how = {
@@ -60,7 +60,7 @@ static int open_durable(const struct disk *disk, int parent_fd, const char *part
     return fd;
 }
 
-/* Opens one part of a path after another: to make them, and for systems without openat2. */
+/* Opens a path one component at a time, in order to create folders or on systems without openat2. */
 static int walk(const struct disk *disk, const char *folder, bool is_made, int *fd_out)
 {
     int fd = openat(disk->root_fd, ".", FOLDER_FLAGS);
@@ -147,7 +147,7 @@ void disk_describe(int fd, struct rp_store_stat *stat_out)
     }
 }
 
-/* There can be no file of that name. */
+/* Returns true if the errno means that no file of that name can exist. */
 bool disk_is_absence(int error)
 {
     return error == ENOENT || error == ENOTDIR || error == ELOOP || error == ENAMETOOLONG ||
@@ -159,8 +159,7 @@ int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd
 {
     const char *base;
     int folder_fd;
-    flags |=
-        O_NOFOLLOW | (flags == O_PATH ? 0 : O_NONBLOCK); /* a pipe would wait for its other end */
+    flags |= O_NOFOLLOW | (flags == O_PATH ? 0 : O_NONBLOCK); /* opening a pipe would block */
     *fd_out = open_beneath(disk->root_fd, name, flags);
     int error = *fd_out >= 0 ? 0 : errno;
     if (error == ENOSYS || error == EPERM || (error == ENOENT && (flags & O_CREAT) != 0)) {
@@ -193,7 +192,7 @@ int disk_stat(const struct disk *disk, const char *name, struct rp_store_stat *s
     return error == ENOENT ? 0 : error;
 }
 
-/* Upwards, as long as there is nothing else in them. */
+/* Removes the folders above a name, from the innermost outwards, as long as they are empty. */
 static void remove_empty_folders(const struct disk *disk, const char *name)
 {
     char folder[PATH_MAX];
@@ -333,7 +332,7 @@ int disk_open(const char *folder, struct disk *disk_out)
     error = disk_out->durable == NULL
                 ? ENOMEM
                 : open_folder(disk_out, DISK_PRIVATE "/staging", true, &disk_out->stage_fd);
-    /* Some network file systems lock no folders. */
+    /* Some network file systems cannot lock folders. */
     if (error == 0 && flock(disk_out->stage_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         error = EWOULDBLOCK;
     }
@@ -359,7 +358,7 @@ void disk_each_staged(const struct disk *disk, void (*found)(void *context, cons
     int fd = openat(disk->stage_fd, ".", FOLDER_FLAGS);
     DIR *entries = fd < 0 ? NULL : fdopendir(fd);
     if (entries == NULL) {
-        return; /* then they stay */
+        return; /* the files then stay */
     }
     for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
         if (entry->d_name[0] != '.') {

@@ -1,5 +1,5 @@
-/* Pages of names in bytewise order of the whole path. Within a folder that is the order of names where those of folders
- * end with their slash: "a-b/x" comes before "a/x". */
+/* Lists pages of names in bytewise order of the whole path. Within a folder that is the order of names where those
+ * of folders end with their slash: "a-b/x" comes before "a/x". */
 #define _DEFAULT_SOURCE /* d_type */
 #include <dirent.h>
 #include <errno.h>
@@ -23,7 +23,7 @@ static bool begins_with(struct rp_view text, struct rp_view beginning)
             memcmp(text.bytes, beginning.bytes, beginning.length_bytes) == 0);
 }
 
-/* May there be names at `path`, or below it (it ends with a slash then), that belong on this page? */
+/* Returns true if `path`, or for a folder (with a final slash) any name below it, may belong on this page. */
 static bool is_wanted(const struct disk_list *list, struct rp_view path)
 {
     bool is_folder = path.bytes[path.length_bytes - 1] == '/';
@@ -45,7 +45,7 @@ static bool is_left_out(const char *name, bool is_root)
            (is_root && strcmp(name, DISK_PRIVATE) == 0);
 }
 
-/* Some file systems do not say what an entry is. Links and devices are nothing. */
+/* Some file systems do not report an entry's type. Links and devices are ignored. */
 static unsigned char kind_of(int folder_fd, const struct dirent *entry)
 {
     struct stat found;
@@ -84,7 +84,7 @@ static int take_entry(const struct page *page, struct rp_view folder, int folder
                : 0;
 }
 
-/* All paths of the folder that matter, sorted. The folder is closed. */
+/* Reads the relevant paths of a folder, sorts them, and closes the folder. */
 static int read_folder(const struct page *page, struct rp_view folder, int folder_fd,
                        struct rp_buffer *paths)
 {
@@ -178,7 +178,7 @@ static int visit_file(struct page *page, struct rp_view folder, struct rp_view p
     return error == 0 ? add_item(page, *folder_fd, path, base) : error;
 }
 
-/* `folder` is empty or ends with a slash. While one below it is read it is closed, as trees can be deep. */
+/* Lists `folder`, which is empty or ends with a slash. It is closed while subfolders are read, as trees can be deep. */
 static int list_folder(struct page *page, struct rp_view folder)
 {
     struct rp_buffer paths;
@@ -188,7 +188,7 @@ static int list_folder(struct page *page, struct rp_view folder)
     error = error != 0 ? error : read_folder(page, folder, fd, &paths);
     fd = -1;
     const struct rp_view *path = (const struct rp_view *)(const void *)paths.bytes;
-    size_t left = paths.length_bytes / sizeof *path; /* 0: `path` is NULL */
+    size_t left = paths.length_bytes / sizeof *path; /* if 0, `path` is NULL */
     for (; left > 0 && error == 0 && !page->list->has_more; left -= 1, path += 1) {
         if (path->bytes[path->length_bytes - 1] == '/') {
             close_listed(&fd);

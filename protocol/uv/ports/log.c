@@ -97,7 +97,7 @@ static bool has_room(const struct real_log *log)
     return poll(&ready, 1, 0) == 1;
 }
 
-/* How many of the bytes are done with: written, or for nobody, as the reader is gone. */
+/* Returns how many bytes were written, or discarded because the reader is gone. */
 static size_t write_some(const struct real_log *log, struct rp_view bytes)
 {
     size_t length = bytes.length_bytes < PIPE_BUF ? bytes.length_bytes : PIPE_BUF;

@@ -18,15 +18,15 @@
 struct real_log;
 
 struct real_log_spec {
-    int fd; /* borrowed; 2 is standard error. Whoever opened it may share it: its flags stay as they are */
+    int fd;                  /* borrowed and maybe shared, so its flags are not changed */
     struct rp_view node_id;  /* copied */
-    enum rp_log_level least; /* what is below is not written */
+    enum rp_log_level least; /* lower levels are not written */
 };
 
-/* Errors: RP_ERR_NOMEM. The host ignores SIGPIPE. */
+/* Errors: RP_ERR_NOMEM. The host must ignore SIGPIPE. */
 RP_MUST_USE int real_log_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                              const struct real_log_spec *spec, struct real_log **log_out);
-/* Valid until the loop runs again after real_log_close. */
+/* The port is valid until the loop runs again after real_log_close. */
 struct rp_log_port real_log_port(struct real_log *log);
 /* Like real_log_port, but limits the warnings and errors of each kind to REAL_LOG_BURST_COUNT, and then to one per
  * REAL_LOG_REPEAT_MS. The next line of the kind counts the omitted ones in the field "suppressed". A kind is the first

@@ -11,7 +11,7 @@
 #include "protocol/uv/ports/net_internal.h"
 
 #define SWEEP_MS      500
-#define LAST_WORDS_MS 2000 /* of closed connections: when the peer has all, or the process ends */
+#define LAST_WORDS_MS 2000 /* how long closed connections may deliver at the end */
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
@@ -50,7 +50,7 @@ void net_note(struct real_net *net, const char *host, const char *reason)
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
-/* The oldest in that phase makes room for a new one: an honest peer needs a moment, others stay as long as they may. */
+/* Closes the oldest connection in that phase to admit a new one. An honest peer needs only a moment there. */
 static void make_room(struct real_net *net, enum net_phase phase, size_t count_max)
 {
     if (net->phase_count[phase] < count_max) {
@@ -169,7 +169,7 @@ static void free_conn(struct net_conn *conn)
 
 /* ---- What comes from the loop ------------------------------------------------------------------ */
 
-/* Those that become due meanwhile wait for the next turn. */
+/* Serves the due connections. Those that become due meanwhile wait for the next turn. */
 static void on_soon(uv_idle_t *soon)
 {
     struct real_net *net = soon->data;
@@ -228,7 +228,7 @@ static void sweep_conn(struct net_conn *conn, uint64_t now_ms)
     } else if (conn->phase == NET_SHAKING && now_ms - conn->since_ms >= REAL_NET_SHAKE_MS) {
         net_conn_reset(conn);
     } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
-        /* Here, since most fetches are over before. Its dial keeps the sweep running until now. */
+        /* Enable probes only now, since most fetches end sooner. The dial keeps the sweep running until this point. */
         conn->is_probed = net_socket_probe(conn->fd);
     }
 }
@@ -252,7 +252,7 @@ static void on_sweep(uv_timer_t *sweep)
 
 /* ---- Listening -------------------------------------------------------------------------------- */
 
-/* Names are resolved at once: a node that starts has nothing else to do. */
+/* Resolves the name synchronously, since a starting node has nothing else to do. */
 static int resolve(struct real_net *net, struct sockaddr_storage *socket_out)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};

@@ -3,8 +3,8 @@
  * One object is one listening address and any number of connections, inbound and outbound. A node's peer channel is one;
  * another channel with an address and events of its own can be a second.
  *
- * Strangers cost little: nothing is allocated by what they announce, TLS begins with their first bytes, and a handshake
- * that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended without a word.
+ * Unauthenticated peers cost little: nothing is allocated by what they announce, TLS begins with their first bytes, and
+ * a handshake that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended silently.
  *
  * An inbound connection is idle until its owner sends on it or pauses it, and again when the owner has closed it and the
  * kernel has all its bytes. Beyond real_net_idle_max, a new connection ends the oldest idle one with RP_ERR_RESET. A
@@ -21,13 +21,13 @@
 #define REAL_NET_SHAKE_MS  10000u
 #define REAL_NET_SHAKE_MAX 512u /* inbound handshakes at a time */
 #define REAL_NET_SEND_BYTES_MAX                                                                    \
-    262144u /* taken by `send` and not yet by the system, of one connection */
-/* A closed connection that still delivers is reset when its peer acknowledges nothing for so long; so is the oldest of
+    262144u /* per connection: accepted by `send`, but not by the kernel */
+/* A closed connection that still delivers is reset when its peer acknowledges nothing for this long; so is the oldest of
  * too many. */
 #define REAL_NET_LINGER_MS  10000u
 #define REAL_NET_LINGER_MAX 1024u
 /* An open connection on which nothing comes for REAL_NET_IDLE_S is probed. It ends with RP_ERR_RESET when the peer's
- * system answers none of the probes, as after a power loss or behind a cut line. A peer that is only slow answers. */
+ * system answers none of the probes, as after a power loss or behind a cut link. A peer that is only slow answers. */
 #define REAL_NET_IDLE_S      5
 #define REAL_NET_PROBE_S     3
 #define REAL_NET_PROBE_COUNT 3
@@ -37,19 +37,19 @@ struct real_net;
 struct real_net_spec {
     struct rp_view
         listen_address; /* "host:port", copied; port 0: any; empty: there is no listener */
-    const struct real_tls_context *tls; /* borrowed; NULL: plain TCP */
+    const struct real_tls_context *tls; /* borrowed; NULL for plain TCP */
     struct rp_log_port log; /* for causes that no error code conveys; `write` may be NULL */
 };
 
-/* The host ignores SIGPIPE, allows some ten thousand open files, and does not fork. Errors: RP_ERR_NOMEM,
+/* The host must ignore SIGPIPE, allow some ten thousand open files, and never fork. Errors: RP_ERR_NOMEM,
  * RP_ERR_INVALID (the address). */
 RP_MUST_USE int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                              const struct real_net_spec *spec, struct real_net **net_out);
-/* Who hears of connections from now on; copied. Before the first call of the port. */
+/* Sets the handlers for connection events, which are copied. Call this before the port is used. */
 void real_net_attach(struct real_net *net, const struct rp_net_events *events);
-/* Valid until the loop runs again after real_net_close. */
+/* The port is valid until the loop runs again after real_net_close. */
 struct rp_net_port real_net_port(struct real_net *net);
-/* The port that it listens at; 0: it does not. */
+/* Returns the TCP port on which it listens, or 0. */
 unsigned real_net_listen_port(const struct real_net *net);
 /* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */
 size_t real_net_idle_max(const struct real_net *net);

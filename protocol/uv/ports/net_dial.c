@@ -1,4 +1,4 @@
-/* Dials: the name is resolved each time, in libuv's thread pool, and its addresses are tried in turn. */
+/* Outbound connections. The name is resolved for each dial in libuv's thread pool, and its addresses are tried in turn. */
 #include <errno.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
@@ -7,7 +7,7 @@
 #include "protocol/uv/ports/log.h"
 #include "protocol/uv/ports/net_internal.h"
 
-/* An address that says nothing for so long is left for the next one. The last one has as long as the node gives it. */
+/* After this long without an answer, the next address is tried. The last address has as long as the node allows. */
 #define ATTEMPT_MS 1000
 
 struct net_dial {
@@ -15,7 +15,7 @@ struct net_dial {
     uv_getaddrinfo_t lookup;
     struct addrinfo *found; /* owned */
     struct addrinfo *next;  /* not tried yet */
-    int error;              /* errno of the last attempt; 0: it has not ended */
+    int error;              /* errno of the last attempt; 0 while it runs */
     bool is_resolving;
     bool is_connecting;
 };
@@ -33,8 +33,7 @@ bool net_dial_is_resolving(const struct net_dial *dial)
 void net_dial_leave(struct net_dial *dial)
 {
     if (dial->is_resolving) {
-        (void)uv_cancel(
-            (uv_req_t *)&dial->lookup); /* one that has not begun makes room for others */
+        (void)uv_cancel((uv_req_t *)&dial->lookup); /* cancels it if it has not begun */
     }
 }
 
@@ -57,7 +56,7 @@ static int error_of(int error)
     }
 }
 
-/* The next address has its turn from the loop. */
+/* Ends an attempt. The next address is tried from the loop. */
 static void end_attempt(struct net_conn *conn, int error)
 {
     conn->dial->is_connecting = false;
@@ -168,7 +167,7 @@ static int begin(struct net_conn *conn)
     int status = uv_getaddrinfo(conn->net->loop, &dial->lookup, on_resolved, dial->address.host,
                                 dial->address.port, &hints);
     dial->is_resolving = status == 0;
-    return status == 0 ? 0 : RP_ERR_INVALID; /* a name that cannot be one */
+    return status == 0 ? 0 : RP_ERR_INVALID; /* the name is malformed */
 }
 
 int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_out)

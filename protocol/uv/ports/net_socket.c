@@ -1,5 +1,5 @@
-/* Sockets of the system. Each connection is made known to epoll once, for all that may happen to it: libuv's own streams
- * tell the system anew whenever they wait for something else, which costs more than a small file. */
+/* Sockets and epoll. Each connection is registered once, for all events. libuv's own streams re-register whenever
+ * they wait for a different event, which costs more than sending a small file. */
 #define _GNU_SOURCE /* accept4 */
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +17,7 @@
 
 #define BACKLOG        1024
 #define EVENT_MAX      64
-#define FIXED_FD_COUNT 32u /* about what a node has open without any connection */
+#define FIXED_FD_COUNT 32u /* roughly the files that a node has open without connections */
 
 socklen_t net_socket_length(const struct sockaddr *address)
 {
@@ -41,7 +41,7 @@ static void take_reserve(struct real_net *net)
     }
 }
 
-/* Returns false if there was none. */
+/* Closes the reserve descriptor. Returns false if there was none. */
 static bool release_reserve(struct real_net *net)
 {
     bool is_released = net->reserve_fd >= 0 && close(net->reserve_fd) == 0;
@@ -109,7 +109,7 @@ static void accept_one(struct real_net *net)
         return;
     }
     if (fd < 0) {
-        net_note(net, NULL, strerror(errno)); /* too many open files, above all */
+        net_note(net, NULL, strerror(errno)); /* most likely too many open files */
         net_socket_hold_up(net, true);
         net_sweep_on(net);
         return;
@@ -190,7 +190,7 @@ static int bind_to(int fd, const struct sockaddr *address)
     int on = 1, off = 0;
     bool is_set =
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
-        /* Accepted connections have these too. An answer does not wait for the last one to be acknowledged. */
+        /* Accepted connections inherit these options. With TCP_NODELAY an answer does not wait for an acknowledgement. */
         net_socket_probe(fd) && setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0 &&
         (address->sa_family != AF_INET6 ||
          setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) == 0);

@@ -12,19 +12,17 @@
 #include "protocol/limits.h"
 #include "protocol/uv/ports/net_internal.h"
 
-#define BLOCK_BYTES     262144u
-#define BLOCK_LEAST     65536u /* with less room left another block is begun */
-#define TLS_PIECE_BYTES 65536u /* so that OpenSSL's buffers stay small */
-#define GATHER_BYTES                                                                               \
-    16384u /* so much waits for the loop's next turn, to go out with what comes behind it */
-#define PIECES_MAX 16u /* for one call of the system */
-#define READS_MAX  8u  /* in one turn: others want to be heard too */
-#define DISCARD_BYTES_MAX                                                                          \
-    RP_FRAME_LENGTH_MAX /* of what comes after we closed; then the peer is reset */
+#define BLOCK_BYTES       262144u
+#define BLOCK_LEAST       65536u /* with less room left, a new block is started */
+#define TLS_PIECE_BYTES   65536u /* so that OpenSSL's buffers stay small */
+#define GATHER_BYTES      16384u /* this much may wait for the loop's next turn, to be batched */
+#define PIECES_MAX        16u    /* per system call */
+#define READS_MAX         8u     /* per turn, so that other connections are served too */
+#define DISCARD_BYTES_MAX RP_FRAME_LENGTH_MAX /* after our close; beyond it the peer is reset */
 
 /* ---- Room for what comes ------------------------------------------------------------------------ */
 
-/* 0: out of memory. */
+/* Returns the room for received bytes, or 0 if memory is short. */
 static size_t receive_room(struct real_net *net)
 {
     if (net->block != NULL && BLOCK_BYTES - net->block_used < BLOCK_LEAST) {
@@ -40,7 +38,7 @@ static size_t receive_room(struct real_net *net)
     return BLOCK_BYTES - net->block_used;
 }
 
-/* Gives the next bytes of the block to the node. What it keeps stays as it is; the rest is used again. */
+/* Passes the next bytes of the block to the node. Bytes that it keeps stay in place; the rest is reused. */
 static void deliver(struct net_conn *conn, size_t length_bytes)
 {
     struct real_net *net = conn->net;
@@ -67,7 +65,7 @@ void net_stream_fail(struct net_conn *conn, int error)
     }
 }
 
-/* Found inside a call of the node: told from the loop. */
+/* Notes a failure that was found inside a call of the node. It is reported from the loop. */
 static void is_broken(struct net_conn *conn)
 {
     conn->error = RP_ERR_RESET;
@@ -123,7 +121,7 @@ static bool keep_piece(struct net_conn *conn, struct rp_chunk chunk)
     return true;
 }
 
-/* The system has taken them. */
+/* Drops queued bytes that the kernel has accepted. */
 static void drop_bytes(struct net_conn *conn, size_t length_bytes)
 {
     conn->queued_bytes -= length_bytes;
@@ -138,7 +136,7 @@ static void drop_bytes(struct net_conn *conn, size_t length_bytes)
     }
 }
 
-/* The first write goes out at once by itself; a later one would wait until that is acknowledged. */
+/* The first write is sent at once anyway, but a later one would wait until the first is acknowledged. */
 static void hurry(struct net_conn *conn)
 {
     int on = 1;
@@ -162,7 +160,7 @@ static ssize_t send_pieces(const struct net_conn *conn)
     return sendmsg(conn->fd, &message, conn->phase == NET_LINGERING ? MSG_MORE : 0);
 }
 
-/* What was gathered goes to the system, as much as it takes. It tells when there is room for more. */
+/* Writes as much of the queue as the kernel accepts. The kernel signals when there is room for more. */
 static void push(struct net_conn *conn)
 {
     while (conn->first_piece != NULL && conn->fd >= 0 && conn->error == 0) {
@@ -179,7 +177,7 @@ static void push(struct net_conn *conn)
     }
 }
 
-/* False: out of memory. */
+/* Returns false if memory is short. */
 static bool write_chunk(struct net_conn *conn, struct rp_chunk chunk)
 {
     if (!keep_piece(conn, chunk)) {
@@ -193,7 +191,7 @@ static bool write_chunk(struct net_conn *conn, struct rp_chunk chunk)
     return true;
 }
 
-/* What TLS has to say goes out. */
+/* Sends the pending output of TLS. */
 static bool flush_tls(struct net_conn *conn)
 {
     size_t length_bytes = real_tls_output_bytes(conn->tls);
@@ -257,7 +255,7 @@ size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
     size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
     conn->wants_room = taken < chunk.length_bytes;
     if (conn->wants_room && conn->queued_bytes == 0) {
-        net_conn_is_due(conn); /* no write is there to tell of room */
+        net_conn_is_due(conn); /* no write will signal the free room */
     }
     return taken;
 }
@@ -289,7 +287,7 @@ static void open_conn(struct net_conn *conn)
     }
 }
 
-/* Everything that came and can be told now. */
+/* Decrypts and delivers everything that has arrived and may be delivered now. */
 static void read_tls(struct net_conn *conn)
 {
     while (conn->handle.number != 0 && !conn->is_paused && !conn->is_peer_ended) {
@@ -315,7 +313,7 @@ static void shake(struct net_conn *conn)
 {
     bool is_done = false;
     int error = real_tls_shake(conn->tls, &is_done);
-    bool is_told = flush_tls(conn); /* an alert, too */
+    bool is_told = flush_tls(conn); /* this also sends an alert */
     if (error != 0) {
         const char *host = conn->dial == NULL ? NULL : net_dial_host(conn->dial);
         net_note(conn->net, host, real_tls_reason(conn->tls));
@@ -341,7 +339,7 @@ static void take_raw(struct net_conn *conn, size_t length_bytes)
     }
 }
 
-/* We have closed, and want only to see that the peer got what we sent. */
+/* Discards input after our close, when we only wait to see that the peer got our bytes. */
 static void discard(struct net_conn *conn, ssize_t length)
 {
     if (length > 0) {
@@ -356,7 +354,7 @@ static void discard(struct net_conn *conn, ssize_t length)
     }
 }
 
-/* `length`: 0 is the end, below it the connection is broken. */
+/* Handles the result of a read: 0 is the end of the stream, and a negative length is a broken connection. */
 static void take(struct net_conn *conn, ssize_t length)
 {
     bool is_plain = conn->phase == NET_OPEN && conn->tls == NULL;
@@ -364,8 +362,7 @@ static void take(struct net_conn *conn, ssize_t length)
         discard(conn, length);
     } else if (length == 0 && is_plain) {
         peer_ended(conn);
-    } else if (length <=
-               0) { /* with TLS the peer says that it ends; anybody could cut the stream */
+    } else if (length <= 0) { /* TLS signals its own end, since anybody could cut the stream */
         net_stream_fail(conn, RP_ERR_RESET);
     } else if (is_plain) {
         deliver(conn, (size_t)length);
@@ -380,7 +377,7 @@ static bool is_listening(const struct net_conn *conn)
            (conn->phase == NET_LINGERING || !conn->is_paused);
 }
 
-/* A read that comes short has taken all; more to come would be another event. */
+/* A short read has drained the socket. Further bytes will cause another event. */
 static void read_once(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
@@ -451,7 +448,7 @@ void net_stream_pause(struct net_conn *conn, bool is_paused)
     conn->is_paused = is_paused;
     conn->is_claimed = true;
     if (!is_paused && conn->phase == NET_OPEN && (conn->may_have_more || conn->tls != NULL)) {
-        net_conn_is_due(conn); /* for what came during the pause */
+        net_conn_is_due(conn); /* for bytes that came during the pause */
     }
 }
 
@@ -475,8 +472,8 @@ void net_stream_due(struct net_conn *conn)
 
 /* ---- The orderly end -------------------------------------------------------------------------- */
 
-/* Once all is with the system. The system resets a connection that is closed with unread bytes, and the peer may then
- * lose what it was sent. So these are read until the peer has closed too. */
+/* Ends the stream once the kernel has all bytes. Closing with unread bytes would reset the connection, and the peer
+ * might lose what it was sent. So input is read until the peer has closed too. */
 static void end_stream(struct net_conn *conn)
 {
     if (conn->phase != NET_LINGERING || conn->first_piece != NULL || conn->is_shut) {

@@ -31,7 +31,7 @@ static void port_fill(void *state, enum rp_random_purpose purpose, uint8_t *byte
     }
 }
 
-/* What was drawn is wiped: nobody learns it twice. */
+/* Bytes are wiped from the pool once they are drawn, so that they cannot leak later. */
 static void pool_fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes,
                       size_t length_bytes)
 {

@@ -4,16 +4,16 @@
 
 #include "protocol/ports.h"
 
-/* It has no state. When OpenSSL has no random bytes the process ends with a message: a node with nonces that can be
+/* The port has no state. When OpenSSL has no random bytes the process ends with a message: a node with nonces that can be
  * guessed would be worse than none. */
 struct rp_random_port real_random_port(void);
 
-/* Bytes drawn beforehand: OpenSSL takes as long for eight of them as for some hundred. */
+/* A pool of random bytes. OpenSSL takes as long for eight bytes as for a few hundred. */
 struct real_random_pool {
     uint8_t bytes[1024];
-    size_t left_bytes; /* at the front; 0 at first */
+    size_t left_bytes; /* unused bytes at the front; initially 0 */
 };
-/* The same for whom draws often. `pool` is for one thread, and for a process that does not fork. */
+/* Returns a faster port for frequent draws. `pool` serves one thread, in a process that does not fork. */
 struct rp_random_port real_random_pooled(struct real_random_pool *pool);
 
 #endif

@@ -1,6 +1,6 @@
-/* Calls become jobs. A job waits until those before it in its lane are done: calls for one name share a lane. What needs
- * no disk ends as soon as the loop has told of all events, and so does what the next calls of the same caller need none
- * for. The others are gathered until the loop would wait, and go to libuv's thread pool in a few trips. */
+/* Each call becomes a job, which waits for the earlier jobs in its lane; calls for one name share a lane. Jobs that
+ * need no disk complete once the loop has delivered all events, as do such jobs that their callbacks start. The
+ * others are gathered until the loop would wait, and go to libuv's thread pool in a few batches, called trips. */
 #include "protocol/uv/ports/store.h"
 
 #include <errno.h>
@@ -202,7 +202,7 @@ static void begin_write(struct store_job *job)
     }
 }
 
-/* From here on the writer and its staging object are gone for everybody else. */
+/* From here on, no other call can see the writer or its staging object. */
 static void begin_end_of_stage(struct store_job *job)
 {
     struct store_file *stage = job->file;
@@ -212,7 +212,7 @@ static void begin_end_of_stage(struct store_job *job)
     }
     handle_close(job->store, job->handle);
     RP_LIST_REMOVE(job->store->stages, stage);
-    store_file_release(stage); /* the list's */
+    store_file_release(stage); /* the list's reference */
     if (job->kind == STORE_JOB_DISCARD && !stage->has_file) {
         store_end_soon(job, job->error);
     } else {
@@ -220,7 +220,7 @@ static void begin_end_of_stage(struct store_job *job)
     }
 }
 
-/* Staging objects that nobody writes; `name` NULL: of any name. */
+/* Takes the staging objects of `name` that have no writer, or those of any name if it is NULL. */
 static void take_leftovers(struct store_job *job, const char *name)
 {
     char owner[STAGE_NAME_BYTES] = "";
@@ -258,7 +258,7 @@ static void begin_read(struct store_job *job)
     }
 }
 
-/* Its turn has come. The handle is looked up now: an earlier call may have ended it. */
+/* Begins a job at its turn. The handle is looked up only now, since an earlier call may have closed it. */
 static void job_begin(struct store_job *job)
 {
     bool is_end = job->kind == STORE_JOB_PUBLISH || job->kind == STORE_JOB_DISCARD;
@@ -417,7 +417,7 @@ void store_end_jobs(struct real_store *store)
 
 /* ---- The port ----------------------------------------------------------------------------------- */
 
-/* NULL: the store is closed, and nobody waits. `name` and `second` are copied. */
+/* Creates a job, and copies `name` and `second`. Returns NULL if the store is closed. */
 static struct store_job *job_new(struct real_store *store, enum store_job_kind kind,
                                  struct rp_store_request *request, struct rp_view name,
                                  struct rp_view second)
@@ -427,7 +427,7 @@ static struct store_job *job_new(struct real_store *store, enum store_job_kind k
     }
     struct store_job *job =
         rp_allocate_zeroed(store->alloc, sizeof *job + name.length_bytes + second.length_bytes + 2);
-    RP_ASSERT(job != NULL); /* a call has no way to fail but `done`, which needs the job */
+    RP_ASSERT(job != NULL); /* a call can fail only through `done`, which needs the job */
     job->store = store;
     job->kind = kind;
     job->request = request;
@@ -447,7 +447,7 @@ static struct store_job *job_new(struct real_store *store, enum store_job_kind k
     return job;
 }
 
-/* For the object of `path`. A path that names nothing ends the call with `refusal`; NULL then. */
+/* Creates a job for `path`. If the path is unusable, ends the call with `refusal` and returns NULL. */
 static struct store_job *job_for_path(struct real_store *store, enum store_job_kind kind,
                                       struct rp_store_request *request, struct rp_view path,
                                       struct rp_view second, int refusal)
@@ -476,7 +476,7 @@ static void enter_by_name(struct store_job *job)
     }
 }
 
-/* Calls on a writer wait for those on its name. */
+/* Calls on a writer wait for earlier calls on its name. */
 static void enter_by_handle(struct store_job *job, rp_store_handle handle)
 {
     if (job != NULL) {
@@ -549,7 +549,7 @@ static void port_file_open(void *state, struct rp_store_request *request, struct
     }
 }
 
-/* The bytes of a removed file are given back when its last reader closes, which takes long for many. */
+/* A removed file's space is freed when its last reader closes, which is slow for a large file. */
 static void port_handle_close(void *state, rp_store_handle handle)
 {
     struct real_store *store = state;
@@ -589,7 +589,7 @@ static void port_read_open(void *state, struct rp_store_request *request, struct
         job_for_path(state, STORE_JOB_READ_OPEN, request, path, none(), RP_ERR_NOT_FOUND));
 }
 
-/* What a reader shows never changes, so reads wait for nothing. */
+/* A reader's content never changes, so reads need not wait for other calls. */
 static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
                       uint64_t offset_bytes, size_t length_bytes)
 {
@@ -607,7 +607,7 @@ static void port_remove(void *state, struct rp_store_request *request, struct rp
     enter_by_name(job_for_path(state, STORE_JOB_REMOVE, request, path, none(), RP_ERR_NOT_FOUND));
 }
 
-/* The folders that a prefix names must be ones that can be. */
+/* Returns true if the folders in the prefix have valid names. */
 static bool is_listable(struct rp_view prefix)
 {
     while (prefix.length_bytes > 0 && prefix.bytes[prefix.length_bytes - 1] != '/') {
@@ -644,7 +644,7 @@ static void port_space(void *state, struct rp_store_request *request)
     }
 }
 
-/* What waits for its turn, or for a trip, ends without an effect. What is on its way keeps its result. */
+/* A job that still waits ends without effect. A job that is already running keeps its result. */
 static void port_cancel(void *state, struct rp_store_request *request)
 {
     struct real_store *store = state;

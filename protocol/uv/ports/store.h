@@ -1,5 +1,5 @@
 /* The store port of a real process: objects are files below a data folder, under the names of their paths, so that other
- * tools read them where they lie.
+ * tools read them in place.
  *
  * DATA/.replisim/staging holds what is being written. A file is published by a sync, a rename and a sync of its folder;
  * files that are published at the same time share a trip to libuv's thread pool, and the sync of a common folder. Calls
@@ -21,10 +21,9 @@
 struct real_store;
 
 struct real_store_spec {
-    const char *folder; /* made when it is missing */
-    const struct rp_traits
-        *traits;            /* borrowed: under which names files lie (trait `store_names`) */
-    struct rp_log_port log; /* why the disk failed; `write` may be NULL */
+    const char *folder;             /* created if it is missing */
+    const struct rp_traits *traits; /* borrowed: selects the on-disk names (trait `store_names`) */
+    struct rp_log_port log;         /* gets disk errors; `write` may be NULL */
 };
 
 /* `alloc` is used by several threads. Errors: RP_ERR_NOMEM, RP_ERR_IO (`note_out` says why: another process may have the
@@ -32,7 +31,7 @@ struct real_store_spec {
 RP_MUST_USE int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                const struct real_store_spec *spec, struct real_store **store_out,
                                char note_out[160]);
-/* Valid until the loop runs again after real_store_close. */
+/* The port is valid until the loop runs again after real_store_close. */
 struct rp_store_port real_store_port(struct real_store *store);
 /* No call completes any more; what is under way on the disk may still take effect. The object frees itself from the
  * loop. */

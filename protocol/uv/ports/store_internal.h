@@ -1,5 +1,5 @@
-/* Parts of the store port: store.c on the loop's thread, store_trip.c on threads of libuv's pool. A file belongs to the
- * one whose job it is in. */
+/* Internals of the store port. store.c runs on the loop's thread, and store_trip.c on the threads of libuv's pool. A
+ * file belongs to the thread that runs its job. */
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_STORE_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_PORTS_STORE_INTERNAL_H
 
@@ -7,11 +7,10 @@
 #include "protocol/uv/ports/disk.h"
 #include "protocol/uv/ports/store.h"
 
-#define STORE_LANE_COUNT 1024u
-#define STORE_HELD_BYTES_MAX                                                                       \
-    65536u /* of a file that is written or read without a trip of its own */
-#define STORE_LONG_BYTES (4u << 20)
-/* At a time; half of libuv's threads may be busy with names. */
+#define STORE_LANE_COUNT     1024u
+#define STORE_HELD_BYTES_MAX 65536u /* a file up to this size needs no trip of its own */
+#define STORE_LONG_BYTES     (4u << 20)
+/* The limit on concurrent trips. Half of libuv's threads may be busy resolving names. */
 #define STORE_TRIP_MAX      4u
 #define STORE_TRIP_JOBS_MIN 4u
 #define STORE_TRIP_JOBS_MAX 64u
@@ -21,23 +20,23 @@
 
 enum store_file_kind { STORE_FILE_READ, STORE_FILE_STAGE, STORE_FILE_PLAIN };
 
-/* What a handle names; and a staging object without one. */
+/* An open file that a handle refers to, or a staging object without a handle. */
 struct store_file {
     const struct rp_alloc *alloc;
     enum store_file_kind kind;
-    unsigned reference_count; /* its handle, its jobs, the list of staging objects */
-    int fd;                   /* -1: not open (yet) */
+    unsigned reference_count; /* held by its handle, its jobs and the staging list */
+    int fd;                   /* -1 while it is not open */
     uint64_t size_bytes;      /* on the disk */
-    uint64_t key;             /* of its lane */
-    struct rp_block *whole;   /* READ: owned; all of a small file, which then has no fd */
-    char *name;               /* owned; STAGE: under which it will be published */
-    /* STAGE: */
+    uint64_t key;             /* the key of its lane */
+    struct rp_block *whole;   /* READ: owned; the whole of a small file, which then has no fd */
+    char *name;               /* owned; STAGE: the name under which it will be published */
+    /* The remaining members are for STAGE only. */
     char stage_name[STAGE_NAME_BYTES];
-    bool has_file; /* below the staging folder */
-    bool is_open;  /* has a writer */
-    uint8_t *held; /* owned; bytes that come behind those on the disk */
+    bool has_file; /* it exists in the staging folder */
+    bool is_open;  /* it has a writer */
+    uint8_t *held; /* owned; bytes that follow those on the disk */
     size_t held_bytes;
-    struct store_file *previous, *next; /* of the staging objects */
+    struct store_file *previous, *next; /* the list of staging objects */
 };
 
 enum store_job_kind {
@@ -58,23 +57,23 @@ enum store_job_kind {
 };
 
 struct store_lane {
-    struct store_job *first, *last; /* the first has begun */
+    struct store_job *first, *last; /* the first job has begun */
 };
 
 struct store_job {
     struct real_store *store;
     enum store_job_kind kind;
-    struct rp_store_request *request; /* not touched once the store is closed; NULL: none */
+    struct rp_store_request *request; /* may be NULL; unused once the store is closed */
     bool is_cancelled;
-    rp_store_handle handle;  /* of the call; 0: none */
+    rp_store_handle handle;  /* the call's handle, or 0 */
     struct store_file *file; /* owned reference */
-    struct rp_chunk chunk;   /* owned reference: to write; what was read */
+    struct rp_chunk chunk;   /* owned reference: bytes to write, or that were read */
     enum rp_stage_mode mode;
     uint64_t offset_bytes;
     size_t length_bytes;
-    uint64_t key;                 /* of the lane, for the file that it opens */
+    uint64_t key;                 /* the lane's key, for the file that it opens */
     struct store_file *leftovers; /* owned; to be removed */
-    /* Results: */
+    /* The following members are results. */
     int error;        /* RP_ERR_* */
     int system_error; /* its errno */
     struct rp_store_stat stat;
@@ -86,10 +85,10 @@ struct store_job {
         STORE_LANDED_SWAPPED
     } landed; /* how a rename can be undone */
     struct disk_list list;
-    struct store_lane *lane; /* NULL: it waits for nobody */
+    struct store_lane *lane; /* NULL if it waits for no other job */
     struct store_job *lane_next;
-    struct store_job *previous, *next; /* of the queue or trip that it is in */
-    char *name, *second; /* within `text`; the name on the disk, then what the call has besides */
+    struct store_job *previous, *next; /* links in its queue or trip */
+    char *name, *second; /* in `text`: the on-disk name, and the call's second argument */
     size_t second_bytes;
     char text[];
 };
@@ -98,14 +97,14 @@ struct store_queue {
     struct store_job *first, *last;
 };
 
-/* A folder with new names in it that are not durable yet. In memory it stays open for the next files, but not for long:
- * somebody may move it. */
+/* A folder that has new names which are not durable yet. On a memory file system it stays open for the next files,
+ * but only briefly, because somebody may move it. */
 struct store_landing {
-    int fd;                  /* -1: none */
-    struct store_job *first; /* whose name is in it */
+    int fd;                  /* -1 if no folder is open */
+    struct store_job *first; /* the first job with a name in it */
     uint64_t since_ms;
     size_t folder_bytes;
-    char folder[RP_PATH_BYTES_MAX]; /* its name, with the slash behind it */
+    char folder[RP_PATH_BYTES_MAX]; /* its name, with a final slash */
 };
 
 struct store_trip {
@@ -117,7 +116,7 @@ struct store_trip {
 struct store_slot {
     struct store_file *file;
     uint32_t generation;
-    uint32_t next_free; /* 1 + its place; 0: the last */
+    uint32_t next_free; /* 1 + the next free index; 0 at the end */
 };
 
 struct real_store {
@@ -125,16 +124,16 @@ struct real_store {
     uv_loop_t *loop;
     const struct rp_traits *traits;
     struct rp_log_port log;
-    size_t folder_bytes; /* length of the data folder's name: it counts toward the longest */
+    size_t folder_bytes; /* the length of the data folder's name, which counts toward the limit */
     struct disk disk;
-    struct store_landing landing; /* of work that needs no thread */
+    struct store_landing landing; /* for jobs that need no thread */
     bool is_closed;
-    unsigned part_count; /* trips, and handles of libuv, that are not gone */
+    unsigned part_count; /* trips and libuv handles that are not freed yet */
     uv_idle_t idle;      /* these three run while jobs are ended or ready */
     uv_check_t told;
     uv_prepare_t dispatch;
-    struct store_queue ended; /* their callers are to be told */
-    struct store_queue ready; /* for a trip */
+    struct store_queue ended; /* jobs whose callbacks are due */
+    struct store_queue ready; /* jobs that wait for a trip */
     size_t ready_count;
     unsigned trip_count;
     struct store_file *stages; /* owned */
@@ -143,36 +142,36 @@ struct real_store {
     struct store_lane lanes[STORE_LANE_COUNT];
 };
 
-/* NULL: out of memory. One reference. */
+/* Returns a file with one reference, or NULL if memory is short. */
 struct store_file *store_file_new(const struct rp_alloc *alloc, enum store_file_kind kind);
 void store_file_release(struct store_file *file); /* NULL is fine */
 
 /* ---- store_names.c ----------------------------------------------------------------------------- */
 
-/* Can a file system have it below a folder? */
+/* Returns true if a file system can hold this name below a folder. */
 bool store_name_is_usable(struct rp_view name);
-/* The name on the disk, appended with its end. Errors: RP_ERR_INVALID, RP_ERR_NOMEM. */
+/* Appends the on-disk name of a path, and a NUL. Errors: RP_ERR_INVALID, RP_ERR_NOMEM. */
 RP_MUST_USE int store_append_name(const struct real_store *store, struct rp_view path,
                                   struct rp_buffer *text);
-/* What is staged lies under digests: of its name, and of name and hash. */
+/* Writes the name of a staging file, which consists of a digest of the name and one of name and hash. */
 void store_stage_name(const char *name, struct rp_view sha256, char text_out[STAGE_NAME_BYTES]);
 
 /* ---- store.c ----------------------------------------------------------------------------------- */
 
-void store_end_soon(struct store_job *job, int error); /* its caller is told from the loop */
-/* Those that end meanwhile wait for the next round. */
+void store_end_soon(struct store_job *job, int error); /* its callback runs from the loop */
+/* Runs the callbacks of ended jobs. Jobs that end meanwhile wait for the next round. */
 void store_end_jobs(struct real_store *store);
 void store_job_end(struct store_job *job);
 
 /* ---- store_turns.c ----------------------------------------------------------------------------- */
 
-/* There is a job. The loop does not wait before it has been looked at. */
+/* Signals a new job, so that the loop does not block before it is dispatched. */
 void store_wake(struct real_store *store);
 void store_part_gone(struct real_store *store);
 
 /* ---- store_trip.c ------------------------------------------------------------------------------ */
 
-/* Does all jobs of the trip, on a thread of the pool, or on the loop's with the store's landing. */
+/* Runs all jobs of a trip, either on a thread of the pool or, with the store's landing, on the loop's thread. */
 void store_trip_run(struct store_trip *trip, struct store_landing *landing);
 void store_landing_close(struct store_landing *landing);
 

@@ -1,4 +1,4 @@
-/* Names on the disk: of final files, and of what is staged. */
+/* Maps paths to the on-disk names of final files and staging files. */
 #include <stdio.h>
 
 #include "protocol/base/digest.h"
@@ -33,7 +33,7 @@ bool store_name_is_usable(struct rp_view name)
     return name.length_bytes < RP_PATH_BYTES_MAX && !is_private(name);
 }
 
-/* The part file's suffix is put behind the name on the disk, not behind the path. */
+/* The part file's suffix is appended to the on-disk name, not to the path. */
 static int map_name(const struct real_store *store, struct rp_view path, struct rp_buffer *name,
                     bool *is_refused_out)
 {

@@ -1,4 +1,4 @@
-/* What jobs do on the disk. */
+/* The disk operations of the store's jobs. */
 #define _GNU_SOURCE /* sync_file_range, renameat2 */
 #include <errno.h>
 #include <fcntl.h>
@@ -45,7 +45,7 @@ static void close_file(struct store_file *file)
     }
 }
 
-/* Closed here, since that is when its bytes are given back. */
+/* The file is closed here, on the worker thread, because closing frees its space. */
 static void unlink_stage(const struct disk *disk, struct store_file *stage)
 {
     close_file(stage);
@@ -65,7 +65,7 @@ static int open_stage(const struct disk *disk, struct store_file *stage)
     return stage->fd >= 0 ? 0 : errno;
 }
 
-/* What is held, and then `chunk`. Tells how much of the chunk was written. */
+/* Writes the held bytes and then `chunk`, and reports how much of the chunk was written. */
 static int write_out(const struct disk *disk, struct store_file *file, struct rp_chunk chunk,
                      size_t *taken_out)
 {
@@ -87,14 +87,14 @@ static int write_out(const struct disk *disk, struct store_file *file, struct rp
     return error;
 }
 
-/* As much as the disk takes; an error only when that is nothing. */
+/* Writes as much as the disk accepts. It is an error only if that is nothing. */
 static void run_write(const struct disk *disk, struct store_job *job)
 {
     int error = write_out(disk, job->file, job->chunk, &job->taken_bytes);
     fail(job, job->taken_bytes > 0 ? 0 : error);
 }
 
-/* What an earlier life left, to go on with. */
+/* Opens a staging file that an earlier process left, in order to continue it. */
 static void run_stage_open(const struct disk *disk, struct store_job *job)
 {
     struct store_file *stage = job->file;
@@ -124,14 +124,14 @@ static void run_remove(const struct disk *disk, struct store_job *job)
 
 /* ---- Publishing ---------------------------------------------------------------------------------- */
 
-/* Memory has nothing that could be synced. */
+/* A memory file system has nothing to sync. */
 static int sync_fd(const struct disk *disk, int fd)
 {
     return disk->is_memory || fsync(fd) == 0 ? 0 : errno;
 }
 
-/* The bytes go to the system. Where others are published too it begins to write them back, so that the first sync does
- * a part of the others' work. */
+/* Hands the bytes to the kernel. If other files are published too, this starts their writeback, so that the first
+ * sync does part of the others' work. */
 static void publish_bytes(const struct disk *disk, struct store_job *job)
 {
     size_t taken = 0;
@@ -214,7 +214,7 @@ static int landing_reach(const struct disk *disk, struct store_landing *landing,
     return disk_open_folder_of(disk, name, true, &landing->fd, base_out);
 }
 
-/* Somebody may remove the folder, as it seems empty, just before the file comes. */
+/* Somebody may remove the empty folder just before the file arrives. */
 static int land(const struct disk *disk, struct store_landing *landing, struct store_job *job)
 {
     int error = ENOENT;
@@ -264,7 +264,7 @@ static void publish_all(const struct disk *disk, struct store_landing *landing,
 
 /* ---- Plain files ---------------------------------------------------------------------------------- */
 
-/* `job->file` is the object under the job's name, or stays NULL with the job's error. */
+/* Sets `job->file` to the object under the job's name, or leaves it NULL and sets the job's error. */
 static void open_object(const struct disk *disk, struct store_job *job, int flags,
                         enum store_file_kind kind)
 {
@@ -370,7 +370,7 @@ static void run_space(const struct disk *disk, struct store_job *job)
     }
 }
 
-/* The store of the reference cannot tell whether there is a name below that of a file. */
+/* Arc's store cannot determine whether a name exists below the name of a file. */
 static void run_stat(const struct disk *disk, struct store_job *job)
 {
     const char *base;

@@ -1,11 +1,11 @@
-/* When jobs have their turn: on the loop's own thread, or gathered in trips to libuv's thread pool. */
+/* Schedules jobs, either on the loop's own thread or in batches (trips) on libuv's thread pool. */
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "protocol/uv/ports/store_internal.h"
 
 #define LANDING_MS 10
-#define ROUNDS_MAX 16 /* of calls that follow one another, before others have their turn */
+#define ROUNDS_MAX 16 /* of chained calls, before other work gets its turn */
 
 void store_part_gone(struct real_store *store)
 {
@@ -44,14 +44,14 @@ static void on_back(uv_work_t *work, int status)
     store_part_gone(store);
 }
 
-/* So much that others should not wait behind it. */
+/* Returns true if the job is so large that others should not wait behind it. */
 static bool is_long(const struct store_job *job)
 {
     return job->kind == STORE_JOB_LIST || job->kind == STORE_JOB_SWEEP ||
            (job->kind == STORE_JOB_PUBLISH && job->file->size_bytes > STORE_LONG_BYTES);
 }
 
-/* Ends what was cancelled while it waited; what has taken staging objects away goes on. */
+/* Ends a job that was cancelled while it waited. A job that has taken staging objects must still run. */
 static bool is_dropped(struct store_job *job)
 {
     bool is_late = job->kind == STORE_JOB_DISCARD || job->kind == STORE_JOB_REMOVE ||
@@ -96,8 +96,8 @@ static void send_trip(struct real_store *store, size_t job_max)
     RP_ASSERT(uv_queue_work(store->loop, &trip->work, on_arrived, on_back) == 0);
 }
 
-/* In memory a small file is there sooner than a thread that would fetch it. But while a thread writes many bytes, the
- * loop's own can hash others. */
+/* On a memory file system, a small file is handled faster than a thread could start. But while a thread writes many
+ * bytes, the loop's thread can hash others. */
 static bool is_quick(const struct store_job *job)
 {
     return !is_long(job) &&
@@ -128,7 +128,7 @@ static void run_here(struct real_store *store)
     }
 }
 
-/* All that needs no waiting, and what the callers ask for next. */
+/* Runs all jobs that need no waiting, and those that their callbacks start. */
 static void work_here(struct real_store *store)
 {
     for (int round = 0; round < ROUNDS_MAX; round += 1) {
@@ -158,7 +158,7 @@ static void on_events_told(uv_check_t *told)
     work_here(told->data);
 }
 
-/* Just before the loop waits: all calls of this turn are known. */
+/* Runs just before the loop blocks, when all calls of this turn are known. */
 static void on_dispatch(uv_prepare_t *dispatch)
 {
     struct real_store *store = dispatch->data;
@@ -170,7 +170,7 @@ static void on_dispatch(uv_prepare_t *dispatch)
     }
 }
 
-/* It keeps the loop from waiting. */
+/* An active idle handle keeps the loop from blocking. */
 static void on_idle(uv_idle_t *idle)
 {
     (void)idle;

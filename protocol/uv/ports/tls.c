@@ -17,14 +17,14 @@ struct real_tls_context {
 
 struct real_tls {
     const struct rp_alloc *alloc;
-    SSL *ssl; /* owned, with both: */
+    SSL *ssl; /* owned; it owns the next two */
     BIO *received, *output;
     char reason[128];
 };
 
 /* ---- Certificates and rules ------------------------------------------------------------------- */
 
-/* OpenSSL would ask the terminal. */
+/* Without this callback, OpenSSL would prompt on the terminal. */
 static int no_passphrase(char *text, int size, int is_writing, void *context)
 {
     (void)is_writing;
@@ -169,7 +169,7 @@ void real_tls_context_free(struct real_tls_context *context)
 
 /* ---- Sessions --------------------------------------------------------------------------------- */
 
-/* Names end without the dot of a full one in certificates. An address is compared as one, and no name is sent. */
+/* Certificates omit the final dot of a fully qualified name. An IP address is matched as such, and sent as no SNI. */
 static bool expect_host(SSL *ssl, const char *host)
 {
     char name[256];
@@ -257,7 +257,7 @@ int real_tls_take(struct real_tls *tls, struct rp_view received)
                                                                                      : RP_ERR_NOMEM;
 }
 
-/* A certificate that was refused says more than "certificate verify failed". */
+/* The reason for refusing a certificate is more useful than "certificate verify failed". */
 static void keep_reason(struct real_tls *tls)
 {
     long verdict = SSL_get_verify_result(tls->ssl);
@@ -295,7 +295,7 @@ int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_bytes, size_t
     }
     int error = result == 1 ? SSL_ERROR_NONE : SSL_get_error(tls->ssl, result);
     if (*length_out > 0 || error == SSL_ERROR_NONE || error == SSL_ERROR_WANT_READ) {
-        return 0; /* an end after these bytes is told by the next call */
+        return 0; /* the next call reports an end after these bytes */
     }
     if (error == SSL_ERROR_ZERO_RETURN) {
         return RP_ERR_CLOSED;
@@ -318,7 +318,7 @@ int real_tls_write(struct real_tls *tls, struct rp_view bytes)
 
 void real_tls_end(struct real_tls *tls)
 {
-    (void)SSL_shutdown(tls->ssl); /* a connection that failed has nothing to say */
+    (void)SSL_shutdown(tls->ssl); /* a failed connection sends no close notice */
     ERR_clear_error();
 }
 

@@ -13,7 +13,7 @@ struct real_tls;         /* one connection */
 
 struct real_tls_files {
     const char *cert_file, *key_file; /* PEM; the certificate may be followed by its chain */
-    const char *ca_file;              /* PEM; "": the system's roots */
+    const char *ca_file;              /* PEM; "" selects the system's roots */
 };
 
 /* Reads the files. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (`note_out` names the file and the reason). */
@@ -27,7 +27,7 @@ RP_MUST_USE int real_tls_context_reload(struct real_tls_context *context,
 void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log);
 void real_tls_context_free(struct real_tls_context *context); /* sessions may outlive it */
 
-/* `host` is whom we dialled, or NULL: we were. Errors: RP_ERR_NOMEM. */
+/* `host` is the dialled host, or NULL for an inbound connection. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int real_tls_new(const struct real_tls_context *context, const char *host,
                              struct real_tls **tls_out);
 void real_tls_free(struct real_tls *tls);
@@ -36,22 +36,22 @@ void real_tls_free(struct real_tls *tls);
  * be made or does not fit. */
 size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes);
 
-/* What came from the peer. Errors: RP_ERR_NOMEM. */
+/* Takes bytes that came from the peer. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int real_tls_take(struct real_tls *tls, struct rp_view received);
-/* Goes on with the handshake as far as it gets; a dialler begins it by this. Errors: RP_ERR_AUTH. */
+/* Advances the handshake as far as possible. The dialling side starts it with this call. Errors: RP_ERR_AUTH. */
 RP_MUST_USE int real_tls_shake(struct real_tls *tls, bool *is_done_out);
-/* Why the last call failed, for the log; borrowed until the next one. */
+/* Returns why the last call failed, for the log. The text is valid until the next call. */
 const char *real_tls_reason(const struct real_tls *tls);
 
-/* The peer's bytes; none: more must be taken first. Errors: RP_ERR_CLOSED (the peer said that it sends no more),
- * RP_ERR_RESET. */
+/* Reads decrypted bytes. A length of 0 means that more input is needed. Errors: RP_ERR_CLOSED (the peer has ended
+ * its stream), RP_ERR_RESET. */
 RP_MUST_USE int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_bytes,
                               size_t *length_out);
-/* All of them, after the handshake. Errors: RP_ERR_RESET. */
+/* Encrypts all the bytes. The handshake must be complete. Errors: RP_ERR_RESET. */
 RP_MUST_USE int real_tls_write(struct real_tls *tls, struct rp_view bytes);
-void real_tls_end(struct real_tls *tls); /* we send no more */
+void real_tls_end(struct real_tls *tls); /* ends our side of the stream */
 
-/* What is to be sent to the peer; any call may add to it. */
+/* Returns how many bytes wait to be sent to the peer. Any call may add to them. */
 size_t real_tls_output_bytes(const struct real_tls *tls);
 void real_tls_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes);
 

@@ -12,47 +12,48 @@
 #include "protocol/uv/raft/raft_transport.h"
 #include "protocol/uv/ports/random.h"
 
-/* Of a large one on a slow line. One that is lost is sent again at once, because its target refuses what follows it. */
+/* This allows for a large snapshot on a slow link. A lost one is resent at once, because its target refuses what
+ * follows. */
 #define SNAPSHOT_TIMEOUT_MS 600000
 #define SPACE_CHECK_MS      1000u
 #define SPACE_WARNING_MS    60000u
 
-/* A message handed over whose completion the library still waits for. */
+/* A sent message for whose completion the library still waits. */
 struct sent {
     struct sent *next;
     struct raft_io_send *request;
     raft_io_send_cb done;
-    struct rp_block *snapshot; /* owned reference; its end completes the request */
+    struct rp_block *snapshot; /* owned reference; its release completes the request */
 };
 
 /* The bytes of a snapshot, which are the library's until the last of them is sent. */
 struct lent_block {
-    struct rp_block block; /* first */
+    struct rp_block block; /* must be the first member */
     const struct rp_alloc *alloc;
     struct raft_io_send *request;
     raft_io_send_cb done;
 };
 
 struct real_consensus {
-    struct real_raft_disk disk; /* first: the io in it leads back here */
+    struct real_raft_disk disk; /* first member, so that its io leads back here */
     const struct rp_alloc *alloc;
     struct rp_log_port log;
     void (*failed)(void *context);
     void *context;
     char *path, *cluster_name, *address;   /* owned */
-    struct real_clock *clock;              /* owned: it outlives the node's */
+    struct real_clock *clock;              /* owned; it outlives the node's clock */
     struct real_net *net;                  /* owned */
     struct real_raft_transport *transport; /* owned */
     struct rp_raft_routes routes;
     struct rp_bridge *bridge; /* owned */
     raft_io_tick_cb tick;
-    raft_io_recv_cb receive; /* NULL: not started, or closing */
+    raft_io_recv_cb receive; /* NULL before the start and while closing */
     void (*close_disk)(struct raft_io *io, raft_io_close_cb done);
     struct sent *sent_first, *sent_last;
-    uv_check_t turn; /* after each turn of the loop */
-    bool is_closing; /* by the host */
+    uv_check_t turn; /* runs after each turn of the loop */
+    bool is_closing; /* the host is closing it */
     bool is_io_closed, is_failure_told;
-    uint64_t space_check_ms; /* when the next one is due, by the loop's clock */
+    uint64_t space_check_ms; /* when the next check is due, by the loop's clock */
 };
 
 static struct real_consensus *consensus_of(struct raft_io *io)
@@ -70,7 +71,7 @@ static void route_set(void *context, uint64_t raft_id, struct rp_view address)
     }
 }
 
-/* What we know, else what libraft's configuration says. */
+/* Returns the member's known address, or else the one in libraft's configuration. */
 static struct rp_view route_get(const struct real_consensus *consensus, uint64_t raft_id,
                                 const char *configured_address)
 {
@@ -118,7 +119,7 @@ static void lent_destroy(struct rp_block_kind const *kind, void *block)
 
 static const struct rp_block_kind LENT = {"consensus snapshot", lent_destroy, NULL};
 
-/* NULL: no memory. */
+/* Wraps a snapshot's bytes in a block. Returns NULL if memory is short. */
 static struct rp_block *lend(const struct real_consensus *consensus, const struct sent *sent,
                              const struct raft_buffer *data)
 {
@@ -179,9 +180,9 @@ static void send_aux(void *context, uint64_t target_raft_id, struct rp_view byte
 
 /* ---- Receiving -------------------------------------------------------------------------------- */
 
-/* Who waits for a snapshot refuses each heartbeat, since it lacks the snapshot's last entry, and the library reads and
- * sends the snapshot anew each time. So while one is on its way, such refusals speak of an index that the library does
- * not look at. */
+/* A member that waits for a snapshot refuses each heartbeat, since it lacks the snapshot's last entry, and the
+ * library reads and sends the snapshot anew each time. So while one is on its way, such refusals get an index that
+ * the library ignores. */
 static void soften_refusal(const struct real_consensus *consensus, uint64_t source,
                            struct raft_append_entries_result *result)
 {
@@ -257,7 +258,7 @@ static void on_tick(struct raft_io *io)
 static void on_library_message(struct raft_io *io, struct raft_message *message)
 {
     (void)io;
-    (void)message; /* none comes: its transport carries nothing */
+    (void)message; /* never called: this transport carries nothing */
 }
 
 static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
@@ -271,7 +272,7 @@ static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
     return status;
 }
 
-/* The library lets go of what it sent before it lets go of its log. */
+/* The library must release its sent messages before it releases its log. */
 static void io_close(struct raft_io *io, raft_io_close_cb done)
 {
     struct real_consensus *consensus = consensus_of(io);
@@ -291,7 +292,7 @@ static void tell_failure(struct real_consensus *consensus)
     consensus->is_failure_told = true;
     real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
     if (consensus->failed != NULL) {
-        consensus->failed(consensus->context); /* may close */
+        consensus->failed(consensus->context); /* this may close the object */
     }
 }
 
@@ -323,7 +324,7 @@ static void discard(struct real_consensus *consensus)
     rp_release(consensus->alloc, consensus);
 }
 
-/* Whatever may be there; the loop frees the net port and the clock. */
+/* Closes whichever parts exist. The loop frees the net port and the clock. */
 static void close_parts(struct real_consensus *consensus)
 {
     real_raft_transport_free(consensus->transport);
@@ -343,7 +344,7 @@ static void on_turn_closed(uv_handle_t *handle)
     discard(consensus);
 }
 
-/* An orderly stop closes the io before the host closes us. */
+/* A graceful stop closes the io before the host closes us. */
 static void end_when_closed(struct real_consensus *consensus)
 {
     if (consensus->is_closing && consensus->is_io_closed) {
@@ -371,7 +372,7 @@ void real_consensus_close(struct real_consensus *consensus)
 
 /* ---- Birth ------------------------------------------------------------------------------------ */
 
-/* NULL: no memory. */
+/* Returns NULL if memory is short. */
 static char *own_address(const struct real_consensus *consensus, const struct rp_config *config)
 {
     char text[320];

@@ -1,7 +1,7 @@
 /* The consensus port of a real process: protocol/raft/bridge.h over libraft's log on disk (raft_disk.h) and a
  * transport of our own (raft_transport.h).
  *
- * Life: new -> bind -> the node's start ... stop -> close. A process that gives up may close at any time. */
+ * Order of calls: new -> bind -> the node's start ... stop -> close. A process that gives up may close at any time. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_CONSENSUS_H
 #define REPLISIM_PROTOCOL_UV_RAFT_CONSENSUS_H
 
@@ -16,16 +16,16 @@ struct rp_bridge;
 struct real_consensus;
 
 struct real_consensus_spec {
-    /* Borrowed for the call: what begins with `raft_`, voter_max, cluster_name, shared_secret. */
+    /* Borrowed for the call. The keys raft_*, voter_max, cluster_name and shared_secret are used. */
     const struct rp_config *config;
-    const struct real_tls_context *tls; /* borrowed for life; NULL: plain TCP */
+    const struct real_tls_context *tls; /* borrowed until close; NULL for plain TCP */
     struct rp_log_port log;             /* says why something failed, and what to do */
-    /* The member takes no part any more: its log is damaged or cannot be written. The process must end, with an error.
-     * Once, from the loop. */
+    /* Called once from the loop when the member can no longer take part, because its log is damaged or cannot be
+     * written. The process must then end with an error. */
     void (*failed)(void *context);
     void *context;
     struct rp_view second_secret; /* borrowed for the call: rp_config_second_secret */
-    /* A new cluster is forced from this log (protocol/raft/bridge.h); 0: none. The log is read by `traits`. */
+    /* Unless this is 0, a new cluster is forced from this log (protocol/raft/bridge.h), which is read by `traits`. */
     uint32_t forced_generation;
     const struct rp_traits *traits;
 };
@@ -35,18 +35,18 @@ struct real_consensus_spec {
 RP_MUST_USE int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                    const struct real_consensus_spec *spec,
                                    struct real_consensus **consensus_out);
-/* Where others find this member, for `raft_advertise_addr` of its node: that setting, or `raft_bind_addr` where it is
+/* Returns this member's address, for `raft_advertise_addr` of its node: that setting, or `raft_bind_addr` where it is
  * empty, with the port that the system gave in place of 0. Borrowed. */
 const char *real_consensus_address(const struct real_consensus *consensus);
-/* The events of the node, before its start. */
+/* Sets the node's event handlers. Call this before the node starts. */
 void real_consensus_bind(struct real_consensus *consensus,
                          const struct rp_consensus_events *events);
-/* Valid until real_consensus_close. */
+/* The port is valid until real_consensus_close. */
 struct rp_consensus_port real_consensus_port(struct real_consensus *consensus);
-/* For status and tests (bridge.h). */
+/* Returns the bridge, for the status and for tests (bridge.h). */
 struct rp_bridge *real_consensus_bridge(struct real_consensus *consensus);
-/* No event and no `done` comes any more. The object frees itself from the loop. Not from within apply, restore,
- * snapshot or describe_member. */
+/* Stops all events and `done` callbacks. The object frees itself from the loop. Do not call this from within apply,
+ * restore, snapshot or describe_member. */
 void real_consensus_close(struct real_consensus *consensus);
 
 #endif

@@ -12,13 +12,13 @@
 
 enum call_kind { CALL_APPEND, CALL_PUT, CALL_GET };
 
-/* What the library asked for, with its callback, and the request that its disk gets in its place. */
+/* A request of the library with its callback, and the request that replaces it towards the disk. */
 struct disk_call {
     struct disk_call *previous, *next;
     struct real_raft_disk *disk;
     enum call_kind kind;
-    uint64_t snapshot_index; /* of a put */
-    uint64_t last_index; /* durable when the call ends well; lower if later calls replace entries */
+    uint64_t snapshot_index; /* for a snapshot put */
+    uint64_t last_index; /* durable if the call succeeds; lowered if later calls replace entries */
     union {
         struct raft_io_append append;
         struct raft_io_snapshot_put put;
@@ -30,8 +30,8 @@ struct disk_call {
     raft_io_snapshot_put_cb put_done;
     struct raft_io_snapshot_get *get;
     raft_io_snapshot_get_cb get_done;
-    struct raft_snapshot *snapshot; /* owned, of a get that waits for the end */
-    struct raft_entry *entries;     /* owned, with their bytes behind them */
+    struct raft_snapshot *snapshot; /* owned; the result of a get that waits for the close */
+    struct raft_entry *entries;     /* owned; their bytes follow them */
 };
 
 static struct real_raft_disk *disk_of(struct raft_io *io)
@@ -41,7 +41,7 @@ static struct real_raft_disk *disk_of(struct raft_io *io)
 
 /* ---- Failures --------------------------------------------------------------------------------- */
 
-/* `reason` NULL: the folder's note says it already. */
+/* Marks the disk as failed. `reason` is NULL if the folder's note already has it. */
 static void fail(struct real_raft_disk *disk, const char *what, const char *reason)
 {
     if (disk->is_failed || disk->is_closing) {
@@ -132,12 +132,12 @@ static struct raft_snapshot *empty_snapshot(void)
 static void end_get(const struct disk_call *call)
 {
     struct raft_snapshot *snapshot = call->snapshot != NULL ? call->snapshot : empty_snapshot();
-    if (snapshot != NULL) { /* else the process ends with a request too many */
+    if (snapshot != NULL) { /* else the process ends with one request unfinished */
         call->get_done(call->get, snapshot, 0);
     }
 }
 
-/* The library only lets go of what it has. */
+/* On cancellation the library only releases its resources. */
 static void cancel(struct disk_call *call)
 {
     switch (call->kind) {
@@ -148,7 +148,7 @@ static void cancel(struct disk_call *call)
     call_free(call);
 }
 
-/* True: the call ended well, and the library may hear of it. Else it waits for the end. */
+/* Returns true if the call succeeded and may be reported to the library. Otherwise it waits for the close. */
 static bool is_durable(struct disk_call *call, int status, const char *what)
 {
     struct real_raft_disk *disk = call->disk;
@@ -171,7 +171,7 @@ static size_t padding_of(const struct raft_entry *entry)
     return entry->type == RAFT_COMMAND ? PAD_BYTES - entry->buf.len % PAD_BYTES : 0;
 }
 
-/* Copies that lie in one block, commands padded. NULL: no memory. */
+/* Copies the entries into one block and pads their commands. Returns NULL if memory is short. */
 static struct raft_entry *copy_entries(const struct real_raft_disk *disk,
                                        const struct raft_entry *entries, unsigned count)
 {
@@ -284,7 +284,7 @@ static void on_put(struct raft_io_snapshot_put *request, int status)
     }
 }
 
-/* One without entries behind it is a leader's, and takes the place of the whole log. */
+/* A snapshot without trailing entries comes from a leader, and replaces the whole log. */
 static int io_snapshot_put(struct raft_io *io, unsigned trailing,
                            struct raft_io_snapshot_put *request,
                            const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
@@ -400,7 +400,7 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
     return status;
 }
 
-/* False: the folder's note says why not. */
+/* Returns false with the reason in the folder's note. */
 static bool is_usable(struct real_raft_disk *disk, size_t entry_count)
 {
     const bool is_snapshot_alone = entry_count == 0 && disk->snapshot_index != 0;

@@ -19,33 +19,33 @@
 struct disk_call;
 
 struct real_raft_disk {
-    struct raft_io io;                  /* for the bridge; first, so that it leads back here */
-    struct raft_io library;             /* its functions, before ours took their place */
+    struct raft_io io;      /* for the bridge; first member, so that it leads back here */
+    struct raft_io library; /* the library's own functions, which ours wrap */
     struct raft_uv_transport transport; /* carries nothing */
     const struct rp_alloc *alloc;
     struct rp_random_port random;
     struct real_raft_folder folder;
-    struct disk_call *first; /* not completed yet, in no order */
+    struct disk_call *first; /* pending calls, in no order */
     uint64_t next_index;
-    uint64_t snapshot_index; /* of the newest one that is stored; 0: none */
+    uint64_t snapshot_index; /* of the newest stored snapshot, or 0 */
     bool is_failed;          /* folder.note says why */
     bool is_closing;
-    raft_io_close_cb close_done; /* the library's */
-    /* Set by the owner before the bridge starts. `closed`: nothing uses the io any more; once, from the loop. */
+    raft_io_close_cb close_done; /* the library's callback */
+    /* The owner sets these before the bridge starts. `closed` is called once from the loop, when the io is unused. */
     void (*failed)(void *context);
     void (*closed)(void *context);
     void *context;
 };
 
-/* `path` is borrowed for life. Errors: RP_ERR_IO, RP_ERR_NOMEM; folder.note says why, and there is nothing to clear. */
+/* `path` is borrowed for good. Errors: RP_ERR_IO, RP_ERR_NOMEM; folder.note says why, and there is nothing to clear. */
 RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc,
                                     uv_loop_t *loop, const char *path,
                                     struct rp_random_port random);
-/* What the disk gave is of no use: it fails, as if it had found that itself. */
+/* Fails the disk because the data that it returned is unusable, as if it had detected that itself. */
 void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason);
-/* A snapshot is being read, to be sent. */
+/* Returns true while a snapshot is being read in order to send it. */
 bool real_raft_disk_is_reading(const struct real_raft_disk *disk);
-/* Once `closed` was called, or when no bridge was made. */
+/* Call this after `closed`, or if no bridge was created. */
 void real_raft_disk_clear(struct real_raft_disk *disk);
 
 #endif

@@ -19,7 +19,7 @@
 #define MEMBER_FORMAT "raft_id %016" PRIx64 "\nsession %" PRIu64 "\n"
 #define MEMBER_SCAN   "raft_id %16" SCNx64 "\nsession %" SCNu64
 #define MEMBER_BYTES  80
-/* Always as long, so that it is replaced in one write. */
+/* The text has a fixed length, so that one write replaces it. */
 #define SYNCED_FORMAT "%020" PRIu64 "\n"
 #define SYNCED_BYTES  21
 
@@ -107,7 +107,7 @@ static bool has_log(const struct real_raft_folder *folder)
            (access(first, F_OK) == 0 || access(second, F_OK) == 0);
 }
 
-/* 0: there is none. */
+/* Reads the raft id and the session from the file `member`. */
 static int read_member(struct real_raft_folder *folder, int fd)
 {
     char text[MEMBER_BYTES];
@@ -160,7 +160,7 @@ static int store_synced(struct real_raft_folder *folder, uint64_t index)
 {
     char text[SYNCED_BYTES + 1];
     (void)snprintf(text, sizeof text, SYNCED_FORMAT, index);
-    /* A file that stays behind for lack of space only detects less damage. */
+    /* If this file lags behind for lack of space, it merely detects less damage. */
     if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES &&
         !(is_out_of_space(errno) &&
           (index >= folder->synced_index || ftruncate(folder->synced_fd, 0) == 0))) {
@@ -201,7 +201,7 @@ static int open_synced(struct real_raft_folder *folder)
     if (folder->synced_fd < 0) {
         return fail_call(folder, "open", "synced");
     }
-    /* Some network file systems lock nothing. */
+    /* Some network file systems do not support locks. */
     if (flock(folder->synced_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         close(folder->synced_fd);
         return fail(folder, "%s is in use by another process", folder->path);

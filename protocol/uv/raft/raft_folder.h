@@ -11,22 +11,21 @@
 
 #include "protocol/ports.h"
 
-#define REAL_RAFT_NOTE_BYTES 512
-#define REAL_RAFT_SEGMENT_BYTES                                                                    \
-    (UINT64_C(8) << 20) /* libraft allocates each file of the log ahead */
+#define REAL_RAFT_NOTE_BYTES    512
+#define REAL_RAFT_SEGMENT_BYTES (UINT64_C(8) << 20) /* libraft preallocates each file of the log */
 #define REAL_RAFT_RESERVE_BYTES (UINT64_C(1) << 20) /* for libraft's probe of the file system */
 
 struct real_raft_folder {
     const char *path; /* borrowed */
     uint64_t raft_id; /* never 0 */
-    uint64_t session; /* of this process: higher than that of any earlier one */
+    uint64_t session; /* this process's; higher than any earlier one */
     uint64_t synced_index;
-    bool was_full;                   /* when it was opened */
+    bool was_full;                   /* the volume was full at the opening */
     int synced_fd;                   /* also holds the lock */
     char note[REAL_RAFT_NOTE_BYTES]; /* why the last call failed, and what to do */
 };
 
-/* Has a node ever started on it? */
+/* Returns true if a node has ever started on this folder. */
 bool real_raft_folder_is_used(const char *path);
 /* Makes the folder if it is missing, locks it, and begins a session. Errors: RP_ERR_IO; nothing to close then. */
 RP_MUST_USE int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
@@ -40,14 +39,14 @@ void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t si
 /* Frees the block of `synced` until its next write, as the last resort of a folder without a reserve. */
 void real_raft_folder_lend_block(const struct real_raft_folder *folder);
 
-/* The log is durable up to there. Errors: RP_ERR_IO. */
+/* Records that the log is durable up to this index. Errors: RP_ERR_IO. */
 RP_MUST_USE int real_raft_folder_synced(struct real_raft_folder *folder, uint64_t index);
-/* What lies behind that index is about to be replaced; durable on return. Errors: RP_ERR_IO. */
+/* Durably records that the entries after this index are about to be replaced. Errors: RP_ERR_IO. */
 RP_MUST_USE int real_raft_folder_lower(struct real_raft_folder *folder, uint64_t index);
-/* The log is that snapshot alone. Parts that it has replaced go: after a crash libraft leaves them, and takes them for
- * damage once new entries follow. Errors: RP_ERR_IO. */
+/* Removes the parts of the log that this snapshot has replaced. After a crash libraft leaves them, and takes them
+ * for damage once new entries follow. Errors: RP_ERR_IO. */
 RP_MUST_USE int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_index);
-/* The log was read, and ends there. RP_ERR_IO: it must not be used, since entries are missing. */
+/* Checks the last index of the loaded log. Returns RP_ERR_IO if entries are missing; the log is then unusable. */
 RP_MUST_USE int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index);
 
 #endif

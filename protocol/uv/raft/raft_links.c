@@ -6,16 +6,16 @@
 
 /* Bytes that we wrote; the net port may keep them longer than we do. */
 struct text_block {
-    struct rp_block block; /* first */
+    struct rp_block block; /* must be the first member */
     struct rp_buffer buffer;
 };
 
-/* A message on its way: its length, all that comes before the bytes of a snapshot, these, and the MAC. Other messages
- * have one part. */
+/* A message in transit. A snapshot has three parts: its length and head, its bytes, and the MAC. Other messages have
+ * one part. */
 struct outgoing {
     struct outgoing *next;
-    struct text_block *head, *tail; /* owned references; the tail of a snapshot alone */
-    struct rp_block *data;          /* likewise */
+    struct text_block *head, *tail; /* owned references; only a snapshot has a tail */
+    struct rp_block *data;          /* owned reference; only for a snapshot */
     size_t size_bytes;
 };
 
@@ -25,18 +25,17 @@ struct raft_link {
     struct raft_link *previous, *next;
     uint64_t raft_id;
     bool is_for_snapshots;
-    char *address; /* owned; where its connection leads */
+    char *address; /* owned; the address of its connection */
     enum link_state state;
-    rp_conn conn; /* 0: it is idle */
-    rp_time_ns
-        since_ns; /* of its state; of an open one, the last time that bytes were acknowledged */
-    uint64_t pushed_bytes, acked_bytes; /* since it is open */
+    rp_conn conn;        /* 0 while it is idle */
+    rp_time_ns since_ns; /* when its state began; if open, when bytes were last acknowledged */
+    uint64_t pushed_bytes, acked_bytes; /* since it was opened */
     struct real_raft_session session;
     size_t answer_bytes;
     struct outgoing *first, *last;
     size_t queued_bytes;
-    size_t sent_bytes;  /* of the first */
-    rp_time_ns busy_ns; /* when something was last on its way; 0: nothing arrived */
+    size_t sent_bytes;  /* sent bytes of the first message */
+    rp_time_ns busy_ns; /* when bytes were last in transit; 0 if none arrived */
 };
 
 /* ---- Messages --------------------------------------------------------------------------------- */
@@ -52,7 +51,7 @@ static void text_destroy(struct rp_block_kind const *kind, void *block)
 
 static const struct rp_block_kind TEXT = {"consensus message", text_destroy, NULL};
 
-/* NULL: no memory. */
+/* Returns NULL if memory is short. */
 static struct text_block *text_new(const struct rp_alloc *alloc, size_t length_bytes)
 {
     struct text_block *text = rp_allocate_zeroed(alloc, sizeof *text);
@@ -114,7 +113,7 @@ static bool fill(const struct rp_alloc *alloc, struct outgoing *outgoing,
     return error == 0 && outgoing->size_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
 }
 
-/* NULL: no memory, or too large. */
+/* Returns NULL if memory is short or the message is too large. */
 static struct outgoing *outgoing_new(const struct rp_alloc *alloc,
                                      const struct rp_raft_message *message, struct rp_block *data)
 {
@@ -139,7 +138,7 @@ static void seal(struct outgoing *outgoing, uint64_t session, struct rp_raft_sig
                          (char *)mac);
 }
 
-/* The rest of the part in which so many bytes end; they are not all. */
+/* Returns the unsent rest of the current part. Some bytes must remain after `sent_bytes`. */
 static struct rp_chunk rest_of(const struct outgoing *outgoing, size_t sent_bytes)
 {
     struct rp_block *const parts[] = {&outgoing->head->block, outgoing->data,
@@ -188,7 +187,7 @@ static void enter(struct real_raft_transport *transport, struct raft_link *link,
     link->acked_bytes = 0;
 }
 
-/* What waits is lost, as messages may be; the library repeats what matters. */
+/* Drops the queued messages. Messages may be lost, and the library repeats those that matter. */
 void raft_link_ended(struct real_raft_transport *transport, struct raft_link *link)
 {
     if (link->conn != 0) {
@@ -230,7 +229,7 @@ static void flush(struct real_raft_transport *transport, struct raft_link *link)
         if (link->sent_bytes == outgoing->size_bytes) {
             pop(transport->alloc, link);
         } else if (taken < rest.length_bytes) {
-            return; /* until it is writable */
+            return; /* wait until it is writable */
         }
     }
 }
@@ -259,7 +258,7 @@ void raft_link_received(struct real_raft_transport *transport, struct raft_link 
 {
     if (link->state != LINK_GREETED ||
         bytes.length_bytes > REAL_RAFT_ANSWER_BYTES - link->answer_bytes) {
-        raft_link_ended(transport, link); /* it has nothing to say */
+        raft_link_ended(transport, link); /* the peer must not send on this connection */
         return;
     }
     memcpy(link->session.answer + link->answer_bytes, bytes.bytes, bytes.length_bytes);
@@ -327,7 +326,7 @@ static void link_free(struct real_raft_transport *transport, struct raft_link *l
     rp_release(transport->alloc, link);
 }
 
-/* A member may come back elsewhere. False: there is no connection, and none is begun now. */
+/* Connects the link, since a member may return at another address. Returns false if it is not connected or dialling. */
 static bool lead_to(struct real_raft_transport *transport, struct raft_link *link,
                     struct rp_view address)
 {
@@ -393,7 +392,7 @@ bool real_raft_transport_has_snapshot(const struct real_raft_transport *transpor
            raft_transport_now(transport) - link->busy_ns < REAL_RAFT_INSTALL_NS;
 }
 
-/* A member whose machine is gone acknowledges nothing, and says nothing of it. */
+/* A member whose host is gone acknowledges nothing, but does not close the connection either. */
 static void sweep(struct real_raft_transport *transport, struct raft_link *link)
 {
     const rp_time_ns now_ns = raft_transport_now(transport);

@@ -10,7 +10,7 @@ static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
 #define GREETING_NONCE_AT 28u
 #define ANSWER_NONCE_AT   8u
 
-/* The first byte of what is signed, so that no side can be shown its own proof. Messages begin with smaller ones. */
+/* The first signed byte, so that no side accepts its own proof. Messages begin with smaller bytes. */
 #define LISTENER 'L'
 #define DIALLER  'D'
 
@@ -35,7 +35,7 @@ static void draw_nonce(const struct real_raft_self *self, uint8_t *bytes)
     self->random.fill(self->random.state, RP_RANDOM_NONCE, bytes, REAL_RAFT_NONCE_BYTES);
 }
 
-/* What the proof of that side covers. False: no memory. The caller clears the bytes in any case. */
+/* Collects the bytes that this side's proof covers. Returns false without memory. The caller always clears them. */
 static bool gather(const struct real_raft_self *self, const struct real_raft_session *session,
                    uint8_t side, struct rp_buffer *bytes_out)
 {
@@ -48,7 +48,7 @@ static bool gather(const struct real_raft_self *self, const struct real_raft_ses
            rp_buffer_append(bytes_out, self->cluster_name) == 0;
 }
 
-/* False: no memory. */
+/* Returns false if memory is short. */
 static bool prove(const struct real_raft_self *self, const struct real_raft_session *session,
                   uint8_t side, char proof_out[RP_SHA256_HEX])
 {

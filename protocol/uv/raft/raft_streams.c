@@ -3,7 +3,7 @@
 #include "protocol/raft/routes.h"
 #include "protocol/uv/raft/raft_transport_internal.h"
 
-/* Memory beyond that is given back after a large message. */
+/* Memory beyond this size is released after a large message. */
 #define KEPT_BYTES 65536u
 
 enum stage { STAGE_GREETING, STAGE_PROOF, STAGE_LENGTH, STAGE_MESSAGE };
@@ -12,13 +12,13 @@ struct raft_stream {
     struct raft_stream *previous, *next;
     rp_conn conn;
     enum stage stage;
-    size_t need_bytes; /* of the stage */
+    size_t need_bytes; /* bytes that the current stage needs */
     struct rp_buffer bytes;
     struct real_raft_session session;
-    rp_time_ns heard_ns; /* of a stranger: when it came */
+    rp_time_ns heard_ns; /* for an unauthenticated peer: when it connected */
 };
 
-/* What comes is gathered in the library's memory, which then takes over a snapshot without a copy. */
+/* Input is gathered in the library's memory, so that the library can take over a snapshot without a copy. */
 static void *library_allocate(void *state, size_t size_bytes)
 {
     (void)state;
@@ -154,7 +154,7 @@ static bool take_length(struct raft_stream *stream, struct rp_view bytes)
     return length_bytes > 0 && length_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
 }
 
-/* docs/wire.md, 9: what a member takes. */
+/* Returns true if a member accepts this message (docs/wire.md, 9). */
 static bool is_welcome(struct real_raft_transport *transport, const struct raft_stream *stream,
                        const struct rp_raft_message *message)
 {
@@ -220,7 +220,7 @@ static bool take(struct real_raft_transport *transport, struct raft_stream *stre
     return false;
 }
 
-/* Memory follows what has come, not what was announced. */
+/* Memory grows with the bytes that have arrived, not with the announced length. */
 static bool gather(struct raft_stream *stream, struct rp_view *bytes)
 {
     const size_t missing_bytes = stream->need_bytes - stream->bytes.length_bytes;

@@ -42,7 +42,7 @@ static void on_writable(void *context, rp_conn conn)
     }
 }
 
-/* Neither side has a use for half a connection. */
+/* A half-closed connection is of no use to either side. */
 static void on_ended(void *context, rp_conn conn, int error)
 {
     struct raft_link *link = raft_link_find(context, conn);

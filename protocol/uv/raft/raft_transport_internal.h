@@ -1,4 +1,4 @@
-/* Shared by raft_transport.c, raft_links.c and raft_streams.c alone. */
+/* Declarations shared by raft_transport.c, raft_links.c and raft_streams.c. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_INTERNAL_H
 
@@ -36,7 +36,7 @@ void raft_link_connected(struct real_raft_transport *transport, struct raft_link
 void raft_link_received(struct real_raft_transport *transport, struct raft_link *link,
                         struct rp_view bytes);
 void raft_link_writable(struct real_raft_transport *transport, struct raft_link *link);
-/* Drops what waits. */
+/* Closes a link and drops its queued messages. */
 void raft_link_ended(struct real_raft_transport *transport, struct raft_link *link);
 void raft_links_sweep(struct real_raft_transport *transport);
 void raft_links_free(struct real_raft_transport *transport);
