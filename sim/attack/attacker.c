@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
-#define ADDRESSES_MAX 4096 /* of one attacker */
+#define ADDRESSES_MAX 4096 /* per attacker */
 
 /* ---- Its place -------------------------------------------------------------------------------- */
 
@@ -27,7 +27,7 @@ int sim_attacker_attach(struct sim_attacker *attacker, struct sim_endpoint **end
     int error = RP_ERR_INVALID;
     attacker->endpoint_count += 1;
     for (uint32_t slot = 0; error == RP_ERR_INVALID && slot < ADDRESSES_MAX; slot += 1) {
-        char address[64]; /* of the block for benchmarks: no pod has one */
+        char address[64]; /* from the benchmarking range, which no pod uses */
         (void)snprintf(address, sizeof address, "198.%u.%u.%u:%u", 18 + slot / 256,
                        attacker->number % 256, slot % 256,
                        10000 + attacker->endpoint_count % 50000);
@@ -75,9 +75,9 @@ struct rp_view sim_attacker_nonce(struct sim_attacker *attacker, struct sim_proo
 }
 
 static const struct request_kind {
-    const char *name; /* as nodes tell it to observers */
+    const char *name; /* the name in the nodes' observations */
     enum rp_message_type type;
-    enum rp_auth_kind first, second; /* of its MACs */
+    enum rp_auth_kind first, second; /* the kinds of its two MACs */
 } KINDS[] = {
     {"join", RP_MSG_JOIN_REQUEST, RP_AUTH_JOIN, RP_AUTH_BOUND_JOIN},
     {"heartbeat", RP_MSG_HEARTBEAT, RP_AUTH_HEARTBEAT, RP_AUTH_KIND_COUNT},
@@ -111,7 +111,7 @@ static struct rp_auth_statement statement_of(const struct rp_join_request *join)
     };
 }
 
-/* All but kind, cluster and addressee. */
+/* Returns the signed fields of a request, except kind, cluster and addressee. */
 static struct rp_auth_tuple tuple_of(struct rp_message *request)
 {
     struct sim_proof_fields fields = sim_proof_fields_of(request);
@@ -131,7 +131,7 @@ static struct rp_auth_tuple tuple_of(struct rp_message *request)
     return tuple;
 }
 
-/* Empty: the release has no MAC of that kind. */
+/* Returns the MAC, or an empty view if the release has no MAC of that kind. */
 static struct rp_view mac_of(const struct rp_auth *auth, struct rp_auth_tuple tuple,
                              enum rp_auth_kind kind, char text[RP_SHA256_HEX])
 {
@@ -139,8 +139,8 @@ static struct rp_view mac_of(const struct rp_auth *auth, struct rp_auth_tuple tu
     return rp_view_make(text, rp_auth_sign(auth, &tuple, text) == 0 ? RP_SHA256_HEX : 0);
 }
 
-static void tell_checkers(struct sim_pod *member, const struct sim_pod *target,
-                          const struct rp_auth_tuple *tuple, bool is_bound)
+static void notify_checkers(struct sim_pod *member, const struct sim_pod *target,
+                            const struct rp_auth_tuple *tuple, bool is_bound)
 {
     const struct rp_observation seen = {
         .kind = RP_SEE_SIGNED,
@@ -181,9 +181,9 @@ void sim_attacker_sign(struct sim_attacker *attacker, const struct sim_pod *targ
     }
     rp_auth_free(auth);
 
-    /* The second MAC of a join is judged apart, and only when the join is believed. */
+    /* A join's second MAC is checked separately, and only after the join is accepted. */
     bool is_bound = fields.bound_hmac != NULL && fields.bound_hmac->length_bytes > 0 &&
                     request->type != RP_MSG_JOIN_REQUEST;
-    tell_checkers(attacker->member, target, &tuple, is_bound);
+    notify_checkers(attacker->member, target, &tuple, is_bound);
     sim_reach_fault(sim_world_reach(attacker->world), "send");
 }

@@ -1,5 +1,5 @@
-/* An attacker: a place of its own in the simulated network, from which it dials nodes. One that is a member has the
- * secret of a node, and signs whatever it likes in any name; the node itself runs on as ever. */
+/* An attacker is a site of its own in the simulated network, from which it dials nodes. An attacker that is a member
+ * knows the secret of a node and can sign any request in any name. That node keeps running normally. */
 #ifndef REPLISIM_SIM_ATTACK_ATTACKER_H
 #define REPLISIM_SIM_ATTACK_ATTACKER_H
 
@@ -13,41 +13,43 @@ struct sim_flood;
 
 struct sim_attacker {
     struct sim_world *world; /* borrowed */
-    struct sim_pod *member; /* borrowed: the node whose secret and clock it has; NULL: a stranger */
+    struct sim_pod *member;  /* borrowed: lends its secret and clock; NULL for an outsider */
     sim_site site;
     uint32_t number;
-    uint32_t endpoint_count; /* ever */
+    uint32_t endpoint_count; /* endpoints created so far */
     struct sim_rng rng;
-    struct sim_flood *floods; /* those that go on, newest first; held by the world */
+    struct sim_flood *floods; /* active floods, newest first; owned by the world */
 };
 
-/* The world holds it. */
+/* Creates an attacker, which the world owns. */
 struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *member);
 
-/* A new endpoint at an address that nobody has at this moment: several floods and exchanges go on side
- * by side. The network's. Errors: RP_ERR_INVALID (all addresses are taken). */
+/* Creates an endpoint at an unused address, so that several floods and exchanges can run concurrently. The network
+ * owns it. Errors: RP_ERR_INVALID (all addresses are taken). */
 RP_MUST_USE int sim_attacker_attach(struct sim_attacker *attacker,
                                     struct sim_endpoint **endpoint_out);
 
-/* The members of a request that prove its sender, whatever their keys. All NULL: the message is no request. */
+/* Points to the authentication fields of a request, whose keys differ by type. All are NULL if the message is not a
+ * request. */
 struct sim_proof_fields {
     struct rp_view *node_id, *nonce;
     int64_t *timestamp;
     struct rp_view *hmac;
-    struct rp_view *bound_hmac; /* NULL: this kind has no second MAC */
+    struct rp_view *bound_hmac; /* NULL if this kind has no second MAC */
 };
 struct sim_proof_fields sim_proof_fields_of(struct rp_message *message);
 
-/* The texts that those members borrow. */
+/* Storage for the strings that the authentication fields point to. */
 struct sim_proof_texts {
     char nonce[RP_NONCE_HEX], hmac[RP_SHA256_HEX], bound_hmac[RP_SHA256_HEX];
 };
 
-/* A new nonce, in `texts`. */
+/* Draws a nonce and stores it in `texts`. */
 struct rp_view sim_attacker_nonce(struct sim_attacker *attacker, struct sim_proof_texts *texts);
 
-/* Gives the request the MACs that the release of `target` knows, made for `addressee`, and tells the checkers that a
- * member has signed it. Fields with NUL are signed too. For members only; one without a secret signs nothing. */
+/* Signs the request for `addressee` with the MACs that the release of `target` knows, and informs the checkers that
+ * a member has signed it. Fields that contain NUL are signed too. The attacker must be a member. If it has no
+ * secret, the request stays unsigned. */
 void sim_attacker_sign(struct sim_attacker *attacker, const struct sim_pod *target,
                        struct rp_view addressee, struct rp_message *request,
                        struct sim_proof_texts *texts);

@@ -6,21 +6,21 @@
 
 #define GARBAGE_BYTES_MAX 1024
 #define SLOW_INTERVAL_NS  RP_NS_PER_S
-/* Of a body no more is read. */
+/* The attacker reads at most this much of a body. */
 #define ANSWER_BYTES_MAX ((size_t)1 << 20)
 
-/* What the attacker does after it has sent a request. */
+/* The attacker's behaviour after it has sent a request. */
 enum manner {
     MANNER_HANGS_UP, /* closes at once */
     MANNER_RESETS,   /* resets at once */
-    MANNER_REPEATS,  /* sends it a second time, and goes on in the ordinary manner */
+    MANNER_REPEATS,  /* sends it again, then acts as MANNER_ORDINARY */
     MANNER_LINGERS,  /* never closes first */
-    MANNER_ORDINARY  /* closes when the answer begins, unless the node has to; half of all */
+    MANNER_ORDINARY  /* half of all: closes when the answer begins, unless the node must */
 };
 
 struct connection {
     rp_conn conn;
-    bool is_left_to_node; /* the node has to close it */
+    bool is_left_to_node; /* the node must close the connection */
     bool ends_with_answer;
     size_t received_bytes;
 };
@@ -29,10 +29,10 @@ struct sim_flood {
     struct sim_flood *next;
     struct sim_attacker *attacker;
     struct sim_pod *target;
-    struct sim_endpoint *endpoint; /* the network's */
+    struct sim_endpoint *endpoint; /* owned by the network */
     const struct rp_net_port *port;
     struct sim_flood_spec spec;
-    struct sim_request request; /* the latest */
+    struct sim_request request; /* the most recent request */
     rp_time_ns until_ns, drip_ns;
     sim_event event;
     bool is_stopped;
@@ -59,7 +59,7 @@ static void destroy(struct sim_flood *flood)
     sim_world_let_go(flood->attacker->world, flood);
 }
 
-/* A flood that was stopped goes with its last connection. */
+/* Forgets a connection. A stopped flood is freed with its last connection. */
 static void forget(struct sim_flood *flood, struct connection *connection)
 {
     flood->connection_count -= 1;
@@ -105,7 +105,7 @@ void sim_flood_stop_all(struct sim_attacker *attacker)
 
 /* ---- What is sent ----------------------------------------------------------------------------- */
 
-/* All of it fits into the window of a new connection. */
+/* The bytes always fit into the window of a new connection. */
 static void send_bytes(struct sim_flood *flood, rp_conn conn, struct rp_view bytes)
 {
     struct rp_block *block = NULL;

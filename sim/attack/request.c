@@ -2,7 +2,7 @@
 #include "sim/base/memory.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
-/* Further than any clock of a story is off, and than any network delays. */
+/* This age exceeds any clock skew and any network delay in a scenario. */
 #define STALE_S (INT64_C(400) * 86400)
 
 static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG_HEARTBEAT,
@@ -29,7 +29,7 @@ static void make_bad_frame(struct sim_request *request)
 {
     static const struct {
         uint32_t length;
-        uint8_t type; /* 0: that of any request */
+        uint8_t type; /* 0 selects a random request type */
         const char *json;
     } frames[] = {
         {0, 0, ""},
@@ -41,7 +41,7 @@ static void make_bad_frame(struct sim_request *request)
         {1, 0, ""},
         {3, 0, "{]"},
         {14, 0, "{\"node_id\":7}"},
-        {1000, 0, "{\"node_id\":"}, /* the rest never comes */
+        {1000, 0, "{\"node_id\":"}, /* the rest of the frame is never sent */
     };
     size_t row = request_below(request, REQUEST_ROWS(frames));
     uint32_t length = frames[row].length;
@@ -62,19 +62,19 @@ enum flaw {
     FLAW_WRONG_MAC,
     FLAW_TOO_OLD,
     FLAW_TOO_NEW,
-    FLAW_FOR_ANOTHER, /* this and the next are no flaws where no second MAC is asked for */
+    FLAW_FOR_ANOTHER, /* this flaw and the next matter only if a second MAC is required */
     FLAW_NO_SECOND_MAC,
     FLAW_NONE
 };
 
-/* With such a flaw every release refuses the request before it looks at what is asked. */
+/* Returns true if this flaw makes every release refuse the request before it reads its content. */
 static bool is_fatal(enum flaw flaw)
 {
     return flaw < FLAW_FOR_ANOTHER;
 }
 
-static void prove(struct sim_request *request, enum flaw flaw, struct rp_message *message,
-                  struct sim_proof_texts *texts)
+static void authenticate(struct sim_request *request, enum flaw flaw, struct rp_message *message,
+                         struct sim_proof_texts *texts)
 {
     struct sim_attacker *attacker = request->attacker;
     struct sim_proof_fields fields = sim_proof_fields_of(message);
@@ -86,7 +86,7 @@ static void prove(struct sim_request *request, enum flaw flaw, struct rp_message
         return;
     }
     if (flaw == FLAW_WRONG_MAC || attacker->member == NULL) {
-        *fields.hmac = *fields.nonce; /* it looks like a MAC */
+        *fields.hmac = *fields.nonce; /* the nonce looks like a MAC */
         return;
     }
     struct rp_view addressee =
@@ -100,9 +100,9 @@ static void prove(struct sim_request *request, enum flaw flaw, struct rp_message
 static void finish(struct sim_request *request, enum flaw flaw, struct rp_message *message)
 {
     struct sim_proof_texts texts;
-    prove(request, flaw, message, &texts);
+    authenticate(request, flaw, message, &texts);
     rp_buffer_reset(&request->frame);
-    /* Also for a target whose release does not know the type, or some keys. */
+    /* Encode as `current`, even if the target's release does not know the type or some keys. */
     sim_must_succeed(
         rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame));
 }
@@ -120,7 +120,8 @@ static struct rp_view draw_sender(struct sim_request *request)
 
 /* ---- Requests by kind ------------------------------------------------------------------------- */
 
-/* A join that is well signed names a role that does not exist; one for another node is sent on to the leader. */
+/* Makes a join. If it is correctly signed, it names a role that does not exist. A join for another node is forwarded
+ * to the leader. */
 static void make_join(struct sim_request *request, enum flaw flaw)
 {
     const struct rp_traits *traits = request_traits(request);
@@ -140,7 +141,7 @@ static void make_join(struct sim_request *request, enum flaw flaw)
     finish(request, flaw, &message);
 }
 
-/* A heartbeat or goodbye that is well signed is of a node that nobody knows. */
+/* Makes a heartbeat or a leave notice. If it is correctly signed, it comes from an unknown node. */
 static void make_notice(struct sim_request *request, enum flaw flaw, enum rp_message_type type)
 {
     struct rp_message message = {.type = type};
@@ -189,7 +190,7 @@ void sim_request_refused(struct sim_request *request)
 {
     size_t choice = request_below(request, 8);
     if (choice == 0 && request->attacker->member != NULL && request->frame.length_bytes > 0) {
-        return; /* the last one again */
+        return; /* repeat the previous request */
     }
     if (choice <= 1) {
         make_bad_frame(request);

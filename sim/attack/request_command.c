@@ -1,5 +1,5 @@
-/* What a made-up forwarded command asks for: a change of other nodes, a file in another's name, a file with a path that
- * no manifest takes, or nothing that can be read. */
+/* Draws the content of a forged forwarded command: a change to other nodes, a file in another node's name, a file
+ * with an invalid path, or unreadable bytes. */
 #include "protocol/manifest/command.h"
 #include "protocol/membership/alias.h"
 #include "sim/attack/request_internal.h"
@@ -45,7 +45,7 @@ static struct rp_file_record file_of(const struct sim_request *request, struct r
                                    .created_at = now};
 }
 
-/* Registers or updates the file: alone, or in a batch before or behind one that is in order. */
+/* Registers or updates the file, either alone or in a batch before or after a valid operation. */
 static int encode_about_file(struct sim_request *request, struct rp_view sender,
                              const struct rp_file_record *file)
 {
@@ -82,7 +82,7 @@ static int encode_bad_path(struct sim_request *request, struct rp_view sender)
     return encode_about_file(request, sender, &file);
 }
 
-/* The origin is another node, nobody, or a name that begins as the sender's does. */
+/* The origin is another node, an unknown node, or a name with the same prefix as the sender's. */
 static int encode_foreign_file(struct sim_request *request, struct rp_view sender)
 {
     char longer[RP_ALIAS_BYTES_MAX + 2];
@@ -109,8 +109,8 @@ static int encode_nonsense(struct sim_request *request)
         "",
         "{\"type\":",
         "{\"type\":0}",
-        "{\"type\":39}",  /* 7 in five bits */
-        "{\"type\":263}", /* 7 in a byte */
+        "{\"type\":39}",  /* truncated to five bits, this is 7 */
+        "{\"type\":263}", /* truncated to a byte, this is 7 */
         "{\"type\":8,\"payload\":\"W10=\"}",
         "{\"type\":10,\"payload\":\"eyJvcHMiOlt7InR5cGUiOjJ9XX0=\"}", /* {"ops":[{"type":2}]} */
     };

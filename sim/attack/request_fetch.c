@@ -1,5 +1,5 @@
-/* What a made-up fetch asks for: a registered file at the borders of its size, another spelling of its path, a file that
- * lies on the target's disk unregistered, or nothing that exists. */
+/* Draws the content of a forged fetch: a registered file at a boundary offset, a different spelling of its path, an
+ * unregistered file on the target's disk, or a file that does not exist. */
 #include "sim/attack/request_internal.h"
 #include "sim/base/memory.h"
 
@@ -11,7 +11,7 @@ static void append(struct sim_request *request, struct rp_view text)
     sim_must_succeed(rp_buffer_append(&request->text, text));
 }
 
-/* NULL: none is registered. */
+/* Returns a random registered file, or NULL if there is none. */
 static const struct sim_truth_file *draw_file(struct sim_request *request)
 {
     struct sim_truth *truth = request->target->world->truth;
@@ -23,7 +23,7 @@ static const struct sim_truth_file *draw_file(struct sim_request *request)
     return file;
 }
 
-/* One of the next names on the target's disk, from its beginning or from `near`. */
+/* Returns one of the first names on the target's disk, counted from the start or from `near`. */
 static struct rp_view draw_unregistered(struct sim_request *request, struct rp_view near)
 {
     struct rp_view paths[LISTED_MAX];
@@ -42,7 +42,7 @@ static struct rp_view draw_unregistered(struct sim_request *request, struct rp_v
     return chosen;
 }
 
-/* A careless reader takes most of these for `path`. */
+/* Appends a variant of `path` that a careless parser would mostly treat as the same path. */
 static void append_misspelt(struct sim_request *request, struct rp_view path)
 {
     static const struct {

@@ -1,4 +1,4 @@
-/* Text of users in files of comma-separated values. */
+/* Writes user-supplied text to CSV files. */
 #ifndef REPLISIM_SIM_BASE_CSV_H
 #define REPLISIM_SIM_BASE_CSV_H
 

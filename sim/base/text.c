@@ -26,7 +26,8 @@ static char *put_utf8(char *to, uint32_t code)
     return to;
 }
 
-/* Scenarios and JSON begin with an ASCII sign, so without a mark the place of the zero byte tells. */
+/* Scenarios and JSON start with an ASCII character, so without a byte-order mark the position of the zero byte
+ * reveals the encoding. */
 void sim_text_decoder_init(struct sim_text_decoder *decoder, struct rp_view beginning)
 {
     *decoder = (struct sim_text_decoder){.is_utf16 = false};
@@ -40,7 +41,7 @@ void sim_text_decoder_init(struct sim_text_decoder *decoder, struct rp_view begi
     decoder->is_big_endian = is_big;
 }
 
-/* Half a pair becomes U+FFFD; a last odd byte, as a line end that another program added, is itself. */
+/* An unpaired surrogate becomes U+FFFD. A final odd byte, such as a newline that another program appended, is kept. */
 size_t sim_text_decode(struct sim_text_decoder *decoder, struct rp_view piece, char *decoded_out)
 {
     const uint8_t *from = piece.bytes;
@@ -87,7 +88,7 @@ static void decode(struct sim_text *text)
     text->bytes = decoded;
 }
 
-/* Without a mark, and with any line end as "\n", which Lua makes of them too. In place. */
+/* Removes the byte-order mark and converts all line ends to "\n", as Lua does. Works in place. */
 static void unify(struct sim_text *text)
 {
     const char *at = text->bytes, *end = at + text->length_bytes;
@@ -110,7 +111,7 @@ static void unify(struct sim_text *text)
 
 /* ---- Strings and comments -------------------------------------------------------------------- */
 
-/* The end of `[==[ ... ]==]`, of the text when it is not closed; `at` when there is no such bracket. */
+/* Skips `[==[ ... ]==]`. Returns the end of the text if it is not closed, and `at` if no long bracket starts there. */
 static const char *skip_bracket(const char *at, const char *end)
 {
     const char *open = at + 1;
@@ -132,7 +133,7 @@ static const char *skip_bracket(const char *at, const char *end)
     return end;
 }
 
-/* To its quote, or to the end of the line, where Lua finds it unfinished. */
+/* Skips a quoted string. An unfinished one ends with its line, as in Lua. */
 static const char *skip_quoted(const char *at, const char *end)
 {
     char quote = *at++;
@@ -168,7 +169,7 @@ const char *sim_text_skip(const char *at, const char *end)
 
 enum sign { SIGN_PLAIN, SIGN_SPACE, SIGN_INVISIBLE, SIGN_QUOTE, SIGN_OTHER };
 
-/* What the sign at `at` is to the eye. A byte that is no UTF-8 is taken as one of Windows-1252. */
+/* Classifies the character at `at` by its appearance. A byte that is not valid UTF-8 is read as Windows-1252. */
 static enum sign sign_at(const char *at, const char *end, size_t *length_out, uint32_t *code_out)
 {
     size_t length = rp_utf8_length((const uint8_t *)at, (const uint8_t *)end);
@@ -194,12 +195,12 @@ static enum sign sign_at(const char *at, const char *end, size_t *length_out, ui
     return is_quote ? SIGN_QUOTE : SIGN_OTHER;
 }
 
-/* In place: no step makes the text longer. */
+/* Replaces look-alike characters in place. No replacement makes the text longer. */
 static void tidy(struct sim_text *text)
 {
     const char *at = text->bytes, *end = at + text->length_bytes;
     char *to = text->bytes;
-    if (at < end && *at == '#') { /* for the shell; its line end stays */
+    if (at < end && *at == '#') { /* skip a shebang line, but keep its newline */
         at = memchr(at, '\n', (size_t)(end - at));
         at = at == NULL ? end : at;
     }
@@ -271,7 +272,7 @@ int sim_text_read(const char *path, struct sim_text *text_out)
 
 bool sim_text_is_database(const char *path)
 {
-    static const char head[] = "SQLite format 3"; /* and a zero byte */
+    static const char head[] = "SQLite format 3"; /* the header includes the zero byte */
     char bytes[sizeof head] = "";
     FILE *file = fopen(path, "r");
     bool is_database = file != NULL && fread(bytes, 1, sizeof bytes, file) == sizeof bytes &&
@@ -290,7 +291,7 @@ void sim_text_clear(struct sim_text *text)
 
 /* ---- What Lua does not take ------------------------------------------------------------------ */
 
-/* The first sign outside of strings and comments that Lua does not know. */
+/* Finds the first character outside strings and comments that Lua does not accept. */
 static bool find_odd(struct rp_view text, const char **at_out, size_t *length_out,
                      uint32_t *code_out, enum sign *sign_out)
 {
@@ -326,7 +327,7 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
                        place, lua_message);
         return true;
     }
-    /* Lua names the sign that it stopped at, unless that is a zero byte. */
+    /* Lua names the character at which it stopped, unless that is a zero byte. */
     bool is_odd = strstr(lua_message, "near '<\\") != NULL || strstr(lua_message, " near ") == NULL;
     if (!is_odd || !find_odd(text, &at, &length, &code, &sign)) {
         return false;

@@ -8,7 +8,7 @@
 #include "sim/cluster/world_internal.h"
 
 #define PORT ":9100"
-/* The name of a pod, from its id with the id's length, and the cluster's name. It fits into an address. */
+/* Formats the DNS name of a pod from its id (with length) and the cluster's name. The result fits into an address. */
 #define POD_NAME         "%.*s.%.50s"
 #define POD_ID_BYTES_MAX 63
 

@@ -50,7 +50,8 @@ uint32_t sim_history_take_order(struct sim_pod *pod)
 
 /* ---- Following ------------------------------------------------------------------------------- */
 
-static void follow(struct sim_pod *pod, const struct rp_manifest *manifest, const char *mark)
+static void follow_manifest(struct sim_pod *pod, const struct rp_manifest *manifest,
+                            const char *mark)
 {
     struct sim_world *world = pod->world;
     world->history = rp_history_of(rp_manifest_applied_index(manifest));
@@ -59,7 +60,7 @@ static void follow(struct sim_pod *pod, const struct rp_manifest *manifest, cons
     world->check->history_changed(pod->checked, manifest);
 }
 
-/* No disk is left that remembers what came after the snapshots. */
+/* Returns true if no disk remembers anything newer than the snapshots. */
 static bool is_all_restored(const struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -70,7 +71,7 @@ static bool is_all_restored(const struct sim_world *world)
     return true;
 }
 
-/* A leader commits all that its log has. */
+/* A leader commits every entry of its log. */
 static void follow_log(struct sim_pod *leader)
 {
     static const struct rp_manifest_events UNHEARD;
@@ -81,7 +82,7 @@ static void follow_log(struct sim_pod *leader)
     sim_must_succeed(rp_manifest_new(rp_release_traits(leader->life_release), &world->alloc, pool,
                                      &UNHEARD, &manifest));
     RP_ASSERT(sim_raft_folder_replay(leader->folder, manifest) == 0);
-    follow(leader, manifest, "history-restored");
+    follow_manifest(leader, manifest, "history-restored");
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
@@ -100,7 +101,7 @@ static void on_index(struct sim_pod *pod, uint64_t index)
 {
     if (rp_history_of(index) > pod->world->history) {
         pod->is_restored = false;
-        follow(pod, rp_node_manifest(pod->node), "history-forced");
+        follow_manifest(pod, rp_node_manifest(pod->node), "history-forced");
     }
 }
 

@@ -25,7 +25,7 @@ static void note_loss(struct sim_copies *copies, const struct sim_pod *pod, rp_t
     copies->was_stopped = pod != NULL && pod->was_stopped;
 }
 
-/* What its volume suffers takes all copies along, whatever the disk says of each. */
+/* A fault of the whole volume is the cause for all its copies, whatever the disk reports for each. */
 static enum sim_loss_cause cause_on(const struct sim_pod *pod, enum sim_loss_cause cause)
 {
     return pod->harm != SIM_LOSS_NONE ? pod->harm : cause;
@@ -54,8 +54,8 @@ void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
     note_loss(copies, pod, sim_world_true_now(pod->world), cause_on(pod, cause));
 }
 
-/* The pod that wrote the version; NULL: a pod of another cluster, or nobody. */
-static const struct sim_pod *maker_of(const struct sim_truth_file *file, struct sim_world *world)
+/* Returns the pod that wrote the version, or NULL if no pod of this cluster did. */
+static const struct sim_pod *writer_of(const struct sim_truth_file *file, struct sim_world *world)
 {
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         const struct sim_pod *pod = sim_world_pod_at(world, index);
@@ -71,11 +71,11 @@ void sim_loss_registered(struct sim_truth_file *file, struct sim_world *world, s
 {
     struct sim_copies *copies = &file->copies;
     if (count == 0 && is_renewed && copies->cause != SIM_LOSS_NONE) {
-        return; /* it is known how it went */
+        return; /* the cause is already known */
     }
     *copies = (struct sim_copies){.count = count, .count_max = count};
     if (count == 0 && file->version != NULL) {
-        note_loss(copies, maker_of(file, world), file->commit_ns, SIM_LOSS_ABSENT);
+        note_loss(copies, writer_of(file, world), file->commit_ns, SIM_LOSS_ABSENT);
     }
 }
 
@@ -91,8 +91,8 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
 
 /* ---- Words ----------------------------------------------------------------------------------- */
 
-/* "right", "12 us", "3.5 s", "14 min": as exact as readers want it. */
-static void say_duration(rp_time_ns duration_ns, char text_out[32])
+/* Formats a duration for readers: "right", "12 us", "3.5 s" or "14 min". */
+static void format_duration(rp_time_ns duration_ns, char text_out[32])
 {
     double seconds = (double)duration_ns / 1e9;
     if (duration_ns < 1000) {
@@ -108,13 +108,13 @@ static void say_duration(rp_time_ns duration_ns, char text_out[32])
     }
 }
 
-/* A file may be registered before its maker's disk is gone, and committed after it. */
-static void say_absent(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT_BYTES])
+/* A file may be registered before its writer's disk is lost, and be committed afterwards. */
+static void explain_absent(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT_BYTES])
 {
     const struct sim_pod *pod = file->copies.pod;
     char before[32];
     if (pod != NULL && pod->volume_lost_ns != 0 && pod->volume_lost_ns <= file->copies.lost_ns) {
-        say_duration(file->copies.lost_ns - pod->volume_lost_ns, before);
+        format_duration(file->copies.lost_ns - pod->volume_lost_ns, before);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES,
                        "%s lost its volume with the only copy %s before the commit", pod->label,
                        before);
@@ -123,7 +123,7 @@ static void say_absent(const struct sim_truth_file *file, char text_out[SIM_LOSS
     }
 }
 
-/* What happened, around the name of the pod. */
+/* The words before and after the pod's name in the explanation of a loss. */
 struct words {
     const char *before, *after;
 };
@@ -150,15 +150,16 @@ static struct words words_of(const struct sim_copies *copies)
     return (struct words){"", ""};
 }
 
-void sim_loss_say_unregistered(const struct sim_copies *copies, char text_out[SIM_LOSS_TEXT_BYTES])
+void sim_loss_explain_unregistered(const struct sim_copies *copies,
+                                   char text_out[SIM_LOSS_TEXT_BYTES])
 {
     struct words words = words_of(copies);
     (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before the file was registered",
                    words.before, copies->pod->label, words.after);
 }
 
-void sim_loss_say_undone(const struct sim_copies *undoing, bool is_shown,
-                         char text_out[SIM_LOSS_TEXT_BYTES])
+void sim_loss_explain_undone(const struct sim_copies *undoing, bool is_shown,
+                             char text_out[SIM_LOSS_TEXT_BYTES])
 {
     (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES,
                    "the cluster went on from the log of %s, which lacked its registration; %s",
@@ -173,7 +174,7 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
     char after[32];
     text_out[0] = '\0';
     if (copies->cause == SIM_LOSS_ABSENT) {
-        say_absent(file, text_out);
+        explain_absent(file, text_out);
     } else if (copies->cause != SIM_LOSS_NONE && copies->lost_ns < file->commit_ns) {
         struct words words = words_of(copies);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before it came into force again",
@@ -183,7 +184,7 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
         /* The rows of a merge or a rewrite had copies in the files that it was made from. */
         bool was_alone =
             copies->count_max == 1 && (file->version == NULL || file->version->source_count == 0);
-        say_duration(copies->lost_ns - file->commit_ns, after);
+        format_duration(copies->lost_ns - file->commit_ns, after);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s %s after the commit; %s",
                        words.before, copies->pod->label, words.after, after,
                        was_alone ? "there never was another copy" : "that was the last copy");

@@ -1,11 +1,11 @@
-/* Which pod a node means by a name. That is its id, unless the pod has a twin (pod_twin.c) or goes by an alias
+/* Resolves a node name to a pod. The name is the pod's id, unless the pod has a twin (pod_twin.c) or uses an alias
  * (behaviour.md 16). */
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
 struct sim_alias {
     struct sim_alias *former;
-    uint64_t life; /* in which it was taken */
+    uint64_t life; /* the incarnation that took the alias */
     size_t length_bytes;
     char text[];
 };

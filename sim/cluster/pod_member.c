@@ -53,7 +53,7 @@ static rp_time_ns draw_latency(struct sim_pod *pod, sim_site from, sim_site to)
     return base_ns + sim_rng_range(&pod->handshake_random, link->jitter_ns) + link->late_ns;
 }
 
-/* The dialing side waits two round trips: for the challenge, and for the answer to its own. */
+/* The dialing side waits two round trips: for the challenge, and for the answer to its own challenge. */
 static rp_time_ns draw_handshake(struct sim_pod *pod, sim_site from)
 {
     rp_time_ns total_ns = 0;

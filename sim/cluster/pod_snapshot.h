@@ -5,11 +5,11 @@
 #include "fault/snapshot.h"
 #include "sim/cluster/pod.h"
 
-/* The stored one reads as damaged until a newer one replaces it, or it is mended. False: the pod has none. */
+/* Makes the stored snapshot read as damaged until it is replaced or repaired. Returns false if the pod has none. */
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
-/* The next one that a leader sends is damaged in the pod's memory, on its way to the restore. */
+/* Damages the next snapshot that a leader sends, in the pod's memory just before it is restored. */
 void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
-/* Ends both. */
+/* Ends both kinds of snapshot damage. */
 void sim_pod_mend_snapshot(struct sim_pod *pod);
 
 #endif

@@ -1,7 +1,8 @@
-/* When a process stands still: while it is frozen, and while its one thread hashes. Events wait meanwhile.
+/* Models a process that makes no progress, because it is frozen or its only thread is hashing. Its events wait
+ * meanwhile.
  *
- * What a node asks of its disk after it has hashed something reaches the disk when the hashing is done. Not modelled:
- * what it sends in that same step leaves at once, and orders of the story (a flush, a stop) are heard at once. */
+ * A disk request that follows hashing reaches the disk when the hashing is done. Not modelled: bytes that the node
+ * sends in the same step leave at once, and the scenario's commands (a flush, a stop) arrive at once. */
 #include "sim/cluster/world_internal.h"
 #include "sim/net/line.h"
 

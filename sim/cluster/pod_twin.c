@@ -1,4 +1,4 @@
-/* Twins: pods of one cluster with the same node id, as after the forced deletion of a pod whose machine was only
+/* Twins: pods of one cluster with the same node id, as after the forced deletion of a pod whose Node was only
  * cut off. The first is "reader-2#1" and the next "reader-2#2", whatever becomes of them.
  *
  * Not modelled: one volume that is attached to both. */

@@ -5,7 +5,7 @@
 #include "sim/cluster/world.h"
 #include "sim/store/store.h"
 
-/* A name stands for its file, unless it has been used again: then only the bytes say which file it is. */
+/* A name identifies its file unless it has been reused. Then only the bytes identify the file. */
 static bool is_visible(const void *context, const struct rp_file_entry *version)
 {
     struct sim_pod *pod = *(struct sim_pod *const *)context;

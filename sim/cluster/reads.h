@@ -1,17 +1,19 @@
-/* What a query on a node reads of its disk. Older releases list their folders, and read all that is there. `current`
- * goes by its manifest: what is in force, and copies that stand in for a merged file that is not here yet
- * (rp_manifest_stands_in_for). An old copy under a name that is used again counts only as such a stand-in. */
+/* Decides which files on its disk a query on a node reads.
+ *
+ * Older releases list their folders and read every file. `current` follows its manifest: it reads the current files,
+ * and copies that stand in for a merged file that has not arrived yet (rp_manifest_stands_in_for). An old copy under
+ * a reused name counts only as such a stand-in. */
 #ifndef REPLISIM_SIM_CLUSTER_READS_H
 #define REPLISIM_SIM_CLUSTER_READS_H
 
 #include "sim/cluster/pod.h"
 #include "sim/cluster/rows.h"
 
-/* Is the file of that name read, if the disk has one? The node must run. */
+/* Returns true if a query would read the file of that name. The node must be running. */
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path);
-/* Likewise: and in that version? */
+/* Returns true if a query would read this version of its file. */
 bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *version);
-/* In how many files are these rows read? */
+/* Returns the number of files from which a query would read these rows. */
 size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows);
 
 #endif

@@ -47,7 +47,7 @@ bool sim_room_is_short(const struct sim_pod *pod)
            missing_bytes(pod) + sim_store_used_bytes(pod->store) > sim_store_capacity(pod->store);
 }
 
-/* Returns false if the pod has room, and leaves the text as it was. */
+/* Appends an explanation and returns true if the pod lacks space. Otherwise the text stays unchanged. */
 static bool explain(const struct sim_pod *pod, char *text, size_t text_bytes)
 {
     const uint64_t capacity_bytes = sim_store_capacity(pod->store);

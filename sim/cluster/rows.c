@@ -3,7 +3,7 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
-/* Room for one more in an array that doubles. */
+/* Makes room for one more item in an array whose size doubles. */
 static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
 {
     if ((count & (count - 1)) == 0) {
@@ -12,7 +12,7 @@ static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
     return array;
 }
 
-/* Sources may have rows in common, where a merge went wrong before. */
+/* Sources may share rows if an earlier merge went wrong. */
 static void hold(const struct rp_alloc *alloc, struct sim_version *version, struct sim_rows *rows)
 {
     if (rows->holder_count > 0 && rows->holders[rows->holder_count - 1] == version) {
@@ -75,7 +75,7 @@ void sim_rows_undone(const struct sim_version *version)
     }
 }
 
-/* Those who hold them later stand at the end. */
+/* Later holders come last in the list. */
 static bool is_holder(const struct sim_rows *rows, const struct sim_version *version)
 {
     size_t row = rows->holder_count;

@@ -60,7 +60,7 @@ bool sim_pod_is_foreign(const struct sim_pod *pod)
     return cluster != NULL && cluster != pod->world;
 }
 
-/* Prefers a running pod. */
+/* Returns another pod whose volume is a copy of this pod's, preferably a running one. */
 static struct sim_pod *find_double(const struct sim_pod *pod)
 {
     struct sim_pod *found = NULL;

@@ -1,5 +1,5 @@
-/* Snapshots of a pod's volume, as a Kubernetes VolumeSnapshot: its files and its raft folder at one moment. Of a pod
- * that runs, a snapshot has what a loss of power would leave.
+/* Snapshots of a pod's volume, as a Kubernetes VolumeSnapshot: its files and its raft folder at one moment. A snapshot
+ * of a running pod has what a power loss would leave.
  *
  * A pod may get the snapshot of another pod, also of another cluster. The log on such a foreign volume is not part of
  * its cluster's history, so the true state and most checkers ignore what its node makes of it.
@@ -10,7 +10,7 @@
 
 #include "sim/cluster/pod.h"
 
-/* Each pod has its own names. Errors: RP_ERR_INVALID (the name is taken). */
+/* Takes a snapshot. Names are per pod. Errors: RP_ERR_INVALID (the name is taken). */
 RP_MUST_USE int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name);
 size_t sim_pod_snapshot_count(const struct sim_pod *pod);
 /* Restores a snapshot that `source` took, which may be the pod itself. Faults and capacity of the disk stay as they are,
@@ -22,7 +22,8 @@ RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod
 bool sim_pod_is_foreign(const struct sim_pod *pod);
 /* Returns true if its volume and that of another pod of its cluster are copies of each other. */
 bool sim_pod_has_double(const struct sim_pod *pod);
-/* Returns such a pod if it is ready and both reach the leader, which can then tell the two apart. Otherwise NULL. */
+/* Returns the pod with a copy of this pod's volume, if it is ready and both reach the leader, which can then
+ * distinguish them. Otherwise returns NULL. */
 const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
 

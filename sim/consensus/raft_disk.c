@@ -1,13 +1,13 @@
-/* Writes and reads of a raft folder, which lies on a volume that may be sick. */
+/* Simulates the writes and reads of a raft folder on a volume that may have faults. */
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
-/* From a write that failed to its next try. */
+/* The delay before a failed write is retried. */
 #define RETRY_NS RP_NS_PER_S
-/* The log's file gets its space ahead, so much at a time: entries that fit need no room. */
+/* The log file is preallocated in steps of this size, so entries that fit need no free space. */
 #define SEGMENT_BYTES (UINT64_C(8) << 20)
-/* Of an entry, besides its bytes. */
+/* The size of an entry's header. */
 #define ENTRY_HEAD_BYTES 16u
 
 static rp_time_ns now_of(const struct raft_disk *disk)
@@ -61,7 +61,7 @@ static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
 
 /* ---- What the volume takes ------------------------------------------------------------------- */
 
-/* Entries that were to be durable with an earlier write and are replaced now are not by that one. */
+/* An earlier write no longer makes entries durable that have been replaced since. */
 static void forget_replaced(struct raft_disk *disk, uint64_t first_index)
 {
     for (struct raft_disk_op *op = disk->taken.first; op != NULL; op = op->next) {
@@ -134,7 +134,7 @@ static void begin(struct raft_disk *disk, struct raft_disk_op *op)
 static void log_turn(void *context);
 static void metadata_turn(void *context);
 
-/* Whatever waits now is written together at the log's next turn; what comes later, at the one after it. */
+/* Asks for a disk turn for the log. All waiting entries are written in that turn, and later ones in the next. */
 static void ask_log_turn(struct raft_disk *disk)
 {
     if (disk->asked_count > 0 || disk->waiting.first == NULL || disk->is_metadata_waiting) {
@@ -149,14 +149,14 @@ static void ask_log_turn(struct raft_disk *disk)
     }
 }
 
-/* The log stays in order: what follows a write that failed waits with it. Reads pass. */
+/* Writes the log in order: appends after a failed write wait for it, while reads may pass. */
 static void log_turn(void *context)
 {
     struct raft_disk *disk = context;
     struct raft_disk_queue kept = {NULL, NULL};
     bool has_failed_write = false;
     if (disk->is_closed || disk->is_metadata_waiting) {
-        disk->asked_count = 0; /* it is asked for again behind term and vote */
+        disk->asked_count = 0; /* ask again after term and vote are written */
         return;
     }
     for (; disk->asked_count > 0; disk->asked_count -= 1) {
@@ -189,7 +189,7 @@ static void ask_metadata_turn(struct raft_disk *disk)
     }
 }
 
-/* Written in place, so that a full volume has room for it. */
+/* Term and vote are written in place, so a full volume still has room for them. */
 static void metadata_turn(void *context)
 {
     struct raft_disk *disk = context;
@@ -263,7 +263,7 @@ void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op)
 
 void raft_disk_truncate(struct raft_disk *disk, uint64_t index)
 {
-    if (index != disk->next_index) { /* the library says it ahead of every append */
+    if (index != disk->next_index) { /* the library calls this before every append */
         note(disk, SIM_RAFT_NOTE_TRUNCATE, index, 0, 0);
         disk->next_index = index;
     }
@@ -328,8 +328,8 @@ void raft_disk_finish_due(struct raft_disk *disk)
     }
 }
 
-/* The library only lets go of what it has. It frees memory that it never set when a read fails, so reads are
- * completed (protocol/raft/libraft_guards.c, 10). */
+/* On cancellation the library only releases its resources. It frees memory that it never set when a read fails, so
+ * reads are completed (protocol/raft/libraft_guards.c, 10). */
 static void cancel(struct raft_disk *disk, struct raft_disk_op *op)
 {
     switch (op->kind) {

@@ -33,7 +33,7 @@ void sim_raft_heap_install(void)
 {
     struct sim_heap *heap = sim_heap_new();
     struct raft_heap *calls = sim_allocate(sim_heap_alloc(heap), sizeof *calls);
-    *calls = *raft_heap_get(); /* aligned blocks stay libc's */
+    *calls = *raft_heap_get(); /* aligned allocations still use libc */
     calls->data = heap;
     calls->malloc = allocate;
     calls->calloc = allocate_zeroed;

@@ -1,4 +1,4 @@
-/* libraft's memory in a process that only simulates. */
+/* A faster allocator for libraft in a process that only simulates. */
 #ifndef REPLISIM_SIM_CONSENSUS_RAFT_HEAP_H
 #define REPLISIM_SIM_CONSENSUS_RAFT_HEAP_H
 

@@ -3,13 +3,13 @@
 #include <string.h>
 #include <xxhash.h>
 
-/* Never 0. */
+/* Returns a digest of the secret, which is never 0. */
 static uint64_t digest_of(struct rp_view secret)
 {
     return XXH3_64bits(secret.bytes, secret.length_bytes) | 1;
 }
 
-/* Not by the node's own function, whose mistakes the checkers would share. */
+/* Finds the second secret without the node's own function, so that the checkers do not share its bugs. */
 static struct rp_view second_of(const struct rp_config *config, enum rp_release release)
 {
     const char *text = config->second_shared_secret;

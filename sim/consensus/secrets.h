@@ -5,14 +5,14 @@
 #include "protocol/config.h"
 
 struct sim_secrets {
-    uint64_t own;    /* that it signs with */
-    uint64_t second; /* that it accepts too; 0: none */
+    uint64_t own;    /* the secret that it signs with */
+    uint64_t second; /* a second secret that it accepts, or 0 */
 };
 
 struct sim_secrets sim_secrets_of(const struct rp_config *config, enum rp_release release);
-/* Does the receiver take what the signer signs? */
+/* Returns true if the receiver accepts the signer's messages. */
 bool sim_secrets_accept(struct sim_secrets receiver, struct sim_secrets signer);
-/* Does each take what the other signs? A session of consensus needs both proofs (wire.md 9). */
+/* Returns true if each accepts the other's messages, as a consensus session requires (wire.md 9). */
 bool sim_secrets_agree(struct sim_secrets left, struct sim_secrets right);
 
 #endif

@@ -5,7 +5,7 @@
 #include "protocol/manifest/manifest_state.h"
 #include "protocol/raft/stored_log.h"
 
-/* Of the manifest's own form (protocol/manifest/manifest_snapshot.c). */
+/* The header size of the manifest's snapshot format (protocol/manifest/manifest_snapshot.c). */
 #define HEADER_BYTES   4u
 #define CHECKSUM_BYTES 16u
 
@@ -56,7 +56,7 @@ static void store_checksum(struct rp_view covered, uint8_t checksum_out[CHECKSUM
     }
 }
 
-/* `state` is the end of `sound`. Its reader passes the checksum, and fails in the middle of its work. */
+/* Makes a snapshot whose checksum is valid but whose parsing fails halfway. `state` is the tail of `sound`. */
 static int leave_unfinished(const struct rp_alloc *alloc, struct rp_view sound,
                             struct rp_view state, uint64_t drawn, struct rp_block **damaged_out)
 {
@@ -75,7 +75,7 @@ static int leave_unfinished(const struct rp_alloc *alloc, struct rp_view sound,
 
 /* ---- Entries --------------------------------------------------------------------------------- */
 
-/* Each has one flaw. By their paths they stand before, between and behind those of a scenario. */
+/* Entries with one flaw each. Their paths sort before, between and after those of a scenario. */
 static const struct bad_entry {
     enum fault_snapshot_kind kind;
     const char *path, *sha256;
@@ -139,8 +139,8 @@ static int add_entries(const struct rp_alloc *alloc, struct rp_state *state,
     return error;
 }
 
-static int write_anew(const struct rp_alloc *alloc, struct rp_view bytes,
-                      const struct sim_snapshot_damage *damage, struct rp_block **block_out)
+static int reencode(const struct rp_alloc *alloc, struct rp_view bytes,
+                    const struct sim_snapshot_damage *damage, struct rp_block **block_out)
 {
     struct rp_state *state = NULL;
     uint64_t index = 0;
@@ -157,14 +157,15 @@ static int write_anew(const struct rp_alloc *alloc, struct rp_view bytes,
     return error;
 }
 
-/* `state` is the end of `sound`. */
-static int mix_in(const struct rp_alloc *alloc, struct rp_view sound, struct rp_view state,
-                  const struct sim_snapshot_damage *damage, struct rp_block **damaged_out)
+/* Adds invalid entries to a snapshot. `state` is the tail of `sound`. */
+static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view sound,
+                               struct rp_view state, const struct sim_snapshot_damage *damage,
+                               struct rp_block **damaged_out)
 {
     const size_t front_bytes = sound.length_bytes - state.length_bytes;
     struct rp_block *written = NULL;
     uint8_t *bytes = NULL;
-    int error = write_anew(alloc, state, damage, &written);
+    int error = reencode(alloc, state, damage, &written);
     if (error == 0) {
         error = begin_with(alloc, rp_view_make(sound.bytes, front_bytes),
                            front_bytes + written->length_bytes, damaged_out, &bytes);
@@ -190,6 +191,6 @@ int sim_snapshot_damage(const struct rp_alloc *alloc, struct rp_view sound,
     case FAULT_SNAPSHOT_TRUNCATE: return cut(alloc, sound, damage->drawn, damaged_out);
     case FAULT_SNAPSHOT_UNFINISHED:
         return leave_unfinished(alloc, sound, state, damage->drawn, damaged_out);
-    default: return mix_in(alloc, sound, state, damage, damaged_out);
+    default: return add_invalid_entries(alloc, sound, state, damage, damaged_out);
     }
 }

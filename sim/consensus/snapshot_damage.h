@@ -11,11 +11,11 @@
 
 struct sim_snapshot_damage {
     enum fault_snapshot_kind kind;
-    uint64_t drawn;                 /* a random number, which chooses the place */
-    const struct rp_traits *traits; /* of the release that reads the snapshot; borrowed */
+    uint64_t drawn;                 /* a random number that selects the position */
+    const struct rp_traits *traits; /* borrowed: of the release that reads the snapshot */
 };
 
-/* One reference, the caller's. Errors: RP_ERR_NOMEM; others: `sound` is no snapshot of a manifest. */
+/* Makes a damaged copy, whose one reference the caller owns. Returns an error if `sound` is not a manifest snapshot. */
 RP_MUST_USE int sim_snapshot_damage(const struct rp_alloc *alloc, struct rp_view sound,
                                     const struct sim_snapshot_damage *damage,
                                     struct rp_block **damaged_out);

@@ -1,5 +1,5 @@
-/* Before each block stands a word with its size class. Small blocks are cut from regions, in steps of
- * the alignment; the others come from libc. */
+/* Each block is preceded by a word with its size class. Small blocks are cut from regions in multiples of the
+ * alignment. Large blocks come from libc. */
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): madvise */
 
 #include "sim/engine/heap.h"
@@ -35,9 +35,9 @@ struct link {
 
 struct sim_heap {
     struct rp_alloc alloc;
-    uint8_t *rest; /* of the latest region: where the next block begins, after its word */
+    uint8_t *rest; /* the next block in the newest region, after its word */
     size_t rest_bytes;
-    size_t region_bytes;  /* of the next region */
+    size_t region_bytes;  /* the size of the next region */
     struct link *regions; /* owned */
     struct link *released[CLASS_COUNT];
 };
@@ -52,7 +52,7 @@ static size_t class_for(size_t size_bytes)
     return (size_bytes + sizeof(size_t) + STEP_BYTES - 1) / STEP_BYTES;
 }
 
-/* A large run touches its memory all over. With small pages it would wait for their addresses. */
+/* A large run touches all of its memory, so small pages would cause many TLB misses. */
 static void ask_for_huge_pages(uint8_t *memory, size_t size_bytes)
 {
 #ifdef MADV_HUGEPAGE

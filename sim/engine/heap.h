@@ -1,11 +1,11 @@
 /* The memory of one run. A run makes and releases millions of small blocks on one thread, and libc's
- * allocator takes a fifth of its time for that. Here a small block is the first of a list of its size.
+ * allocator takes a fifth of its time for that. Here small blocks come from one free list per size.
  * Memory of small blocks goes back to the system only with the whole heap.
  *
  * When the system has no more memory, the process ends (sim/base/memory.h). A node that saw that failure would make
  * the run depend on the host.
  *
- * Under AddressSanitizer every block is one of libc, so that overruns, uses after release and leaks
+ * Under AddressSanitizer every block comes from libc, so that overruns, uses after release and leaks
  * are found. */
 #ifndef REPLISIM_SIM_ENGINE_HEAP_H
 #define REPLISIM_SIM_ENGINE_HEAP_H
@@ -14,12 +14,12 @@
 
 struct sim_heap;
 
-/* Is a use of a block after its release found? */
+/* Returns true in sanitizer builds, which detect any use after release. */
 bool sim_heap_is_sanitized(void);
 struct sim_heap *sim_heap_new(void);
-/* All blocks have been released. NULL is fine. */
+/* Frees the heap after all its blocks have been released. NULL is allowed. */
 void sim_heap_free(struct sim_heap *heap);
-/* Borrowed from the heap. Blocks are aligned as those of malloc. */
+/* Returns the heap's allocator. Its blocks are aligned like those of malloc. */
 const struct rp_alloc *sim_heap_alloc(struct sim_heap *heap);
 
 #endif

@@ -1,15 +1,15 @@
-/* The paths of a run, each kept once and numbered from 0 on. Those who watch a run keep what they know of a path in
- * arrays by that number (dense.h), so that its text is hashed once for all of them.
+/* Interns the paths of a run and numbers them from 0. Observers keep their data about a path in arrays indexed by
+ * that number (dense.h), so its text is hashed only once.
  *
- * Many ask for the same path in a row. Whoever asks first passes the record's own text on: that is recognised without a
- * look at its bytes. */
+ * The same path is often looked up several times in a row. A caller that passes the interned text gets its record
+ * without a comparison of bytes. */
 #ifndef REPLISIM_SIM_ENGINE_PATHS_H
 #define REPLISIM_SIM_ENGINE_PATHS_H
 
 #include "protocol/base/table.h"
 #include "sim/base/dense.h"
 
-/* Lives as long as all paths. */
+/* An interned path. It lives as long as its struct sim_paths. */
 struct sim_path {
     struct rp_view text;
     uint32_t number;
@@ -19,22 +19,22 @@ struct sim_path {
 
 struct sim_paths {
     struct rp_table table;       /* text -> struct sim_path, owned */
-    struct sim_dense by_number;  /* the same */
-    const struct sim_path *last; /* that was asked for; NULL: none yet */
-    /* By the address of a text: the path that lay there before. It is compared, so addresses decide nothing. */
+    struct sim_dense by_number;  /* the same records, by number */
+    const struct sim_path *last; /* the last path looked up, or NULL */
+    /* A cache by the address of the text. Each hit is verified, so results never depend on addresses. */
     const struct sim_path *guesses[SIM_PATHS_GUESS_COUNT];
 };
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc);
 void sim_paths_clear(struct sim_paths *paths);
 
-/* The path that has this number; there must be one. */
+/* Returns the path with this number, which must exist. */
 const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number);
 
-/* For sim_paths_get. */
+/* The slow path of sim_paths_get. */
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text);
 
-/* The record of any text, the empty one too. It is made when the text is new. */
+/* Returns the record of any text, even the empty one, and creates it if it is new. */
 static inline const struct sim_path *sim_paths_get(struct sim_paths *paths, struct rp_view text)
 {
     const struct sim_path *last = paths->last;

@@ -45,7 +45,7 @@ static const struct rp_json_field LINE_FIELDS[] = {
 };
 static const struct rp_json_shape LINE_SHAPE = RP_JSON_SHAPE(struct line, LINE_FIELDS);
 
-/* Events of the simulator have names too, and no node. */
+/* Finds the kind of observation with this name. The simulator's own events have names too, but no node. */
 static bool find_kind(struct rp_view name, enum rp_observation_kind *kind_out)
 {
     for (int kind = 0; kind < RP_OBSERVATION_KIND_COUNT; kind += 1) {

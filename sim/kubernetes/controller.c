@@ -1,4 +1,4 @@
-/* What StatefulSets and Deployments have in common: revisions, and the making and deleting of pods. */
+/* Code that StatefulSets and Deployments share: revisions, and creating and deleting pods. */
 #include <stdio.h>
 
 #include "sim/base/memory.h"
@@ -114,7 +114,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
     return pod;
 }
 
-/* A StatefulSet keeps the identity, also while a pod that was deleted by force still runs with it. */
+/* A StatefulSet reuses the identity, even while a force-deleted pod still runs with it. */
 static int find_node(struct sim_controller *controller, const struct kube_member *member,
                      struct sim_pod **node_out)
 {
@@ -143,7 +143,7 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
     sim_pod_set_release(node, template->has_release ? template->release : member->release);
     sim_pod_set_config(node, template->config != NULL ? template->config : &member->config);
     struct kube_pod *pod = add_pod(controller, ordinal, revision, node);
-    kube_tell(pod, "Created", "");
+    kube_record_event(pod, "Created", "");
     return pod;
 }
 
@@ -152,7 +152,7 @@ void kube_delete_pod(struct kube_pod *pod, const char *why)
     if (!pod->is_deleted) {
         pod->is_deleted = true;
         pod->grace_ns = pod->revision->template.grace_ns;
-        kube_tell(pod, "Terminating", why);
+        kube_record_event(pod, "Terminating", why);
     }
 }
 
@@ -166,7 +166,7 @@ void kube_unlist_pod(struct kube_pod *pod)
     if (pod->member->pod == pod) {
         pod->member->pod = NULL;
     }
-    kube_tell(pod, "Deleted", "");
+    kube_record_event(pod, "Deleted", "");
 }
 
 void sim_kube_pod_delete(struct sim_pod *node, rp_time_ns grace_ns)
@@ -176,7 +176,7 @@ void sim_kube_pod_delete(struct sim_pod *node, rp_time_ns grace_ns)
     bool was_deleted = pod->is_deleted;
     kube_delete_pod(pod, grace_ns == 0 ? "deleted by force" : "deleted");
     if (grace_ns != RP_TIME_NEVER && (!was_deleted || grace_ns < pod->grace_ns)) {
-        pod->grace_ns = grace_ns; /* a second deletion can only make it shorter */
+        pod->grace_ns = grace_ns; /* a second deletion can only shorten the grace period */
     }
     kube_sync(pod->controller->kube);
 }

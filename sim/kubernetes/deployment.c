@@ -1,6 +1,7 @@
-/* The Deployment controller and its ReplicaSets. The first says how many pods each revision is to have, by the rules
- * of https://kubernetes.io/docs/concepts/workloads/controllers/deployment/; the others make it so. Pods that are
- * terminating count nowhere, so more processes may run than replicas and surge together. */
+/* The Deployment controller and its ReplicaSets. The Deployment decides how many pods each revision is to have, by
+ * the rules of https://kubernetes.io/docs/concepts/workloads/controllers/deployment/; the ReplicaSets create and
+ * delete them. Pods that are terminating are not counted, so more processes may run than replicas and surge
+ * together. */
 #include "sim/kubernetes/kubernetes_internal.h"
 
 struct tally {
@@ -24,7 +25,7 @@ static struct tally count_pods(const struct sim_controller *deployment,
 /* ---- ReplicaSets ------------------------------------------------------------------------------ */
 
 /* Returns whether a scale-down takes the younger pod first. Pending pods go first, then those that are not ready, those
- * on crowded machines, those that became ready last, those with most restarts, and the youngest. */
+ * on crowded Nodes, those that became ready last, those with most restarts, and the youngest. */
 static bool goes_before(const struct kube_pod *younger, const struct kube_pod *older)
 {
     int younger_stage = (younger->machine != NULL) + younger->has_run + younger->is_ready;
@@ -32,8 +33,8 @@ static bool goes_before(const struct kube_pod *younger, const struct kube_pod *o
     if (younger_stage != older_stage || younger->machine == NULL || older->machine == NULL) {
         return younger_stage <= older_stage;
     }
-    if (younger->machine->rival_count != older->machine->rival_count) {
-        return younger->machine->rival_count > older->machine->rival_count;
+    if (younger->machine->colocated_count != older->machine->colocated_count) {
+        return younger->machine->colocated_count > older->machine->colocated_count;
     }
     if (younger->is_ready && younger->ready_since_ns != older->ready_since_ns) {
         return younger->ready_since_ns > older->ready_since_ns;
@@ -45,7 +46,7 @@ static struct kube_pod *pick_surplus(const struct sim_controller *deployment,
                                      const struct kube_revision *revision)
 {
     struct kube_pod *picked = NULL;
-    kube_count_rivals(deployment, false);
+    kube_count_colocated(deployment, false);
     for (struct kube_pod *pod = NULL; (pod = kube_next_pod(deployment, pod)) != NULL;) {
         if (pod->revision == revision && !pod->is_deleted &&
             (picked == NULL || goes_before(pod, picked))) {
@@ -234,7 +235,7 @@ static void note_progress(struct sim_controller *deployment)
         now.available_count == replicas) {
         deployment->is_progressing = false;
     }
-    (void)sim_controller_is_late(deployment); /* so that whoever waits looks at that moment */
+    (void)sim_controller_is_late(deployment); /* wake up whoever waits for the deadline */
 }
 
 void kube_deployment_sync(struct sim_controller *deployment)

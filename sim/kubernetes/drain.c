@@ -1,10 +1,10 @@
-/* `kubectl drain` and the Eviction API, which keeps to disruption budgets
+/* `kubectl drain` and the Eviction API, which respects disruption budgets
  * (https://kubernetes.io/docs/tasks/run-application/configure-pdb/). */
 #include <stdio.h>
 
 #include "sim/kubernetes/kubernetes_internal.h"
 
-/* kubectl asks so often for an eviction that was refused. The number is in its source, not in the documentation. */
+/* kubectl retries a refused eviction at this interval. The number comes from its source code. */
 #define RETRY_NS (5 * RP_NS_PER_S)
 
 static uint32_t count_healthy(const struct sim_controller *controller)

@@ -1,7 +1,6 @@
 /* The headless Service by which nodes find their seeds. It lists the pods that are ready, or with
  * publishNotReadyAddresses all that have an address
- * (https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/). Each change reaches DNS a while later,
- * and none overtakes another.
+ * (https://kubernetes.io/docs/concepts/services-networking/dns-pod-service/). Changes reach DNS after a delay, in order.
  *
  * Queries arrive through an ordinary Service, which lists the pods that are ready and not terminating, without delay. */
 #include <stdio.h>
@@ -12,7 +11,7 @@ struct kube_endpoint_change {
     struct kube_endpoint_change *next;
     rp_time_ns due_ns;
     struct sim_pod *node;
-    char host[SIM_ADDRESS_BYTES_MAX]; /* "": it is no endpoint any more */
+    char host[SIM_ADDRESS_BYTES_MAX]; /* "" if the pod is no longer an endpoint */
 };
 
 static void change_later(struct sim_controller *controller, struct sim_pod *node, const char *host)
@@ -60,7 +59,7 @@ void kube_endpoint_sync(struct kube_pod *pod)
     }
 }
 
-/* A node that Kubernetes has let go of tells DNS itself while it runs. */
+/* A node that Kubernetes has released updates DNS itself while it runs. */
 void kube_dns_sync(struct sim_controller *controller)
 {
     struct sim_kubernetes *kube = controller->kube;

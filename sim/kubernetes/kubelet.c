@@ -1,15 +1,14 @@
 /* What a kubelet does with one pod: it starts the container, starts it again when it exits, and ends it
  * (https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/).
  *
- * A kubelet that has lost the control plane goes on by itself. It hears of no new pod and no deletion, and reports
- * nothing. */
+ * A kubelet that has lost the control plane keeps running. It learns of no new pods or deletions, and reports nothing. */
 #include "sim/kubernetes/kubernetes_internal.h"
 
-/* "Container restarts". */
+/* The restart back-off follows "Container restarts" in the Kubernetes documentation. */
 #define BACK_OFF_FIRST_NS (10 * RP_NS_PER_S)
 #define BACK_OFF_MAX_NS   (300 * RP_NS_PER_S)
 #define BACK_OFF_RESET_NS (600 * RP_NS_PER_S)
-/* "Termination of Pods": what a process gets when the preStop hook has used up the grace. */
+/* "Termination of Pods": a process gets this much time if the preStop hook has used up the grace period. */
 #define GRACE_MIN_NS (2 * RP_NS_PER_S)
 /* How often a kubelet looks for reasons to evict ("Eviction monitoring interval" in "Node-pressure Eviction"). A real
  * one then sees sizes of volumes that may be a minute old. */
@@ -30,7 +29,7 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
     if (pod->is_ready != is_ready && !pod->is_unlisted) {
         pod->is_ready = is_ready;
         pod->ready_since_ns = kube_now(kube_of(pod));
-        kube_tell(pod, is_ready ? "Ready" : "NotReady", "");
+        kube_record_event(pod, is_ready ? "Ready" : "NotReady", "");
     }
 }
 
@@ -38,11 +37,12 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
 
 void kube_kubelet_init(struct kube_pod *pod)
 {
-    pod->life = pod->node->life - sim_pod_is_up(pod->node); /* a process that runs is news */
+    /* A running process counts as newly started. */
+    pod->life = pod->node->life - sim_pod_is_up(pod->node);
     pod->start_at_ns = pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
 }
 
-static void begin_life(struct kube_pod *pod)
+static void note_container_started(struct kube_pod *pod)
 {
     pod->life = pod->node->life;
     pod->restart_count += pod->has_run;
@@ -60,7 +60,7 @@ void kube_kubelet_adopt(struct kube_pod *pod)
         return;
     }
     bool is_ready = sim_pod_is_ready(pod->node);
-    begin_life(pod);
+    note_container_started(pod);
     kube_probes_begin(pod, is_ready);
     pod->is_ready = pod->passes_readiness = pod->passes_readiness || is_ready;
     kube_endpoint_adopt(pod);
@@ -79,21 +79,22 @@ static void back_off(struct kube_pod *pod)
     pod->start_at_ns = now_ns + (wait_ns == 0 && pod->node->was_stopped ? RP_NS_PER_S : wait_ns);
     pod->is_backing_off = wait_ns > 0;
     if (pod->is_backing_off) {
-        kube_tell(pod, "BackOff", "");
+        kube_record_event(pod, "BackOff", "");
     }
 }
 
-static void end_life(struct kube_pod *pod)
+static void note_container_ended(struct kube_pod *pod)
 {
     pod->is_running = pod->passes_readiness = false;
     pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
-    kube_tell(pod, "Exited", pod->node->boot_note[0] != '\0' ? "the node refused to start" : "");
+    kube_record_event(pod, "Exited",
+                      pod->node->boot_note[0] != '\0' ? "the node refused to start" : "");
     if (!pod->is_ending && sim_machine_has_power(pod->machine) && pod->node->replace_count == 0) {
         back_off(pod);
     }
 }
 
-/* The story may put another node in its place (n:replace). The pod goes on with that one. */
+/* The scenario may replace the node (n:replace). The pod then continues with the new node. */
 static void follow_node(struct kube_pod *pod)
 {
     while (pod->node->is_gone && pod->node->successor != NULL) {
@@ -107,19 +108,19 @@ static void follow_node(struct kube_pod *pod)
     }
 }
 
-/* A start that fails is a life that has begun and ended since the last look. */
+/* A failed start shows as a process that has begun and ended since the last sync. */
 static void watch_container(struct kube_pod *pod)
 {
     if (pod->is_running && (pod->life != pod->node->life || !sim_pod_is_up(pod->node))) {
-        end_life(pod);
+        note_container_ended(pod);
     }
     follow_node(pod);
     if (pod->life != pod->node->life) {
-        begin_life(pod);
+        note_container_started(pod);
         kube_probes_begin(pod, false);
-        kube_tell(pod, "Started", "");
+        kube_record_event(pod, "Started", "");
         if (!sim_pod_is_up(pod->node)) {
-            end_life(pod);
+            note_container_ended(pod);
         }
     }
 }
@@ -148,9 +149,9 @@ void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *
         now_ns + grace_ns + (grace_ns > 0 && hook_ns >= grace_ns ? GRACE_MIN_NS : 0);
     if (pod->kill_at_ns == RP_TIME_NEVER) {
         pod->term_at_ns = term_at_ns;
-        kube_tell(pod, "Killing", why);
+        kube_record_event(pod, "Killing", why);
     } else if (pod->term_at_ns != RP_TIME_NEVER && term_at_ns < pod->term_at_ns) {
-        pod->term_at_ns = term_at_ns; /* a shorter grace ends the hook */
+        pod->term_at_ns = term_at_ns; /* a shorter grace period cuts the hook short */
     }
     pod->kill_at_ns = kill_at_ns < pod->kill_at_ns ? kill_at_ns : pod->kill_at_ns;
 }
@@ -172,7 +173,7 @@ static void send_signals(struct kube_pod *pod)
 
 static void evict(struct kube_pod *pod, const char *why, rp_time_ns grace_ns)
 {
-    kube_tell(pod, "Evicted", why);
+    kube_record_event(pod, "Evicted", why);
     kube_delete_pod(pod, "evicted");
     pod->grace_ns = grace_ns < pod->grace_ns ? grace_ns : pod->grace_ns;
     pod->is_ending = true;
@@ -238,14 +239,14 @@ static void run_container(struct kube_pod *pod)
     send_signals(pod);
 }
 
-/* For the closing: from now on the node is like one that never had a pod. */
+/* Releases the node for the final checks. From now on it behaves as if it had never had a pod. */
 static void release(struct kube_pod *pod)
 {
     if (pod->is_released || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
         return;
     }
     if (pod->is_running && pod->node->state == SIM_POD_STOPPING) {
-        return; /* it has to be started once more */
+        return; /* it must be started once more first */
     }
     pod->is_released = true;
     sim_pod_keep(pod->node, NULL);
@@ -263,8 +264,8 @@ static bool is_finished(const struct kube_pod *pod)
            pod->node->replace_count == 0;
 }
 
-/* Of a pod that is no longer listed it never learns the grace that the deletion had. */
-static void hear_control_plane(struct kube_pod *pod)
+/* The kubelet never learns the grace period of a pod that the API no longer lists. */
+static void read_control_plane(struct kube_pod *pod)
 {
     if (pod->is_unlisted && !pod->is_ending) {
         pod->grace_ns = pod->revision->template.grace_ns;
@@ -279,7 +280,7 @@ bool kube_kubelet_sync(struct kube_pod *pod)
         return true;
     }
     if (is_connected(pod)) {
-        hear_control_plane(pod);
+        read_control_plane(pod);
     }
     watch_container(pod);
     if (kube_of(pod)->is_over && !pod->is_deleted) {

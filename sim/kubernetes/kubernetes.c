@@ -1,4 +1,4 @@
-/* The control loop, and what all its parts use. */
+/* The control loop, and the helpers that all its parts use. */
 #include <stdio.h>
 
 #include "sim/base/memory.h"
@@ -19,7 +19,7 @@ void *kube_resize(struct sim_kubernetes *kube, void *block, size_t size_bytes)
     return sim_must(rp_resize(&kube->world->alloc, block, size_bytes));
 }
 
-void kube_tell(struct kube_pod *pod, const char *reason, const char *message)
+void kube_record_event(struct kube_pod *pod, const char *reason, const char *message)
 {
     struct sim_controller *controller = pod->controller;
     struct sim_kubernetes *kube = controller->kube;
@@ -73,7 +73,7 @@ bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns)
     return false;
 }
 
-/* Called from within the node's life, where nothing may be done to it. */
+/* This is called from within the node's start or stop, so it must not change the node. */
 static void on_node_changed(void *context)
 {
     struct sim_kubernetes *kube = context;
@@ -110,7 +110,7 @@ static void sync_controller(struct sim_controller *controller)
     kube_dns_sync(controller);
 }
 
-/* Kubelets come before those who decide, so that these act on what is so now. */
+/* Kubelets run before the controllers, so that the controllers act on the current state. */
 void kube_sync(struct sim_kubernetes *kube)
 {
     RP_ASSERT(!kube->is_syncing);

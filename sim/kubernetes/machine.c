@@ -1,4 +1,4 @@
-/* Machines: which one a pod is scheduled to, and what becomes of pods when it fails
+/* Kubernetes Nodes: scheduling pods on them, and what happens to pods when one fails
  * (https://kubernetes.io/docs/concepts/architecture/nodes/, "Node controller"). */
 #include <stdio.h>
 
@@ -82,7 +82,7 @@ void kube_machine_sync(struct sim_machine *machine)
                              kube_is_due(kube, machine->silent_since_ns + MONITOR_GRACE_NS));
 }
 
-static void bear_isolation(struct kube_pod *pod)
+static void apply_isolation(struct kube_pod *pod)
 {
     struct sim_net *net = pod->controller->kube->world->net;
     bool is_isolated = pod->machine->fault == SIM_MACHINE_ISOLATED;
@@ -96,8 +96,8 @@ static void bear_isolation(struct kube_pod *pod)
     }
 }
 
-/* The control plane can only ask for the end of a pod on a silent machine. Nobody confirms it. */
-static void bear_silence(struct kube_pod *pod)
+/* On a silent Node, the control plane can only request a pod's deletion. No kubelet confirms it. */
+static void handle_unreachable(struct kube_pod *pod)
 {
     const struct sim_machine *machine = pod->machine;
     if (machine->fault == SIM_MACHINE_DESTROYED) {
@@ -106,7 +106,7 @@ static void bear_silence(struct kube_pod *pod)
         return;
     }
     if (pod->is_ready) {
-        kube_tell(pod, "NodeNotReady", machine->name);
+        kube_record_event(pod, "NodeNotReady", machine->name);
         kube_set_ready(pod, false);
     }
     rp_time_ns tolerated_ns = MONITOR_GRACE_NS + pod->revision->template.toleration_ns;
@@ -123,7 +123,7 @@ bool kube_takes_pods(const struct sim_machine *machine)
            kube_is_due(machine->kube, machine->pressure_until_ns);
 }
 
-/* An empty one, or one more, as an autoscaler would add it. */
+/* Returns an empty Node, or adds one as an autoscaler would. */
 static struct sim_machine *pick_automatic(struct sim_kubernetes *kube)
 {
     struct sim_machine *machine = kube->machines;
@@ -141,22 +141,23 @@ static struct sim_machine *pick_automatic(struct sim_kubernetes *kube)
     return machine;
 }
 
-void kube_count_rivals(const struct sim_controller *controller, bool counts_deleted)
+void kube_count_colocated(const struct sim_controller *controller, bool counts_deleted)
 {
     for (struct sim_machine *each = controller->kube->machines; each != NULL; each = each->next) {
-        each->rival_count = 0;
+        each->colocated_count = 0;
     }
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
         if (pod->machine != NULL && (counts_deleted || !pod->is_deleted)) {
-            pod->machine->rival_count += 1;
+            pod->machine->colocated_count += 1;
         }
     }
 }
 
 static bool is_emptier(const struct sim_machine *left, const struct sim_machine *right)
 {
-    return left->rival_count != right->rival_count ? left->rival_count < right->rival_count
-                                                   : left->pod_count < right->pod_count;
+    return left->colocated_count != right->colocated_count
+               ? left->colocated_count < right->colocated_count
+               : left->pod_count < right->pod_count;
 }
 
 struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
@@ -169,10 +170,11 @@ struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
         return pick_automatic(controller->kube);
     }
     struct sim_machine *best = NULL;
-    kube_count_rivals(controller, true);
+    kube_count_colocated(controller, true);
     for (size_t row = 0; row < controller->spec.machine_count; row += 1) {
         struct sim_machine *machine = controller->machines[row];
-        bool is_excluded = pod->revision->template.has_anti_affinity && machine->rival_count > 0;
+        bool is_excluded =
+            pod->revision->template.has_anti_affinity && machine->colocated_count > 0;
         if (!is_excluded && kube_takes_pods(machine) &&
             (best == NULL || is_emptier(machine, best))) {
             best = machine;
@@ -206,10 +208,10 @@ static void schedule(struct kube_pod *pod)
     struct sim_machine *machine = kube_pick_machine(pod);
     if (machine != NULL) {
         kube_bind(pod, machine);
-        kube_tell(pod, "Scheduled", machine->name);
+        kube_record_event(pod, "Scheduled", machine->name);
     } else if (!pod->is_unschedulable) {
         pod->is_unschedulable = true;
-        kube_tell(pod, "FailedScheduling", "no machine has room for it");
+        kube_record_event(pod, "FailedScheduling", "no machine has room for it");
     }
 }
 
@@ -221,8 +223,8 @@ void kube_placement_sync(struct kube_pod *pod)
     if (pod->machine == NULL) {
         return;
     }
-    bear_isolation(pod);
+    apply_isolation(pod);
     if (pod->machine->is_not_ready) {
-        bear_silence(pod);
+        handle_unreachable(pod);
     }
 }

@@ -1,6 +1,6 @@
 /* Start-up, readiness and liveness probes (https://kubernetes.io/docs/concepts/workloads/pods/probes/).
- * They ask what the control port of a real node answers. A kubelet probes by a clock that runs beside the container,
- * and asks more often while a pod is not ready; these keep time from the container's start. */
+ * They ask what the control port of a real node answers. A kubelet probes on a timer that is independent of the container,
+ * and asks more often while a pod is not ready; these probes are timed from the container's start. */
 #include "sim/kubernetes/kubernetes_internal.h"
 
 struct sim_probe_spec sim_probe_defaults(void)
@@ -20,7 +20,7 @@ static const struct sim_probe_spec *spec_of(const struct kube_pod *pod, enum sim
     return &pod->revision->template.probes[kind];
 }
 
-/* Without an initial delay the first comes after a period, so that a container has failureThreshold times
+/* Without an initial delay the first probe comes after a period, so that a container has failureThreshold times
  * periodSeconds to start, as the documentation promises. */
 static void begin(struct kube_pod *pod, enum sim_probe_kind kind)
 {
@@ -31,7 +31,7 @@ static void begin(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
-/* The other two wait until the start-up probe has succeeded. */
+/* The readiness and liveness probes wait until the start-up probe has succeeded. */
 static void note_started(struct kube_pod *pod)
 {
     pod->probes[SIM_PROBE_STARTUP].due_ns = RP_TIME_NEVER;
@@ -75,7 +75,7 @@ static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
     struct kube_probe *probe = &pod->probes[kind];
     probe->success_count = 0;
     probe->failure_count += 1;
-    kube_tell(pod, "Unhealthy", FAILED[kind]);
+    kube_record_event(pod, "Unhealthy", FAILED[kind]);
     if (probe->failure_count < spec_of(pod, kind)->failure_threshold) {
         return;
     }

@@ -20,7 +20,8 @@ static bool is_ordered(const struct sim_controller *set)
     return !set->spec.is_parallel && !set->kube->is_over;
 }
 
-/* "Deployment and Scaling Guarantees": from ordinal 0 up. False: all further steps wait for a pod. */
+/* "Deployment and Scaling Guarantees": creates pods from ordinal 0 up. Returns false if all further steps must wait
+ * for a pod. */
 static bool create_missing(struct sim_controller *set)
 {
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
@@ -45,8 +46,8 @@ static bool is_any_below_unavailable(const struct sim_controller *set, size_t or
     return below < ordinal;
 }
 
-/* Likewise from the highest ordinal down, each after its successor is gone. As in Kubernetes, an unhealthy pod goes
- * only when none below it is unhealthy too. False: all further steps wait for a pod. */
+/* Deletes pods from the highest ordinal down, each after its successor is gone. As in Kubernetes, an unhealthy pod
+ * goes only when none below it is unhealthy too. Returns false if all further steps must wait for a pod. */
 static bool delete_surplus(struct sim_controller *set)
 {
     for (size_t ordinal = set->member_count; ordinal-- > set->spec.replicas;) {

@@ -1,4 +1,4 @@
-/* What kubectl would show of controllers and pods. Nothing here changes anything. */
+/* Read-only views of controllers and pods, as kubectl would show them. */
 #include <stdio.h>
 
 #include "sim/kubernetes/kubernetes_internal.h"
@@ -71,7 +71,8 @@ bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *statu
 
 /* ---- Controllers ------------------------------------------------------------------------------ */
 
-/* A Deployment goes on without a pod whose machine cannot confirm its end. A StatefulSet needs its name. */
+/* A Deployment does not wait for a pod whose Node cannot confirm its end. A StatefulSet does, because it needs the
+ * name. */
 static bool is_awaited(const struct kube_pod *pod)
 {
     bool is_stranded = pod->is_deleted && pod->machine != NULL && pod->machine->is_not_ready;

@@ -1,4 +1,4 @@
-/* What becomes of a node's volume when pods come and go. An emptyDir outlives containers, but not its pod. A claim
+/* Mounts and unmounts a node's volume as pods come and go. An emptyDir outlives containers, but not its pod. A claim
  * outlives pods: each ordinal of a StatefulSet has one, and the pods of a Deployment take turns on theirs. */
 #include "sim/kubernetes/kubernetes_internal.h"
 
@@ -19,7 +19,7 @@ bool kube_mount_volume(struct kube_pod *pod)
         pod->member->node = pod->node;
     }
     if (spec->claim_bytes != 0 && pod->member->sized != pod->node->store) {
-        pod->member->sized = pod->node->store; /* once: the story may resize it */
+        pod->member->sized = pod->node->store; /* only once, since the scenario may resize it */
         sim_pod_set_capacity(pod->node, spec->claim_bytes);
     }
     pod->has_volume = true;
@@ -41,8 +41,8 @@ void kube_unmount_volume(struct kube_pod *pod)
     }
     sim_pod_leave_address(node);
     if (node != heir) {
-        /* Of a Deployment, or the older of two with one identity: the newer gets its claim unless it has begun
-         * without. */
+        /* In a Deployment, or among two pods with one identity, the newer pod inherits the claim unless it has
+         * started without it. */
         bool is_awaited =
             spec->kind == SIM_STATEFULSET && spec->has_claim && heir->life == 0 && !heir->is_gone;
         sim_pod_retire(node, is_awaited ? heir : NULL);

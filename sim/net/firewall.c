@@ -8,14 +8,14 @@
 enum { SIDE_LEFT = 1, SIDE_RIGHT = 2 };
 
 struct net_firewall {
-    struct net_firewall *next; /* an older one */
+    struct net_firewall *next; /* the next older firewall */
     struct sim_net *net;
     struct sim_firewall_spec spec;
     uint64_t fault_id;
     rp_time_ns since_ns;
-    sim_event event; /* its end; 0: until healed */
+    sim_event event; /* ends the fault; 0 if it lasts until healed */
     size_t site_count;
-    uint8_t sides[]; /* by site */
+    uint8_t sides[]; /* indexed by site */
 };
 
 static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
@@ -29,7 +29,7 @@ static bool is_between(const struct net_firewall *firewall, sim_site left, sim_s
            (firewall->sides[left] & SIDE_LEFT) != 0 && (firewall->sides[right] & SIDE_RIGHT) != 0;
 }
 
-/* The latest one on that link; NULL: none. */
+/* Returns the newest firewall on the link, or NULL. */
 static const struct net_firewall *firewall_on(const struct sim_net *net,
                                               const struct net_link *link)
 {
@@ -42,7 +42,7 @@ static const struct net_firewall *firewall_on(const struct sim_net *net,
     return firewall;
 }
 
-/* When it forgets a connection that has been silent since then. */
+/* Returns when the firewall forgets a connection that has been idle since `silent_ns`. */
 static rp_time_ns forgets_at(const struct net_firewall *firewall, rp_time_ns silent_ns)
 {
     return later(silent_ns, firewall->since_ns) + firewall->spec.idle_ns;
@@ -133,7 +133,7 @@ static void firewall_free(struct net_firewall *firewall)
     rp_release(net->spec.alloc, firewall);
 }
 
-/* Where none stands any more, packets pass again. A connection that was reset stays broken. */
+/* Lets packets pass again on links without a firewall. A connection that was reset stays broken. */
 static void let_pass(struct sim_net *net)
 {
     for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {

@@ -8,8 +8,7 @@ rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s)
     return bytes_per_s == 0 ? 0 : size_bytes * RP_NS_PER_S / bytes_per_s;
 }
 
-/* Gives every busy flow its part of the time since the last call. What cannot be divided among them
- * stays for the next call. */
+/* Gives every busy flow its share of the time since the last call. The remainder is kept for the next call. */
 static void catch_up(struct sim_line *line)
 {
     rp_time_ns now_ns = sim_event_queue_now(line->queue);
@@ -31,7 +30,7 @@ static void flow_unlink(struct sim_flow *flow)
     line->flow_count -= 1;
 }
 
-/* The flow's first load begins to pass. */
+/* Starts transmitting the flow's first load. */
 static void flow_link(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
@@ -65,7 +64,7 @@ static void schedule(struct sim_line *line)
     }
 }
 
-static void take_off(struct sim_load *load)
+static void dequeue_load(struct sim_load *load)
 {
     struct sim_flow *flow = load->flow;
     load->flow = NULL;
@@ -94,7 +93,7 @@ static void first_passed(void *context, uint64_t argument)
     catch_up(line);
     while (line->first != NULL && line->first->end_ns == line->served_ns) {
         struct sim_load *load = line->first->first;
-        take_off(load);
+        dequeue_load(load);
         load->passed(load->context);
     }
     schedule(line);
@@ -123,7 +122,7 @@ void sim_line_remove(struct sim_load *load)
 {
     if (load->flow != NULL) {
         struct sim_line *line = load->flow->line;
-        take_off(load);
+        dequeue_load(load);
         schedule(line);
     }
 }

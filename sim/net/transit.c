@@ -1,13 +1,13 @@
-/* The way of pieces and datagrams over lines that are shared. */
+/* Sends stream pieces and datagrams over shared bandwidth (line.h). */
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-/* A site whose lines are faster sends a whole window within a millisecond. They are taken in the order of
- * sending, which needs no events. */
+/* Above this rate a site sends a whole window within a millisecond. Its traffic then goes in the order of sending,
+ * which needs no events. */
 #define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
 
-/* A stream moves on so often in a second while it has a line for itself, or packet by packet. */
+/* A stream is cut into this many pieces a second while it has a line to itself, but not below one packet. */
 #define PIECES_PER_S 16
 #define PACKET_BYTES 1460
 
@@ -32,7 +32,7 @@ void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint6
 {
     uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
     if (bytes_per_s != 0 && bytes_per_s <= RATE_SHARED_MAX) {
-        number = UINT64_C(1) << 63 | number << 1; /* no link's */
+        number = UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
         site->out = line_new(net, bytes_per_s, number);
         site->in = line_new(net, bytes_per_s, number | 1);
     }
@@ -48,12 +48,12 @@ void net_link_set_rate(const struct sim_net *net, struct net_link *link)
     }
 }
 
-/* NULL where none is shared. False: none is. */
+/* Lists the link's shared lines, with NULL where there is none. Returns false if it has none at all. */
 static bool find_lines(const struct sim_net *net, const struct net_link *link,
                        struct sim_line *lines_out[NET_LINE_COUNT])
 {
     struct sim_line *own = link->trouble->line;
-    /* Without a limit from now on: what is sent keeps behind what was before. */
+    /* After a limit is lifted, new traffic must still stay behind the traffic that is queued. */
     bool is_limited = own != NULL && (own->bytes_per_s != 0 || own->first != NULL);
     lines_out[NET_LINE_OUT] = net->sites[link->from].out;
     lines_out[NET_LINE_IN] = net->sites[link->to].in;

@@ -8,7 +8,7 @@
 
 #include "protocol/limits.h"
 
-/* Of a longer list of nodes the first ones are named. */
+/* A longer list of nodes is cut after this many names. */
 #define NAMES_SHOWN 4
 
 void sim_cut_off_list_clear(struct sim_cut_off_list *list)
@@ -24,7 +24,7 @@ void sim_cut_off_list_clear(struct sim_cut_off_list *list)
 /* ---- Text ------------------------------------------------------------------------------------ */
 
 struct text {
-    char *bytes; /* SIM_CUT_OFF_TEXT_MAX of them */
+    char *bytes; /* SIM_CUT_OFF_TEXT_MAX bytes */
     size_t used;
 };
 
@@ -41,7 +41,7 @@ static void add(struct text *text, const char *format, ...)
     }
 }
 
-/* 90 s, 6 min, 2.5 h, 12 days. */
+/* Appends a duration such as "90 s", "6 min", "2.5 h" or "12 days". */
 static void add_duration(struct text *text, double seconds)
 {
     static const struct {
@@ -55,7 +55,7 @@ static void add_duration(struct text *text, double seconds)
     add(text, "%.3g %s", seconds / units[row].seconds, units[row].name);
 }
 
-static bool is_right(double off_s)
+static bool is_clock_accurate(double off_s)
 {
     return fabs(off_s) < 1;
 }
@@ -68,7 +68,7 @@ static void add_clock(struct text *text, double off_s)
 
 /* ---- Groups ---------------------------------------------------------------------------------- */
 
-/* The node that a row is about, and the one that it could not talk to. */
+/* Returns the node that a row is about. other_of returns the node that it could not talk to. */
 static const struct sim_cut_off_side *subject_of(const struct sim_cut_off *row)
 {
     return row->colon.is_odd ? &row->colon : &row->nul;
@@ -149,7 +149,7 @@ static void add_name(struct names *names, const char *name)
     }
 }
 
-/* The nodes that the subject could not talk to; of nodes alone themselves. */
+/* Appends the nodes that the subject could not talk to. For isolated nodes, appends their own names. */
 static void add_others(struct text *text, const struct group *group)
 {
     struct names names = {.count = 0};
@@ -168,13 +168,13 @@ static void add_others(struct text *text, const struct group *group)
 
 /* ---- Sentences ------------------------------------------------------------------------------- */
 
-static void say_clock(struct text *text, const struct group *group)
+static void explain_clock(struct text *text, const struct group *group)
 {
     const struct sim_cut_off_side *subject = subject_of(group->worst);
     const struct sim_cut_off_side *other = other_of(group->worst);
     add(text, "the clock of %s was ", subject->node);
     add_clock(text, subject->clock_off_s);
-    if (!is_right(other->clock_off_s)) {
+    if (!is_clock_accurate(other->clock_off_s)) {
         add(text, " and that of %s ", other->node);
         add_clock(text, other->clock_off_s);
     }
@@ -182,14 +182,14 @@ static void say_clock(struct text *text, const struct group *group)
     add_duration(text, RP_MAC_TOLERANCE_S);
 }
 
-static void say_different(struct text *text, const struct group *group, const char *key)
+static void explain_mismatch(struct text *text, const struct group *group, const char *key)
 {
     add(text, "%s had another %s than ", subject_of(group->worst)->node, key);
     add_others(text, group);
 }
 
-/* wire.md 8.1: the byte between signed fields is another one. */
-static void say_release(struct text *text, const struct group *group)
+/* wire.md 8.1: the releases separate signed fields with different bytes. */
+static void explain_release(struct text *text, const struct group *group)
 {
     add(text, "%s ran %s, which signs requests in another way than %s on ",
         subject_of(group->worst)->node, subject_of(group->worst)->release,
@@ -197,13 +197,13 @@ static void say_release(struct text *text, const struct group *group)
     add_others(text, group);
 }
 
-static void say_cause(struct text *text, const struct group *group)
+static void explain_cause(struct text *text, const struct group *group)
 {
     switch (group->rows[group->first].cause) {
-    case SIM_CUT_OFF_RELEASE: say_release(text, group); break;
-    case SIM_CUT_OFF_SECRET: say_different(text, group, "shared_secret"); break;
-    case SIM_CUT_OFF_NAME: say_different(text, group, "cluster_name"); break;
-    case SIM_CUT_OFF_CLOCK: say_clock(text, group); break;
+    case SIM_CUT_OFF_RELEASE: explain_release(text, group); break;
+    case SIM_CUT_OFF_SECRET: explain_mismatch(text, group, "shared_secret"); break;
+    case SIM_CUT_OFF_NAME: explain_mismatch(text, group, "cluster_name"); break;
+    case SIM_CUT_OFF_CLOCK: explain_clock(text, group); break;
     case SIM_CUT_OFF_UNKNOWN:
         add(text, "%s was missing from the list of nodes of ", subject_of(group->worst)->node);
         add_others(text, group);
@@ -230,7 +230,7 @@ bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t 
         return false;
     }
     struct group group = group_of(rows, count, first);
-    say_cause(&text, &group);
+    explain_cause(&text, &group);
     if (!is_alone(&rows[first])) {
         add(&text, ": %" PRIu64 " request%s refused", group.refused_count,
             group.refused_count == 1 ? " was" : "s were");

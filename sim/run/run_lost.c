@@ -1,4 +1,4 @@
-/* The files that the clusters of a run have lost, for its result. */
+/* Lists in the result the files that the clusters of a run have lost. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,8 +12,8 @@ struct lost_file {
     const struct sim_copies *copies;
     struct rp_view path;
     uint64_t size_bytes;
-    const struct sim_truth_file *file; /* NULL: it was never registered */
-    const struct sim_version *undone;  /* or that: its registration was given up */
+    const struct sim_truth_file *file; /* NULL if it was never registered */
+    const struct sim_version *undone;  /* set instead if its registration was undone */
 };
 
 struct losses {
@@ -21,8 +21,8 @@ struct losses {
     size_t count, max;
 };
 
-/* The rows of a merged file are in the one that took its place, which is judged by itself. Those of a file that was
- * rewritten were in the new version until somebody deleted the file. */
+/* The rows of a merged file live on in its replacement, which is judged separately. The rows of a rewritten file
+ * were in the new version until the file was deleted. */
 static bool is_replaced(const struct sim_truth_file *file)
 {
     bool was_rewritten = file->copies.cause == SIM_LOSS_OVERWRITTEN;
@@ -40,7 +40,7 @@ static bool is_shown(const struct sim_world *world, const struct sim_version *ve
     return index < world->pod_count;
 }
 
-/* The rows of a merged file are in what it was made of, too: do disks still show all of that? */
+/* Returns true if disks still have all sources of a merged file, which contain its rows too. */
 static bool has_sources(const struct sim_world *world, const struct sim_version *version)
 {
     bool has_all = version != NULL && sim_version_is_merge(version);
@@ -66,8 +66,8 @@ static void judge_file(struct losses *losses, struct sim_world *world,
     }
 }
 
-/* Flushed, accepted, and never registered in any form: nobody has the rows now. A path that was written again may have
- * lost them on purpose. */
+/* Judges a version that was flushed and accepted but never registered, and whose rows nobody has now. If its path
+ * was written again, the rows may have been replaced on purpose. */
 static void judge_version(struct losses *losses, struct sim_world *world,
                           const struct sim_version *version)
 {
@@ -103,7 +103,7 @@ static void warn_if_stranded(struct sim_world *world, const struct sim_version *
     }
 }
 
-/* Of a merge nothing is lost if what it was made of is in force again. */
+/* An undone merge loses nothing if its sources are current again. */
 static bool has_undone_rows(const struct sim_version *version)
 {
     size_t part = 0;
@@ -113,7 +113,7 @@ static bool has_undone_rows(const struct sim_version *version)
     return part < version->part_count || !sim_version_is_merge(version);
 }
 
-/* A version whose last copy went before is listed for that. */
+/* A version whose last copy disappeared earlier is listed with that cause instead. */
 static void judge_undone(struct losses *losses, struct sim_world *world,
                          const struct sim_version *version)
 {
@@ -160,7 +160,7 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
 }
 
-static struct sim_lost tell(const struct sim_run *run, const struct lost_file *lost)
+static struct sim_lost describe_loss(const struct sim_run *run, const struct lost_file *lost)
 {
     char reason[SIM_LOSS_TEXT_BYTES];
     const struct sim_copies *copies = lost->copies;
@@ -172,9 +172,9 @@ static struct sim_lost tell(const struct sim_run *run, const struct lost_file *l
         sim_loss_say(lost->file, reason);
     } else if (lost->undone != NULL) {
         commit_ns = lost->undone->undone_commit_ns;
-        sim_loss_say_undone(copies, is_shown(lost->world, lost->undone), reason);
+        sim_loss_explain_undone(copies, is_shown(lost->world, lost->undone), reason);
     } else {
-        sim_loss_say_unregistered(copies, reason);
+        sim_loss_explain_unregistered(copies, reason);
     }
     return (struct sim_lost){
         .path = sim_copy_view(lost->path),
@@ -204,7 +204,7 @@ void sim_run_note_lost(struct sim_run *run)
     for (size_t row = 0; row < losses.count; row += 1) {
         result->lost_bytes += losses.list[row].size_bytes;
         if (row < listed) {
-            result->lost[row] = tell(run, &losses.list[row]);
+            result->lost[row] = describe_loss(run, &losses.list[row]);
         }
     }
     result->lost_count = losses.count;

@@ -3,13 +3,13 @@
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
 
-/* What sim/lag keeps by numbers of nodes gets their names here. */
+/* Ends the measurement of staleness. sim/lag knows nodes by number, and gets their names here. */
 
 void sim_run_end_staleness(struct sim_run *run)
 {
     for (size_t number = 0; number < run->pod_count; number += 1) {
         const struct sim_pod *pod = run->pods[number];
-        if (pod->state == SIM_POD_DOWN && pod->boot_event == 0) { /* the story leaves it so */
+        if (pod->state == SIM_POD_DOWN && pod->boot_event == 0) { /* the scenario leaves it down */
             sim_staleness_retire(run->staleness, number);
         }
     }
@@ -17,7 +17,7 @@ void sim_run_end_staleness(struct sim_run *run)
     sim_faults_end(run->faults, sim_world_now(run->worlds[0]));
 }
 
-/* Owned by the caller. */
+/* Returns the labels of all pods by number. The caller frees the array. */
 static struct rp_view *names_of(const struct sim_run *run)
 {
     struct rp_view *names = sim_calloc(run->pod_count + 1, sizeof *names);

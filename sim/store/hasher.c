@@ -4,11 +4,11 @@
 #include "sim/store/joined.h"
 
 struct sim_hash {
-    struct rp_hash hash; /* first */
+    struct rp_hash hash; /* must be the first member */
     struct sim_hasher *hasher;
     struct rp_hash *real; /* owned */
     bool is_real_fed;     /* `real` has had every byte since `begin` */
-    bool is_one_body;     /* all that was fed is the first length_bytes of the body `key` */
+    bool is_one_body;     /* the input so far is the first length_bytes of body `key` */
     sim_body_key key;
     uint64_t length_bytes;
 };
@@ -25,7 +25,7 @@ static void begin(struct rp_hash *hash)
     }
 }
 
-static bool goes_on(const struct sim_hash *own, struct rp_chunk part, sim_body_key *key_out)
+static bool continues_body(const struct sim_hash *own, struct rp_chunk part, sim_body_key *key_out)
 {
     uint64_t offset_bytes;
     return sim_body_identify(part, key_out, &offset_bytes) &&
@@ -33,14 +33,14 @@ static bool goes_on(const struct sim_hash *own, struct rp_chunk part, sim_body_k
            sim_body_same_place(*key_out, offset_bytes, own->length_bytes);
 }
 
-/* Adds the chunk to the account if all of it goes on with the body. */
+/* Counts the chunk and returns true if all of it continues the same body. */
 static bool account(struct sim_hash *own, struct rp_chunk chunk)
 {
     struct sim_hash after = *own;
     while (chunk.length_bytes > 0) {
         struct rp_chunk part = sim_joined_take(&chunk);
         sim_body_key key;
-        if (!goes_on(&after, part, &key)) {
+        if (!continues_body(&after, part, &key)) {
             return false;
         }
         after.key = key;

@@ -1,19 +1,20 @@
 /* The hash port of simulated nodes: always the SHA-256 of what was fed, mostly without computing it.
  *
- * A hash keeps account of its chunks. While they are one body from its beginning and in order, it
+ * A hash tracks its chunks. While they are one body from its beginning and in order, it
  * needs no bytes: the digest is that of (body, length), which body.h computes once. At the first
  * chunk that is anything else (a gap, a repetition, damage, another body) it hashes the real bytes
- * from the start. What was fed is told to the node's machine, which takes its time for it. */
+ * from the start. The input's length is reported to the pod, which charges time for it. */
 #ifndef REPLISIM_SIM_STORE_HASHER_H
 #define REPLISIM_SIM_STORE_HASHER_H
 
 #include "sim/store/body.h"
 
-/* Memory of the caller, which outlives all hashes. */
+/* The caller owns this struct, which must outlive all hashes. */
 struct sim_hasher {
     struct sim_bodies *bodies; /* borrowed */
     void *context;
-    void (*hashed)(void *context, size_t length_bytes); /* within the node's call; may be NULL */
+    /* Called within the node's call; may be NULL. */
+    void (*hashed)(void *context, size_t length_bytes);
 };
 
 struct rp_hash_port sim_hasher_port(struct sim_hasher *hasher);

@@ -10,7 +10,7 @@ struct part {
 };
 
 struct joined {
-    struct sim_lazy lazy; /* first */
+    struct sim_lazy lazy; /* must be the first member */
     struct part *parts;   /* owned */
     size_t part_count, part_max;
 };
@@ -28,7 +28,7 @@ static void destroy(const struct rp_block_kind *kind, void *block)
 
 static const struct rp_block_kind JOINED_BLOCK = {"joined", destroy, sim_lazy_make};
 
-/* From that byte to the end of the part that holds it, but at most `length_bytes`. */
+/* Returns the bytes from the offset to the end of its part, but at most `length_bytes`. */
 static struct rp_chunk part_at(const struct joined *joined, size_t offset_bytes,
                                size_t length_bytes)
 {

@@ -60,7 +60,7 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image)
         store_stage_free(store, store->stages);
     }
     hide_newer(store, image);
-    store->names = NULL; /* these are names on the disk already, by whichever release */
+    store->names = NULL; /* these are on-disk names already, whichever release made them */
     size_t place = store_index_from(image->table.index, rp_view_text(NULL));
     const struct store_record *record;
     while ((record = store_table_next(&image->table, &place)) != NULL) {

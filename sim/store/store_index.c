@@ -44,7 +44,8 @@ void store_index_clear(struct store_index *index)
     rp_release(index->alloc, index->spare_numbers);
 }
 
-/* A full index is swept, and doubled if that frees less than half of it. False: no memory. */
+/* Makes room for a name. A full index is swept, and doubled if that frees less than half. Returns false if memory
+ * runs out. */
 static bool make_room(struct store_index *index)
 {
     if (index->count < index->room) {
@@ -86,7 +87,7 @@ struct store_record *store_index_add(struct store_index *index, struct rp_view n
         rp_release(index->alloc, record);
         return NULL;
     }
-    /* Without spare ones, exactly the numbers below the count are in use. */
+    /* If there are no spare numbers, exactly those below the count are in use. */
     record->number = index->spare_count > 0 ? index->spare_numbers[--index->spare_count]
                                             : (uint32_t)index->count;
     index->order[index->count++] = record;
@@ -95,7 +96,7 @@ struct store_record *store_index_add(struct store_index *index, struct rp_view n
 
 /* ---- Order ------------------------------------------------------------------------------------- */
 
-/* The first place below `end` whose name is not before that one; `end` if there is none. */
+/* Returns the first position below `end` whose name is not less than `name`, or `end`. */
 static size_t search(const struct store_index *index, size_t end, struct rp_view name)
 {
     size_t low = 0;

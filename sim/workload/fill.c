@@ -18,23 +18,23 @@
 #define COMMAND_BYTES_MAX ((size_t)1 << 16)
 #define RETRY_NS          (100 * RP_NS_PER_MS)
 
-/* What a file holds. */
+/* The content of a file. */
 struct body {
     sim_body_key key;
     uint64_t size_bytes;
     char sha256[RP_SHA256_HEX];
 };
 
-/* Lives as long as the world. */
+/* The state of a fill. It lives as long as the world. */
 struct sim_fill {
     struct sim_world *world;
     struct sim_pod *origin;
-    struct body *bodies; /* until all is registered */
+    struct body *bodies; /* freed when all files are registered */
     size_t body_count;
     uint64_t file_count, registered_count;
-    uint64_t batch_count, answered_count; /* proposals that are under way, and answers to them */
-    bool has_failed;                      /* one of them */
-    uint64_t first_number;                /* in the names of files */
+    uint64_t batch_count, answered_count; /* proposals in this batch, and their answers */
+    bool has_failed;                      /* a proposal of this batch failed */
+    uint64_t first_number;                /* the number in the first file's name */
 };
 
 rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
@@ -45,7 +45,7 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
 
 /* ---- Disks ------------------------------------------------------------------------------------- */
 
-/* As a flush makes them, but only as many as take a moment to hash. */
+/* Creates bodies as a flush does, but only as many as can be hashed quickly. */
 static void make_bodies(struct sim_fill *fill)
 {
     struct sim_world *world = fill->world;
@@ -68,7 +68,7 @@ static void make_bodies(struct sim_fill *fill)
     }
 }
 
-/* As if it had been flushed when the story begins. `path_out` is borrowed by the record. */
+/* Describes a file as if it had been flushed when the scenario begins. The record borrows `path_out`. */
 static struct rp_file_record record_of(const struct sim_fill *fill, uint64_t row,
                                        char path_out[PATH_BYTES])
 {
@@ -100,7 +100,7 @@ static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, cons
     return error;
 }
 
-/* The truth learns of the file. The entry is one for all nodes. */
+/* Adds the file to the true state, and returns an entry that all nodes share. */
 static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t row)
 {
     char path[PATH_BYTES];
@@ -117,7 +117,7 @@ static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t ro
     return entry;
 }
 
-/* Node by node, so that the files of the batch and the node both stay in the processor's cache. */
+/* Works node by node, so that the batch's files and the node stay in the CPU cache. */
 static int put_batch(struct sim_fill *fill, uint64_t first, uint64_t count)
 {
     struct sim_world *world = fill->world;
@@ -155,7 +155,7 @@ static int put_files(struct sim_fill *fill, char note_out[160])
 }
 
 /* A node looks at each file that is registered. When its disk answers at once it does so for a whole batch, before the
- * next node pushes it out of the processor's cache. */
+ * next node pushes it out of the CPU cache. */
 static void set_disks_instant(struct sim_world *world, bool is_instant)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -165,10 +165,10 @@ static void set_disks_instant(struct sim_world *world, bool is_instant)
 
 /* ---- The log ------------------------------------------------------------------------------------ */
 
-/* One command a file, as the registrar of a node sends them; so many at a time. */
+/* Proposes a batch of files with one command each, as a node's registrar does. */
 static void register_batch(void *context, uint64_t argument);
 
-/* Nobody may lead for a moment: then the batch is sent again, which registers nothing twice. */
+/* If there is no leader for a moment, the batch is sent again. That registers nothing twice. */
 static void on_registered(void *context, const struct sim_propose_result *result)
 {
     struct sim_fill *fill = context;

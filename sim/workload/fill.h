@@ -1,9 +1,8 @@
 /* `cluster.files`: a run begins with a full cluster (docs/scenario-api.md), in the state that a flush of the primary
- * writer and `c:settle` lead to. Files are on all disks at once, and each node holds them for verified; their
+ * writer and `c:settle` lead to. Files are on all disks at once, and each node treats them as verified; their
  * registrations go the ordinary way through the log.
  *
- * Each body costs the time of hashing it once, so there are few of them: of many large files several have the same
- * bytes. */
+ * Each body costs the time of hashing it once, so there are only a few, and large files may share their bytes. */
 #ifndef REPLISIM_SIM_WORKLOAD_FILL_H
 #define REPLISIM_SIM_WORKLOAD_FILL_H
 
@@ -11,12 +10,13 @@
 
 struct sim_fill;
 
-/* How long it may take where answers are quick. */
+/* Returns how long the fill may take if answers are quick. */
 rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster);
-/* All nodes are ready. The fill is the world's. Errors: RP_ERR_INVALID (no room, or no writer; `note_out` tells). */
+/* Starts the fill, which the world owns. All nodes must be ready. Errors, explained in `note_out`: RP_ERR_INVALID
+ * (no room, or no writer). */
 RP_MUST_USE int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out,
                                char note_out[160]);
-/* Has every node all of it, and nothing left to do? */
+/* Returns true once every node has all files and is idle. */
 bool sim_fill_is_over(const struct sim_fill *fill);
 
 #endif

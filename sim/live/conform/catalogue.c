@@ -5,14 +5,15 @@
 #include "sim/base/memory.h"
 #include "sim/live/conform/session.h"
 
-/* What an item found. OTHER: the peer gave the opposite answer, as releases do that are known not to hold the item. Any
- * other misconduct is WRONG in every release. UNSAFE: the item was not tried, for the session's `reason`. */
+/* The outcome of an item. OTHER means that the peer gave the opposite answer, as releases with a known weakness do.
+ * Any other misbehaviour is WRONG in every release. UNSAFE means that the item was not tried, for the session's
+ * `reason`. */
 enum finding { FOUND_RIGHT, FOUND_OTHER, FOUND_WRONG, FOUND_UNSAFE };
 
 #define OTHER_CLUSTER   "replisim-conform-other"
 #define IDLE_COUNT      64
 #define TOLERANCE_S     RP_MAC_TOLERANCE_S
-#define SLACK_S         20 /* between the clocks of two machines */
+#define SLACK_S         20 /* allowed clock skew between two hosts */
 #define SMALL_BYTES     1024
 #define LONG_PATH_BYTES 200000
 /* wire.md 6: the default of `replication_fetch_timeout_ms`. */
@@ -42,12 +43,12 @@ static enum finding expect_ack(struct conform_session *session)
 static enum finding expect_nothing(struct conform_session *session)
 {
     session_ask(session);
-    return session->heard == HEARD_NOTHING   ? FOUND_RIGHT
+    return session->heard == HEARD_CLOSE     ? FOUND_RIGHT
            : session->heard == HEARD_MESSAGE ? FOUND_OTHER
                                              : FOUND_WRONG;
 }
 
-/* In releases without codes, a refusal that is none of those two. */
+/* Expects a refusal with this code. For releases without codes, any refusal but the two known texts passes. */
 static enum finding expect_refusal(struct conform_session *session,
                                    const struct session_fetch *fetch, const char *code)
 {
@@ -67,7 +68,7 @@ static enum finding expect_refusal(struct conform_session *session,
 
 /* ---- Framing ----------------------------------------------------------------------------------- */
 
-/* The first one: without it the others mean little. */
+/* This item comes first, because the others mean little if it fails. */
 static enum finding check_heartbeat(struct conform_session *session)
 {
     session_heartbeat(session, 0, false);
@@ -92,7 +93,7 @@ static enum finding check_pieces(struct conform_session *session)
         return FOUND_WRONG;
     }
     static const size_t ENDS[] = {2, 5,
-                                  40}; /* within the length, behind the type, within the JSON */
+                                  40}; /* within the length, after the type, within the JSON */
     size_t at = 0;
     for (size_t i = 0; i <= sizeof ENDS / sizeof ENDS[0]; i++) {
         size_t end = i < sizeof ENDS / sizeof ENDS[0] ? ENDS[i] : frame.length_bytes;
@@ -111,7 +112,7 @@ static enum finding check_empty_frame(struct conform_session *session)
     return expect_nothing(session);
 }
 
-/* The length alone is enough to refuse it. */
+/* The peer must refuse the frame from its length alone. */
 static enum finding check_long_frame(struct conform_session *session)
 {
     session_bytes(session, rp_view_make("\0\x10\0\x01", 4));
@@ -135,16 +136,16 @@ static enum finding check_rest(struct conform_session *session)
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-static void spoilt_heartbeat(struct conform_session *session, const char *inside,
-                             const char *behind)
+static void modified_heartbeat(struct conform_session *session, const char *inside,
+                               const char *behind)
 {
     session_heartbeat(session, 0, false);
-    session_spoil(session, rp_view_text(inside), rp_view_text(behind));
+    session_insert_json(session, rp_view_text(inside), rp_view_text(behind));
 }
 
 static enum finding check_unknown_key(struct conform_session *session)
 {
-    spoilt_heartbeat(session, "\"unheard_of\":{\"a\":[1,null,\"\\u0000\"]},", "");
+    modified_heartbeat(session, "\"unheard_of\":{\"a\":[1,null,\"\\u0000\"]},", "");
     return expect_ack(session);
 }
 
@@ -159,32 +160,32 @@ static enum finding check_key_case(struct conform_session *session)
     return expect_ack(session);
 }
 
-/* The MAC covers the name, so only the last one can be right. */
+/* The MAC covers the node id, so it is valid only if the last duplicate key wins. */
 static enum finding check_last_key(struct conform_session *session)
 {
-    spoilt_heartbeat(session, "\"node_id\":\"somebody-else\",", "");
+    modified_heartbeat(session, "\"node_id\":\"somebody-else\",", "");
     return expect_ack(session);
 }
 
 static enum finding check_null(struct conform_session *session)
 {
-    spoilt_heartbeat(session, "\"state\":null,\"is_leader\":null,", "");
+    modified_heartbeat(session, "\"state\":null,\"is_leader\":null,", "");
     return expect_ack(session);
 }
 
 static enum finding check_syntax(struct conform_session *session)
 {
-    spoilt_heartbeat(session, "", "x");
+    modified_heartbeat(session, "", "x");
     return expect_nothing(session);
 }
 
 static enum finding check_value_type(struct conform_session *session)
 {
-    spoilt_heartbeat(session, "\"state\":5,", "");
+    modified_heartbeat(session, "\"state\":5,", "");
     return expect_nothing(session);
 }
 
-/* A heartbeat with lists in lists; `depth` counts its own object. */
+/* Builds a heartbeat with nested arrays. `depth` includes the outer object. */
 static void deep_heartbeat(struct conform_session *session, size_t depth)
 {
     static const char KEY[] = "\"deep\":";
@@ -195,7 +196,7 @@ static void deep_heartbeat(struct conform_session *session, size_t depth)
     memset(text + sizeof KEY - 1, '[', lists);
     memset(text + sizeof KEY - 1 + lists, ']', lists);
     text[length - 1] = ',';
-    session_spoil(session, rp_view_make(text, length), NOTHING);
+    session_insert_json(session, rp_view_make(text, length), NOTHING);
 }
 
 static enum finding check_depth(struct conform_session *session)
@@ -272,7 +273,7 @@ static enum finding check_fetch_replay(struct conform_session *session)
     if (finding != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
-    session_ask(session); /* the same frame */
+    session_ask(session); /* send the same frame again */
     return session->heard != HEARD_MESSAGE || session->answer.type != RP_MSG_FETCH_FILE_ACK
                ? FOUND_WRONG
            : rp_view_equal(session_refusal(&session->answer.as.fetch_file_ack),
@@ -311,26 +312,28 @@ static enum finding check_manifest(struct conform_session *session)
 /* ---- Bodies ------------------------------------------------------------------------------------ */
 
 struct body {
-    int64_t size_bytes;                             /* announced */
-    char announced[RP_SHA256_HEX];                  /* of the whole file */
-    char whole[RP_SHA256_HEX], tail[RP_SHA256_HEX]; /* of what came, and of its second half */
+    int64_t size_bytes;            /* as announced */
+    char announced[RP_SHA256_HEX]; /* the announced hash of the whole file */
+    /* Hashes of the received body and its second half. */
+    char whole[RP_SHA256_HEX], tail[RP_SHA256_HEX];
     bool is_longer;
 };
 
-/* What came of the body, of which `left` bytes are still due; gives how many then are. */
+/* Hashes a piece of the body, of which `left` bytes were still due. Returns how many are due afterwards. */
 static int64_t hash_piece(struct rp_view piece, int64_t left, struct rp_sha256 *whole,
                           struct rp_sha256 *tail, const struct body *body)
 {
     int64_t tail_bytes = body->size_bytes - body->size_bytes / 2;
     size_t taken = (int64_t)piece.length_bytes < left ? piece.length_bytes : (size_t)left;
-    size_t first = left > tail_bytes ? (size_t)(left - tail_bytes) : 0; /* of the first half */
+    /* Bytes in the first half. */
+    size_t first = left > tail_bytes ? (size_t)(left - tail_bytes) : 0;
     first = first < taken ? first : taken;
     rp_sha256_update(whole, rp_view_make(piece.bytes, taken));
     rp_sha256_update(tail, rp_view_make(piece.bytes + first, taken - first));
     return left - (int64_t)taken;
 }
 
-/* The announced bytes, and the end of the connection. False: they did not come in time. */
+/* Reads the announced bytes and the end of the connection. Returns false if they do not arrive in time. */
 static bool read_body(struct conform_session *session, struct rp_sha256 *whole,
                       struct rp_sha256 *tail, struct body *body)
 {
@@ -448,7 +451,7 @@ static bool checks_macs(struct conform_session *session)
     return expect_refusal(session, &fetch, "auth") == FOUND_RIGHT;
 }
 
-/* Is the answer to a stranger the same, whether it guessed the cluster's name or not? */
+/* Checks that an unauthenticated peer gets the same answer whether or not it guessed the cluster's name. */
 static enum finding check_cluster_name(struct conform_session *session)
 {
     char first[CONFORM_NOTE_BYTES], second[CONFORM_NOTE_BYTES];
@@ -518,7 +521,7 @@ static enum finding check_idle(struct conform_session *session)
     return finding;
 }
 
-/* A byte a second; the peer must lose patience all the same. */
+/* Sends one byte a second. The peer must still time out. */
 static enum finding check_first_frame(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
@@ -577,7 +580,7 @@ static bool serves_whole_objects(const struct rp_traits *traits)
     return traits->serve_length == RP_SERVE_WHOLE_OBJECT;
 }
 
-static bool tells_names(const struct rp_traits *traits)
+static bool reveals_cluster_name(const struct rp_traits *traits)
 {
     return traits->join_refusal == RP_JOIN_REFUSAL_TELLS;
 }
@@ -690,7 +693,7 @@ static const struct entry {
     {{.name = "stranger-cluster",
       .section = "5.1",
       .claim = "a stranger cannot find out the name of the cluster",
-      .is_weak = tells_names,
+      .is_weak = reveals_cluster_name,
       .weakness = "a wrong name is told before the MAC is checked"},
      check_cluster_name},
     {{.name = "stranger-file",

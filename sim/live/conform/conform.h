@@ -1,8 +1,8 @@
 /* The catalogue: what a peer must do on the peer channel (wire.md), item by item.
  *
- * The suite speaks as a client that is no member. It never asks for anything that would change the cluster: its joins
- * and commands carry wrong MACs, and go only to peers that check MACs. Some releases are known not to hold an item; in a peer of such a release that is a
- * known weakness, and no failure. */
+ * The suite speaks as a client that is not a member. It never asks for anything that would change the cluster: its joins
+ * and commands carry wrong MACs, and go only to peers that check MACs. If a release is known to fail an item, that
+ * counts as a known weakness. */
 #ifndef REPLISIM_SIM_LIVE_CONFORM_CONFORM_H
 #define REPLISIM_SIM_LIVE_CONFORM_CONFORM_H
 
@@ -10,17 +10,18 @@
 #include "protocol/release.h"
 
 #define CONFORM_NOTE_BYTES 256
-#define CONFORM_NODE_ID    "replisim-conform" /* of the suite */
+#define CONFORM_NODE_ID    "replisim-conform" /* the suite's own node id */
 
-/* Connections to the peer under test, and time and randomness. Calls wait until they are done. */
+/* The suite's port: connections to the peer under test, time and randomness. All calls block. */
 enum conform_received { CONFORM_RECEIVED, CONFORM_ENDED, CONFORM_SILENT };
 struct conform_port {
     void *state;
-    int (*dial)(void *state);                     /* a connection; negative: none */
-    void (*hang_up)(void *state, int connection); /* a negative one: does nothing */
-    /* False: the peer takes no more. */
+    int (*dial)(void *state);                     /* returns a connection, or a negative number */
+    void (*hang_up)(void *state, int connection); /* ignores a negative connection */
+    /* Returns false if the peer accepts no more bytes. */
     bool (*send)(void *state, int connection, struct rp_view bytes);
-    /* The next bytes. ENDED: the peer closed the connection; SILENT: nothing came for so long. */
+    /* Receives the next bytes. ENDED means that the peer closed the connection, and SILENT that `patience_ns` ran
+     * out. */
     enum conform_received (*receive)(void *state, int connection, rp_time_ns patience_ns,
                                      uint8_t *room, size_t room_bytes, size_t *length_out);
     void (*pause)(void *state, rp_time_ns span_ns);
@@ -31,45 +32,45 @@ struct conform_port {
 
 /* A file that the peer serves, for items about offsets and bodies. */
 struct conform_file {
-    const char *path;   /* NULL: none is known, and these items are skipped */
-    const char *sha256; /* lowercase hex; NULL: whatever the peer says */
-    int64_t size_bytes; /* -1: likewise */
+    const char *path;   /* if NULL, these items are skipped */
+    const char *sha256; /* lowercase hex; NULL accepts any hash */
+    int64_t size_bytes; /* -1 accepts any size */
 };
 
 struct conform_spec {
-    const struct rp_alloc *alloc; /* borrowed, as the others */
+    const struct rp_alloc *alloc; /* borrowed, like all pointers here */
     const struct conform_port *port;
     enum rp_release release;
     struct rp_view secret, cluster;
     struct conform_file file;
-    bool is_quick; /* leaves out items that wait for a time limit */
+    bool is_quick; /* skips items that wait for a timeout */
 };
 
 enum conform_verdict {
     CONFORM_HELD,
     CONFORM_FAILED,
-    CONFORM_WEAK, /* as the release is known to */
+    CONFORM_WEAK, /* a known weakness of the release */
     CONFORM_SKIPPED,
     CONFORM_VERDICT_COUNT
 };
-/* "held", "failed", "weak", "skipped". */
+/* Returns "held", "failed", "weak" or "skipped". */
 const char *conform_verdict_name(enum conform_verdict verdict);
 
 struct conform_result {
     enum conform_verdict verdict;
     rp_time_ns took_ns;
-    char note[CONFORM_NOTE_BYTES]; /* why; printable ASCII; "" when it held */
+    char note[CONFORM_NOTE_BYTES]; /* the reason, in printable ASCII; "" if it held */
 };
 
 struct conform_session;
 
 struct conform_item {
-    const char *name;    /* "json-unknown-key" */
-    const char *section; /* of docs/wire.md */
-    const char *claim;   /* "An unknown key is ignored." */
+    const char *name;    /* for example "json-unknown-key" */
+    const char *section; /* the section of docs/wire.md */
+    const char *claim;   /* for example "an unknown key is ignored" */
     bool needs_file, needs_time;
-    bool (*is_weak)(const struct rp_traits *traits); /* NULL: every release holds it */
-    const char *weakness;                            /* what the others do instead */
+    bool (*is_weak)(const struct rp_traits *traits); /* NULL if every release passes */
+    const char *weakness;                            /* what weak releases do instead */
 };
 size_t conform_count(void);
 const struct conform_item *conform_at(size_t index);
@@ -79,30 +80,30 @@ RP_MUST_USE int conform_session_new(const struct conform_spec *spec,
                                     struct conform_session **session_out);
 void conform_session_free(struct conform_session *session); /* NULL is fine */
 
-/* What the one who runs the suite got wrong, and items would blame on the peer. */
+/* Mistakes in the user's set-up that the items would otherwise blame on the peer. */
 enum conform_outlook {
-    CONFORM_GOOD, /* or the items will tell */
-    CONFORM_STRANGER, /* the peer refuses whatever is signed: another secret, cluster, release or time */
-    CONFORM_NO_FILE, /* the peer says that it lacks the file of the spec */
+    CONFORM_GOOD,     /* no mistake was detected */
+    CONFORM_STRANGER, /* the peer refuses signed requests: wrong secret, cluster, release or time */
+    CONFORM_NO_FILE,  /* the peer says that it lacks the file of the spec */
     CONFORM_MUTE /* the peer answers neither a heartbeat nor a fetch, for example because it wants TLS */
 };
-/* Before the items. Errors: RP_ERR_NOMEM. */
+/* Checks the set-up. Call it before the items. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_look(struct conform_session *session, enum conform_outlook *outlook_out);
-/* One item; in order, since the first learns the peer's name. Errors: RP_ERR_NOMEM. */
+/* Runs one item. Run them in order, because the first learns the peer's id. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_check(struct conform_session *session, size_t index,
                               struct conform_result *result_out);
 
 /* ---- Before and after the listener (listen.h) is a member ---------------------------------------- */
 
-/* Would the peer's cluster give the listener a vote? */
+/* Whether the peer's cluster would make the listener a voter. */
 enum conform_vote {
     CONFORM_VOTE_NONE,  /* the peer is a replisim node, or proves that it is Arc 26.09.2 or later */
     CONFORM_VOTE_GIVEN, /* the peer answers like an earlier Arc */
     CONFORM_VOTE_UNKNOWN /* any other peer */
 };
-/* Sends no join that a peer could accept. Errors: RP_ERR_NOMEM. */
+/* Finds out whether a join would give a vote, without sending one that a peer could accept. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out);
-/* The peer's node id, or "" if it does not answer a heartbeat. Errors: RP_ERR_NOMEM. */
+/* Writes the peer's node id, or "" if it does not answer a heartbeat. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int conform_ask_name(struct conform_session *session,
                                  char node_id_out[CONFORM_NOTE_BYTES]);
 /* Sends the listener's leave notice. Returns true when the peer has closed the connection, which it does after it has

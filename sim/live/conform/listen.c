@@ -8,7 +8,7 @@
 
 enum { ITEM_JOIN, ITEM_COMMAND, ITEM_FIRST_FILE };
 
-/* wire.md 5.2: as often as nodes do by default. */
+/* wire.md 5.2: the default heartbeat interval of nodes. */
 #define HEARTBEAT_PAUSE_NS (5 * RP_NS_PER_S)
 
 static bool has_file(size_t index)
@@ -108,7 +108,7 @@ static void judge_requests(struct conform_listener *listener)
     }
 }
 
-/* All that are left. */
+/* Skips all items that have no verdict yet. */
 static void skip_rest(struct conform_listener *listener, const char *why)
 {
     for (size_t i = 0; i < conform_listen_count(); i++) {
@@ -118,7 +118,7 @@ static void skip_rest(struct conform_listener *listener, const char *why)
     }
 }
 
-/* Files that are offered, and not judged. */
+/* Returns true if any offered file has no verdict yet. */
 static bool is_any_open(const struct conform_listener *listener)
 {
     for (size_t i = ITEM_FIRST_FILE; i < conform_listen_count(); i++) {
@@ -156,7 +156,7 @@ void conform_listener_cancel(struct conform_listener *listener)
 }
 
 /* Notes the answer to a join or a registration. Returns false if the run was cancelled meanwhile. */
-static bool goes_on(struct conform_listener *listener)
+static bool accept_answer(struct conform_listener *listener)
 {
     listener->pending_count -= 1;
     if (listener->error == RP_ERR_CANCELLED) {
@@ -167,7 +167,7 @@ static bool goes_on(struct conform_listener *listener)
 
 /* ---- The beginning ------------------------------------------------------------------------------- */
 
-/* The node's own words, as far as a terminal and a report can show them. */
+/* Writes the node's error text, limited to what a terminal and a report can show. */
 static void write_refusal(const char *what, struct rp_view text, char *note_out, size_t room_bytes)
 {
     int head = snprintf(note_out, room_bytes, "%s", what);
@@ -178,7 +178,7 @@ static void write_refusal(const char *what, struct rp_view text, char *note_out,
     note_out[at] = '\0';
 }
 
-/* The node lets us do nothing: what is left of the items means nothing. */
+/* Fails an item that all others depend on, and skips the rest. */
 static void refuse(struct conform_listener *listener, size_t index, const char *what,
                    struct rp_view text)
 {
@@ -193,7 +193,7 @@ static void refuse(struct conform_listener *listener, size_t index, const char *
 
 static void on_registered(struct conform_listener *listener, const struct rp_message *answer)
 {
-    if (!goes_on(listener)) {
+    if (!accept_answer(listener)) {
         return;
     }
     bool is_ack = answer != NULL && answer->type == RP_MSG_FORWARD_APPLY_ACK;
@@ -229,7 +229,7 @@ static void on_heartbeat_timer(void *context)
 
 static void on_joined(struct conform_listener *listener, const struct rp_message *answer)
 {
-    if (!goes_on(listener)) {
+    if (!accept_answer(listener)) {
         return;
     }
     if (answer != NULL && answer->type == RP_MSG_LEADER_INFO) {

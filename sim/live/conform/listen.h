@@ -3,11 +3,11 @@
  *   listener                          node under test, which leads its cluster
  *     join, heartbeats ------------>    knows the listener as a node
  *     registrations --------------->    lacks these files; the listener is their origin
- *     <------------------------ fetch   answered rightly or wrongly, as each item wants
- *     fetch ----------------------->    has it the right file by now?
+ *     <------------------------ fetch   gets a right or wrong answer, by item
+ *     fetch ----------------------->    does it have the right file now?
  *     deletions ------------------->    has none of the files
  *
- * The caller makes sure that the join does no harm, and sends the leave notice afterwards (conform.h).
+ * The caller makes sure that the join is safe, and sends the leave notice afterwards (conform.h).
  *
  * Each item has a file of its own, and all of them run at once; those that wait for time limits come last. Nothing
  * blocks: everything happens in the events of the ports. */
@@ -19,21 +19,21 @@
 struct conform_listener;
 
 struct conform_listen_spec {
-    const struct rp_alloc *alloc; /* borrowed, as the others */
+    const struct rp_alloc *alloc; /* borrowed, like all pointers here */
     struct rp_net_port net;       /* listens at `own_address` */
     struct rp_clock_port clock;
     struct rp_random_port random;
     struct rp_hash_port hash;
-    enum rp_release release; /* of the node: one whose leaders take commands from others */
+    enum rp_release release; /* the node's; its leader must accept forwarded commands */
     struct rp_view secret, cluster;
-    struct rp_view peer_address; /* of the node */
+    struct rp_view peer_address; /* the node's address */
     struct rp_view
-        own_address; /* as the node can dial it; consensus messages that come there are refused */
-    bool is_quick;   /* leaves out items that wait for a time limit */
+        own_address; /* where the node dials the listener; consensus messages are refused */
+    bool is_quick;   /* skips items that wait for a timeout */
     void *context;
-    void (*judged)(void *context, size_t index); /* in any order, each once */
-    /* All items are judged, and their files deleted. Errors, with which some are not judged: RP_ERR_NOMEM,
-     * RP_ERR_NOT_LEADER (the node says who leads), RP_ERR_NO_LEADER (nobody does), RP_ERR_CANCELLED. */
+    void (*judged)(void *context, size_t index); /* called once per item, in any order */
+    /* Called when all items are judged and their files deleted. After an error some items have no verdict:
+     * RP_ERR_NOMEM, RP_ERR_NOT_LEADER (the node names the leader), RP_ERR_NO_LEADER, RP_ERR_CANCELLED. */
     void (*done)(void *context, int error);
 };
 
@@ -44,13 +44,13 @@ const struct conform_item *conform_listen_at(size_t index);
 /* Errors: RP_ERR_INVALID (empty secret), RP_ERR_UNSUPPORTED (the release). */
 RP_MUST_USE int conform_listener_new(const struct conform_listen_spec *spec,
                                      struct conform_listener **listener_out);
-/* Before the ports are closed. NULL is fine. */
+/* Frees the listener. Call it before the ports are closed. NULL is allowed. */
 void conform_listener_free(struct conform_listener *listener);
 const struct rp_net_events *conform_listener_events(struct conform_listener *listener);
 void conform_listener_start(struct conform_listener *listener);
 /* Skips the remaining items and deletes the files; `done` then reports RP_ERR_CANCELLED. */
 void conform_listener_cancel(struct conform_listener *listener);
-/* After RP_ERR_NOT_LEADER: the address of who leads, as the node says. */
+/* Returns the leader's address as the node reported it. Valid after RP_ERR_NOT_LEADER. */
 const char *conform_listener_leader(const struct conform_listener *listener);
 const struct conform_result *conform_listener_result(const struct conform_listener *listener,
                                                      size_t index);

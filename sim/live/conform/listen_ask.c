@@ -8,9 +8,9 @@
 /* ---- A message and its answer -------------------------------------------------------------------- */
 
 struct ask {
-    listen_answered *answered; /* NULL once it was called, or where nobody waits */
+    listen_answered *answered; /* NULL after it was called, or if no answer is awaited */
     struct rp_buffer frame;
-    char nonce[RP_NONCE_HEX]; /* of the request: a signed answer repeats it */
+    char nonce[RP_NONCE_HEX]; /* the request's nonce, which a signed answer repeats */
 };
 
 static void answer(struct listen_link *link, const struct rp_message *message)
@@ -44,7 +44,7 @@ static void on_received(struct listen_link *link, struct rp_chunk chunk)
     listen_link_close(link);
 }
 
-/* The node closed, or took too long. */
+/* Handles a connection that the node closed, or a timeout. */
 static void on_given_up(struct listen_link *link)
 {
     answer(link, NULL);
@@ -61,7 +61,7 @@ static void destroy(struct listen_link *link)
 static const struct listen_link_type ASK = {on_connected, on_received, on_given_up, on_given_up,
                                             destroy};
 
-/* Signs nothing: `nonce` is that of the message. */
+/* Sends a message that is already signed with `nonce`. */
 static void send_message(struct conform_listener *listener, const struct rp_message *message,
                          const char nonce[RP_NONCE_HEX], listen_answered *answered)
 {
@@ -75,7 +75,7 @@ static void send_message(struct conform_listener *listener, const struct rp_mess
 
 /* ---- Signed messages ----------------------------------------------------------------------------- */
 
-/* Proof of the join family. */
+/* The authentication fields of joins and heartbeats. */
 struct proof {
     char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
     int64_t timestamp;
@@ -105,7 +105,7 @@ void listen_join(struct conform_listener *listener, listen_answered *answered)
     struct rp_join_request *request = &message.as.join_request;
     struct proof proof = {.timestamp = listen_wall_s(listener)};
     request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
-    request->role = rp_view_text("compactor"); /* may register files */
+    request->role = rp_view_text("compactor"); /* this role may register files */
     request->cluster_name = listener->spec.cluster;
     request->raft_addr = request->api_addr = request->coord_addr = listener->spec.own_address;
     request->version = rp_view_text("replisim");

@@ -5,7 +5,7 @@
 
 #define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
 
-/* Does the node have the right file? It is asked for it, as any peer may ask. */
+/* A fetch from the node, which shows whether it has the right file. */
 struct check {
     struct listen_probe *probe;
     struct rp_fetch_client *client;
@@ -14,7 +14,7 @@ struct check {
     bool is_over;
 };
 
-/* Nothing is kept of the body: the client hashes it. */
+/* The body is not stored; the fetch client only hashes it. */
 static void act(struct listen_link *link, const struct rp_fetch_action *action)
 {
     struct check *check = link->state;
@@ -69,7 +69,7 @@ static void on_received(struct listen_link *link, struct rp_chunk chunk)
     }
 }
 
-/* The node closed, or took too long. */
+/* Handles a connection that the node closed, or a timeout. */
 static void on_given_up(struct listen_link *link)
 {
     step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});

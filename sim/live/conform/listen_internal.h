@@ -1,10 +1,10 @@
-/* What the files of the listener share; nobody else includes it.
+/* Declarations shared by the files of the listener.
  *
  *   listen.c        the run: which files are offered when, and the end
  *   listen_items.c  the catalogue
  *   listen_probe.c  one item: from its registration to its verdict
- *   listen_serve.c  what the node hears: answers to heartbeats and fetches
- *   listen_ask.c    what the node is asked
+ *   listen_serve.c  answers to the node's heartbeats and fetches
+ *   listen_ask.c    requests to the node
  *   listen_check.c  whether the node has a file
  *   listen_link.c   connections */
 #ifndef REPLISIM_SIM_LIVE_CONFORM_LISTEN_INTERNAL_H
@@ -20,19 +20,19 @@
 
 #define LISTEN_NONCE_MAX 256
 #define LISTEN_FILE_SIZE 20000
-/* For so long the node may do nothing about a file that it lacks. */
+/* The node may leave a missing file alone for this long. */
 #define LISTEN_PATIENCE_NS (15 * RP_NS_PER_S)
 
 /* ---- The catalogue ------------------------------------------------------------------------------ */
 
 enum listen_answer {
     LISTEN_RIGHT,
-    /* Right, in an unusual form. */
+    /* Valid answers in an unusual form. */
     LISTEN_IN_PIECES,
     LISTEN_UNKNOWN_KEY,
     LISTEN_KEY_CASE,
     LISTEN_MORE_BYTES,
-    /* Wrong; the node hangs up, or hears the end of the connection. */
+    /* Invalid answers, after which either side may close the connection. */
     LISTEN_OTHER_BODY,
     LISTEN_HALF,
     LISTEN_HALF_RESET,
@@ -40,7 +40,7 @@ enum listen_answer {
     LISTEN_NOT_IN_MANIFEST,
     LISTEN_REFUSED,
     LISTEN_BAD_OFFSET,
-    /* Wrong; the node must hang up by itself. */
+    /* Invalid answers, after which the node must close the connection itself. */
     LISTEN_OTHER_SIZE,
     LISTEN_NEGATIVE_SIZE,
     LISTEN_OTHER_HASH,
@@ -56,10 +56,10 @@ enum listen_answer {
 
 struct listen_item {
     struct conform_item item;
-    /* To the first requests, LISTEN_RIGHT ends them. Then right ones follow. */
+    /* The answers to the first requests. From the first LISTEN_RIGHT on, all answers are valid. */
     enum listen_answer answers[4];
-    bool needs_resume; /* the second request goes on where the first answer broke off */
-    /* NULL: the item has a file. Else it is judged when the quick ones are over; gives what was wrong, or NULL. */
+    bool needs_resume; /* the second request must resume where the first answer ended */
+    /* NULL for an item with a file. Otherwise it runs after the quick items and returns what was wrong, or NULL. */
     const char *(*judge)(const struct conform_listener *listener);
 };
 
@@ -71,13 +71,14 @@ struct listen_link;
 
 /* Each function may close the link. */
 struct listen_link_type {
-    void (*connected)(struct listen_link *link); /* of a dialled one */
+    void (*connected)(struct listen_link *link); /* only for links that the listener dials */
     void (*received)(struct listen_link *link, struct rp_chunk chunk);
     void (*timed)(struct listen_link *link);
-    void (*ended)(struct listen_link *link);   /* by the node, or the dial failed; must close it */
+    /* The node closed it or the dial failed; must close it. */
+    void (*ended)(struct listen_link *link);
     void (*destroy)(struct listen_link *link); /* frees `state` */
 };
-extern const struct listen_link_type LISTEN_SERVER; /* of links that the node dialled */
+extern const struct listen_link_type LISTEN_SERVER; /* for links that the node dials */
 
 struct listen_link {
     struct conform_listener *listener;
@@ -93,17 +94,17 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
                                      const struct listen_link_type *type, void *state);
 bool listen_link_send(struct listen_link *link, struct rp_view bytes);
 void listen_link_arm(struct listen_link *link, rp_time_ns span_ns);
-void listen_link_close(struct listen_link *link); /* orderly; frees it */
-void listen_link_abort(struct listen_link *link); /* reset; frees it */
-/* The first frame, once it is whole and a message. True: it is; the message lives until the next one of the listener.
- * A link whose bytes are no message is closed. */
+void listen_link_close(struct listen_link *link); /* closes gracefully and frees the link */
+void listen_link_abort(struct listen_link *link); /* resets and frees the link */
+/* Returns true once the link's first frame is a complete message, which is valid until the listener reads the next
+ * one. Closes the link if the bytes are not a message. */
 bool listen_link_read(struct listen_link *link, struct rp_chunk chunk,
                       struct rp_message *message_out);
 void listen_links_init(struct conform_listener *listener);
 
 /* ---- Asking the node ---------------------------------------------------------------------------- */
 
-/* Ends a request; NULL: no answer. */
+/* Receives the answer to a request, or NULL if there was none. */
 typedef void listen_answered(struct conform_listener *listener, const struct rp_message *answer);
 
 void listen_join(struct conform_listener *listener, listen_answered *answered);
@@ -123,29 +124,29 @@ struct listen_probe {
     rp_time_ns began_ns;
     struct rp_timer timer;
     size_t asked_count;
-    size_t half_bytes;   /* of the body, sent by an answer that broke off */
-    bool is_answered;    /* rightly: the node should have the file soon */
-    bool is_doubted;     /* a wrong one came last */
-    bool is_checking;    /* the node is being asked for it */
-    rp_time_ns until_ns; /* it is asked again until then */
-    const char *fault;   /* the first thing that was wrong; NULL: nothing */
-    bool is_other;       /* some releases are known for it */
+    size_t half_bytes;   /* body bytes sent by an interrupted answer */
+    bool is_answered;    /* it got a valid answer and should soon have the file */
+    bool is_doubted;     /* the last answer was invalid */
+    bool is_checking;    /* the listener is fetching the file from the node */
+    rp_time_ns until_ns; /* that fetch is retried until then */
+    const char *fault;   /* the first problem, or NULL */
+    bool is_other;       /* the problem is a known weakness of some releases */
     const char *skipped; /* why the item shows nothing about this node */
 };
 
-/* Byte `at` of its file. */
+/* Returns the byte at offset `at` of the probe's file. */
 uint8_t listen_probe_byte(const struct listen_probe *probe, size_t at);
 void listen_probe_init(struct conform_listener *listener, size_t index);
-void listen_probe_offer(struct listen_probe *probe); /* its file is being registered */
-/* The node asks for the file: what it hears. */
+void listen_probe_offer(struct listen_probe *probe); /* called while its file is registered */
+/* Returns the answer to the node's request for the file. */
 enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_offset);
-/* For so long nothing needs to happen. */
+/* Allows the node to stay idle for this long. */
 void listen_probe_wait(struct listen_probe *probe, rp_time_ns span_ns);
-/* A right answer is out. */
+/* Records that a valid answer was sent. */
 void listen_probe_answered(struct listen_probe *probe);
-/* A wrong one is. If the node does not ask again soon, it may have taken that. */
-void listen_probe_misled(struct listen_probe *probe);
-void listen_probe_blame(struct listen_probe *probe, const char *fault, bool is_other);
+/* Records that an invalid answer was sent. If the node does not ask again soon, it may have accepted it. */
+void listen_probe_answered_wrongly(struct listen_probe *probe);
+void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_other);
 
 /* ---- listen_check.c ---- */
 
@@ -156,7 +157,7 @@ void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
 
 /* ---- The run ------------------------------------------------------------------------------------ */
 
-/* What all fetches of the node had in common. */
+/* Findings about all fetch requests of the node. */
 struct listen_requests {
     size_t count;
     bool has_wrong_mac, has_stale_time, has_wrong_nonce, has_no_binding, has_wrong_binding;
@@ -172,23 +173,23 @@ struct conform_listener {
     struct rp_arena arena;  /* one message at a time */
     struct rp_buffer frame; /* one outgoing frame at a time */
     struct rp_timer heartbeat_timer;
-    char peer_id[256]; /* of the node, as it told at the join */
+    char peer_id[256]; /* the node's id, from its answer to the join */
     size_t peer_id_bytes;
-    char run[9]; /* tells the files of one run from those of another */
+    char run[9]; /* distinguishes this run's files from others */
     struct listen_probe probes[CONFORM_LISTEN_MAX];
     struct conform_result results[CONFORM_LISTEN_MAX];
     struct listen_requests requests;
-    bool is_patient;      /* the items that wait for time limits are offered */
+    bool is_patient;      /* the items that wait for timeouts have started */
     size_t pending_count; /* joins and registrations that await their answer */
     bool is_cleaning_up;
     bool is_over;
-    int error;        /* of the end; see `done` */
-    char leader[128]; /* printable; "": the node leads, or knows no leader */
+    int error;        /* the result for `done` */
+    char leader[128]; /* printable; "" if the node leads or knows no leader */
 };
 
 void listen_judged(struct conform_listener *listener, size_t index, enum conform_verdict verdict,
                    const char *note);
-void listen_end(struct conform_listener *listener, int error); /* the run is over */
+void listen_end(struct conform_listener *listener, int error); /* ends the run */
 void listen_nonce(struct conform_listener *listener, char nonce_out[RP_NONCE_HEX]);
 static inline rp_time_ns listen_now(const struct conform_listener *listener)
 {

@@ -38,13 +38,13 @@ static bool waits_for_bodies(const struct rp_traits *traits)
     return traits->body_deadline == RP_BODY_UNBOUND;
 }
 
-/* behaviour.md 7.3: a whole part file will do, whatever it holds. */
+/* behaviour.md 7.3: a part file of the full size is accepted, whatever it contains. */
 static bool trusts_parts(const struct rp_traits *traits)
 {
     return traits->presence == RP_PRESENT_SAME_SIZE;
 }
 
-/* behaviour.md 7.5: what lies under the final name is deleted, and the part file stays. */
+/* behaviour.md 7.5: the file under the final name is deleted, but the part file stays. */
 static bool keeps_parts(const struct rp_traits *traits)
 {
     return traits->resume != RP_RESUME_NEVER &&

@@ -55,7 +55,7 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
     const struct rp_net_port *net = &listener->spec.net;
     struct listen_link *link = make(listener, type, state);
     if (net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
-        link->conn = 0; /* no connection has it; the link ends when its time is over */
+        link->conn = 0; /* matches no connection; the link will time out */
     }
     return link;
 }
@@ -72,7 +72,7 @@ bool listen_link_send(struct listen_link *link, struct rp_view bytes)
     memcpy(copy, bytes.bytes, bytes.length_bytes);
     size_t taken = net->send(net->state, link->conn, rp_chunk_of(block));
     rp_block_release(block);
-    return taken == bytes.length_bytes; /* all that is ever sent fits into its buffer */
+    return taken == bytes.length_bytes; /* every message fits into the send buffer */
 }
 
 void listen_link_arm(struct listen_link *link, rp_time_ns span_ns)

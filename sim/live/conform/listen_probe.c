@@ -40,7 +40,7 @@ static void judge(struct listen_probe *probe)
     }
 }
 
-void listen_probe_blame(struct listen_probe *probe, const char *fault, bool is_other)
+void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_other)
 {
     if (probe->fault == NULL) {
         probe->fault = fault;
@@ -69,30 +69,30 @@ void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
         probe->is_other = false;
         judge(probe);
     } else if (!probe->is_answered && probe->fault == NULL) {
-        listen_probe_wait(probe, LISTEN_PATIENCE_NS); /* it will ask again */
+        listen_probe_wait(probe, LISTEN_PATIENCE_NS); /* the node will ask again */
     } else if (!probe->is_answered || listen_now(probe->listener) >= probe->until_ns) {
-        listen_probe_blame(
-            probe, "the node does not serve the file, though it was answered rightly", false);
+        listen_probe_fail(probe, "the node does not serve the file, though it was answered rightly",
+                          false);
         judge(probe);
     } else {
-        listen_probe_wait(probe, CHECK_PAUSE_NS); /* it may be about to publish it */
+        listen_probe_wait(probe, CHECK_PAUSE_NS); /* the node may be about to publish the file */
     }
 }
 
 /* ---- The story ----------------------------------------------------------------------------------- */
 
-/* The node did nothing for too long, or it is time to look whether it has the file. */
+/* Fires when the node has been idle for too long, or when it is time to check whether it has the file. */
 static void on_timer(void *context)
 {
     struct listen_probe *probe = context;
     bool is_doubted = probe->is_doubted;
     probe->is_doubted = false;
     if (!probe->is_answered && !is_doubted) {
-        listen_probe_blame(probe,
-                           probe->asked_count == 0
-                               ? "the node did not ask for the file within 15 s"
-                               : "the node did not ask for the file again within 15 s",
-                           true);
+        listen_probe_fail(probe,
+                          probe->asked_count == 0
+                              ? "the node did not ask for the file within 15 s"
+                              : "the node did not ask for the file again within 15 s",
+                          true);
     }
     if (!probe->is_checking) {
         check(probe);
@@ -127,13 +127,13 @@ void listen_probe_offer(struct listen_probe *probe)
     listen_probe_wait(probe, LISTEN_PATIENCE_NS);
 }
 
-/* The second request of an item about resuming. */
+/* Checks the offset of the second request in an item about resuming. */
 static void judge_offset(struct listen_probe *probe, int64_t byte_offset)
 {
     if (byte_offset == 0) {
         probe->skipped = "the node asks for the whole file again, as it may";
     } else if (byte_offset < 0 || (uint64_t)byte_offset > probe->half_bytes) {
-        listen_probe_blame(probe, "the node asks for more than the rest of the file", false);
+        listen_probe_fail(probe, "the node asks for more than the rest of the file", false);
     }
 }
 
@@ -145,12 +145,12 @@ enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_o
         number += 1;
     }
     if (probe->is_answered) {
-        listen_probe_blame(probe, "the node asked again after a right answer", false);
+        listen_probe_fail(probe, "the node asked again after a right answer", false);
     }
     if (probe->item->needs_resume && probe->asked_count == 1) {
         judge_offset(probe, byte_offset);
     } else if (byte_offset != 0 && number > 0 && answers[number - 1] == LISTEN_BAD_OFFSET) {
-        listen_probe_blame(probe, "the node asks for the refused offset again", true);
+        listen_probe_fail(probe, "the node asks for the refused offset again", true);
     }
     probe->asked_count += 1;
     probe->is_doubted = false;
@@ -165,7 +165,7 @@ void listen_probe_answered(struct listen_probe *probe)
     listen_probe_wait(probe, CHECK_PAUSE_NS);
 }
 
-void listen_probe_misled(struct listen_probe *probe)
+void listen_probe_answered_wrongly(struct listen_probe *probe)
 {
     probe->is_doubted = true;
     listen_probe_wait(probe, DOUBT_NS);

@@ -3,13 +3,13 @@
 #include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
-/* What the node hears when it dials us.
+/* Answers the requests of the node under test.
  *
- * An answer is a text, how it is sent, and how the connection ends: we close it, we reset it, or the node must hang up
- * within a time limit. */
+ * An answer consists of its bytes, their timing, and how the connection ends: the listener closes or resets it, or
+ * the node must close it within a time limit. */
 
-#define HANG_UP_NS (5 * RP_NS_PER_S) /* for a node that has read what it must refuse */
-#define SLACK_NS   (5 * RP_NS_PER_S) /* beyond time limits of wire.md 6 */
+#define HANG_UP_NS (5 * RP_NS_PER_S) /* time for a node to close after a bad answer */
+#define SLACK_NS   (5 * RP_NS_PER_S) /* added to the timeouts of wire.md 6 */
 #define RESET_NS   (100 * RP_NS_PER_MS)
 /* wire.md 6: the default of `replication_fetch_timeout_ms`. */
 #define FETCH_LIMIT_NS (60 * RP_NS_PER_S)
@@ -17,11 +17,11 @@
 enum ending { END_CLOSE, END_RESET, END_HANG_UP };
 
 struct serving {
-    struct listen_probe *probe; /* NULL: a file of nobody */
+    struct listen_probe *probe; /* NULL if no item has this file */
     struct rp_buffer text;
     size_t sent_bytes;
-    size_t first_bytes;  /* at once; the rest comes in pieces */
-    size_t piece_bytes;  /* 0: each is as long as all before it */
+    size_t first_bytes;  /* sent at once; the rest follows in pieces */
+    size_t piece_bytes;  /* 0 doubles the amount sent each time */
     rp_time_ns pause_ns; /* between pieces */
     rp_time_ns until_ns; /* by then the node must have hung up */
     enum ending ending;
@@ -51,7 +51,7 @@ static void append_ack(struct conform_listener *listener, struct rp_buffer *text
     sim_must_succeed(rp_message_encode(listener->traits, &message, text));
 }
 
-/* Bytes `from` to `to` of the file; those of another file where they are to be wrong. */
+/* Appends bytes `from` to `to` of the file, with flipped bits if `is_wrong`. */
 static void append_body(struct serving *serving, size_t from, size_t to, bool is_wrong)
 {
     uint8_t *bytes;
@@ -69,7 +69,7 @@ static void write_length(struct rp_buffer *frame)
     }
 }
 
-/* Into the JSON of an ack that has no body yet, behind its first brace. */
+/* Inserts text after the opening brace of an ack that has no body yet. */
 static void insert_key(struct rp_buffer *frame, const char *text)
 {
     size_t place = 6, moved_bytes = frame->length_bytes - place, length = strlen(text);
@@ -80,7 +80,7 @@ static void insert_key(struct rp_buffer *frame, const char *text)
     write_length(frame);
 }
 
-/* "status" becomes "STATUS". */
+/* Changes the key "status" to "STATUS". */
 static void change_case(struct rp_buffer *frame)
 {
     static const char KEY[] = "{\"status\"";
@@ -97,7 +97,7 @@ static void write_refusal(struct conform_listener *listener, struct serving *ser
     append_ack(listener, &serving->text, &ack);
 }
 
-/* An ack that says so much, and its body from there to `end`. */
+/* Writes an ack and the body from `offset`, with the flaw that `answer` selects. */
 static void write_file(struct conform_listener *listener, struct serving *serving,
                        enum listen_answer answer, size_t offset)
 {
@@ -133,7 +133,7 @@ static void write_file(struct conform_listener *listener, struct serving *servin
     }
 }
 
-/* What is no ack at all. */
+/* Writes an answer that is not a valid ack. */
 static void write_nonsense(struct conform_listener *listener, struct serving *serving,
                            enum listen_answer answer)
 {
@@ -173,7 +173,7 @@ static void write_text(struct conform_listener *listener, struct serving *servin
     }
 }
 
-/* How the text is sent, and how long the node may take. */
+/* Plans how the answer is sent, and how long the node may take. */
 static void plan(const struct conform_listener *listener, struct serving *serving,
                  enum listen_answer answer)
 {
@@ -210,8 +210,8 @@ static void write_answer(struct conform_listener *listener, struct serving *serv
 
 /* ---- Sending ------------------------------------------------------------------------------------- */
 
-/* All is out, or the node may hang up. Closes the link in the end. */
-static void go_on(struct listen_link *link)
+/* Sends the next piece, or waits for the node to close. Closes the link at the end. */
+static void send_next(struct listen_link *link)
 {
     struct serving *serving = link->state;
     struct listen_probe *probe = serving->probe;
@@ -219,7 +219,7 @@ static void go_on(struct listen_link *link)
     rp_time_ns now_ns = listen_now(link->listener);
     if (serving->ending == END_RESET && left == 0) {
         listen_link_abort(link);
-        listen_probe_misled(probe);
+        listen_probe_answered_wrongly(probe);
         return;
     }
     if (left > 0) {
@@ -233,7 +233,7 @@ static void go_on(struct listen_link *link)
         left -= piece;
     }
     if (serving->ending == END_HANG_UP && now_ns >= serving->until_ns) {
-        listen_probe_blame(probe, "the node did not hang up in time", true);
+        listen_probe_fail(probe, "the node did not hang up in time", true);
         listen_probe_wait(probe, LISTEN_PATIENCE_NS);
         listen_link_close(link);
     } else if (left > 0) {
@@ -246,7 +246,7 @@ static void go_on(struct listen_link *link)
         bool is_right = serving->is_right;
         listen_link_close(link);
         if (probe != NULL) {
-            (is_right ? listen_probe_answered : listen_probe_misled)(probe);
+            (is_right ? listen_probe_answered : listen_probe_answered_wrongly)(probe);
         }
     }
 }
@@ -256,7 +256,7 @@ static void on_node_ended(struct listen_link *link)
     const struct serving *serving = link->state;
     if (serving != NULL && serving->probe != NULL) {
         if (serving->is_right) {
-            listen_probe_blame(serving->probe, "the node hung up during a right answer", false);
+            listen_probe_fail(serving->probe, "the node hung up during a right answer", false);
         }
         listen_probe_wait(serving->probe, LISTEN_PATIENCE_NS);
     }
@@ -349,7 +349,7 @@ static bool is_mismatch_report(const struct listen_probe *probe,
     return was_wrong && request->byte_offset == LISTEN_FILE_SIZE;
 }
 
-/* Another member of the cluster gets nothing: the node under test could take the file from it. */
+/* Serves a fetch. Other members get nothing, because the node under test could fetch the file from them. */
 static void serve(struct listen_link *link, const struct rp_fetch_file *request)
 {
     struct conform_listener *listener = link->listener;
@@ -373,7 +373,7 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
     if (serving->ending == END_HANG_UP) {
         listen_probe_wait(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
     }
-    go_on(link);
+    send_next(link);
 }
 
 static void answer_heartbeat(struct listen_link *link)
@@ -394,7 +394,7 @@ static void on_received(struct listen_link *link, struct rp_chunk chunk)
 {
     struct rp_message message;
     if (link->state != NULL || !listen_link_read(link, chunk, &message)) {
-        return; /* wire.md 1.3: one request a connection */
+        return; /* wire.md 1.3: one request per connection */
     }
     switch (message.type) {
     case RP_MSG_FETCH_FILE: serve(link, &message.as.fetch_file); break;
@@ -408,7 +408,7 @@ static void on_timed(struct listen_link *link)
     if (link->state == NULL) {
         listen_link_close(link); /* no request came */
     } else {
-        go_on(link);
+        send_next(link);
     }
 }
 

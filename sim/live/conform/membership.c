@@ -1,4 +1,4 @@
-/* Requests that keep the listener's membership from harming the peer's cluster. */
+/* Requests that keep the listener's membership from endangering the peer's cluster. */
 #include "protocol/wire/probe.h"
 #include "sim/live/conform/session.h"
 
@@ -32,7 +32,7 @@ int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_ou
         }
         session_ask(session);
         verdict = rp_probe_judge(step, session->heard == HEARD_MESSAGE ? &session->answer : NULL,
-                                 session->heard == HEARD_NOTHING);
+                                 session->heard == HEARD_CLOSE);
     }
     bool is_refusal = verdict == RP_PROBE_FOREIGN && session->answer.type == RP_MSG_JOIN_RESPONSE;
     if (verdict == RP_PROBE_REPLISIM || (is_refusal && is_signed(session))) {
@@ -69,5 +69,5 @@ bool conform_leave(struct conform_session *session)
     session_leave(session);
     session_ask(session);
     session_hang_up(session);
-    return session->heard == HEARD_NOTHING;
+    return session->heard == HEARD_CLOSE;
 }

@@ -1,10 +1,10 @@
-/* Whether the items can tell anything about the peer. A peer with a defect must get as far as the items, so only answers
- * that no single defect explains end the run here. */
+/* Checks whether the items can give meaningful results for this peer. A peer with a defect must still reach the
+ * items, so only answers that no single defect explains end the run here. */
 #include "protocol/base/error.h"
 #include "sim/live/conform/session.h"
 
-/* Signed in the way that needs no name of the peer, as a peer that answers no heartbeat does not tell it. */
-static enum conform_outlook fetch(struct conform_session *session, enum session_heard heartbeat)
+/* Fetches without a second MAC, which needs the peer's id; a peer that answers no heartbeat does not reveal it. */
+static enum conform_outlook fetch(struct conform_session *session, enum session_response heartbeat)
 {
     const char *path = session->spec->file.path;
     const struct session_fetch request = {
@@ -20,7 +20,7 @@ static enum conform_outlook fetch(struct conform_session *session, enum session_
     struct rp_view refusal = session_refusal(&session->answer.as.fetch_file_ack);
     bool is_absent = rp_view_equal(refusal, rp_view_text("manifest")) ||
                      rp_view_equal(refusal, rp_view_text("not_found"));
-    bool is_refused = heartbeat == HEARD_NOTHING;
+    bool is_refused = heartbeat == HEARD_CLOSE;
     return is_refused && rp_view_equal(refusal, rp_view_text("auth")) ? CONFORM_STRANGER
            : path != NULL && is_absent                                ? CONFORM_NO_FILE
                                                                       : CONFORM_GOOD;

@@ -122,7 +122,7 @@ static void add_foreign_binding(struct conform_session *session, struct rp_view 
     char text[RP_SHA256_HEX + 32];
     int length = snprintf(text, sizeof text, "\"bound_hmac\":\"%.*s\",", (int)mac.length_bytes,
                           (const char *)mac.bytes);
-    session_spoil(session, rp_view_make(text, (size_t)length), rp_view_make(NULL, 0));
+    session_insert_json(session, rp_view_make(text, (size_t)length), rp_view_make(NULL, 0));
 }
 
 void session_fetch(struct conform_session *session, const struct session_fetch *fetch)
@@ -242,7 +242,8 @@ void session_bytes(struct conform_session *session, struct rp_view bytes)
     append(session, bytes);
 }
 
-void session_spoil(struct conform_session *session, struct rp_view inside, struct rp_view behind)
+void session_insert_json(struct conform_session *session, struct rp_view inside,
+                         struct rp_view behind)
 {
     struct rp_view whole;
     if (session->error == 0) {
@@ -283,13 +284,13 @@ bool session_dial(struct conform_session *session)
     return session->connection >= 0;
 }
 
-static enum session_heard take(struct conform_session *session, const struct rp_frame *frame)
+static enum session_response take(struct conform_session *session, const struct rp_frame *frame)
 {
     session->answer_bytes = FRAME_HEAD_BYTES + frame->payload.length_bytes;
     return rp_message_decode(session->traits, frame->type, frame->payload, &session->arena,
                              &session->answer) == 0
                ? HEARD_MESSAGE
-               : HEARD_NONSENSE;
+               : HEARD_MALFORMED;
 }
 
 enum conform_received session_receive(struct conform_session *session, rp_time_ns until_ns)
@@ -316,9 +317,9 @@ void session_listen(struct conform_session *session)
     while (progress == RP_FRAME_NEED_MORE) {
         enum conform_received received = session_receive(session, until_ns);
         if (received != CONFORM_RECEIVED) {
-            session->heard = is_begun                     ? HEARD_NONSENSE
+            session->heard = is_begun                     ? HEARD_MALFORMED
                              : received == CONFORM_SILENT ? HEARD_SILENCE
-                                                          : HEARD_NOTHING;
+                                                          : HEARD_CLOSE;
             return;
         }
         is_begun = true;
@@ -326,14 +327,14 @@ void session_listen(struct conform_session *session)
             rp_frame_reader_take(&session->reader, &session->rest, &frame, &is_out_of_memory);
     }
     session->error = is_out_of_memory ? RP_ERR_NOMEM : session->error;
-    session->heard = progress == RP_FRAME_READY ? take(session, &frame) : HEARD_NONSENSE;
+    session->heard = progress == RP_FRAME_READY ? take(session, &frame) : HEARD_MALFORMED;
 }
 
 void session_ask(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     if (session_dial(session)) {
-        /* A peer that closes early may have answered before. */
+        /* A peer that closes early may already have answered. */
         (void)port->send(port->state, session->connection, rp_buffer_view(&session->frame));
         session_listen(session);
     }
@@ -341,7 +342,7 @@ void session_ask(struct conform_session *session)
 
 /* ---- Words ------------------------------------------------------------------------------------- */
 
-/* wire.md 7: without a code, two texts are as good as one. */
+/* wire.md 7: if the code is missing, two known error texts stand for their codes. */
 struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
 {
     if (ack->code.length_bytes > 0) {
@@ -354,7 +355,7 @@ struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
                : rp_view_make(NULL, 0);
 }
 
-/* The peer's own words, as far as a terminal and a report can show them. */
+/* Copies the peer's text, limited to what a terminal and a report can show. */
 static void copy_printable(struct rp_view text, char copy_out[80])
 {
     size_t length = text.length_bytes < 79 ? text.length_bytes : 79;
@@ -388,9 +389,9 @@ static void describe_message(const struct rp_message *message, char text_out[CON
 void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES])
 {
     static const char *const TEXTS[] = {
-        [HEARD_NOTHING] = "the peer closed the connection without a word",
+        [HEARD_CLOSE] = "the peer closed the connection without a word",
         [HEARD_SILENCE] = "the peer neither answered nor closed the connection within 5 s",
-        [HEARD_NONSENSE] = "no whole message came from the peer",
+        [HEARD_MALFORMED] = "no whole message came from the peer",
         [HEARD_NO_PEER] = "the peer takes no connection",
     };
     if (session->heard == HEARD_MESSAGE) {

@@ -1,7 +1,7 @@
-/* Requests, right and wrong ones, and what came back. Private to this folder.
+/* Builds valid and invalid requests, and reads their answers. This header is private to its folder.
  *
- * A request is built in `frame`, may be spoilt there, and is sent on a connection of its own. An error (no memory; a
- * message that the release does not have) sticks in `error`, and nothing is sent any more until the next item. */
+ * A request is built in `frame`, may be corrupted there, and is sent on a connection of its own. An error, such as a
+ * message that the release lacks, stays in `error`, and nothing more is sent until the next item. */
 #ifndef REPLISIM_SIM_LIVE_CONFORM_SESSION_H
 #define REPLISIM_SIM_LIVE_CONFORM_SESSION_H
 
@@ -12,29 +12,29 @@
 #include "protocol/wire/message.h"
 #include "sim/live/conform/conform.h"
 
-enum session_heard {
+enum session_response {
     HEARD_MESSAGE,
-    HEARD_NOTHING, /* the peer closed the connection without a word */
+    HEARD_CLOSE,   /* the peer closed the connection without an answer */
     HEARD_SILENCE, /* the peer neither answered nor closed */
-    HEARD_NONSENSE,
+    HEARD_MALFORMED,
     HEARD_NO_PEER
 };
 
 struct conform_session {
     const struct conform_spec *spec;
     const struct rp_traits *traits;
-    struct rp_auth *auth;   /* owned: as the release signs */
+    struct rp_auth *auth;   /* owned: signs as the release does */
     struct rp_auth *binder; /* owned: second MACs (wire.md 8.7), for peers of all releases */
-    char peer_id[256];      /* as the peer calls itself; "" before the first item */
+    char peer_id[256];      /* the peer's own id; "" before the first item */
     int error;
-    const char *reason; /* what was wrong, where the answer alone does not say it; NULL: it does */
+    const char *reason; /* what was wrong; NULL if the answer shows it */
     struct rp_buffer frame;
 
     int connection;
-    enum session_heard heard;
+    enum session_response heard;
     struct rp_message answer; /* HEARD_MESSAGE: valid until the next request */
-    size_t answer_bytes;      /* of its frame */
-    struct rp_view rest;      /* what came behind the frame, in `piece` */
+    size_t answer_bytes;      /* the size of its frame */
+    struct rp_view rest;      /* bytes after the frame; points into `piece` */
     struct rp_arena arena;
     struct rp_frame_reader reader;
     char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX], bound_mac[RP_SHA256_HEX];
@@ -43,48 +43,49 @@ struct conform_session {
 
 /* ---- Requests into `frame` --------------------------------------------------------------------- */
 
-/* `age_s`: how old the timestamp is; `is_forged`: the MAC is wrong. */
+/* Builds a heartbeat whose timestamp is `age_s` old, with a wrong MAC if `is_forged`. */
 void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged);
 
-/* No peer has it. */
+/* A path that no peer has. */
 #define SESSION_ABSENT_PATH "replisim-conform/no/such/file.parquet"
 
 struct session_fetch {
     struct rp_view path;
     int64_t byte_offset, age_s;
     bool is_forged;
-    bool is_unbound;       /* without a second MAC, which strangers may leave out (wire.md 8.7) */
-    const char *addressee; /* NULL: the peer */
+    bool is_unbound;       /* omit the second MAC, as non-members may (wire.md 8.7) */
+    const char *addressee; /* NULL selects the peer */
 };
 void session_fetch(struct conform_session *session, const struct session_fetch *fetch);
 void session_leave(struct conform_session *session);
-/* With a wrong MAC; the cluster's name is `cluster`. Arc without a secret checks no MAC. */
+/* Builds a join for `cluster` with a wrong MAC. Note that Arc without a secret checks no MAC. */
 void session_forged_join(struct conform_session *session, struct rp_view cluster);
-/* In the name of the peer, which is a member: the wrong MAC alone is a reason to refuse it. */
+/* Builds a command in the peer's own name, so that only its wrong MAC is a reason to refuse it. */
 void session_forged_command(struct conform_session *session);
-/* Any bytes in a frame of that type. */
+/* Builds a frame of that type around any payload. */
 void session_raw(struct conform_session *session, uint8_t type, struct rp_view payload);
-/* These bytes, and no frame around them. */
+/* Builds a request of exactly these bytes, without a frame. */
 void session_bytes(struct conform_session *session, struct rp_view bytes);
-/* Into the JSON of `frame`: text behind the first brace, and behind the end. */
-void session_spoil(struct conform_session *session, struct rp_view inside, struct rp_view behind);
+/* Inserts `inside` after the opening brace of the JSON in `frame`, and appends `behind`. */
+void session_insert_json(struct conform_session *session, struct rp_view inside,
+                         struct rp_view behind);
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
-/* Dials anew, sends `frame`, and listens. */
+/* Opens a new connection, sends `frame`, and reads the answer. */
 void session_ask(struct conform_session *session);
-/* The same in steps. */
+/* These two functions are the first and last step of session_ask. */
 bool session_dial(struct conform_session *session);
 void session_listen(struct conform_session *session);
-/* The next bytes of the answer, into `rest`. SILENT: `until_ns` is over. */
+/* Receives the next bytes of the answer into `rest`. Returns SILENT once `until_ns` has passed. */
 enum conform_received session_receive(struct conform_session *session, rp_time_ns until_ns);
-/* For so long the suite waits for an answer, however it trickles. */
+/* The suite waits this long for a whole answer, however slowly it arrives. */
 #define SESSION_PATIENCE_NS (5 * RP_NS_PER_S)
 void session_hang_up(struct conform_session *session);
 
-/* Why the peer serves no file; "": it does, or does not say. */
+/* Returns why the peer refused a fetch, or "" if it served the file or gave no reason. */
 struct rp_view session_refusal(const struct rp_fetch_file_ack *ack);
-/* What came back, in words of printable ASCII. */
+/* Describes the answer in printable ASCII. */
 void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES]);
 
 #endif

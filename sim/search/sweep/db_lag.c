@@ -1,5 +1,5 @@
-/* Tables that hold one part of a result each, most of them about lag (docs/results.md). They came into
- * version 3 later than the others, so a file of it may lack them. */
+/* Tables that hold one part of a result each, most of them about lag (docs/results.md). Early databases of version 3
+ * may lack them. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,18 +9,18 @@
 
 struct column {
     const char *name, *type;
-    const char *key; /* in a row of the list; NULL: the number of the row, from 0 */
+    const char *key; /* the key in each row; NULL selects the row's index */
 };
 
 struct lag_table {
     const char *name;
-    const char *
-        key; /* of the result: a list of rows, or an object of rows by node; NULL: the result is the one row */
-    const char *unique;                 /* with the run, which comes first */
-    struct column columns[COLUMNS_MAX]; /* up to the first without a name */
+    const char
+        *key; /* the result's array of rows, or object of rows by node; NULL: the result itself */
+    const char *unique;                 /* the primary key's columns after `run` */
+    struct column columns[COLUMNS_MAX]; /* ends at the first column without a name */
 };
 
-/* A window is named in the rows that belong to it: one that the story begins twice is one part of it. */
+/* Each row names its window. A window that the scenario begins twice counts as one. */
 #define WINDOW                                                                                     \
     {                                                                                              \
         "stretch", "TEXT NOT NULL", "window"                                                       \
@@ -115,7 +115,7 @@ static const struct lag_table lag_tables[SWEEP_DB_LAG_TABLES] = {
       COUNT("warnings_first")}},
 };
 
-/* Each column behind a comma: its name, with the type where a table is made. */
+/* Appends a comma and the name of each column, and its type if `is_typed`. */
 static void append_columns(sqlite3_str *sql, const struct lag_table *table, bool is_typed)
 {
     for (int i = 0; i < COLUMNS_MAX && table->columns[i].name != NULL; i++) {
@@ -182,7 +182,7 @@ static sqlite3_stmt *prepare(struct sweep_db *db, int table)
 static void bind(sqlite3_stmt *statement, int at, const struct column *column, const json_t *value)
 {
     if (json_is_array(value)) {
-        /* Bounds of buckets are some per cent apart. */
+        /* Six digits suffice, because the bounds of buckets are several per cent apart. */
         char *text = json_dumps(value, JSON_COMPACT | JSON_REAL_PRECISION(6));
         sqlite3_bind_text(statement, at, text, -1, free);
     } else if (value == NULL && strstr(column->type, "NOT NULL") != NULL) {
@@ -192,7 +192,7 @@ static void bind(sqlite3_stmt *statement, int at, const struct column *column, c
     }
 }
 
-/* `node` is the key of a row that stands under it; else NULL. */
+/* Inserts one row. `node` is its key if the rows are an object by node, and otherwise NULL. */
 static int add_row(struct sweep_db *db, sqlite3_int64 run, int table, size_t number,
                    const char *node, const json_t *row)
 {

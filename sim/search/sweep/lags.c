@@ -11,16 +11,16 @@ static const char *const quantile_keys[2] = {"p50", "p99"};
 
 /* ---- One run ----------------------------------------------------------------------------------- */
 
-/* Copies that have a lag, if only an infinite one. */
+/* Returns the number of copies that have a lag, even an infinite one. */
 static uint64_t late_count_of(const json_t *lag)
 {
-    bool is_by_end = json_object_get(lag, "arrived") != NULL; /* else it is of an older database */
+    bool is_by_end = json_object_get(lag, "arrived") != NULL; /* older databases lack it */
     return is_by_end ? sim_json_get_count(lag, "arrived") + sim_json_get_count(lag, "after_story") +
                            sim_json_get_count(lag, "missing")
                      : sim_json_get_count(lag, "count");
 }
 
-/* Where there are copies, null is never. */
+/* If there are copies, null means that they never arrived. */
 static double seconds_of(const json_t *lag, const char *key)
 {
     const json_t *value = json_object_get(lag, key);
@@ -35,7 +35,7 @@ static int order_of_numbers(const void *left_pointer, const void *right_pointer)
     return (left > right) - (left < right);
 }
 
-/* The lower one of two in the middle. */
+/* Returns the median, or the lower of the two middle values. */
 static double median(double *values, size_t count)
 {
     qsort(values, count, sizeof *values, order_of_numbers);
