@@ -257,8 +257,8 @@ bool sim_pod_has(struct sim_pod *pod, struct rp_view path)
         return sim_content_is(content, file->version->key, file->version->length_bytes);
     }
     char hex[64];
-    return sim_content_sha256(content, hex) == 0 &&
-           sim_truth_version(truth, path, rp_view_make(hex, sizeof hex)) != NULL;
+    sim_content_sha256(content, hex);
+    return sim_truth_version(truth, path, rp_view_make(hex, sizeof hex)) != NULL;
 }
 
 bool sim_pod_holds_all(struct sim_pod *pod)
@@ -269,7 +269,11 @@ bool sim_pod_holds_all(struct sim_pod *pod)
 int sim_pod_sha256(struct sim_pod *pod, struct rp_view path, char hex_out[64])
 {
     const struct sim_content *content = sim_store_content(pod->store, path);
-    return content == NULL ? RP_ERR_NOT_FOUND : sim_content_sha256(content, hex_out);
+    if (content == NULL) {
+        return RP_ERR_NOT_FOUND;
+    }
+    sim_content_sha256(content, hex_out);
+    return 0;
 }
 
 size_t sim_pod_files(struct sim_pod *pod, struct rp_view cursor, struct rp_view *paths_out,

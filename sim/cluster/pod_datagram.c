@@ -1,7 +1,6 @@
 /* Consensus messages between pods, and what attackers do with them. */
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"

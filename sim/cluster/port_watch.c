@@ -1,6 +1,5 @@
 #include "sim/cluster/port_watch.h"
 
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/truth.h"

@@ -1,6 +1,5 @@
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world_internal.h"
 

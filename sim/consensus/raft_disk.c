@@ -1,6 +1,4 @@
 /* Simulates the writes and reads of a raft folder on a volume that may have faults. */
-#include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
 /* The delay before a failed write is retried. */

@@ -292,13 +292,11 @@ void raft_folder_damage_incoming(struct sim_raft_folder *folder, struct raft_buf
                             &folder->next_damage, &damaged) != 0) {
         return;
     }
-    void *bytes = raft_malloc(damaged->length_bytes == 0 ? 1 : damaged->length_bytes);
-    if (bytes != NULL) {
-        memcpy(bytes, damaged->bytes, damaged->length_bytes);
-        raft_free(snapshot->base);
-        *snapshot = (struct raft_buffer){bytes, damaged->length_bytes};
-        folder->is_next_damaged = false;
-    }
+    void *bytes = sim_must(raft_malloc(damaged->length_bytes == 0 ? 1 : damaged->length_bytes));
+    memcpy(bytes, damaged->bytes, damaged->length_bytes);
+    raft_free(snapshot->base);
+    *snapshot = (struct raft_buffer){bytes, damaged->length_bytes};
+    folder->is_next_damaged = false;
     rp_block_release(damaged);
 }
 

@@ -2,7 +2,6 @@
 
 #include <raft.h>
 
-#include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/engine/heap.h"
 

@@ -4,6 +4,7 @@
 #include "protocol/base/error.h"
 #include "protocol/manifest/manifest_state.h"
 #include "protocol/raft/stored_log.h"
+#include "sim/base/memory.h"
 
 /* The header size of the manifest's snapshot format (protocol/manifest/manifest_snapshot.c). */
 #define HEADER_BYTES   4u
@@ -14,37 +15,6 @@
 
 /* ---- Bytes ----------------------------------------------------------------------------------- */
 
-/* A block of `length_bytes` that begins with `front`. Errors: RP_ERR_NOMEM. */
-static int begin_with(const struct rp_alloc *alloc, struct rp_view front, size_t length_bytes,
-                      struct rp_block **block_out, uint8_t **bytes_out)
-{
-    int error = rp_block_new(alloc, length_bytes, block_out, bytes_out);
-    if (error == 0 && front.length_bytes > 0) {
-        memcpy(*bytes_out, front.bytes, front.length_bytes);
-    }
-    return error;
-}
-
-static int flip(const struct rp_alloc *alloc, struct rp_view sound, uint64_t drawn,
-                struct rp_block **damaged_out)
-{
-    uint8_t *bytes = NULL;
-    int error = begin_with(alloc, sound, sound.length_bytes, damaged_out, &bytes);
-    if (error == 0) {
-        bytes[drawn / 8 % sound.length_bytes] ^= (uint8_t)(1U << (drawn % 8));
-    }
-    return error;
-}
-
-static int cut(const struct rp_alloc *alloc, struct rp_view sound, uint64_t drawn,
-               struct rp_block **damaged_out)
-{
-    const size_t kept_bytes = (size_t)(drawn % sound.length_bytes);
-    uint8_t *bytes = NULL;
-    return begin_with(alloc, rp_view_make(sound.bytes, kept_bytes), kept_bytes, damaged_out,
-                      &bytes);
-}
-
 static void store_checksum(struct rp_view covered, uint8_t checksum_out[CHECKSUM_BYTES])
 {
     struct rp_mixer mixer;
@@ -54,23 +24,6 @@ static void store_checksum(struct rp_view covered, uint8_t checksum_out[CHECKSUM
     for (unsigned at = 0; at < CHECKSUM_BYTES; at += 1) {
         checksum_out[at] = (uint8_t)((at < 8 ? mixer.low : mixer.high) >> (8 * (at % 8)));
     }
-}
-
-/* Makes a snapshot whose checksum is valid but whose parsing fails halfway. `state` is the tail of `sound`. */
-static int leave_unfinished(const struct rp_alloc *alloc, struct rp_view sound,
-                            struct rp_view state, uint64_t drawn, struct rp_block **damaged_out)
-{
-    const size_t content_bytes = state.length_bytes - HEADER_BYTES - CHECKSUM_BYTES;
-    const struct rp_view kept =
-        rp_view_make(state.bytes, HEADER_BYTES + (size_t)(drawn % content_bytes));
-    const size_t front_bytes = sound.length_bytes - state.length_bytes + kept.length_bytes;
-    uint8_t *bytes = NULL;
-    int error = begin_with(alloc, rp_view_make(sound.bytes, front_bytes),
-                           front_bytes + CHECKSUM_BYTES, damaged_out, &bytes);
-    if (error == 0) {
-        store_checksum(kept, bytes + front_bytes);
-    }
-    return error;
 }
 
 /* ---- Entries --------------------------------------------------------------------------------- */
@@ -95,8 +48,8 @@ static const struct bad_entry {
     {FAULT_SNAPSHOT_BAD_FIELD, "db/cpu/short_hash.parquet", "5f70bf18", 1, SOME_TIME},
 };
 
-static int add_file(const struct rp_alloc *alloc, struct rp_state *state,
-                    const struct bad_entry *bad, uint64_t lsn)
+static void add_file(const struct rp_alloc *alloc, struct rp_state *state,
+                     const struct bad_entry *bad, uint64_t lsn)
 {
     const struct rp_file_record file = {.path = rp_view_text(bad->path),
                                         .sha256 = rp_view_text(bad->sha256),
@@ -104,76 +57,44 @@ static int add_file(const struct rp_alloc *alloc, struct rp_state *state,
                                         .created_at = {.unix_s = bad->created_unix_s}};
     const struct rp_file_entry *entry = NULL;
     const struct rp_file_entry *before = NULL;
-    int error = rp_file_entry_new(alloc, &file, lsn, &entry);
-    if (error == 0) {
-        error = rp_state_put_file(state, entry, &before);
-    }
+    sim_must_succeed(rp_file_entry_new(alloc, &file, lsn, &entry));
+    sim_must_succeed(rp_state_put_file(state, entry, &before));
     rp_file_entry_release(before);
     rp_file_entry_release(entry);
-    return error;
 }
 
-static int add_null_node(const struct rp_alloc *alloc, struct rp_state *state)
+static void add_null_node(const struct rp_alloc *alloc, struct rp_state *state)
 {
     static const struct rp_node_record NOBODY;
     const struct rp_node_record *record = NULL;
     const struct rp_node_record *before = NULL;
-    int error = rp_node_record_new(alloc, &NOBODY, &record);
-    if (error == 0) {
-        error = rp_state_put_node(state, record, &before);
-    }
+    sim_must_succeed(rp_node_record_new(alloc, &NOBODY, &record));
+    sim_must_succeed(rp_state_put_node(state, record, &before));
     rp_node_record_release(before);
     rp_node_record_release(record);
-    return error;
 }
 
-static int add_entries(const struct rp_alloc *alloc, struct rp_state *state,
-                       enum fault_snapshot_kind kind, uint64_t lsn)
-{
-    int error = kind == FAULT_SNAPSHOT_NULL_ENTRY ? add_null_node(alloc, state) : 0;
-    for (size_t row = 0; error == 0 && row < sizeof BAD_ENTRIES / sizeof BAD_ENTRIES[0]; row += 1) {
-        if (BAD_ENTRIES[row].kind == kind) {
-            error = add_file(alloc, state, &BAD_ENTRIES[row], lsn);
-        }
-    }
-    return error;
-}
-
-static int reencode(const struct rp_alloc *alloc, struct rp_view bytes,
-                    const struct sim_snapshot_damage *damage, struct rp_block **block_out)
+/* Encodes the state again with invalid entries added. Returns an error if it cannot be read. */
+static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view bytes,
+                               const struct sim_snapshot_damage *damage,
+                               struct rp_block **block_out)
 {
     struct rp_state *state = NULL;
-    uint64_t index = 0;
-    uint64_t refused_count = 0;
+    uint64_t index = 0, refused_count = 0;
     int error = rp_snapshot_read(alloc, damage->traits, bytes, 0, &state, &index, &refused_count);
     if (error != 0) {
         return error;
     }
-    error = add_entries(alloc, state, damage->kind, index);
-    if (error == 0) {
-        error = rp_snapshot_write(state, damage->traits, index, alloc, block_out);
+    if (damage->kind == FAULT_SNAPSHOT_NULL_ENTRY) {
+        add_null_node(alloc, state);
     }
+    for (size_t row = 0; row < sizeof BAD_ENTRIES / sizeof BAD_ENTRIES[0]; row += 1) {
+        if (BAD_ENTRIES[row].kind == damage->kind) {
+            add_file(alloc, state, &BAD_ENTRIES[row], index);
+        }
+    }
+    error = rp_snapshot_write(state, damage->traits, index, alloc, block_out);
     rp_state_release(state);
-    return error;
-}
-
-/* Adds invalid entries to a snapshot. `state` is the tail of `sound`. */
-static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view sound,
-                               struct rp_view state, const struct sim_snapshot_damage *damage,
-                               struct rp_block **damaged_out)
-{
-    const size_t front_bytes = sound.length_bytes - state.length_bytes;
-    struct rp_block *written = NULL;
-    uint8_t *bytes = NULL;
-    int error = reencode(alloc, state, damage, &written);
-    if (error == 0) {
-        error = begin_with(alloc, rp_view_make(sound.bytes, front_bytes),
-                           front_bytes + written->length_bytes, damaged_out, &bytes);
-    }
-    if (error == 0) {
-        memcpy(bytes + front_bytes, written->bytes, written->length_bytes);
-    }
-    rp_block_release(written);
     return error;
 }
 
@@ -186,11 +107,36 @@ int sim_snapshot_damage(const struct rp_alloc *alloc, struct rp_view sound,
         state.length_bytes <= HEADER_BYTES + CHECKSUM_BYTES) {
         return RP_ERR_SYNTAX;
     }
-    switch (damage->kind) {
-    case FAULT_SNAPSHOT_FLIP: return flip(alloc, sound, damage->drawn, damaged_out);
-    case FAULT_SNAPSHOT_TRUNCATE: return cut(alloc, sound, damage->drawn, damaged_out);
-    case FAULT_SNAPSHOT_UNFINISHED:
-        return leave_unfinished(alloc, sound, state, damage->drawn, damaged_out);
-    default: return add_invalid_entries(alloc, sound, state, damage, damaged_out);
+    /* The damaged snapshot is a prefix of the sound one, followed by `tail`. */
+    const size_t wrapper_bytes = sound.length_bytes - state.length_bytes;
+    size_t prefix_bytes = sound.length_bytes;
+    struct rp_view tail = {NULL, 0};
+    struct rp_block *new_state = NULL;
+    uint8_t checksum[CHECKSUM_BYTES], *bytes = NULL;
+    if (damage->kind == FAULT_SNAPSHOT_TRUNCATE) {
+        prefix_bytes = (size_t)(damage->drawn % sound.length_bytes);
+    } else if (damage->kind == FAULT_SNAPSHOT_UNFINISHED) {
+        /* The checksum is valid, so the reader fails halfway through the entries. */
+        const size_t content_bytes = state.length_bytes - HEADER_BYTES - CHECKSUM_BYTES;
+        state.length_bytes = HEADER_BYTES + (size_t)(damage->drawn % content_bytes);
+        store_checksum(state, checksum);
+        prefix_bytes = wrapper_bytes + state.length_bytes;
+        tail = rp_view_make(checksum, sizeof checksum);
+    } else if (damage->kind != FAULT_SNAPSHOT_FLIP) {
+        const int error = add_invalid_entries(alloc, state, damage, &new_state);
+        if (error != 0) {
+            return error;
+        }
+        prefix_bytes = wrapper_bytes;
+        tail = rp_view_make(new_state->bytes, new_state->length_bytes);
     }
+    sim_must_succeed(rp_block_new(alloc, prefix_bytes + tail.length_bytes, damaged_out, &bytes));
+    uint8_t *end = bytes;
+    (void)rp_view_place(&end, rp_view_make(sound.bytes, prefix_bytes));
+    (void)rp_view_place(&end, tail);
+    if (damage->kind == FAULT_SNAPSHOT_FLIP) {
+        bytes[damage->drawn / 8 % sound.length_bytes] ^= (uint8_t)(1U << (damage->drawn % 8));
+    }
+    rp_block_release(new_state);
+    return 0;
 }

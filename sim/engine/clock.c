@@ -1,7 +1,6 @@
 #include "sim/engine/clock.h"
 
 #include "fault/clock.h"
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 

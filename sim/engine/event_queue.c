@@ -15,7 +15,6 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 

@@ -10,7 +10,6 @@
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/engine/fault_record.h"

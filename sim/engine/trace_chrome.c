@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
 #include "sim/base/builder.h"

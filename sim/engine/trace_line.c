@@ -7,7 +7,6 @@
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"

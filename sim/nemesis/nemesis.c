@@ -1,8 +1,6 @@
 #include "sim/base/memory.h"
 #include "sim/nemesis/nemesis_internal.h"
 
-#include <stdlib.h>
-
 /* ---- What lasts ------------------------------------------------------------------------------- */
 
 static bool names(const struct sim_decision *decision, const struct sim_pod *pod)

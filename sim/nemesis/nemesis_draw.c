@@ -3,8 +3,6 @@
 #include "sim/base/memory.h"
 #include "sim/nemesis/nemesis_internal.h"
 
-#include <stdlib.h>
-
 static uint64_t below(struct sim_nemesis *nemesis, uint64_t bound)
 {
     return sim_rng_below(&nemesis->rng, bound);

@@ -1,7 +1,6 @@
 #include "sim/net/dns.h"
 
 #include "protocol/base/error.h"
-#include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/engine/rng.h"
 

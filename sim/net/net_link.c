@@ -1,5 +1,4 @@
 /* Links between sites: their latencies, their faults, and what cuts them. */
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"

@@ -6,7 +6,6 @@
 #include "fault/disk.h"
 #include "fault/hostile.h"
 #include "fault/snapshot.h"
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 
 /* ---- Variants ----------------------------------------------------------------------------------- */

@@ -3,7 +3,6 @@
 #define XXH_STATIC_LINKING_ONLY
 #include <xxhash.h>
 
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "protocol/replication/puller.h"

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "protocol/base/panic.h"
 #include "sim/base/printable.h"
 
 /* Line breaks become spaces, so that a long string in a scenario reads as one sentence. */

@@ -1,5 +1,4 @@
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "sim/base/memory.h"
 #include "sim/cluster/converge.h"

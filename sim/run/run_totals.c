@@ -1,4 +1,3 @@
-#include <stdlib.h>
 
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"

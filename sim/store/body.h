@@ -109,15 +109,14 @@ bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,
                             uint64_t from_bytes);
 
 /* The hash of all of it as 64 lower-case hex digits. The beginning of one body has that body's
- * (sim_body_sha256); anything else is hashed from its bytes. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int sim_content_sha256(const struct sim_content *content, char hex_out[64]);
+ * (sim_body_sha256); anything else is hashed from its bytes. */
+void sim_content_sha256(const struct sim_content *content, char hex_out[64]);
 
-/* Damage. Ranges lie within the content. Errors: RP_ERR_NOMEM, content unchanged. */
-RP_MUST_USE int sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t mask);
-RP_MUST_USE int sim_content_zero(struct sim_content *content, uint64_t offset_bytes,
-                                 uint64_t length_bytes);
+/* Damage. Ranges lie within the content. */
+void sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t mask);
+void sim_content_zero(struct sim_content *content, uint64_t offset_bytes, uint64_t length_bytes);
 /* Exchanges two ranges of one length that do not overlap, first < second. */
-RP_MUST_USE int sim_content_swap(struct sim_content *content, uint64_t first_bytes,
-                                 uint64_t second_bytes, uint64_t length_bytes);
+void sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t second_bytes,
+                      uint64_t length_bytes);
 
 #endif

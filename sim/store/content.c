@@ -1,3 +1,4 @@
+#include "sim/base/memory.h"
 #include "sim/store/body.h"
 
 #include "protocol/base/error.h"
@@ -371,39 +372,30 @@ static void overlay(struct sim_content *content, uint64_t offset_bytes,
     content->extent_count -= end - first - 1;
 }
 
-int sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t mask)
+void sim_content_flip(struct sim_content *content, uint64_t offset_bytes, uint8_t mask)
 {
     RP_ASSERT(offset_bytes < content->length_bytes);
     struct sim_extent extent = {0};
     uint8_t *bytes;
-    int error = reserve(content, 2);
-    if (error == 0) {
-        error = rp_block_new(alloc_of(content), 1, &extent.block, &bytes);
-    }
-    if (error != 0) {
-        return error;
-    }
+    sim_must_succeed(reserve(content, 2));
+    sim_must_succeed(rp_block_new(alloc_of(content), 1, &extent.block, &bytes));
     uint64_t within;
     uint32_t index = find(content, offset_bytes, &within);
     extent_fill(content, &extents_seen(content)[index], within, bytes, 1);
     bytes[0] ^= mask;
     extent.length_bytes = 1;
     overlay(content, offset_bytes, &extent);
-    return 0;
 }
 
-int sim_content_zero(struct sim_content *content, uint64_t offset_bytes, uint64_t length_bytes)
+void sim_content_zero(struct sim_content *content, uint64_t offset_bytes, uint64_t length_bytes)
 {
     RP_ASSERT(offset_bytes <= content->length_bytes &&
               length_bytes <= content->length_bytes - offset_bytes);
-    int error = length_bytes == 0 ? 0 : reserve(content, 2);
-    if (error == 0 && length_bytes > 0) {
-        struct sim_extent extent = {0};
-        extent.length_bytes = length_bytes;
-        extent.is_zero = true;
-        overlay(content, offset_bytes, &extent);
+    if (length_bytes > 0) {
+        sim_must_succeed(reserve(content, 2));
+        overlay(content, offset_bytes,
+                &(struct sim_extent){.length_bytes = length_bytes, .is_zero = true});
     }
-    return error;
 }
 
 static void reverse(struct sim_extent *extents, uint32_t first, uint32_t end)
@@ -418,15 +410,12 @@ static void reverse(struct sim_extent *extents, uint32_t first, uint32_t end)
 }
 
 /* A B C becomes C B A: the whole turned round, then each part turned back. */
-int sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t second_bytes,
-                     uint64_t length_bytes)
+void sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t second_bytes,
+                      uint64_t length_bytes)
 {
     RP_ASSERT(first_bytes + length_bytes <= second_bytes &&
               second_bytes + length_bytes <= content->length_bytes);
-    int error = reserve(content, 4);
-    if (error != 0) {
-        return error;
-    }
+    sim_must_succeed(reserve(content, 4));
     uint32_t a = cut(content, first_bytes);
     uint32_t b = cut(content, first_bytes + length_bytes);
     uint32_t c = cut(content, second_bytes);
@@ -436,41 +425,26 @@ int sim_content_swap(struct sim_content *content, uint64_t first_bytes, uint64_t
     reverse(extents, a, a + (end - c));
     reverse(extents, a + (end - c), end - (b - a));
     reverse(extents, end - (b - a), end);
-    return 0;
 }
 
 /* ---- Hash ------------------------------------------------------------------------------------- */
 
-static int hash_chunks(const struct sim_content *content, struct rp_hash *hash)
+void sim_content_sha256(const struct sim_content *content, char hex_out[64])
 {
+    struct sim_hasher hasher = {.bodies = content->bodies};
+    struct rp_hash *hash = NULL;
+    sim_must_succeed(sim_hasher_port(&hasher).open(&hasher, &hash));
+    rp_hash_begin(hash);
     for (uint64_t offset_bytes = 0;
          offset_bytes < content->length_bytes && !sim_bodies_are_abandoned(content->bodies);) {
         struct rp_chunk chunk;
-        int error = sim_content_read(content, offset_bytes, (size_t)SIM_BODY_PIECE_BYTES, &chunk);
-        if (error != 0) {
-            return error;
-        }
+        sim_must_succeed(
+            sim_content_read(content, offset_bytes, (size_t)SIM_BODY_PIECE_BYTES, &chunk));
         RP_ASSERT(chunk.length_bytes > 0);
         rp_hash_update(hash, chunk);
         offset_bytes += chunk.length_bytes;
         rp_block_release(chunk.block);
     }
-    return 0;
-}
-
-int sim_content_sha256(const struct sim_content *content, char hex_out[64])
-{
-    struct sim_hasher hasher = {.bodies = content->bodies};
-    struct rp_hash *hash = NULL;
-    int error = sim_hasher_port(&hasher).open(&hasher, &hash);
-    if (error != 0) {
-        return error;
-    }
-    rp_hash_begin(hash);
-    error = hash_chunks(content, hash);
-    if (error == 0) {
-        rp_hash_finish(hash, hex_out);
-    }
+    rp_hash_finish(hash, hex_out);
     rp_hash_close(hash);
-    return error;
 }

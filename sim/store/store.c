@@ -549,8 +549,8 @@ int sim_store_remove(struct sim_store *store, struct rp_view path)
 }
 
 /* Readers that have the object open see the damage too, as they would on a disk. */
-static int damage_content(struct sim_store *store, struct sim_content *content,
-                          enum sim_store_damage damage)
+static void damage_content(struct sim_store *store, struct sim_content *content,
+                           enum sim_store_damage damage)
 {
     uint64_t length_bytes = content->length_bytes;
     uint64_t place = sim_rng_below(&store->rng, length_bytes);
@@ -558,17 +558,21 @@ static int damage_content(struct sim_store *store, struct sim_content *content,
     uint64_t half = length_bytes / 2;
     switch (damage) {
     case SIM_STORE_FLIP:
-        return sim_content_flip(content, place, (uint8_t)(1u << (extent_bytes % 8)));
+        sim_content_flip(content, place, (uint8_t)(1u << (extent_bytes % 8)));
+        break;
     case SIM_STORE_TRUNCATE:
         store_unuse(store, length_bytes - place);
         sim_content_truncate(content, place);
-        return 0;
-    case SIM_STORE_ZERO: return sim_content_zero(content, place, extent_bytes);
+        break;
+    case SIM_STORE_ZERO: sim_content_zero(content, place, extent_bytes); break;
     case SIM_STORE_SWAP:
-        return half == 0 ? sim_content_flip(content, 0, 1)
-                         : sim_content_swap(content, 0, length_bytes - half, half);
+        if (half == 0) {
+            sim_content_flip(content, 0, 1);
+        } else {
+            sim_content_swap(content, 0, length_bytes - half, half);
+        }
+        break;
     }
-    return RP_ERR_INVALID;
 }
 
 int sim_store_damage(struct sim_store *store, struct rp_view path, enum sim_store_damage damage)
@@ -580,13 +584,13 @@ int sim_store_damage(struct sim_store *store, struct rp_view path, enum sim_stor
     if (store_table_get(&store->table, record)->content.length_bytes == 0) {
         return RP_ERR_INVALID;
     }
-    struct store_object *object = store_own(store, record);
-    int error = object == NULL ? RP_ERR_NOMEM : damage_content(store, &object->content, damage);
+    struct store_object *object = sim_must(store_own(store, record));
+    damage_content(store, &object->content, damage);
     const struct sim_store_watch *watch = &store->disks->spec.watch;
-    if (error == 0 && watch->damaged != NULL) {
+    if (watch->damaged != NULL) {
         watch->damaged(watch->context, store, path);
     }
-    return error;
+    return 0;
 }
 
 void sim_store_set_owner(struct sim_store *store, void *owner)

@@ -198,7 +198,7 @@ enum sim_store_damage {
     SIM_STORE_ZERO,     /* a drawn range reads as zeros */
     SIM_STORE_SWAP      /* two ranges change places */
 };
-/* Errors: RP_ERR_NOT_FOUND, RP_ERR_INVALID (an empty file cannot be damaged), RP_ERR_NOMEM. */
+/* Errors: RP_ERR_NOT_FOUND, RP_ERR_INVALID (an empty file cannot be damaged). */
 RP_MUST_USE int sim_store_damage(struct sim_store *store, struct rp_view path,
                                  enum sim_store_damage damage);
 

@@ -1,5 +1,4 @@
 /* Snapshots of a volume: its final objects at one moment. Bytes are shared, not copied. */
-#include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"

@@ -1,7 +1,6 @@
 /* The port: each call becomes one operation with one event, which does its work and completes it. */
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
-#include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"

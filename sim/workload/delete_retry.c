@@ -1,6 +1,5 @@
 #include "sim/workload/delete_retry.h"
 
-#include "protocol/base/error.h"
 #include "sim/cluster/truth.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"

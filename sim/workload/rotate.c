@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/result/reach.h"
 

@@ -1,7 +1,6 @@
 #include "sim/workload/workload.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "protocol/base/calendar.h"
 #include "protocol/base/list.h"

@@ -96,9 +96,10 @@ static bool is_overwritten(struct check_pod *pod, const struct sim_truth_file *f
                            const struct sim_content *content)
 {
     char sha256[RP_SHA256_HEX];
-    if (has_holder(pod, file) || sim_content_sha256(content, sha256) != 0) {
+    if (has_holder(pod, file)) {
         return false;
     }
+    sim_content_sha256(content, sha256);
     const struct sim_version *written =
         CHECK_VERSION(pod, file->path, rp_view_make(sha256, sizeof sha256));
     return written != NULL && may_have_written(pod, written->origin_pod);

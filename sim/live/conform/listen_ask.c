@@ -1,4 +1,3 @@
-#include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
 #include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"

@@ -1,6 +1,5 @@
 #include <stdio.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 

@@ -1,6 +1,5 @@
 /* Checks whether the items can give meaningful results for this peer. A peer with a defect must still reach the
  * items, so only answers that no single defect explains end the run here. */
-#include "protocol/base/error.h"
 #include "sim/live/conform/session.h"
 
 /* Fetches without a second MAC, which needs the peer's id; a peer that answers no heartbeat does not reveal it. */

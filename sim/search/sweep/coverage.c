@@ -1,6 +1,5 @@
 #include "sim/search/sweep/coverage.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 

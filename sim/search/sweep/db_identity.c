@@ -15,12 +15,6 @@ struct stored {
     uint32_t shard, shards;
 };
 
-static const char *column_text(sqlite3_stmt *statement, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(statement, column);
-    return text != NULL ? text : "";
-}
-
 /* The latest sweep of the file. SQLITE_DONE: there is none. */
 static int load(struct sweep_db *db, struct stored *stored_out)
 {
@@ -33,9 +27,9 @@ static int load(struct sweep_db *db, struct stored *stored_out)
     if (code == SQLITE_ROW) {
         sqlite3_stmt *row = stored_out->statement;
         db->sweep = sqlite3_column_int64(row, 0);
-        stored_out->program = column_text(row, 1);
-        stored_out->scenarios = column_text(row, 2);
-        stored_out->params = column_text(row, 3);
+        stored_out->program = sweep_db_text(row, 1);
+        stored_out->scenarios = sweep_db_text(row, 2);
+        stored_out->params = sweep_db_text(row, 3);
         stored_out->seed_first = sweep_db_seed(row, 4);
         stored_out->seed_last = sweep_db_seed(row, 5);
         stored_out->shard = (uint32_t)sqlite3_column_int64(row, 6);

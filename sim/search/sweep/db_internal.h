@@ -98,6 +98,7 @@ int sweep_db_bind_seed(sqlite3_stmt *statement, int at, uint64_t seed);
 /* A number, text or truth value of JSON; anything else is NULL. */
 void sweep_db_bind_value(sqlite3_stmt *statement, int at, const json_t *value);
 uint64_t sweep_db_seed(sqlite3_stmt *statement, int column);
+const char *sweep_db_text(sqlite3_stmt *statement, int column); /* "" for NULL */
 
 /* ---- db_identity.c ----------------------------------------------------------------------------- */
 

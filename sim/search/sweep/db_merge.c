@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -89,26 +88,20 @@ static int ask(struct merge *merge, const char *sql, sqlite3_int64 *number_out)
 
 /* ---- What has to agree ------------------------------------------------------------------------- */
 
-static const char *column_text(sqlite3_stmt *row, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(row, column);
-    return text != NULL ? text : "";
-}
-
 static int compare_sweeps(struct merge *merge, sqlite3_stmt *row)
 {
-    if (strcmp(column_text(row, 0), column_text(row, 1)) != 0) {
+    if (strcmp(sweep_db_text(row, 0), sweep_db_text(row, 1)) != 0) {
         return sweep_db_say(merge->source, SWEEP_ERR_OTHER, merge->note,
                             "was made by replisim %.90s, the others by %.90s; --force joins them "
                             "all the same",
-                            column_text(row, 1), column_text(row, 0));
+                            sweep_db_text(row, 1), sweep_db_text(row, 0));
     }
-    if (strcmp(column_text(row, 2), column_text(row, 3)) != 0) {
+    if (strcmp(sweep_db_text(row, 2), sweep_db_text(row, 3)) != 0) {
         return sweep_db_say(merge->source, SWEEP_ERR_OTHER, merge->note,
                             "has other parameters: %.150s; --force joins them all the same",
-                            column_text(row, 3));
+                            sweep_db_text(row, 3));
     }
-    char *changed = sweep_db_changed_scenario(column_text(row, 4), column_text(row, 5));
+    char *changed = sweep_db_changed_scenario(sweep_db_text(row, 4), sweep_db_text(row, 5));
     int status =
         changed == NULL
             ? SWEEP_OK
@@ -155,10 +148,10 @@ static int check_runs(struct merge *merge)
     if (code == SQLITE_ROW) {
         status = sweep_db_say(
             merge->source, SWEEP_ERR_OTHER, merge->note,
-            "%.150s with seed %s has two results: %s before, %s here%s", column_text(row, 0),
-            column_text(row, 1), column_text(row, 2), column_text(row, 3),
-            strcmp(column_text(row, 2), column_text(row, 3)) == 0 ? ", with other fingerprints"
-                                                                  : "");
+            "%.150s with seed %s has two results: %s before, %s here%s", sweep_db_text(row, 0),
+            sweep_db_text(row, 1), sweep_db_text(row, 2), sweep_db_text(row, 3),
+            strcmp(sweep_db_text(row, 2), sweep_db_text(row, 3)) == 0 ? ", with other fingerprints"
+                                                                      : "");
     } else if (code != SQLITE_DONE) {
         status = explain(merge, SWEEP_ERR_READ);
     }

@@ -30,26 +30,20 @@ static int list_runs(struct sweep_db *db, struct ids *ids, char note_out[SWEEP_N
     return status;
 }
 
-static const char *column_text(sqlite3_stmt *row, int column)
-{
-    const char *text = (const char *)sqlite3_column_text(row, column);
-    return text != NULL ? text : "";
-}
-
 /* The run of the row that `row` stands on; result and extra are the caller's. */
 static bool load_run(sqlite3_stmt *row, struct sweep_run *run_out)
 {
-    *run_out = (struct sweep_run){.path = column_text(row, 0),
-                                  .scenario = column_text(row, 1),
+    *run_out = (struct sweep_run){.path = sweep_db_text(row, 0),
+                                  .scenario = sweep_db_text(row, 1),
                                   .seed = sweep_db_seed(row, 2),
                                   .wall_s = sqlite3_column_double(row, 4),
-                                  .line = column_text(row, 5)};
+                                  .line = sweep_db_text(row, 5)};
     json_t *result = sweep_run_parse(run_out->line, (size_t)sqlite3_column_bytes(row, 5));
     run_out->result = result;
     if (sqlite3_column_type(row, 6) != SQLITE_NULL) {
-        run_out->extra = json_loads(column_text(row, 6), 0, NULL);
+        run_out->extra = json_loads(sweep_db_text(row, 6), 0, NULL);
     }
-    return json_is_object(result) && sweep_end_parse(column_text(row, 3), &run_out->end);
+    return json_is_object(result) && sweep_end_parse(sweep_db_text(row, 3), &run_out->end);
 }
 
 static void drop_run(struct sweep_run *run)

@@ -1,6 +1,5 @@
 #include "sim/search/sweep/loss.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

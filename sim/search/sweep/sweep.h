@@ -16,19 +16,15 @@
 /* A message for the user, in one line. */
 #define SWEEP_NOTE_BYTES 512
 
-/* X(name, value, text) */
-#define SWEEP_ERROR_TABLE(X)                                                                       \
-    X(SWEEP_OK, 0, "no error")                                                                     \
-    X(SWEEP_ERR_NOMEM, -1, "out of memory")                                                        \
-    X(SWEEP_ERR_READ, -2, "a database cannot be read, or is none of ours")                         \
-    X(SWEEP_ERR_WRITE, -3, "a result could not be written")                                        \
-    X(SWEEP_ERR_LOCKED, -4, "another process writes to the database")                              \
-    X(SWEEP_ERR_OTHER, -5, "the database belongs to another sweep")                                \
-    X(SWEEP_ERR_SYSTEM, -6, "the system refused")
-
-#define SWEEP_ERROR_ENUM(name, value, text) name = (value),
-enum sweep_error { SWEEP_ERROR_TABLE(SWEEP_ERROR_ENUM) };
-#undef SWEEP_ERROR_ENUM
+enum sweep_error {
+    SWEEP_OK = 0,
+    SWEEP_ERR_NOMEM = -1,  /* SQLite ran out of memory */
+    SWEEP_ERR_READ = -2,   /* a database cannot be read, or is not one of ours */
+    SWEEP_ERR_WRITE = -3,  /* a result could not be written */
+    SWEEP_ERR_LOCKED = -4, /* another process writes to the database */
+    SWEEP_ERR_OTHER = -5,  /* the database belongs to another sweep */
+    SWEEP_ERR_SYSTEM = -6  /* no worker could be started */
+};
 
 #define SWEEP_MUST_USE __attribute__((warn_unused_result))
 

@@ -140,11 +140,11 @@ TEST(damage_agrees_with_damaged_bytes)
     sim_content_init(&content, world.bodies);
     sim_content_set_body(&content, 5, sizeof expected);
     sim_body_fill(world.bodies, 5, 0, expected, sizeof expected);
-    ck_assert_int_eq(sim_content_flip(&content, 500, 4), 0);
+    sim_content_flip(&content, 500, 4);
     expected[500] ^= 4;
-    ck_assert_int_eq(sim_content_zero(&content, 490, 5), 0);
+    sim_content_zero(&content, 490, 5);
     memset(expected + 490, 0, 5);
-    ck_assert_int_eq(sim_content_swap(&content, 100, 450, 300), 0);
+    sim_content_swap(&content, 100, 450, 300);
     memcpy(part, expected + 100, 300);
     memcpy(expected + 100, expected + 450, 300);
     memcpy(expected + 450, part, 300);
@@ -154,7 +154,7 @@ TEST(damage_agrees_with_damaged_bytes)
     char of_bytes[64], of_content[64], of_body[64];
     sim_body_key key = sim_bodies_literal(world.bodies, rp_view_make(expected, sizeof expected));
     sim_body_sha256(world.bodies, key, sizeof expected, of_bytes);
-    ck_assert_int_eq(sim_content_sha256(&content, of_content), 0);
+    sim_content_sha256(&content, of_content);
     ck_assert_int_eq(memcmp(of_bytes, of_content, sizeof of_bytes), 0);
     sim_body_sha256(world.bodies, 5, sizeof expected, of_body);
     ck_assert_int_ne(memcmp(of_body, of_content, sizeof of_body), 0);
