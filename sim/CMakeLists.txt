@@ -12,7 +12,7 @@ replisim_library(replisim_import FOLDERS import DEPENDS replisim_sim replisim_lu
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
 replisim_library(replisim_shrink FOLDERS search/shrink search/explain
     DEPENDS replisim_script replisim_process replisim_lua replisim_reports)
-replisim_library(replisim_sweep FOLDERS search/sweep
+replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)
 replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep)

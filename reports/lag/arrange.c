@@ -1,4 +1,4 @@
-/* Groups and what is in them, in an order that does not depend on that of the files. */
+/* Sorts the groups and their contents, and checks that they hold what the query asks for. */
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -6,8 +6,8 @@
 
 #include "reports/lag/many_internal.h"
 
-/* "2" before "10", and both before words. */
-static int order_of_texts(const char *left, const char *right)
+/* Compares numbers within the strings by value: "2" comes before "10". */
+static int natural_order(const char *left, const char *right)
 {
     while (*left != '\0' && *right != '\0') {
         if (isdigit((unsigned char)*left) && isdigit((unsigned char)*right)) {
@@ -32,24 +32,24 @@ static int order_of_groups(const void *left_pointer, const void *right_pointer)
 {
     const struct many_group *left = left_pointer, *right = right_pointer;
     int order = strcmp(left->path, right->path);
-    order = order != 0 ? order : order_of_texts(left->params, right->params);
+    order = order != 0 ? order : natural_order(left->params, right->params);
     order = order != 0 ? order
-                       : strcmp(left->since != NULL ? left->since : "",
-                                right->since != NULL ? right->since : "");
+                       : strcmp(left->commit_time != NULL ? left->commit_time : "",
+                                right->commit_time != NULL ? right->commit_time : "");
     return order != 0 ? order
-                      : order_of_texts(left->value != NULL ? left->value : "",
-                                       right->value != NULL ? right->value : "");
+                      : natural_order(left->value != NULL ? left->value : "",
+                                      right->value != NULL ? right->value : "");
 }
 
 static int order_of_nodes(const void *left, const void *right)
 {
-    return order_of_texts(((const struct many_node *)left)->name,
-                          ((const struct many_node *)right)->name);
+    return natural_order(((const struct many_node *)left)->name,
+                         ((const struct many_node *)right)->name);
 }
 
-static int order_of_flows(const void *left_pointer, const void *right_pointer)
+static int order_of_transfers(const void *left_pointer, const void *right_pointer)
 {
-    const struct many_flow *left = left_pointer, *right = right_pointer;
+    const struct many_transfer *left = left_pointer, *right = right_pointer;
     bool is_left_rest = *left->server == '\0', is_right_rest = *right->server == '\0';
     if (is_left_rest != is_right_rest || left->bytes != right->bytes) {
         return is_left_rest != is_right_rest ? is_left_rest - is_right_rest
@@ -77,77 +77,77 @@ static void sort(void *list, size_t count, size_t item_bytes,
     }
 }
 
-/* Runs name their group by its old place until here. */
-static int move_runs(struct many_set *set)
+/* Updates each run to the new index of its group, and gives each group its range of runs. */
+static void assign_runs(struct many_set *set)
 {
-    size_t *places = calloc(set->group_count + 1, sizeof *places);
-    if (places == NULL) {
-        return MANY_ERR_NOMEM;
-    }
+    size_t *new_indices = sim_calloc(set->group_count + 1, sizeof *new_indices);
     for (size_t i = 0; i < set->group_count; i++) {
-        places[set->groups[i].place] = i;
+        new_indices[set->groups[i].unsorted_index] = i;
     }
     for (size_t i = 0; i < set->run_count; i++) {
-        set->runs[i].group = places[set->runs[i].group];
+        set->runs[i].group = new_indices[set->runs[i].group];
     }
-    free(places);
+    free(new_indices);
     sort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
     for (size_t i = set->run_count; i-- > 0;) {
         struct many_group *group = &set->groups[set->runs[i].group];
         group->first_run = i;
         group->run_count += 1;
     }
-    return MANY_OK;
 }
 
-/* Only now, since what is read is compared with what was read before. */
-static void tidy(struct many_group *group)
+/* Names stay raw while reading, because they are compared with the rows of the database. */
+static void make_names_printable(struct many_group *group)
 {
     for (size_t i = 0; i < group->node_count; i++) {
-        many_tidy(&group->nodes[i].name);
+        many_make_printable(&group->nodes[i].name);
     }
-    for (size_t i = 0; i < group->flow_count; i++) {
-        many_tidy(&group->flows[i].server);
-        many_tidy(&group->flows[i].puller);
+    for (size_t i = 0; i < group->transfer_count; i++) {
+        many_make_printable(&group->transfers[i].server);
+        many_make_printable(&group->transfers[i].puller);
     }
 }
 
-static int refuse_empty(const struct many_set *set, const struct many_query *query,
-                        char note_out[MANY_NOTE_BYTES])
+static int check_query(const struct many_set *set, const struct many_query *query,
+                       char note_out[REPORT_NOTE_BYTES])
 {
     bool has_value = query->by == NULL, has_window = query->window == NULL;
     int windows = (int)strlen(set->windows) - 2, params = (int)strlen(set->params) - 2;
     for (size_t i = 0; i < set->group_count; i++) {
         has_value = has_value || set->groups[i].value != NULL;
-        has_window = has_window || set->groups[i].slot_count > 0;
+        has_window = has_window || set->groups[i].bin_count > 0;
     }
-    if (!has_value) {
-        snprintf(note_out, MANY_NOTE_BYTES, "--by %.60s: no parameter of that name; there %s%.*s",
+    if (set->run_count == 0) {
+        snprintf(note_out, REPORT_NOTE_BYTES, "%.300s: no run has ended with a result yet",
+                 set->first_source_path);
+    } else if (!has_value) {
+        snprintf(note_out, REPORT_NOTE_BYTES, "--by %.60s: no parameter of that name; there %s%.*s",
                  query->by, params > 0 ? "are: " : "is none", params > 0 ? params : 0, set->params);
     } else if (!has_window && windows <= 0) {
-        snprintf(note_out, MANY_NOTE_BYTES,
+        snprintf(note_out, REPORT_NOTE_BYTES,
                  "--window %.60s: the scenarios name no windows (c:window)", query->window);
     } else if (!has_window) {
-        snprintf(note_out, MANY_NOTE_BYTES,
+        snprintf(note_out, REPORT_NOTE_BYTES,
                  "--window %.60s: nothing was committed in a window of that name; there are: %.*s",
                  query->window, windows, set->windows);
     } else {
-        return MANY_OK;
+        return REPORT_OK;
     }
-    return MANY_ERR_READ;
+    return REPORT_ERR_READ;
 }
 
 int many_arrange(struct many_set *set, const struct many_query *query,
-                 char note_out[MANY_NOTE_BYTES])
+                 char note_out[REPORT_NOTE_BYTES])
 {
-    int status = refuse_empty(set, query, note_out);
+    RP_ASSERT(set->source_count > 0);
     for (size_t i = 0; i < set->group_count; i++) {
         struct many_group *group = &set->groups[i];
-        group->place = i;
-        tidy(group);
+        group->unsorted_index = i;
+        make_names_printable(group);
         sort(group->nodes, group->node_count, sizeof *group->nodes, order_of_nodes);
-        sort(group->flows, group->flow_count, sizeof *group->flows, order_of_flows);
+        sort(group->transfers, group->transfer_count, sizeof *group->transfers, order_of_transfers);
     }
     sort(set->groups, set->group_count, sizeof *set->groups, order_of_groups);
-    return status == MANY_OK ? move_runs(set) : status;
+    assign_runs(set);
+    return check_query(set, query, note_out);
 }

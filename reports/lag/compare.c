@@ -4,32 +4,30 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/lag/partner.h"
+#include "reports/lag/many_internal.h"
 
-#define FACTOR_PLAIN 1.05
-/* Of less nobody wants to know by what factor it changed: the difference tells, and one as small is none. */
+#define DEFAULT_FACTOR 1.05
+/* Below these values a factor means little, so the difference is reported. A smaller difference counts as none. */
 static const double floors[] = {
     [SIM_UNIT_SECONDS] = 1e-3, [SIM_UNIT_BYTES] = 1024, [SIM_UNIT_COUNT] = 1};
-/* More would not be run: the change is about as large as the limit. */
+/* Nobody would run more seeds. A change that needs more is about as large as the limit. */
 #define SEEDS_MAX 10000
 
-#define NAME(id, name, amount) [id] = {name, amount},
-static const struct {
-    const char *name, *amount;
-} verdicts[MANY_VERDICT_COUNT] = {MANY_VERDICT_TABLE(NAME)};
-#undef NAME
-
-const char *many_verdict_name(enum many_verdict verdict, enum sim_measure what)
+const char *many_verdict_name(enum many_verdict verdict, enum sim_measure measure)
 {
-    return sim_measure_unit(what) == SIM_UNIT_SECONDS ? verdicts[verdict].name
-                                                      : verdicts[verdict].amount;
+    static const char *const names[MANY_VERDICT_COUNT][2] = {
+        [MANY_SLOWER] = {"slower", "more"},
+        [MANY_FASTER] = {"faster", "less"},
+        [MANY_SAME] = {"same", "same"},
+        [MANY_CANNOT_TELL] = {"cannot tell", "cannot tell"}};
+    return names[verdict][sim_measure_unit(measure) != SIM_UNIT_SECONDS];
 }
 
 /* ---- One change -------------------------------------------------------------------------------- */
 
 struct sides {
-    double *old, *new;   /* owned; values of runs, by place those of pairs */
-    double *differences; /* owned; of pairs, as the gate has it */
+    double *old, *new;   /* owned; a value for each run; equal indices form a pair */
+    double *differences; /* owned; one for each pair, on the scale of the gate */
     size_t old_count, new_count, pair_count;
 };
 
@@ -43,13 +41,7 @@ static void sides_clear(struct sides *sides)
 /* Factors become differences of logarithms. */
 static double scale(const struct many_gate *gate, double value)
 {
-    return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->what)])) : value;
-}
-
-/* Equal infinities have no difference. */
-static double subtract(double from, double what)
-{
-    return from == what ? 0 : from - what;
+    return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->measure)])) : value;
 }
 
 static size_t collect(const struct many_set *set, const struct many_group *group,
@@ -57,7 +49,7 @@ static size_t collect(const struct many_set *set, const struct many_group *group
 {
     size_t count = 0;
     for (size_t i = 0; i < group->run_count; i++) {
-        double value = set->runs[group->first_run + i].values[gate->what];
+        double value = set->runs[group->first_run + i].values[gate->measure];
         if (!isnan(value)) {
             values[count++] = value;
         }
@@ -74,8 +66,8 @@ static void collect_pairs(const struct many_set *old_set, const struct many_set 
     for (size_t i = change->old->first_run, j = change->new->first_run;
          i < old_end &&j < new_end;) {
         const struct many_run *old = &old_set->runs[i], *new = &new_set->runs[j];
-        double old_value = old->values[change->gate.what],
-               new_value = new->values[change->gate.what];
+        double old_value = old->values[change->gate.measure],
+               new_value = new->values[change->gate.measure];
         if (old->seed == new->seed && !isnan(old_value) && !isnan(new_value)) {
             sides->old[sides->pair_count] = old_value;
             sides->new[sides->pair_count] = new_value;
@@ -90,7 +82,8 @@ static void collect_pairs(const struct many_set *old_set, const struct many_set 
 static void subtract_pairs(const struct many_gate *gate, struct sides *sides)
 {
     for (size_t i = 0; i < sides->pair_count; i++) {
-        sides->differences[i] = subtract(scale(gate, sides->new[i]), scale(gate, sides->old[i]));
+        sides->differences[i] =
+            many_subtract(scale(gate, sides->new[i]), scale(gate, sides->old[i]));
     }
 }
 
@@ -101,23 +94,23 @@ static void scale_all(const struct many_gate *gate, double *values, size_t count
     }
 }
 
-/* No percentage of next to nothing. `before` is the median run's. */
+/* Replaces a percentage of a tiny value by an amount. `before` is the old median. */
 static void choose_gate(struct many_gate *gate, double before)
 {
-    double floor = floors[sim_measure_unit(gate->what)];
+    double floor = floors[sim_measure_unit(gate->measure)];
     if (gate->factor > 0 && before < floor) {
-        *gate = (struct many_gate){.what = gate->what, .amount = floor};
+        *gate = (struct many_gate){.measure = gate->measure, .amount = floor};
     }
 }
 
-/* A difference that is next to nothing is none, unless the limit is lower still. */
+/* Treats a tiny difference as none, unless the limit is smaller still. */
 static double drop_tiny(const struct many_gate *gate, double difference)
 {
-    double floor = fmin(floors[sim_measure_unit(gate->what)], gate->amount);
+    double floor = fmin(floors[sim_measure_unit(gate->measure)], gate->amount);
     return fabs(difference) < floor ? 0 : difference;
 }
 
-/* As it is told: factors, or differences. */
+/* Converts an interval back to factors or differences. */
 static struct many_interval unscale(const struct many_gate *gate, struct many_interval interval)
 {
     double *values[] = {&interval.value, &interval.low, &interval.high};
@@ -127,16 +120,16 @@ static struct many_interval unscale(const struct many_gate *gate, struct many_in
     return interval;
 }
 
-/* Fewer pairs can prove nothing: that they all changed alike would still be chance once in twenty times. */
+/* Returns the least number of pairs that can reach a corrected p-value of 5 %. */
 static size_t least_pairs(size_t test_count)
 {
     return (size_t)fmax(MANY_SEEDS_MIN, ceil(1 + log2(20 * (double)test_count)));
 }
 
-/* As many seeds as would make the interval narrow enough to lie on one side of the limit, if the median stays where it is;
- * and enough for so many tests at once. */
-static size_t needed(const struct many_interval *change, double limit, size_t count,
-                     size_t test_count)
+/* Estimates how many seeds would narrow the interval until it lies on one side of the limit, if the median stays where
+ * it is. */
+static size_t estimate_seeds(const struct many_interval *change, double limit, size_t count,
+                             size_t test_count)
 {
     size_t least = least_pairs(test_count);
     if (count < least) {
@@ -161,11 +154,11 @@ static void judge(struct many_change *change, double limit, size_t test_count)
     } else {
         change->verdict = MANY_CANNOT_TELL;
         change->seeds_needed =
-            change->pairs > 0 ? needed(interval, limit, change->pairs, test_count) : 0;
+            change->pairs > 0 ? estimate_seeds(interval, limit, change->pairs, test_count) : 0;
     }
 }
 
-/* Missing copies and lost files are counted, not estimated: each is one too many. */
+/* Missing copies and lost files are counted exactly, since any increase is a regression. */
 static void count_missing(struct many_change *change, const struct sides *sides)
 {
     double before = 0, now = 0;
@@ -197,7 +190,7 @@ static void median_of_pairs(struct many_change *change, struct sides *sides)
     change->before = many_median(sides->differences, count);
     choose_gate(&change->gate, change->before.value);
     subtract_pairs(&change->gate, sides);
-    change->probability = many_sign_flip(sides->differences, count);
+    change->probability = many_wilcoxon(sides->differences, count);
     bool is_same = is_unchanged(sides);
     many_sort(sides->differences, count);
     change->change =
@@ -206,9 +199,9 @@ static void median_of_pairs(struct many_change *change, struct sides *sides)
     change->now = many_median(sides->new, count);
 }
 
-/* Everything but the verdict, which needs the probabilities of all. */
-static void measure(const struct many_set *old_set, const struct many_set *new_set,
-                    struct many_change *change, bool is_unpaired, struct sides *sides)
+/* Fills in all but the verdict, which needs the p-values of all changes. */
+static void measure_change(const struct many_set *old_set, const struct many_set *new_set,
+                           struct many_change *change, bool is_unpaired, struct sides *sides)
 {
     if (is_unpaired) {
         sides->old_count = collect(old_set, change->old, &change->gate, sides->old);
@@ -224,7 +217,7 @@ static void measure(const struct many_set *old_set, const struct many_set *new_s
         return;
     }
     if (!is_unpaired) {
-        if (sim_measure_unit(change->gate.what) == SIM_UNIT_COUNT) {
+        if (sim_measure_unit(change->gate.measure) == SIM_UNIT_COUNT) {
             count_missing(change, sides);
         } else {
             median_of_pairs(change, sides);
@@ -239,34 +232,33 @@ static void measure(const struct many_set *old_set, const struct many_set *new_s
     choose_gate(gate, change->before.value);
     scale_all(gate, sides->old, sides->old_count);
     scale_all(gate, sides->new, sides->new_count);
-    change->change = many_median_apart(sides->old, sides->old_count, sides->new, sides->new_count);
-    change->probability = many_apart(sides->old, sides->old_count, sides->new, sides->new_count);
+    change->change =
+        many_median_difference(sides->old, sides->old_count, sides->new, sides->new_count);
+    change->probability =
+        many_mann_whitney(sides->old, sides->old_count, sides->new, sides->new_count);
 }
 
-/* ---- All of them ------------------------------------------------------------------------------- */
+/* ---- All changes ------------------------------------------------------------------------------- */
 
-static int measure_all(const struct many_set *old, const struct many_set *new, bool is_unpaired,
-                       struct many_comparison *comparison)
+static void measure_all(const struct many_set *old, const struct many_set *new, bool is_unpaired,
+                        struct many_comparison *comparison)
 {
     size_t most = old->run_count > new->run_count ? old->run_count : new->run_count;
-    struct sides sides = {.old = calloc(most + 1, sizeof(double)),
-                          .new = calloc(most + 1, sizeof(double)),
-                          .differences = calloc(most + 1, sizeof(double))};
-    double *probabilities = calloc(comparison->count + 1, sizeof *probabilities);
-    bool is_whole =
-        sides.old != NULL && sides.new != NULL &&sides.differences != NULL &&probabilities != NULL;
-    for (size_t i = 0; is_whole && i < comparison->count; i++) {
+    struct sides sides = {.old = sim_calloc(most + 1, sizeof(double)),
+                          .new = sim_calloc(most + 1, sizeof(double)),
+                          .differences = sim_calloc(most + 1, sizeof(double))};
+    double *probabilities = sim_calloc(comparison->count + 1, sizeof *probabilities);
+    for (size_t i = 0; i < comparison->count; i++) {
         sides.old_count = sides.new_count = sides.pair_count = 0;
-        measure(old, new, &comparison->changes[i], is_unpaired, &sides);
+        measure_change(old, new, &comparison->changes[i], is_unpaired, &sides);
         probabilities[i] = comparison->changes[i].probability;
     }
-    is_whole = is_whole && many_correct(probabilities, comparison->count);
-    for (size_t i = 0; is_whole && i < comparison->count; i++) {
+    many_holm_correct(probabilities, comparison->count);
+    for (size_t i = 0; i < comparison->count; i++) {
         comparison->changes[i].probability = probabilities[i];
     }
     free(probabilities);
     sides_clear(&sides);
-    return is_whole ? MANY_OK : MANY_ERR_NOMEM;
 }
 
 static void judge_all(struct many_comparison *comparison, bool is_gated)
@@ -276,9 +268,9 @@ static void judge_all(struct many_comparison *comparison, bool is_gated)
         const struct many_gate *gate = &change->gate;
         judge(change, gate->factor > 0 ? log(gate->factor) : gate->amount, comparison->count);
         change->change = unscale(gate, change->change);
-        change->is_closed = is_gated && change->verdict == MANY_SLOWER;
+        change->fails_gate = is_gated && change->verdict == MANY_SLOWER;
         comparison->verdicts[change->verdict] += 1;
-        comparison->closed += change->is_closed;
+        comparison->failed_gates += change->fails_gate;
     }
 }
 
@@ -291,7 +283,7 @@ static double mean_wall(const struct many_set *set)
     return sum_s / (double)set->run_count;
 }
 
-/* The same difference is told once for all scenarios. */
+/* A difference that several scenarios share is listed once. */
 static void add_differences(struct many_comparison *comparison, const struct many_group *old,
                             const struct many_group *new)
 {
@@ -329,26 +321,23 @@ static size_t count_only_old(const struct many_comparison *comparison, const str
 
 int many_compare(const struct many_set *old, const struct many_set *new,
                  const struct many_gate *gates, size_t gate_count, bool is_unpaired,
-                 struct many_comparison *comparison_out, char note_out[MANY_NOTE_BYTES])
+                 struct many_comparison *comparison_out, char note_out[REPORT_NOTE_BYTES])
 {
-    static const struct many_gate plain[] = {{SIM_MEASURE_LAG_P50, FACTOR_PLAIN, 0},
-                                             {SIM_MEASURE_LAG_P99, FACTOR_PLAIN, 0},
-                                             {SIM_MEASURE_MISSING, 0, 0}};
+    static const struct many_gate defaults[] = {{SIM_MEASURE_LAG_P50, DEFAULT_FACTOR, 0},
+                                                {SIM_MEASURE_LAG_P99, DEFAULT_FACTOR, 0},
+                                                {SIM_MEASURE_MISSING, 0, 0}};
     bool is_gated = gate_count > 0, has_missing = !is_gated;
-    const struct many_gate *used = is_gated ? gates : plain;
-    size_t used_count = is_gated ? gate_count : sizeof plain / sizeof plain[0];
+    const struct many_gate *used = is_gated ? gates : defaults;
+    size_t used_count = is_gated ? gate_count : sizeof defaults / sizeof defaults[0];
     for (size_t i = 0; i < gate_count; i++) {
-        has_missing = has_missing || gates[i].what == SIM_MEASURE_MISSING;
+        has_missing = has_missing || gates[i].measure == SIM_MEASURE_MISSING;
     }
     *comparison_out = (struct many_comparison){
-        .changes = calloc(new->group_count *(used_count + 1) + 1, sizeof(struct many_change))};
-    if (comparison_out->changes == NULL) {
-        return MANY_ERR_NOMEM;
-    }
+        .changes = sim_calloc(new->group_count *(used_count + 1) + 1, sizeof(struct many_change))};
     for (size_t i = 0; i < new->group_count; i++) {
         const struct many_group *partner;
         int status = many_find_partner(old, &new->groups[i], &partner, note_out);
-        if (status != MANY_OK) {
+        if (status != REPORT_OK) {
             return status;
         }
         comparison_out->only_new += partner == NULL;
@@ -359,21 +348,18 @@ int many_compare(const struct many_set *old, const struct many_set *new,
             comparison_out->changes[comparison_out->count++] =
                 (struct many_change){.old = partner,
                                      .new = &new->groups[i],
-                                     .gate = k < used_count ? used[k] : plain[2]};
+                                     .gate = k < used_count ? used[k] : defaults[2]};
         }
     }
     comparison_out->only_old = count_only_old(comparison_out, old);
     is_unpaired = is_unpaired || old->is_traced || new->is_traced;
     comparison_out->is_unpaired = is_unpaired;
-    comparison_out->unfinished_old = old->unfinished;
+    comparison_out->is_old_unfinished = old->is_unfinished;
     comparison_out->wall_before_s = mean_wall(old);
     comparison_out->wall_now_s = mean_wall(new);
-    int status = measure_all(old, new, is_unpaired, comparison_out);
-    if (status == MANY_OK) {
-        status = many_refuse_strangers(comparison_out, old, new, note_out);
-        judge_all(comparison_out, is_gated);
-    }
-    return status;
+    measure_all(old, new, is_unpaired, comparison_out);
+    judge_all(comparison_out, is_gated);
+    return many_check_overlap(comparison_out, old, new, note_out);
 }
 
 void many_comparison_clear(struct many_comparison *comparison)
@@ -386,7 +372,7 @@ size_t many_comparison_lacks_seeds(const struct many_comparison *comparison)
 {
     size_t least = least_pairs(comparison->count);
     for (size_t i = 0; i < comparison->count; i++) {
-        if (sim_measure_unit(comparison->changes[i].gate.what) != SIM_UNIT_COUNT &&
+        if (sim_measure_unit(comparison->changes[i].gate.measure) != SIM_UNIT_COUNT &&
             comparison->changes[i].pairs >= least) {
             return 0;
         }

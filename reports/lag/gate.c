@@ -7,13 +7,13 @@
 #include "reports/lag/limits.h"
 
 static bool refuse(const char *option, const char *text, const char *why,
-                   char note_out[MANY_NOTE_BYTES])
+                   char note_out[REPORT_NOTE_BYTES])
 {
-    snprintf(note_out, MANY_NOTE_BYTES, "%s %.100s: %.300s", option, text, why);
+    snprintf(note_out, REPORT_NOTE_BYTES, "%s %.100s: %.300s", option, text, why);
     return false;
 }
 
-/* "5%" */
+/* Parses "5%". */
 static bool read_percentage(const char *text, double *factor_out)
 {
     char *end = NULL;
@@ -29,28 +29,29 @@ static bool read_limit(const char *text, struct many_gate *gate_out,
 {
     struct sim_limit limit = {.amount = 0};
     bool is_read = sim_limit_parse(text, &limit, why_out);
-    *gate_out = (struct many_gate){.what = limit.measure, .amount = limit.amount};
+    *gate_out = (struct many_gate){.measure = limit.measure, .amount = limit.amount};
     return is_read;
 }
 
-bool many_gate_read(const char *text, struct many_gate *gate_out, char note_out[MANY_NOTE_BYTES])
+bool many_gate_read(const char *text, struct many_gate *gate_out, char note_out[REPORT_NOTE_BYTES])
 {
     char why[SIM_LIMIT_NOTE_BYTES];
     *gate_out = (struct many_gate){.factor = 0};
-    const char *value = sim_limit_parse_name(text, &gate_out->what, why);
-    bool takes_percentage = value != NULL && sim_measure_unit(gate_out->what) != SIM_UNIT_COUNT;
+    const char *value = sim_limit_parse_name(text, &gate_out->measure, why);
+    bool takes_percentage = value != NULL && sim_measure_unit(gate_out->measure) != SIM_UNIT_COUNT;
     if ((takes_percentage && read_percentage(value, &gate_out->factor)) ||
         read_limit(text, gate_out, why)) {
         return true;
     }
     if (takes_percentage) {
         snprintf(why, sizeof why, "the limit is neither a percentage such as 5%% nor a %s",
-                 sim_limit_form(gate_out->what));
+                 sim_limit_form(gate_out->measure));
     }
     return refuse("--gate", text, why, note_out);
 }
 
-bool many_limit_read(const char *text, struct many_gate *limit_out, char note_out[MANY_NOTE_BYTES])
+bool many_limit_read(const char *text, struct many_gate *limit_out,
+                     char note_out[REPORT_NOTE_BYTES])
 {
     char why[SIM_LIMIT_NOTE_BYTES];
     return read_limit(text, limit_out, why) || refuse("--at-most", text, why, note_out);

@@ -1,66 +1,21 @@
-/* What many runs say of replication lag, as read from databases of `sweep --db` and folders of `run --out`
- * (docs/results.md).
+/* The replication lag of many runs, as read from databases of results (docs/results.md).
  *
- * Runs of one scenario file with equal parameters are a *group*. Seconds are virtual. INFINITY is "never", NAN "not known":
- * older results do not say everything. */
+ * The runs of one scenario file with equal parameters form a *group*. Seconds are virtual. INFINITY means "never", and
+ * NAN means "unknown", since older results do not record everything. All strings are printable single lines. */
 #ifndef REPLISIM_REPORTS_LAG_MANY_H
 #define REPLISIM_REPORTS_LAG_MANY_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
+#include "protocol/base/types.h"
 #include "reports/run/remarks.h"
+#include "reports/run/report.h"
+#include "sim/base/lag_format.h"
 #include "sim/base/limit.h"
 
-#define MANY_NOTE_BYTES 512
+#define MANY_QUANTILES 4 /* The first four measures are quantiles of lag. */
 
-enum many_error {
-    MANY_OK = 0,
-    MANY_ERR_NOMEM = -1,
-    MANY_ERR_READ = -2, /* what the user named is missing, malformed, or does not fit */
-    MANY_ERR_WRITE = -3
-};
-
-#define MANY_MUST_USE __attribute__((warn_unused_result))
-
-#define MANY_QUANTILES 4 /* the first measures are quantiles of lag */
-
-/* X(id, key) as in result.json; the ends of a copy, and the stages of its lag. */
-#define MANY_END_TABLE(X)                                                                          \
-    X(MANY_ARRIVED, "arrived")                                                                     \
-    X(MANY_AFTER_STORY, "after_story")                                                             \
-    X(MANY_SUPERSEDED, "superseded")                                                               \
-    X(MANY_DELETED, "deleted")                                                                     \
-    X(MANY_NEVER, "missing")                                                                       \
-    X(MANY_RETIRED, "retired")
-/* X(id, key, text) */
-#define MANY_STAGE_TABLE(X)                                                                        \
-    X(MANY_DOWN, "down", "node down")                                                              \
-    X(MANY_UNHEARD, "unheard", "had not heard of the commit")                                      \
-    X(MANY_QUEUED, "queued", "in the queue")                                                       \
-    X(MANY_FAILED, "failed", "retrying")                                                           \
-    X(MANY_TRANSFER, "transfer", "transfer")                                                       \
-    X(MANY_VERIFY, "verify", "verify and publish")
-
-#define MANY_END_ENUM(id, key)         id,
-#define MANY_STAGE_ENUM(id, key, text) id,
-enum many_end { MANY_END_TABLE(MANY_END_ENUM) MANY_END_COUNT };
-enum many_stage { MANY_STAGE_TABLE(MANY_STAGE_ENUM) MANY_STAGE_COUNT };
-#undef MANY_END_ENUM
-#undef MANY_STAGE_ENUM
-const char *many_end_key(enum many_end end);
-const char *many_stage_key(enum many_stage stage);
-const char *many_stage_text(enum many_stage stage);
-
-/* Lags up to bound 0, 1, ...; 32 bounds an octave, the first one 1 ns. */
-#define MANY_BUCKETS 1920
-double many_bound_s(size_t bucket);
-size_t many_bucket(double bound_s);
-
-/* So many lags of one run are in one bucket. */
-struct many_slot {
-    uint32_t run; /* its `number` */
+/* The number of one run's copies whose lag falls into one histogram bucket. */
+struct many_bin {
+    uint32_t run; /* the run's `number` */
     uint16_t bucket;
     uint64_t count;
 };
@@ -68,112 +23,124 @@ struct many_slot {
 struct many_run {
     uint64_t seed;
     double values[SIM_MEASURE_COUNT];
-    uint64_t copies; /* that the quantiles are of: they arrived, or are missing */
+    uint64_t copies; /* Counts the copies behind the quantiles, whether arrived or missing. */
     double wall_s;
-    char *repeat; /* owned; the command */
-    char *loss;   /* owned; its first lost file, and how that was lost; NULL: none, or not known */
-    char *reason; /* owned; why it failed; NULL: it did not, or the result does not say */
+    char *repeat; /* owned; the command that reproduces the run, or NULL */
+    char *loss;   /* owned; the first lost file and how it was lost, or NULL */
+    char *reason; /* owned; why the run failed, or NULL */
     size_t group;
-    size_t file;
-    int64_t id;           /* in its file */
-    uint32_t number;      /* in the group; some may be missing */
-    bool is_distributed;  /* its lags are in the group's slots */
-    bool is_failed;       /* a property was violated */
-    bool is_watched;      /* its results say whether nodes that were ready were behind */
-    bool is_behind;       /* one was */
-    char fingerprint[33]; /* "": it did not end by itself */
+    size_t source;           /* Counts the databases that were read before the run's own. */
+    const char *source_path; /* borrowed */
+    int64_t id;              /* the row id in the run's database */
+    uint32_t number;         /* Numbers are unique within a group, and may have gaps. */
+    bool is_distributed;     /* The group's bins hold the lags of this run. */
+    bool is_failed;          /* A property was violated. */
+    bool is_watched;         /* The result records whether ready nodes were behind. */
+    bool is_behind;          /* A ready node was behind. */
+    char fingerprint[33];    /* Empty if the run was interrupted. */
 };
 
+/* Sums and maxima for one node over all runs of a group. */
 struct many_node {
     char *name; /* owned */
-    uint64_t ends[MANY_END_COUNT];
+    uint64_t ends[SIM_LAG_END_COUNT];
     double max_s;
-    size_t runs;
-    double down_s, not_ready_s, behind_s; /* of all runs */
-    double stalest_s, ready_stalest_s;    /* NAN: not known */
-    uint64_t stalest_seed;
-    double stages_s[MANY_STAGE_COUNT];
-    uint64_t *lags; /* owned; MANY_BUCKETS counts; NULL: none known */
+    size_t runs; /* Counts the runs that record the node's states. */
+    double down_s, not_ready_s, behind_s;
+    double stalest_s, ready_stalest_s;
+    double stages_s[SIM_LAG_STAGE_COUNT];
+    uint64_t *lags; /* owned; a count for each merged bucket, or NULL if unknown */
 };
 
-struct many_flow {
-    char *server, *puller; /* owned; both "": all others */
+struct many_transfer {
+    char *server, *puller; /* owned; both are empty in the row that sums up all other pairs */
     uint64_t files, bytes, wasted_bytes, refused, broken, retries;
 };
 
 #define MANY_SLOW_MAX 20
-struct many_slow {
+struct many_slow_copy {
     char *node, *path, *server, *last_code; /* owned; the last two may be NULL */
     uint64_t seed, attempts;
-    double committed_s, lag_s, stages_s[MANY_STAGE_COUNT];
+    double committed_s, lag_s, stages_s[SIM_LAG_STAGE_COUNT];
 };
 
-/* In this order they are told. */
-enum many_kind {
+/* Settings are listed in this order. */
+enum many_setting_kind {
     MANY_PARAM,
-    MANY_CONFIG, /* for all nodes */
-    MANY_ORIGIN, /* release and program */
-    MANY_FILE    /* the scenario's, with a digest of its text */
+    MANY_CONFIG, /* a configuration key of all nodes */
+    MANY_ORIGIN, /* the release, the program, or the kind of nodes */
+    MANY_FILE    /* the scenario file, whose value is a digest of its text */
 };
 struct many_setting {
     char *name, *value; /* owned */
-    enum many_kind kind;
+    enum many_setting_kind kind;
 };
 
 struct many_group {
     char *scenario, *path; /* owned */
-    char *params;          /* owned; "files=10 release=arc", without that of --by */
-    char *value;           /* owned; of --by; NULL: not asked for */
-    char *program;         /* owned; that ran it first */
-    char *since;           /* owned; of --by label: when that was committed; NULL: not known */
-    struct many_setting *settings; /* owned; of its first run */
+    char *params;          /* owned; "files=10 release=arc", without the parameter of --by */
+    char *value;           /* owned; the value of the parameter of --by, or NULL */
+    char *program;         /* owned; the version that made the first run */
+    char *commit_time;     /* owned; orders the groups of `--by label`; may be NULL */
+    struct many_setting *settings; /* owned; the settings of the first run */
     size_t setting_count, setting_capacity;
-    size_t first_run, run_count; /* in the set's runs, by seed */
-    uint32_t number_end;         /* numbers of runs are below */
-    size_t unmeasured;           /* runs that ended without a result: crashes, time-outs, errors */
-    uint64_t unmeasured_seed;    /* the least of them */
-    char *unmeasured_repeat;     /* owned; NULL: not known */
-    size_t place;                /* while reading */
-    bool is_traced; /* its runs were computed from traces, and have names instead of seeds */
-    char **notes;   /* owned; what else must be known of them */
-    size_t note_count;
+    size_t first_run, run_count; /* a range of the set's runs */
+    uint32_t number_end;         /* Every run's `number` is below this. */
+    size_t unmeasured;           /* Counts runs without a result: crashes, timeouts, errors. */
+    uint64_t unmeasured_seed;    /* the lowest seed among those runs */
+    char *unmeasured_repeat;     /* owned; the command for that seed, or NULL */
+    size_t unsorted_index;       /* the group's index before many_arrange sorted the groups */
+    bool is_traced; /* The runs were computed from traces, and have names instead of seeds. */
+    char **notes;   /* owned; caveats about the traces */
+    size_t note_count, note_capacity;
     struct report_remarks remarks;
-    struct many_slot *slots; /* owned; without refills. None: the results have no distribution */
-    size_t slot_count, slot_capacity;
-    struct many_node *nodes; /* owned; by name */
+    struct many_bin *bins; /* owned; without refills; empty if the results have no histograms */
+    size_t bin_count, bin_capacity;
+    struct many_node *nodes; /* owned; sorted by name */
     size_t node_count, node_capacity;
-    struct many_flow *flows; /* owned; largest first */
-    size_t flow_count, flow_capacity;
-    struct many_slow slow[MANY_SLOW_MAX]; /* slowest first */
+    struct many_transfer *transfers; /* owned; largest first */
+    size_t transfer_count, transfer_capacity;
+    struct many_slow_copy slow[MANY_SLOW_MAX]; /* slowest first */
     size_t slow_count;
-    uint64_t refills[MANY_BUCKETS], refill_missing; /* after lost disks */
+    /* These count the copies that nodes fetched again after losing a disk. */
+    uint64_t refills[SIM_LAG_MERGED_BUCKET_COUNT], refill_missing;
 };
 
+/* A zeroed set is empty. */
 struct many_set {
-    struct many_run *runs; /* owned; by group and seed */
+    struct many_run *runs; /* owned; sorted by group and seed */
     size_t run_count, run_capacity;
-    struct many_group *groups; /* owned; by path, parameters and value */
+    struct many_group *groups; /* owned; sorted by path, parameters and value */
     size_t group_count, group_capacity;
-    struct report_remarks remarks;  /* of all groups */
-    size_t unfinished;              /* files whose sweep has not ended */
-    bool is_traced;                 /* some runs are of traces, and have no seeds */
-    char windows[256], params[256]; /* names that there are, for whoever asked for another */
+    struct report_remarks remarks; /* the remarks of all groups */
+    size_t source_count;
+    const char *first_source_path;  /* borrowed */
+    bool is_unfinished;             /* Some runs come from a sweep that has not ended. */
+    bool is_traced;                 /* Some runs come from traces, and have no seeds. */
+    char windows[256], params[256]; /* Errors list these valid names for --window and --by. */
 };
-
-struct sim_traces_progress;
 
 struct many_query {
-    const char *window; /* NULL: the whole story */
-    const char *by;     /* a parameter; NULL: none */
-    double fresh_s;     /* a ready node that is no staler counts as complete */
-    const struct sim_traces_progress
-        *progress; /* of reading traces; borrowed; NULL: nobody listens */
+    const char *window; /* NULL selects the whole run. */
+    const char *by;     /* a parameter whose values are compared, or NULL */
+    double fresh_s;     /* A ready node counts as behind if it is staler than this. */
 };
 
-/* Reads all of them. A run that several hold counts once. Errors: NOMEM; READ, also for a window or parameter that
- * none has, and for two results of one run. The set is the caller's to clear in any case. */
-MANY_MUST_USE int many_read(struct many_set *set, const char *const *paths, size_t path_count,
-                            const struct many_query *query, char note_out[MANY_NOTE_BYTES]);
+/* An open database of results. */
+struct many_source {
+    struct sqlite3 *handle;
+    const char *path; /* Names the source in errors, and must outlive the set. */
+    bool is_traced;   /* The results were computed from traces. */
+};
+
+/* Adds the runs of one source to the set. A run that several sources hold counts once.
+ * Errors: REPORT_ERR_READ, also for two different results of one run. */
+RP_MUST_USE int many_read(struct many_set *set, const struct many_source *source,
+                          const struct many_query *query, char note_out[REPORT_NOTE_BYTES]);
+/* Sorts the set after its last source, so that the order of the sources does not matter.
+ * Errors: REPORT_ERR_READ if there is no run, or none has the window or parameter of the query. */
+RP_MUST_USE int many_arrange(struct many_set *set, const struct many_query *query,
+                             char note_out[REPORT_NOTE_BYTES]);
 void many_clear(struct many_set *set);
 
 #endif

@@ -1,77 +1,76 @@
-/* Shared by those that read; nobody else includes it. */
+/* Declarations that the files of this folder share. */
 #ifndef REPLISIM_REPORTS_LAG_MANY_INTERNAL_H
 #define REPLISIM_REPORTS_LAG_MANY_INTERNAL_H
 
 #include <sqlite3.h>
 
-#include "reports/lag/many.h"
+#include "reports/lag/compare.h"
+#include "sim/base/memory.h"
 
-struct sweep_db;
-
-/* Where the runs of one scenario of one sweep belong. */
-struct many_place {
+/* Maps one scenario file of one sweep to the group of its runs. */
+struct many_group_key {
     int64_t sweep;
     char *path; /* owned */
     size_t group;
 };
 
-/* Lags of the run whose rows are being read, of all its nodes, without refills. */
-struct many_gathered {
-    struct many_run *run; /* NULL: none */
-    uint64_t lags[MANY_BUCKETS], copies, missing;
+/* The lags of all nodes in the run whose rows are being read, without refills. */
+struct many_run_lags {
+    struct many_run *run; /* NULL between runs */
+    uint64_t lags[SIM_LAG_MERGED_BUCKET_COUNT], copies, missing;
     double max_s;
 };
 
-/* One file that is being read. */
+/* The state of reading one source. */
 struct many_reader {
     struct many_set *set;
     const struct many_query *query;
-    const char *path;          /* of the file, as the user named it */
-    size_t file;               /* its number */
-    sqlite3 *handle;           /* borrowed */
-    size_t *runs;              /* owned; by id of the run: its place in the set, or SIZE_MAX */
-    size_t run_id_end;         /* ids are below */
-    struct many_place *places; /* owned */
-    size_t place_count, place_capacity, last_place;
-    size_t last_node, last_flow; /* that were found */
-    struct many_group *place;    /* borrowed; whose settings are read */
-    struct many_gathered gathered;
-    bool is_traced; /* the file is none, but traces */
-    char *note;     /* MANY_NOTE_BYTES */
+    const struct many_source *source;
+    size_t *runs;      /* owned; maps a run's id to its index in the set, or to SIZE_MAX */
+    size_t run_id_end; /* Every id is below this. */
+    SIM_ARRAY(struct many_group_key) keys;
+    size_t last_key, last_node, last_transfer; /* Each search starts near its previous match. */
+    struct many_group *group;                  /* borrowed; receives the settings being read */
+    struct many_run_lags current;
+    int status; /* the first error; no query runs after it */
+    char *note; /* REPORT_NOTE_BYTES */
 };
 
-/* Room for one more item behind `count`: the list, maybe moved; NULL: no memory, and the list is as it was. */
-void *many_grow(void *list, size_t count, size_t *capacity, size_t item_bytes);
-/* What a terminal, JSON and a page can show, in one line. NULL stays. */
-void many_tidy(char **text);
-void many_slow_clear(struct many_slow *slow);
+/* Replaces an allocated string by a printable single line. NULL stays NULL. */
+void many_make_printable(char **text);
+void many_slow_copy_clear(struct many_slow_copy *slow);
+void many_run_clear(struct many_run *run);
 void many_group_clear(struct many_group *group);
 
-/* Calls `take` with each row that the query gives; `text` is its parameter. `take` gives MANY_OK or an error. */
-int many_each(struct many_reader *reader, const char *sql, const char *text,
-              int (*take)(struct many_reader *reader, sqlite3_stmt *row));
-/* A copy of a column's text in one printable line, for free(); NULL: it is null, or no memory. */
+/* Runs a query with `text` as its parameter, and calls `take` with each row. An error goes to reader->status. */
+void many_for_each_row(struct many_reader *reader, const char *sql, const char *text,
+                       void (*take)(struct many_reader *reader, sqlite3_stmt *row));
+/* Returns a column as text that lives as long as the row. Null gives "". */
+const char *many_column_text(sqlite3_stmt *row, int column);
+/* These return a column as a printable line, which the caller frees. Null gives "" and NULL respectively. */
 char *many_column_copy(sqlite3_stmt *row, int column);
-/* A number, or `otherwise` for null. */
+char *many_column_copy_or_null(sqlite3_stmt *row, int column);
+/* Returns a column as a number, or `otherwise` for null. */
 double many_column_number(sqlite3_stmt *row, int column, double otherwise);
-/* Has the file that table? Older ones have none about lag. */
-bool many_has_table(const struct many_reader *reader, const char *table);
+/* Older databases lack some tables and columns. */
+bool many_has_column(const struct many_reader *reader, const char *table, const char *column);
 
-/* A folder of `run --out` as a database with one run. Errors: NOMEM, READ. */
-MANY_MUST_USE int many_folder_open(const char *path, struct sweep_db **db_out,
-                                   char note_out[MANY_NOTE_BYTES]);
+/* Gives the group the settings of one run. */
+void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id);
+/* Reads the tables that refer to the runs of the source. */
+void many_read_parts(struct many_reader *reader);
 
-/* Of the run of that id. Errors: NOMEM, READ. */
-MANY_MUST_USE int many_read_settings(struct many_reader *reader, struct many_group *group,
-                                     const char *run_id);
-void many_settings_clear(struct many_group *group);
+/* Finds the old group of the same scenario whose settings are most similar, or NULL if there is none.
+ * Errors: REPORT_ERR_READ if several are equally similar. */
+RP_MUST_USE int many_find_partner(const struct many_set *old, const struct many_group *new,
+                                  const struct many_group **partner_out,
+                                  char note_out[REPORT_NOTE_BYTES]);
+/* Checks that at least one change could be measured. Errors: REPORT_ERR_READ, with the cause and a remedy. */
+RP_MUST_USE int many_check_overlap(const struct many_comparison *comparison,
+                                   const struct many_set *old, const struct many_set *new,
+                                   char note_out[REPORT_NOTE_BYTES]);
 
-/* All that hangs on the runs of a file. Errors: NOMEM, READ. */
-MANY_MUST_USE int many_read_parts(struct many_reader *reader);
-
-/* Once all files are read: the order of groups and of what is in them, and whether there is what was asked for. Errors:
- * NOMEM, READ. */
-MANY_MUST_USE int many_arrange(struct many_set *set, const struct many_query *query,
-                               char note_out[MANY_NOTE_BYTES]);
+/* Calls a function of words.lua with `argument`, which it releases. The caller frees the result. */
+char *many_words(const char *function, json_t *argument);
 
 #endif

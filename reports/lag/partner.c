@@ -1,9 +1,9 @@
-#include "reports/lag/partner.h"
-
+/* Decides which groups are compared. Runs belong together by scenario and seed; whatever else differs is the subject
+ * of the comparison. */
 #include <stdio.h>
 #include <string.h>
 
-#include "reports/lag/settings.h"
+#include "reports/lag/many_internal.h"
 
 /* ---- Partners ---------------------------------------------------------------------------------- */
 
@@ -13,7 +13,7 @@ static const char *file_of(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-/* The two sides may stand in folders of other names. Traces know no scenario, but their folder may be named after one. */
+/* The folders of the two sides may differ. Traces have no scenario, but their folder may be named after one. */
 static bool is_same_scenario(const struct many_group *left, const struct many_group *right)
 {
     if (left->is_traced || right->is_traced) {
@@ -23,7 +23,8 @@ static bool is_same_scenario(const struct many_group *left, const struct many_gr
            strcmp(file_of(left->path), file_of(right->path)) == 0;
 }
 
-/* 0: the same settings and path. A version or a text of the scenario that changed says nothing, since it did so for all. */
+/* Returns 0 for equal settings and paths. A changed version or scenario text is ignored, since it affects all
+ * candidates alike. */
 static size_t distance(const struct many_group *old, const struct many_group *new)
 {
     struct many_difference list[MANY_DIFFERENCES_MAX];
@@ -37,7 +38,7 @@ static size_t distance(const struct many_group *old, const struct many_group *ne
 }
 
 int many_find_partner(const struct many_set *old, const struct many_group *new,
-                      const struct many_group **partner_out, char note_out[MANY_NOTE_BYTES])
+                      const struct many_group **partner_out, char note_out[REPORT_NOTE_BYTES])
 {
     const struct many_group *best = NULL, *rival = NULL;
     size_t least = 0;
@@ -56,20 +57,20 @@ int many_find_partner(const struct many_set *old, const struct many_group *new,
     }
     *partner_out = best;
     if (rival == NULL) {
-        return MANY_OK;
+        return REPORT_OK;
     }
-    snprintf(note_out, MANY_NOTE_BYTES,
+    snprintf(note_out, REPORT_NOTE_BYTES,
              "%.60s can be compared with several of the results behind --against, such as those "
              "with \"%.100s\" and with \"%.100s\"; name one of them",
              new->scenario, rival->value != NULL ? rival->value : rival->params,
              best->value != NULL ? best->value : best->params);
-    return MANY_ERR_READ;
+    return REPORT_ERR_READ;
 }
 
-/* ---- Strangers --------------------------------------------------------------------------------- */
+/* ---- No overlap -------------------------------------------------------------------------------- */
 
-static bool has_twin(const struct many_set *old, const struct many_set *new,
-                     const struct many_change *change)
+static bool has_common_seed(const struct many_set *old, const struct many_set *new,
+                            const struct many_change *change)
 {
     size_t old_end = change->old->first_run + change->old->run_count;
     size_t new_end = change->new->first_run + change->new->run_count;
@@ -84,7 +85,7 @@ static bool has_twin(const struct many_set *old, const struct many_set *new,
     return i < old_end && j < new_end;
 }
 
-/* "1..50" */
+/* Writes "1..50". */
 static void seeds_text(const struct many_set *set, const struct many_group *group,
                        char text_out[48])
 {
@@ -98,41 +99,41 @@ static void seeds_text(const struct many_set *set, const struct many_group *grou
 }
 
 static int refuse_seeds(const struct many_change *change, const struct many_set *old,
-                        const struct many_set *new, char note_out[MANY_NOTE_BYTES])
+                        const struct many_set *new, char note_out[REPORT_NOTE_BYTES])
 {
     char before[48], now[48];
     seeds_text(old, change->old, before);
     seeds_text(new, change->new, now);
-    snprintf(note_out, MANY_NOTE_BYTES,
+    snprintf(note_out, REPORT_NOTE_BYTES,
              "the two sides have no seed in common: %s here, and %s behind --against; sweep with "
              "--seeds %s, which tells far more, or compare them as they are by --unpaired",
              now, before, before);
-    return MANY_ERR_READ;
+    return REPORT_ERR_READ;
 }
 
-int many_refuse_strangers(const struct many_comparison *comparison, const struct many_set *old,
-                          const struct many_set *new, char note_out[MANY_NOTE_BYTES])
+int many_check_overlap(const struct many_comparison *comparison, const struct many_set *old,
+                       const struct many_set *new, char note_out[REPORT_NOTE_BYTES])
 {
-    bool is_twin = false;
+    bool shares_seed = false;
     for (size_t i = 0; i < comparison->count; i++) {
         if (comparison->changes[i].pairs > 0) {
-            return MANY_OK;
+            return REPORT_OK;
         }
-        is_twin = is_twin || has_twin(old, new, &comparison->changes[i]);
+        shares_seed = shares_seed || has_common_seed(old, new, &comparison->changes[i]);
     }
-    if (comparison->count > 0 && !is_twin) {
+    if (comparison->count > 0 && !shares_seed) {
         return refuse_seeds(&comparison->changes[0], old, new, note_out);
     }
     if (comparison->count > 0) {
-        snprintf(note_out, MANY_NOTE_BYTES,
+        snprintf(note_out, REPORT_NOTE_BYTES,
                  "no run says %s on both sides: nothing was replicated, or an older replisim made "
                  "the results; sweep again, or compare another figure",
-                 sim_measure_name(comparison->changes[0].gate.what));
-        return MANY_ERR_READ;
+                 sim_measure_name(comparison->changes[0].gate.measure));
+        return REPORT_ERR_READ;
     }
-    snprintf(note_out, MANY_NOTE_BYTES,
+    snprintf(note_out, REPORT_NOTE_BYTES,
              "the two sides have no scenario in common: %.100s here, and %.100s behind --against; "
              "sweep %.100s for both",
              new->groups[0].scenario, old->groups[0].scenario, new->groups[0].path);
-    return MANY_ERR_READ;
+    return REPORT_ERR_READ;
 }

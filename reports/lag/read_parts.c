@@ -1,12 +1,12 @@
-/* What hangs on the runs of a file: lags by node, presence, stages, transfers, slow copies. Rows come run by run. */
+/* Reads the tables that refer to runs: lags by node, presence, stages, transfers and slow copies. The rows of one run
+ * are adjacent. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "reports/lag/many_internal.h"
-#include "reports/lag/settings.h"
 
-/* The run of a row, or NULL: it is not in the set, or another file had it. */
+/* Returns the run in column 0, or NULL if it is not in the set or an earlier source had it. */
 static struct many_run *run_of(struct many_reader *reader, sqlite3_stmt *row)
 {
     int64_t id = sqlite3_column_int64(row, 0);
@@ -20,16 +20,13 @@ static uint64_t column_count(sqlite3_stmt *row, int column)
     return count > 0 ? (uint64_t)count : 0;
 }
 
-static const char *column_text(sqlite3_stmt *row, int column)
+/* Returns the node in column 1, and adds it if it is new. Nodes come in the same order in each run, so the search
+ * starts after the previous match. */
+static struct many_node *find_node(struct many_reader *reader, const struct many_run *run,
+                                   sqlite3_stmt *row)
 {
-    const char *text = (const char *)sqlite3_column_text(row, column);
-    return text != NULL ? text : "";
-}
-
-/* Nodes come in the same order in each run: the search begins behind the last one. NULL: no memory. */
-static struct many_node *find_node(struct many_reader *reader, struct many_group *group,
-                                   const char *name)
-{
+    struct many_group *group = &reader->set->groups[run->group];
+    const char *name = many_column_text(row, 1);
     for (size_t i = 0; i < group->node_count; i++) {
         size_t at = (reader->last_node + 1 + i) % group->node_count;
         if (strcmp(group->nodes[at].name, name) == 0) {
@@ -37,21 +34,15 @@ static struct many_node *find_node(struct many_reader *reader, struct many_group
             return &group->nodes[at];
         }
     }
-    struct many_node *nodes =
-        many_grow(group->nodes, group->node_count, &group->node_capacity, sizeof *nodes);
-    char *copy = strdup(name);
-    if (nodes == NULL || copy == NULL) {
-        free(copy);
-        return NULL;
-    }
-    group->nodes = nodes;
     reader->last_node = group->node_count;
-    nodes[group->node_count] =
-        (struct many_node){.name = copy, .max_s = NAN, .stalest_s = NAN, .ready_stalest_s = NAN};
-    return &nodes[group->node_count++];
+    struct many_node *node =
+        SIM_APPEND_IN(sim_libc_alloc(), group->nodes, group->node_count, group->node_capacity);
+    *node = (struct many_node){
+        .name = sim_copy_text(name), .max_s = NAN, .stalest_s = NAN, .ready_stalest_s = NAN};
+    return node;
 }
 
-/* The greater of two, of which either may be unknown. */
+/* Returns the greater of two values, either of which may be unknown. */
 static double greatest(double left, double right)
 {
     return isnan(left) || right > left ? right : left;
@@ -59,64 +50,57 @@ static double greatest(double left, double right)
 
 /* ---- Lags -------------------------------------------------------------------------------------- */
 
-/* A quantile of what arrived and of `missing` copies behind it. */
+/* Returns a quantile of the histogram and of `missing` infinitely late copies. */
 static double quantile(const uint64_t *lags, uint64_t missing, double share)
 {
     uint64_t count = missing, seen = 0;
-    for (size_t i = 0; i < MANY_BUCKETS; i++) {
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
         count += lags[i];
     }
     double rank = ceil(share * (double)count - 1e-9);
-    for (size_t i = 0; i < MANY_BUCKETS; i++) {
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
         seen += lags[i];
         if (lags[i] > 0 && (double)seen >= rank) {
-            return many_bound_s(i);
+            return sim_lag_merged_bound_s(i);
         }
     }
     return count > 0 ? INFINITY : NAN;
 }
 
-/* A run's own figures are of its whole story; those of a window are made from its parts. */
-static void judge_window(struct many_gathered *gathered)
+/* The table `run` covers the whole run, so the measures of a window are computed from its histograms. */
+static void measure_window(struct many_run_lags *current)
 {
     static const double shares[MANY_QUANTILES - 1] = {0.5, 0.9, 0.99};
     for (int i = 0; i < MANY_QUANTILES - 1; i++) {
-        gathered->run->values[i] = quantile(gathered->lags, gathered->missing, shares[i]);
+        current->run->values[i] = quantile(current->lags, current->missing, shares[i]);
     }
-    gathered->run->values[SIM_MEASURE_LAG_MAX] = gathered->missing > 0 ? INFINITY : gathered->max_s;
-    gathered->run->values[SIM_MEASURE_MISSING] = (double)gathered->missing;
-    gathered->run->copies = gathered->copies;
+    current->run->values[SIM_MEASURE_LAG_MAX] = current->missing > 0 ? INFINITY : current->max_s;
+    current->run->values[SIM_MEASURE_MISSING] = (double)current->missing;
+    current->run->copies = current->copies;
 }
 
-/* Hands over what was gathered of a run. */
-static int end_run(struct many_reader *reader)
+/* Adds the lags of the current run to its group. */
+static void end_run(struct many_reader *reader)
 {
-    struct many_gathered *gathered = &reader->gathered;
-    if (gathered->run == NULL) {
-        return MANY_OK;
+    struct many_run_lags *current = &reader->current;
+    if (current->run == NULL) {
+        return;
     }
-    struct many_group *group = &reader->set->groups[gathered->run->group];
+    struct many_group *group = &reader->set->groups[current->run->group];
     if (reader->query->window != NULL) {
-        judge_window(gathered);
+        measure_window(current);
     }
-    for (size_t i = 0; i < MANY_BUCKETS; i++) {
-        if (gathered->lags[i] > 0) {
-            struct many_slot *slots =
-                many_grow(group->slots, group->slot_count, &group->slot_capacity, sizeof *slots);
-            if (slots == NULL) {
-                return MANY_ERR_NOMEM;
-            }
-            group->slots = slots;
-            slots[group->slot_count++] =
-                (struct many_slot){gathered->run->number, (uint16_t)i, gathered->lags[i]};
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
+        if (current->lags[i] > 0) {
+            *SIM_APPEND_IN(sim_libc_alloc(), group->bins, group->bin_count, group->bin_capacity) =
+                (struct many_bin){current->run->number, (uint16_t)i, current->lags[i]};
         }
     }
-    gathered->run->is_distributed = true;
-    *gathered = (struct many_gathered){.max_s = NAN};
-    return MANY_OK;
+    current->run->is_distributed = true;
+    *current = (struct many_run_lags){.max_s = NAN};
 }
 
-/* [[bound, count], ...], as it is written; anything else ends it. */
+/* Parses "[[bound, count], ...]", and stops at anything else. */
 static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
 {
     const char *at = strchr(text, '[');
@@ -126,7 +110,7 @@ static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
         if (end == at + 1 || *end != ',') {
             return;
         }
-        size_t bucket = many_bucket(bound_s);
+        size_t bucket = sim_lag_merged_bucket(bound_s);
         uint64_t count = strtoull(end + 1, &end, 10);
         lags[bucket] += count;
         if (node_lags != NULL) {
@@ -136,72 +120,64 @@ static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
     }
 }
 
-/* run, node, kind, six ends, max, buckets */
-static int take_part(struct many_reader *reader, sqlite3_stmt *row)
+/* The columns are run, node, kind, the six ends, max and buckets. */
+static void take_part(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
-    struct many_gathered *gathered = &reader->gathered;
+    struct many_run_lags *current = &reader->current;
     if (run == NULL) {
-        return MANY_OK;
+        return;
     }
-    if (run != gathered->run && end_run(reader) != MANY_OK) {
-        return MANY_ERR_NOMEM;
+    if (run != current->run) {
+        end_run(reader);
     }
-    gathered->run = run;
+    current->run = run;
     struct many_group *group = &reader->set->groups[run->group];
-    if (strcmp(column_text(row, 2), "refill") == 0) {
-        add_buckets(column_text(row, 10), group->refills, NULL);
-        group->refill_missing += column_count(row, 3 + MANY_NEVER);
-        return MANY_OK;
+    if (strcmp(many_column_text(row, 2), "refill") == 0) {
+        add_buckets(many_column_text(row, 10), group->refills, NULL);
+        group->refill_missing += column_count(row, 3 + SIM_LAG_MISSING);
+        return;
     }
-    struct many_node *node = find_node(reader, group, column_text(row, 1));
-    if (node != NULL && node->lags == NULL) {
-        node->lags = calloc(MANY_BUCKETS, sizeof *node->lags);
+    struct many_node *node = find_node(reader, run, row);
+    if (node->lags == NULL) {
+        node->lags = sim_calloc(SIM_LAG_MERGED_BUCKET_COUNT, sizeof *node->lags);
     }
-    if (node == NULL || node->lags == NULL) {
-        return MANY_ERR_NOMEM;
-    }
-    for (int i = 0; i < MANY_END_COUNT; i++) {
+    for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
         node->ends[i] += column_count(row, 3 + i);
-        gathered->copies += column_count(row, 3 + i);
+        current->copies += column_count(row, 3 + i);
     }
-    gathered->missing += column_count(row, 3 + MANY_NEVER);
+    current->missing += column_count(row, 3 + SIM_LAG_MISSING);
     double max_s = many_column_number(row, 9, NAN);
-    gathered->max_s = greatest(gathered->max_s, max_s);
-    node->max_s = greatest(node->max_s, column_count(row, 3 + MANY_NEVER) > 0 ? INFINITY : max_s);
-    add_buckets(column_text(row, 10), gathered->lags, node->lags);
-    return MANY_OK;
+    current->max_s = greatest(current->max_s, max_s);
+    node->max_s =
+        greatest(node->max_s, column_count(row, 3 + SIM_LAG_MISSING) > 0 ? INFINITY : max_s);
+    add_buckets(many_column_text(row, 10), current->lags, node->lags);
 }
 
-/* run, node, count, unbounded, max: of programs that did not say more */
-static int take_older_lag(struct many_reader *reader, sqlite3_stmt *row)
+/* Older programs recorded only run, node, count, unbounded and max. */
+static void take_older_lag(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
-    struct many_node *node =
-        run == NULL ? NULL
-                    : find_node(reader, &reader->set->groups[run->group], column_text(row, 1));
-    if (node != NULL) {
-        uint64_t missing = column_count(row, 3), count = column_count(row, 2);
-        node->ends[MANY_NEVER] += missing;
-        node->ends[MANY_ARRIVED] += count > missing ? count - missing : 0;
-        node->max_s =
-            greatest(node->max_s, missing > 0 ? INFINITY : many_column_number(row, 4, NAN));
+    if (run == NULL) {
+        return;
     }
-    return run != NULL && node == NULL ? MANY_ERR_NOMEM : MANY_OK;
+    struct many_node *node = find_node(reader, run, row);
+    uint64_t missing = column_count(row, 3), count = column_count(row, 2);
+    node->ends[SIM_LAG_MISSING] += missing;
+    node->ends[SIM_LAG_ARRIVED] += count > missing ? count - missing : 0;
+    node->max_s = greatest(node->max_s, missing > 0 ? INFINITY : many_column_number(row, 4, NAN));
 }
 
 /* ---- Presence, stages, transfers --------------------------------------------------------------- */
 
-/* run, node, down, not ready, behind, stalest, stalest while ready */
-static int take_presence(struct many_reader *reader, sqlite3_stmt *row)
+/* The columns are run, node, down, not ready, behind, stalest, and stalest while ready. */
+static void take_presence(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
-    struct many_node *node =
-        run == NULL ? NULL
-                    : find_node(reader, &reader->set->groups[run->group], column_text(row, 1));
-    if (run == NULL || node == NULL) {
-        return run == NULL ? MANY_OK : MANY_ERR_NOMEM;
+    if (run == NULL) {
+        return;
     }
+    struct many_node *node = find_node(reader, run, row);
     double behind_s = many_column_number(row, 4, 0), stalest_s = many_column_number(row, 5, NAN);
     double ready_s = many_column_number(row, 6, NAN);
     double fresh_s = reader->query->fresh_s;
@@ -212,104 +188,77 @@ static int take_presence(struct many_reader *reader, sqlite3_stmt *row)
     node->not_ready_s += many_column_number(row, 3, 0);
     node->behind_s += behind_s;
     node->ready_stalest_s = greatest(node->ready_stalest_s, ready_s);
-    if (isnan(node->stalest_s) || stalest_s > node->stalest_s) {
-        node->stalest_s = stalest_s;
-        node->stalest_seed = run->seed;
-    }
+    node->stalest_s = greatest(node->stalest_s, stalest_s);
     if (reader->query->window == NULL) {
         double *values = run->values;
         values[SIM_MEASURE_STALE_MAX] = greatest(values[SIM_MEASURE_STALE_MAX], stalest_s);
         values[SIM_MEASURE_BEHIND] =
             (isnan(values[SIM_MEASURE_BEHIND]) ? 0 : values[SIM_MEASURE_BEHIND]) + behind_s;
     }
-    return MANY_OK;
 }
 
-static int find_stage(const char *key)
-{
-    int stage = 0;
-    while (stage < MANY_STAGE_COUNT && strcmp(many_stage_key((enum many_stage)stage), key) != 0) {
-        stage++;
-    }
-    return stage;
-}
-
-/* run, node, stage, seconds */
-static int take_stage(struct many_reader *reader, sqlite3_stmt *row)
+/* The columns are run, node, stage and seconds. */
+static void take_stage(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
-    int stage = find_stage(column_text(row, 2));
-    if (run == NULL || stage == MANY_STAGE_COUNT) {
-        return MANY_OK;
-    }
-    struct many_node *node =
-        find_node(reader, &reader->set->groups[run->group], column_text(row, 1));
-    if (node == NULL) {
-        return MANY_ERR_NOMEM;
-    }
-    node->stages_s[stage] += many_column_number(row, 3, 0);
-    return MANY_OK;
-}
-
-static struct many_flow *find_flow(struct many_reader *reader, struct many_group *group,
-                                   const char *server, const char *puller)
-{
-    for (size_t i = 0; i < group->flow_count; i++) {
-        size_t at = (reader->last_flow + 1 + i) % group->flow_count;
-        if (strcmp(group->flows[at].puller, puller) == 0 &&
-            strcmp(group->flows[at].server, server) == 0) {
-            reader->last_flow = at;
-            return &group->flows[at];
+    const char *key = many_column_text(row, 2);
+    for (int stage = 0; run != NULL && stage < SIM_LAG_STAGE_COUNT; stage++) {
+        if (strcmp(sim_lag_stages[stage].key, key) == 0) {
+            find_node(reader, run, row)->stages_s[stage] += many_column_number(row, 3, 0);
+            return;
         }
     }
-    struct many_flow *flows =
-        many_grow(group->flows, group->flow_count, &group->flow_capacity, sizeof *flows);
-    struct many_flow flow = {.server = strdup(server), .puller = strdup(puller)};
-    if (flows == NULL || flow.server == NULL || flow.puller == NULL) {
-        free(flow.server);
-        free(flow.puller);
-        return NULL;
-    }
-    group->flows = flows;
-    reader->last_flow = group->flow_count;
-    flows[group->flow_count] = flow;
-    return &flows[group->flow_count++];
 }
 
-/* run, server, puller, files, bytes, wasted bytes, refused, broken, retries */
-static int take_flow(struct many_reader *reader, sqlite3_stmt *row)
+static struct many_transfer *find_transfer(struct many_reader *reader, struct many_group *group,
+                                           const char *server, const char *puller)
+{
+    for (size_t i = 0; i < group->transfer_count; i++) {
+        size_t at = (reader->last_transfer + 1 + i) % group->transfer_count;
+        if (strcmp(group->transfers[at].puller, puller) == 0 &&
+            strcmp(group->transfers[at].server, server) == 0) {
+            reader->last_transfer = at;
+            return &group->transfers[at];
+        }
+    }
+    reader->last_transfer = group->transfer_count;
+    struct many_transfer *pair = SIM_APPEND_IN(sim_libc_alloc(), group->transfers,
+                                               group->transfer_count, group->transfer_capacity);
+    *pair =
+        (struct many_transfer){.server = sim_copy_text(server), .puller = sim_copy_text(puller)};
+    return pair;
+}
+
+/* The columns are run, server, puller, files, bytes, wasted bytes, refused, broken and retries. */
+static void take_transfer(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
     if (run == NULL) {
-        return MANY_OK;
+        return;
     }
-    struct many_flow *flow = find_flow(reader, &reader->set->groups[run->group],
-                                       column_text(row, 1), column_text(row, 2));
-    if (flow == NULL) {
-        return MANY_ERR_NOMEM;
-    }
-    flow->files += column_count(row, 3);
-    flow->bytes += column_count(row, 4);
-    flow->wasted_bytes += column_count(row, 5);
-    flow->refused += column_count(row, 6);
-    flow->broken += column_count(row, 7);
-    flow->retries += column_count(row, 8);
-    return MANY_OK;
+    struct many_transfer *pair = find_transfer(reader, &reader->set->groups[run->group],
+                                               many_column_text(row, 1), many_column_text(row, 2));
+    pair->files += column_count(row, 3);
+    pair->bytes += column_count(row, 4);
+    pair->wasted_bytes += column_count(row, 5);
+    pair->refused += column_count(row, 6);
+    pair->broken += column_count(row, 7);
+    pair->retries += column_count(row, 8);
 }
 
 /* ---- Slow copies ------------------------------------------------------------------------------- */
 
-/* run, lag, committed, node, path, server, last code, attempts, six stages */
-static int take_slow(struct many_reader *reader, sqlite3_stmt *row)
+/* The columns are run, lag, committed, node, path, server, last code, attempts and the six stages. */
+static void take_slow(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
     if (run == NULL) {
-        return MANY_OK;
+        return;
     }
     struct many_group *group = &reader->set->groups[run->group];
-    struct many_slow slow = {.lag_s = many_column_number(row, 1, INFINITY),
-                             .committed_s = many_column_number(row, 2, NAN),
-                             .seed = run->seed};
+    struct many_slow_copy slow = {.lag_s = many_column_number(row, 1, INFINITY),
+                                  .committed_s = many_column_number(row, 2, NAN),
+                                  .seed = run->seed};
     size_t at = group->slow_count;
     while (at > 0 &&
            (group->slow[at - 1].lag_s < slow.lag_s ||
@@ -317,46 +266,45 @@ static int take_slow(struct many_reader *reader, sqlite3_stmt *row)
         at--;
     }
     if (at == MANY_SLOW_MAX) {
-        return MANY_OK;
+        return;
     }
     if (group->slow_count == MANY_SLOW_MAX) {
-        many_slow_clear(&group->slow[--group->slow_count]);
+        many_slow_copy_clear(&group->slow[--group->slow_count]);
     }
     memmove(&group->slow[at + 1], &group->slow[at], (group->slow_count - at) * sizeof slow);
     group->slow_count += 1;
     slow.node = many_column_copy(row, 3);
     slow.path = many_column_copy(row, 4);
-    slow.server = many_column_copy(row, 5);
-    slow.last_code = many_column_copy(row, 6);
+    slow.server = many_column_copy_or_null(row, 5);
+    slow.last_code = many_column_copy_or_null(row, 6);
     slow.attempts = column_count(row, 7);
-    for (int i = 0; i < MANY_STAGE_COUNT; i++) {
+    for (int i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
         slow.stages_s[i] = many_column_number(row, 8 + i, 0);
     }
     group->slow[at] = slow;
-    return slow.node == NULL || slow.path == NULL ? MANY_ERR_NOMEM : MANY_OK;
 }
 
 /* ---- Remarks ----------------------------------------------------------------------------------- */
 
-/* run, reason, releases, warnings, warnings_first. Runs of older programs have nulls, and the release of their group. */
-static int take_remark(struct many_reader *reader, sqlite3_stmt *row)
+/* The columns are run, reason, releases, warnings and warnings_first. Runs of older programs have nulls, and get the
+ * release of their group. */
+static void take_remark(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_run *run = run_of(reader, row);
     if (run == NULL) {
-        return MANY_OK;
+        return;
     }
     struct many_group *group = &reader->set->groups[run->group];
     json_t *result = json_pack(
-        "{so* ss* so* si}", "releases", json_loads(column_text(row, 2), 0, NULL), "release",
-        many_setting(group, "release"), "warnings", json_loads(column_text(row, 3), 0, NULL),
+        "{so* ss* so* si}", "releases", json_loads(many_column_text(row, 2), 0, NULL), "release",
+        many_setting(group, "release"), "warnings", json_loads(many_column_text(row, 3), 0, NULL),
         "warnings_first", sqlite3_column_int(row, 4));
     report_remarks_add(&group->remarks, group->scenario, result);
     report_remarks_add(&reader->set->remarks, group->scenario, result);
     json_decref(result);
     if (run->is_failed && run->reason == NULL) {
-        run->reason = many_column_copy(row, 1);
+        run->reason = many_column_copy_or_null(row, 1);
     }
-    return MANY_OK;
 }
 
 /* The first violation stands in for the reason of a run of an older program. */
@@ -364,23 +312,23 @@ static int take_remark(struct many_reader *reader, sqlite3_stmt *row)
     "CASE end WHEN 'fail' THEN (SELECT property || ': ' || detail FROM violation"                  \
     " WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number) END"
 
-static int read_remarks(struct many_reader *reader)
+static void read_remarks(struct many_reader *reader)
 {
-    return many_each(
+    many_for_each_row(
         reader,
-        many_has_table(reader, "remark")
+        many_has_column(reader, "remark", "run")
             ? "SELECT id, coalesce(reason, " FIRST_VIOLATION "), releases, warnings,"
               " warnings_first FROM run LEFT JOIN remark ON remark.run = run.id ORDER BY id"
             : "SELECT id, " FIRST_VIOLATION ", NULL, NULL, NULL FROM run ORDER BY id",
         NULL, take_remark);
 }
 
-/* ---- All of it --------------------------------------------------------------------------------- */
+/* ---- All tables -------------------------------------------------------------------------------- */
 
-/* Each has the name of the stretch as its parameter. */
+/* Each query has the name of the window as its parameter. */
 static const struct {
     const char *table, *sql;
-    int (*take)(struct many_reader *reader, sqlite3_stmt *row);
+    void (*take)(struct many_reader *reader, sqlite3_stmt *row);
 } parts[] = {
     {"lag_part",
      "SELECT run, node, kind, arrived, after_story, superseded, deleted, missing, retired, max,"
@@ -394,7 +342,7 @@ static const struct {
     {"transfer",
      "SELECT run, server, puller, files, bytes, wasted_bytes, refused, broken, retries"
      " FROM transfer",
-     take_flow},
+     take_transfer},
     {"slow_copy",
      "SELECT run, lag_seconds, committed_seconds, node, path, server, last_code, attempts, down,"
      " unheard, queued, failed, transfer, verify FROM slow_copy WHERE ?1 = '' OR EXISTS"
@@ -403,25 +351,23 @@ static const struct {
      take_slow},
 };
 
-int many_read_parts(struct many_reader *reader)
+void many_read_parts(struct many_reader *reader)
 {
-    const char *stretch = reader->query->window != NULL ? reader->query->window : "";
-    bool is_newer = many_has_table(reader, "lag_part");
-    int status = MANY_OK;
-    reader->gathered = (struct many_gathered){.max_s = NAN};
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0] && status == MANY_OK; i++) {
-        if (many_has_table(reader, parts[i].table)) {
-            status = many_each(reader, parts[i].sql, stretch, parts[i].take);
-            status = status == MANY_OK ? end_run(reader) : status;
+    const char *window = reader->query->window;
+    reader->current = (struct many_run_lags){.max_s = NAN};
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        if (many_has_column(reader, parts[i].table, "run")) {
+            many_for_each_row(reader, parts[i].sql, window != NULL ? window : "", parts[i].take);
+            end_run(reader);
         }
     }
-    if (status == MANY_OK && reader->query->window == NULL) {
-        status =
-            many_each(reader,
-                      is_newer ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
-                                 " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
-                               : "SELECT run, node, count, unbounded, max FROM lag",
-                      NULL, take_older_lag);
+    if (window == NULL) {
+        many_for_each_row(reader,
+                          many_has_column(reader, "lag_part", "run")
+                              ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
+                                " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
+                              : "SELECT run, node, count, unbounded, max FROM lag",
+                          NULL, take_older_lag);
     }
-    return status == MANY_OK ? read_remarks(reader) : status;
+    read_remarks(reader);
 }

@@ -1,4 +1,3 @@
-/* What runs ran with, and what of that differs between two groups. */
 #include "reports/lag/settings.h"
 
 #include <stdio.h>
@@ -14,7 +13,7 @@
 /* Older results have no `config`, but the keys of --config among the parameters. */
 #define IS_NEWER "json_type(result, '$.config') IS NOT NULL"
 
-/* Of one run: kind, name, value. */
+/* Selects the kind, name and value of each setting of one run. */
 static const char settings_sql[] =
     "SELECT 0, key, " TEXT_OF_VALUE " FROM document, json_each(result, '$.params')"
     " WHERE run = ?1 AND key NOT LIKE 'config.%'"
@@ -32,43 +31,28 @@ static const char settings_sql[] =
     " JOIN run ON run.sweep = sweep.id, json_each(sweep.scenarios)"
     " WHERE run.id = ?1 AND json_extract(value, '$.path') = run.path";
 
-static int take_setting(struct many_reader *reader, sqlite3_stmt *row)
+static void take_setting(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_group *group = reader->place;
-    struct many_setting *settings = many_grow(group->settings, group->setting_count,
-                                              &group->setting_capacity, sizeof *settings);
-    if (settings == NULL) {
-        return MANY_ERR_NOMEM;
+    struct many_group *group = reader->group;
+    if (sqlite3_column_type(row, 2) != SQLITE_NULL) {
+        *SIM_APPEND_IN(sim_libc_alloc(), group->settings, group->setting_count,
+                       group->setting_capacity) =
+            (struct many_setting){.kind = (enum many_setting_kind)sqlite3_column_int(row, 0),
+                                  .name = many_column_copy(row, 1),
+                                  .value = many_column_copy(row, 2)};
     }
-    group->settings = settings;
-    if (sqlite3_column_type(row, 2) == SQLITE_NULL) {
-        return MANY_OK;
-    }
-    struct many_setting *setting = &settings[group->setting_count++];
-    *setting = (struct many_setting){.kind = (enum many_kind)sqlite3_column_int(row, 0),
-                                     .name = many_column_copy(row, 1),
-                                     .value = many_column_copy(row, 2)};
-    return setting->name != NULL && setting->value != NULL ? MANY_OK : MANY_ERR_NOMEM;
 }
 
-int many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id)
+void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id)
 {
-    reader->place = group;
-    return many_each(reader, settings_sql, run_id, take_setting);
+    reader->group = group;
+    many_for_each_row(reader, settings_sql, run_id, take_setting);
 }
 
-void many_settings_clear(struct many_group *group)
-{
-    for (size_t i = 0; i < group->setting_count; i++) {
-        free(group->settings[i].name);
-        free(group->settings[i].value);
-    }
-    free(group->settings);
-}
+/* ---- Lookup ------------------------------------------------------------------------------------ */
 
-/* ---- Asking ------------------------------------------------------------------------------------ */
-
-static const char *find(const struct many_group *group, enum many_kind kind, const char *name)
+static const char *find(const struct many_group *group, enum many_setting_kind kind,
+                        const char *name)
 {
     for (size_t i = 0; i < group->setting_count; i++) {
         if (group->settings[i].kind == kind && strcmp(group->settings[i].name, name) == 0) {
@@ -78,7 +62,7 @@ static const char *find(const struct many_group *group, enum many_kind kind, con
     return NULL;
 }
 
-/* A key that nobody set has its default, unless the results are too old to tell what the scenario set. */
+/* An unset key has its default, unless the results are too old to record what the scenario set. */
 static const char *find_config(const struct many_group *group, const char *name)
 {
     const char *value = find(group, MANY_CONFIG, name);
@@ -103,7 +87,7 @@ static const char *value_of(const struct many_group *group, const struct many_se
 {
     switch (like->kind) {
     case MANY_CONFIG: return find_config(group, like->name);
-    case MANY_FILE: /* may lie in another folder */
+    case MANY_FILE: /* The file may be in another folder. */
         for (size_t i = 0; i < group->setting_count; i++) {
             if (group->settings[i].kind == MANY_FILE) {
                 return group->settings[i].value;
@@ -114,8 +98,8 @@ static const char *value_of(const struct many_group *group, const struct many_se
     }
 }
 
-/* What is not known of one side is no difference, but for what can be set: there it is the scenario's. Traces do not say what
- * was set. */
+/* A value that only one side has is a difference only for parameters and configuration, which the other side left
+ * unset. Traces do not record those. */
 static bool is_different(const struct many_difference *difference, bool is_traced)
 {
     if (difference->before == NULL || difference->now == NULL) {
@@ -133,7 +117,7 @@ size_t many_differences(const struct many_group *old, const struct many_group *n
         for (size_t i = 0; i < group->setting_count && count < MANY_DIFFERENCES_MAX; i++) {
             const struct many_setting *setting = &group->settings[i];
             if (side == 1 && find(new, setting->kind, setting->name) != NULL) {
-                continue; /* was compared already */
+                continue; /* The first pass compared it. */
             }
             list_out[count] = (struct many_difference){.kind = setting->kind,
                                                        .name = setting->name,

@@ -1,25 +1,25 @@
-/* What runs ran with: parameters, configuration, release, program, and the text of their scenario. */
+/* The settings of a group's runs: parameters, configuration, release, program, and the text of the scenario. */
 #ifndef REPLISIM_REPORTS_LAG_SETTINGS_H
 #define REPLISIM_REPORTS_LAG_SETTINGS_H
 
 #include "reports/lag/many.h"
 
-/* More are counted, and not named. */
+/* Further differences are ignored. */
 #define MANY_DIFFERENCES_MAX 32
 
-/* Texts are borrowed. NULL: not known, or not set. */
 struct many_difference {
-    enum many_kind kind;
-    const char *name, *before, *now;
+    enum many_setting_kind kind;
+    const char *name, *before, *now; /* borrowed; a value that is unknown or unset is NULL */
 };
 
-/* Of a parameter, a key of the configuration (its default when nobody set it), "release" or "replisim"; NULL: not known. */
+/* Returns the value of a parameter, of a configuration key (its default if unset), or of "release", "nodes" or
+ * "replisim". Returns NULL if it is unknown. */
 const char *many_setting(const struct many_group *group, const char *name);
 
-/* All that differs between two groups of one scenario. */
+/* Lists the settings in which two groups of one scenario differ, and returns their number. */
 size_t many_differences(const struct many_group *old, const struct many_group *new,
                         struct many_difference list_out[MANY_DIFFERENCES_MAX]);
-/* "replication_pull_workers: 4 -> 8" */
+/* Writes "replication_pull_workers: 4 -> 8". */
 void many_difference_text(const struct many_difference *difference, char text_out[256]);
 
 #endif

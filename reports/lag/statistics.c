@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* From so many values on a sum of ranks is as good as normal. */
+#include "sim/base/memory.h"
+
+/* With more values than this, a sum of ranks is close enough to a normal distribution. */
 #define EXACT_MAX 60
 
 static int order(const void *left_pointer, const void *right_pointer)
@@ -28,9 +30,10 @@ size_t many_rank(size_t count, double share)
 
 /* ---- Medians ----------------------------------------------------------------------------------- */
 
-/* How many values may be cut off at each end of `count` sorted ones, so that the median stays between the rest but for
- * `risk`; -1: not even none. The number of values below the median is that of heads among `count` coins. */
-static long cut_off(size_t count, double risk)
+/* Returns how many of `count` sorted values can be cut from each end so that the true median lies outside the rest
+ * with a probability of at most `risk`, or -1 if even the full range is too narrow. The number of values below the
+ * median has a binomial distribution. */
+static long cut_count(size_t count, double risk)
 {
     double n = (double)count, tail = 0;
     long cut = -1;
@@ -48,13 +51,13 @@ static long cut_off(size_t count, double risk)
 static double middle(const double *sorted, size_t count)
 {
     double low = sorted[(count - 1) / 2], high = sorted[count / 2];
-    return low == high ? low : (low + high) / 2; /* infinity less infinity is nothing */
+    return low == high ? low : (low + high) / 2; /* The mean of equal values needs no sum. */
 }
 
 static struct many_interval median_with(const double *sorted, size_t count, double risk)
 {
     struct many_interval median = {middle(sorted, count), NAN, NAN};
-    long cut = cut_off(count, risk);
+    long cut = cut_count(count, risk);
     if (cut >= 0) {
         median.low = sorted[cut];
         median.high = sorted[count - 1 - (size_t)cut];
@@ -67,26 +70,26 @@ struct many_interval many_median(const double *sorted, size_t count)
     return median_with(sorted, count, 0.05);
 }
 
-/* Of equal infinities the difference is none. */
-static double subtract(double from, double what)
+double many_subtract(double from, double amount)
 {
-    return from == what ? 0 : from - what;
+    return from == amount ? 0 : from - amount;
 }
 
-/* Both medians lie in their intervals of 97.5 %, but for 5 % in all. */
-struct many_interval many_median_apart(const double *old, size_t old_count, const double *new,
-                                       size_t new_count)
+/* Each median gets a 97.5 % interval, so that both hold with at least 95 %. */
+struct many_interval many_median_difference(const double *old, size_t old_count, const double *new,
+                                            size_t new_count)
 {
     struct many_interval before = median_with(old, old_count, 0.025);
     struct many_interval now = median_with(new, new_count, 0.025);
-    return (struct many_interval){subtract(now.value, before.value), subtract(now.low, before.high),
-                                  subtract(now.high, before.low)};
+    return (struct many_interval){many_subtract(now.value, before.value),
+                                  many_subtract(now.low, before.high),
+                                  many_subtract(now.high, before.low)};
 }
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
-/* Of a normal distribution, beyond `z` at either side. */
-static double beyond(double z)
+/* Returns the probability that a normal variable lies beyond `z` on either side. */
+static double normal_tails(double z)
 {
     return erfc(fabs(z) / sqrt(2));
 }
@@ -97,9 +100,9 @@ static int order_of_sizes(const void *left_pointer, const void *right_pointer)
     return (left > right) - (left < right);
 }
 
-/* Equal sizes share the mean of their ranks, so ranks are counted twice to be whole. The probability of each sum, over
- * all ways to choose signs, is built up rank by rank. */
-static double flip_exactly(const size_t *ranks, size_t count, size_t sum)
+/* Ties share the mean of their ranks, so ranks are doubled to keep them whole. The distribution of the sum over all
+ * choices of signs is built up one rank at a time. */
+static double signed_rank_exact(const size_t *ranks, size_t count, size_t sum)
 {
     double ways[EXACT_MAX * (EXACT_MAX + 1) + 1];
     size_t most = count * (count + 1);
@@ -118,7 +121,7 @@ static double flip_exactly(const size_t *ranks, size_t count, size_t sum)
     return fmin(1, 2 * fmin(below, above));
 }
 
-static double flip(double *differences, size_t *ranks, size_t count)
+static double signed_rank(double *differences, size_t *ranks, size_t count)
 {
     double sum = 0, squares = 0, all = 0;
     qsort(differences, count, sizeof *differences, order_of_sizes);
@@ -133,33 +136,33 @@ static double flip(double *differences, size_t *ranks, size_t count)
             sum += differences[i] > 0 ? (double)ranks[i] : 0;
         }
     }
-    return count <= EXACT_MAX ? flip_exactly(ranks, count, (size_t)sum)
-                              : beyond((sum - all / 2) / sqrt(squares / 4));
+    return count <= EXACT_MAX ? signed_rank_exact(ranks, count, (size_t)sum)
+                              : normal_tails((sum - all / 2) / sqrt(squares / 4));
 }
 
-double many_sign_flip(const double *differences, size_t count)
+double many_wilcoxon(const double *differences, size_t count)
 {
-    double *changed = calloc(count + 1, sizeof *changed);
-    size_t *ranks = calloc(count + 1, sizeof *ranks);
+    double *changed = sim_calloc(count + 1, sizeof *changed);
+    size_t *ranks = sim_calloc(count + 1, sizeof *ranks);
     double probability = 1;
     size_t changed_count = 0;
-    for (size_t i = 0; changed != NULL && ranks != NULL && i < count; i++) {
+    for (size_t i = 0; i < count; i++) {
         if (differences[i] != 0) {
             changed[changed_count++] = differences[i];
         }
     }
     if (changed_count > 0) {
-        probability = flip(changed, ranks, changed_count);
+        probability = signed_rank(changed, ranks, changed_count);
     }
     free(changed);
     free(ranks);
     return probability;
 }
 
-double many_apart(const double *old, size_t old_count, const double *new, size_t new_count)
+double many_mann_whitney(const double *old, size_t old_count, const double *new, size_t new_count)
 {
     double n = (double)old_count, m = (double)new_count, all = n + m;
-    double wins = 0, ties = 0; /* pairs in which the new one is greater, ties half */
+    double wins = 0, ties = 0; /* `wins` counts pairs whose new value is greater; a tie is half. */
     if (old_count == 0 || new_count == 0) {
         return 1;
     }
@@ -177,15 +180,12 @@ double many_apart(const double *old, size_t old_count, const double *new, size_t
         ties += here * here * here - here;
     }
     double variance = n * m / 12 * (all + 1 - ties / (all * (all - 1)));
-    return variance > 0 ? beyond((wins - n * m / 2) / sqrt(variance)) : 1;
+    return variance > 0 ? normal_tails((wins - n * m / 2) / sqrt(variance)) : 1;
 }
 
-bool many_correct(double *probabilities, size_t count)
+void many_holm_correct(double *probabilities, size_t count)
 {
-    double *sorted = calloc(count + 1, sizeof *sorted);
-    if (sorted == NULL) {
-        return false;
-    }
+    double *sorted = sim_calloc(count + 1, sizeof *sorted);
     memcpy(sorted, probabilities, count * sizeof *sorted);
     many_sort(sorted, count);
     for (size_t i = 0; i < count; i++) {
@@ -196,12 +196,11 @@ bool many_correct(double *probabilities, size_t count)
         probabilities[i] = fmin(1, highest);
     }
     free(sorted);
-    return true;
 }
 
 double many_student(size_t count)
 {
-    /* Of 1, 2, ... degrees of freedom. */
+    /* The table starts at one degree of freedom. */
     static const double factors[] = {12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306,
                                      2.262,  2.228, 2.201, 2.179, 2.160, 2.145, 2.131, 2.120,
                                      2.110,  2.101, 2.093, 2.086, 2.080, 2.074, 2.069, 2.064,

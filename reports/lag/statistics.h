@@ -1,46 +1,46 @@
-/* Statistics of runs. A run is the unit, never a copy: copies of one run share its faults. No shape of a distribution is
- * assumed, and nothing is drawn at random, so equal numbers always give equal answers.
+/* Statistics over runs. The unit is a run, never a copy, because the copies of one run share its faults. The methods
+ * assume no distribution and draw nothing at random, so equal inputs always give equal answers.
  *
- * Values may be INFINITY (never) and -INFINITY; NAN is not allowed. */
+ * Values may be INFINITY (never) and -INFINITY, but not NAN. */
 #ifndef REPLISIM_REPORTS_LAG_STATISTICS_H
 #define REPLISIM_REPORTS_LAG_STATISTICS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
-/* Fewer values have no interval of 95 %. */
+/* A 95 % confidence interval needs at least this many values. */
 #define MANY_SEEDS_MIN 6
 
 struct many_interval {
     double value;
-    double low, high; /* NAN: too few values to tell */
+    double low, high; /* NAN if there are too few values */
 };
 
 /* Sorts ascending. */
 void many_sort(double *values, size_t count);
 
-/* The place, from 0, of a quantile by nearest rank; `count` is above 0. */
+/* Returns the index of a quantile by nearest rank. `count` must be above 0. */
 size_t many_rank(size_t count, double share);
 
-/* The median of sorted values, which lies between low and high with 95 % or a little more. */
+/* Returns `from - amount`, which is 0 for equal infinities. */
+double many_subtract(double from, double amount);
+
+/* Returns the median of sorted values, with a confidence interval of at least 95 %. */
 struct many_interval many_median(const double *sorted, size_t count);
 
-/* Likewise of `new` less `old`, values that do not belong together in pairs. Both are sorted. */
-struct many_interval many_median_apart(const double *old, size_t old_count, const double *new,
-                                       size_t new_count);
+/* Returns the median of `new` minus that of `old`, with such an interval. Both are sorted, and not paired. */
+struct many_interval many_median_difference(const double *old, size_t old_count, const double *new,
+                                            size_t new_count);
 
-/* How probable is it that differences lie as far to one side as these, or farther, if each might as well have the other
- * sign? Two-sided, by their ranks (Wilcoxon). Differences of 0 say nothing and are left out. */
-double many_sign_flip(const double *differences, size_t count);
+/* Returns the two-sided p-value of Wilcoxon's signed-rank test. Differences of 0 are ignored. */
+double many_wilcoxon(const double *differences, size_t count);
 
-/* Likewise of two sets whose values do not belong together in pairs (Mann and Whitney). Both are sorted. */
-double many_apart(const double *old, size_t old_count, const double *new, size_t new_count);
+/* Returns the two-sided p-value of the Mann-Whitney test for two sorted, unpaired samples. */
+double many_mann_whitney(const double *old, size_t old_count, const double *new, size_t new_count);
 
-/* Corrects probabilities for their number (Holm): one below 5 % afterwards is so with all of them in mind.
- * False: no memory. */
-bool many_correct(double *probabilities, size_t count);
+/* Corrects p-values for multiple comparisons by Holm's method. */
+void many_holm_correct(double *probabilities, size_t count);
 
-/* The factor for a mean's interval of 95 %, from `count` values (Student). */
+/* Returns Student's t for the 95 % confidence interval of the mean of `count` values. */
 double many_student(size_t count);
 
 #endif

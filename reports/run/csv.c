@@ -8,7 +8,7 @@
 
 #include "reports/run/read.h"
 
-/* Takes one field and what ends it: a comma, or with `*is_last_out` the end of the line. False: a stray quote. */
+/* Reads one field and the comma or line end after it. Returns false at a stray quote. */
 static bool take_field(struct report_csv *csv, const char **field_out, bool *is_last_out)
 {
     char *from = csv->at, *to = csv->at;
@@ -54,12 +54,12 @@ static bool read_header(struct report_csv *csv, const char *const *wanted, size_
         const char *name = NULL;
         is_good = csv->column_count < REPORT_CSV_COLUMNS_MAX && take_field(csv, &name, &is_last);
         if (is_good) {
-            size_t place = 0;
-            while (wanted[place] != NULL && strcmp(wanted[place], name) != 0) {
-                place += 1;
+            size_t index = 0;
+            while (wanted[index] != NULL && strcmp(wanted[index], name) != 0) {
+                index += 1;
             }
-            found_count += wanted[place] != NULL && place < needed_count;
-            csv->places[csv->column_count++] = wanted[place] == NULL ? SIZE_MAX : place;
+            found_count += wanted[index] != NULL && index < needed_count;
+            csv->indices[csv->column_count++] = wanted[index] == NULL ? SIZE_MAX : index;
         }
     }
     return is_good && found_count == needed_count;
@@ -82,8 +82,8 @@ int report_csv_open(struct report_csv *csv, const char *folder, const char *name
     if (csv->text == NULL) {
         return REPORT_ERR_READ;
     }
-    for (size_t place = 0; place < csv->length; place += 1) {
-        csv->line_count += csv->text[place] == '\n';
+    for (size_t index = 0; index < csv->length; index += 1) {
+        csv->line_count += csv->text[index] == '\n';
     }
     csv->line_count += 1;
     csv->at = csv->text;
@@ -97,22 +97,16 @@ int report_csv_next(struct report_csv *csv, char note_out[REPORT_NOTE_BYTES])
         return 0;
     }
     csv->row += 1;
-    bool is_good = *csv->at != '\0'; /* a NUL inside would end the text early */
+    bool is_good = *csv->at != '\0'; /* A NUL would end the text early. */
     for (size_t column = 0; column < csv->column_count && is_good; column += 1) {
         const char *field = NULL;
         bool is_last = false;
         is_good = take_field(csv, &field, &is_last) && is_last == (column + 1 == csv->column_count);
-        if (is_good && csv->places[column] != SIZE_MAX) {
-            csv->fields[csv->places[column]] = without_guard(field);
+        if (is_good && csv->indices[column] != SIZE_MAX) {
+            csv->fields[csv->indices[column]] = without_guard(field);
         }
     }
     return is_good ? 1 : report_csv_refuse(csv, note_out);
-}
-
-void report_csv_close(struct report_csv *csv)
-{
-    free(csv->text);
-    csv->text = NULL;
 }
 
 bool report_csv_moment(const char *text, double *seconds_out)

@@ -3,7 +3,6 @@
 #include <math.h>
 #include <stdint.h>
 #include <stdio.h>
-#include <string.h>
 
 /* In two units, the larger one of which counts at least two: "47 h 59 min". */
 static void format_long(uint64_t seconds, char text_out[REPORT_QUANTITY_BYTES])
@@ -39,21 +38,4 @@ void report_format_seconds(double seconds, char text_out[REPORT_QUANTITY_BYTES])
     } else {
         format_long((uint64_t)seconds, text_out);
     }
-}
-
-void report_format_bytes(double bytes, char text_out[REPORT_QUANTITY_BYTES])
-{
-    static const char *const units[] = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
-    size_t unit = 0;
-    while (bytes >= 1023.5 && unit + 1 < sizeof units / sizeof units[0]) {
-        bytes /= 1024;
-        unit += 1;
-    }
-    int decimals = unit == 0 || bytes >= 99.95 ? 0 : bytes >= 9.995 ? 1 : 2;
-    (void)snprintf(text_out, REPORT_QUANTITY_BYTES, "%.*f %s", decimals, bytes, units[unit]);
-}
-
-const char *report_failure_text(const char *code)
-{
-    return strcmp(code, "sink") == 0 ? "own disk" : code;
 }

@@ -6,9 +6,5 @@
 
 /* "0 s", "12.5 us", "181 ms", "9.1 s", "5 min 02 s", "3 days 4 h"; "never" for infinity. Times are not negative. */
 void report_format_seconds(double seconds, char text_out[REPORT_QUANTITY_BYTES]);
-/* "512 B", "64.0 KiB", "1.50 GiB" */
-void report_format_bytes(double bytes, char text_out[REPORT_QUANTITY_BYTES]);
-/* Why the last attempt to fetch a file failed, from the code in results. */
-const char *report_failure_text(const char *code);
 
 #endif

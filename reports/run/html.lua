@@ -8,6 +8,7 @@ local html = {}
 ---@class html.Column
 ---@field [1] string the title
 ---@field [2] "text"|"path"|"name"|"number" names and numbers never wrap; a path gets more room than text
+---@field [3] fun(item: any): html.Cell
 
 ---@class html.Page
 ---@field parts string[]
@@ -59,24 +60,42 @@ local CLASSES = {
 --- Adds a table that scrolls in a narrow window, by keyboard too. A first column of names heads the rows.
 ---@param label string what a screen reader calls the table
 ---@param columns html.Column[]
----@param rows html.Cell[][]
-function Page:table(label, columns, rows)
+---@param items any[] each item is a row
+function Page:table(label, columns, items)
   self:put('<div class="scroll" role="region" tabindex="0" aria-label="%s"><table>\n', label)
   self:put("<thead><tr>")
   for _, column in ipairs(columns) do
     self:put('<th scope="col"%s>%s</th>', CLASSES[column[2]], column[1])
   end
   self:put("</tr></thead>\n<tbody>\n")
-  for _, row in ipairs(rows) do
+  for _, item in ipairs(items) do
     self:put("<tr>")
     for index, column in ipairs(columns) do
       local is_head = index == 1 and column[2] == "name"
       self:put(is_head and '<th scope="row"%s>%s</th>' or "<td%s>%s</td>", CLASSES[column[2]],
-        row[index])
+        column[3](item))
     end
     self:put("</tr>\n")
   end
   self:put("</tbody>\n</table></div>\n")
+end
+
+---@class html.Section A list of columns, with these further members.
+---@field label string
+---@field rows_max? integer
+---@field total? number the number of items, if the list is not complete
+---@field more? string formats the note below a table that was cut, from the rows shown and the total
+
+--- Adds a table in a box of its own.
+---@param items any[]
+---@param section html.Section
+function Page:section(items, section)
+  local rows = table.move(items, 1, math.min(#items, section.rows_max or #items), 1, {})
+  local total = section.total or #items
+  self:put("<section>")
+  self:table(section.label, section, rows)
+  if #rows < total then self:put("<p>" .. section.more .. "</p>", #rows, total) end
+  self:put("</section>\n")
 end
 
 ---@return string

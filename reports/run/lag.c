@@ -1,69 +1,110 @@
 #include "reports/run/lag.h"
 
+#include <float.h>
+#include <math.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "reports/run/gnuplot.h"
+#include "sim/base/memory.h"
 
-static int order_of_numbers(const void *left_pointer, const void *right_pointer)
+/* Curves are thinned to about this many points each. */
+#define POINT_COUNT_MAX 2000
+
+/* The copies that arrived, fastest first. Ties keep the order of the file. */
+struct arrivals {
+    const struct report_sample **copies; /* owned */
+    size_t count;
+};
+
+static int order_of_lags(const void *left_pointer, const void *right_pointer)
 {
-    double left = *(const double *)left_pointer;
-    double right = *(const double *)right_pointer;
+    const struct report_sample *left = *(const struct report_sample *const *)left_pointer;
+    const struct report_sample *right = *(const struct report_sample *const *)right_pointer;
+    if (left->lag_s != right->lag_s) {
+        return left->lag_s < right->lag_s ? -1 : 1;
+    }
     return (left > right) - (left < right);
 }
 
-static double floored(double lag_s)
+/* ---- Stages ---------------------------------------------------------------------------------- */
+
+/* Skips a group whose stages took no time, as in older results. */
+static void add_group(json_t *groups, const char *name, const struct report_sample *const *copies,
+                      size_t count)
 {
-    return lag_s < REPORT_LAG_FLOOR_S ? REPORT_LAG_FLOOR_S : lag_s;
+    double stages_s[SIM_LAG_STAGE_COUNT] = {0}, total_s = 0;
+    for (size_t row = 0; row < count; row += 1) {
+        for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+            stages_s[stage] += copies[row]->stages_s[stage];
+            total_s += copies[row]->stages_s[stage];
+        }
+    }
+    if (total_s > 0) {
+        json_t *shares = json_array();
+        for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+            json_array_append_new(shares, json_real(fmin(stages_s[stage], DBL_MAX) / total_s));
+        }
+        json_array_append_new(groups, json_pack("{ss sf so}", "name", name, "slowest_s",
+                                                copies[count - 1]->lag_s, "shares", shares));
+    }
+}
+
+static json_t *make_groups(const struct arrivals *arrivals)
+{
+    static const struct {
+        const char *name, *last_name; /* With few copies, an earlier group is the last. */
+        size_t percent;               /* of all copies, up to the group's slowest */
+    } bounds[] = {{"fastest half", "all", 50},
+                  {"next 40 %", "slowest half", 90},
+                  {"next 9 %", "slowest 10 %", 99},
+                  {"", "slowest 1 %", 100}};
+    json_t *groups = json_array();
+    for (size_t row = 0, from = 0; row < sizeof bounds / sizeof bounds[0]; row += 1) {
+        size_t to = (arrivals->count * bounds[row].percent + 99) / 100;
+        add_group(groups, to == arrivals->count ? bounds[row].last_name : bounds[row].name,
+                  arrivals->copies + from, to - from);
+        from = to;
+    }
+    return groups;
 }
 
 /* ---- Distribution ---------------------------------------------------------------------------- */
 
-/* The share counts unbounded copies too: a curve that ends below 100 % has some. The point at 0 %
- * keeps a section of a node that got nothing from being empty. */
-static void write_shares(double *lags, size_t bounded, size_t total, FILE *script)
+static bool is_of(const struct report_sample *sample, const char *node)
 {
-    size_t stride = bounded / REPORT_POINT_COUNT_MAX + 1;
-    qsort(lags, bounded, sizeof *lags, order_of_numbers);
-    fprintf(script, "%.9f 0\n", bounded > 0 ? floored(lags[0]) : REPORT_LAG_FLOOR_S);
-    for (size_t i = 0; i < bounded; i++) {
-        if (i % stride == stride - 1 || i + 1 == bounded) {
-            fprintf(script, "%.9f %.6f\n", floored(lags[i]),
-                    100.0 * (double)(i + 1) / (double)total);
-        }
-    }
+    return node == NULL || strcmp(sample->node, node) == 0;
 }
 
-/* Of sorted lags, at least one. gnuplot's own statistics leave out what is beyond the axis of the plot before. */
-static void write_reach(const double *lags, size_t bounded, FILE *script)
+/* Returns the curve of one node, or of all for NULL. Returns NULL for a node that needed no copy.
+ * The share counts unbounded copies too: a curve that ends below 100 % has some. The point at 0 %
+ * keeps the curve of a node that got nothing from being empty. */
+static json_t *make_curve(const struct report_run *run, const struct arrivals *arrivals,
+                          const char *node)
 {
-    fprintf(script, "fastest = %.9f\nslowest = %.9f\n", floored(lags[0]),
-            floored(lags[bounded - 1]));
-}
-
-/* Of one node, or of all with NULL. */
-static void write_node_shares(const struct report_run *run, const char *node, double *lags,
-                              FILE *script)
-{
-    size_t bounded = 0, total = 0;
+    size_t bounded = 0, total = 0, seen = 0;
     for (size_t i = 0; i < run->sample_count; i++) {
-        if (node == NULL || strcmp(run->samples[i].node, node) == 0) {
-            total += 1;
-            if (run->samples[i].lag_s >= 0) {
-                lags[bounded++] = run->samples[i].lag_s;
-            }
+        bool is_counted = is_of(&run->samples[i], node);
+        total += is_counted;
+        bounded += is_counted && run->samples[i].lag_s >= 0;
+    }
+    if (bounded == 0) {
+        return total == 0 ? NULL : json_pack("[[ii]]", 0, 0);
+    }
+    json_t *points = json_array();
+    size_t stride = bounded / POINT_COUNT_MAX + 1;
+    for (size_t i = 0; i < arrivals->count; i++) {
+        const struct report_sample *copy = arrivals->copies[i];
+        if (!is_of(copy, node)) {
+            continue;
+        }
+        if (seen++ == 0) {
+            json_array_append_new(points, json_pack("[fi]", copy->lag_s, 0));
+        }
+        if (seen % stride == 0 || seen == bounded) {
+            json_array_append_new(
+                points, json_pack("[ff]", copy->lag_s, 100.0 * (double)seen / (double)total));
         }
     }
-    write_shares(lags, bounded, total, script);
-}
-
-static bool has_samples(const struct report_run *run, const char *node)
-{
-    size_t i = 0;
-    while (i < run->sample_count && strcmp(run->samples[i].node, node) != 0) {
-        i += 1;
-    }
-    return i < run->sample_count;
+    return points;
 }
 
 /* All nodes, or none when there are too many. */
@@ -84,67 +125,39 @@ static struct report_coloured colour_all(const struct report_run *run)
     return coloured;
 }
 
-struct curve {
-    const char *node;
-    size_t colour; /* from 1 */
-};
+_Static_assert(REPORT_CURVES_MAX == 8, "shades of plots/style.gp, node_names of plots.lua");
 
-static int order_of_names(const void *left, const void *right)
-{
-    return strcmp(((const struct curve *)left)->node, ((const struct curve *)right)->node);
-}
-
-/* A node that was never owed anything has no curve. */
-static size_t choose_curves(const struct report_run *run, const struct report_coloured *coloured,
-                            struct curve curves[REPORT_CURVES_MAX])
+static json_t *make_distribution(const struct report_run *run, const struct arrivals *arrivals,
+                                 const struct report_coloured *coloured)
 {
     const struct report_coloured chosen = coloured->nodes[0] == NULL ? colour_all(run) : *coloured;
-    size_t count = 0;
-    for (size_t place = 0; place < REPORT_CURVES_MAX && chosen.nodes[place] != NULL; place += 1) {
-        if (has_samples(run, chosen.nodes[place])) {
-            curves[count++] = (struct curve){chosen.nodes[place], place + 1};
+    json_t *nodes = json_array();
+    for (int place = 0; place < REPORT_CURVES_MAX && chosen.nodes[place] != NULL; place += 1) {
+        json_t *points = make_curve(run, arrivals, chosen.nodes[place]);
+        if (points != NULL) {
+            json_array_append_new(nodes, json_pack("{so si so}", "node",
+                                                   json_string_nocheck(chosen.nodes[place]),
+                                                   "colour", place + 1, "points", points));
         }
     }
-    qsort(curves, count, sizeof *curves, order_of_names);
-    return count;
+    return json_pack("{so so}", "all", make_curve(run, arrivals, NULL), "nodes", nodes);
 }
 
-_Static_assert(REPORT_CURVES_MAX == 8, "shades of plots/style.gp, node_names below");
-
-static int write_distribution(const struct report_run *run, const struct report_coloured *coloured,
-                              FILE *script)
+void report_lag_reduce(const struct report_run *run, const struct report_coloured *coloured,
+                       json_t *document)
 {
-    struct curve curves[REPORT_CURVES_MAX];
-    double *lags = calloc(run->sample_count + 1, sizeof *lags);
-    if (lags == NULL) {
-        return REPORT_ERR_NOMEM;
+    const size_t pointer_bytes = sizeof(const struct report_sample *);
+    struct arrivals arrivals = {.copies = sim_calloc(run->sample_count + 1, pointer_bytes)};
+    for (size_t row = 0; row < run->sample_count; row += 1) {
+        if (run->samples[row].lag_s >= 0) {
+            arrivals.copies[arrivals.count++] = &run->samples[row];
+        }
     }
-    size_t count = choose_curves(run, coloured, curves);
-    fputs("$all << EOD\n", script);
-    write_node_shares(run, NULL, lags, script);
-    fputs("EOD\n", script);
-    write_reach(lags, run->sample_count - run->unbounded_count, script);
-    fputs("$nodes << EOD\n", script);
-    for (size_t i = 0; i < count; i++) {
-        write_node_shares(run, curves[i].node, lags, script);
-        fputs("\n\n", script);
+    RP_ASSERT(arrivals.count + run->unbounded_count == run->sample_count);
+    qsort((void *)arrivals.copies, arrivals.count, pointer_bytes, order_of_lags);
+    json_object_set_new(document, "groups", make_groups(&arrivals));
+    if (arrivals.count > 0) {
+        json_object_set_new(document, "distribution", make_distribution(run, &arrivals, coloured));
     }
-    fputs("EOD\narray node_names[8]\narray node_colours[8]\n", script);
-    for (size_t i = 0; i < count; i++) {
-        fprintf(script, "node_colours[%zu] = %zu\nnode_names[%zu] = ", i + 1, curves[i].colour,
-                i + 1);
-        report_gnuplot_write_text(curves[i].node, script);
-        fputc('\n', script);
-    }
-    fprintf(script, "node_count = %zu\n", count);
-    free(lags);
-    return 0;
-}
-
-int report_lag_write_data(const struct report_run *run, const struct report_coloured *coloured,
-                          FILE *script)
-{
-    fprintf(script, "sample_count = %zu\nunbounded_count = %zu\n", run->sample_count,
-            run->unbounded_count);
-    return write_distribution(run, coloured, script);
+    free((void *)arrivals.copies);
 }

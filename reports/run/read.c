@@ -7,38 +7,28 @@
 #include <unistd.h>
 
 #include "reports/run/csv.h"
+#include "sim/base/builder.h"
+#include "sim/base/memory.h"
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 static char *read_open_file(FILE *file, size_t *length_out)
 {
-    size_t capacity = 65536, length = 0;
-    char *text = malloc(capacity + 1);
-    while (text != NULL) {
-        length += fread(text + length, 1, capacity - length, file);
-        if (length < capacity) {
-            break;
-        }
-        capacity *= 2;
-        char *larger = capacity > REPORT_FILE_BYTES_MAX ? NULL : realloc(text, capacity + 1);
-        if (larger == NULL) {
-            free(text);
-        }
-        text = larger;
+    struct sim_builder text = {0};
+    char block[65536];
+    size_t count = fread(block, 1, sizeof block, file);
+    /* Spreadsheets save with a byte-order mark. */
+    size_t mark = count >= 3 && memcmp(block, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+    for (; count > 0 && text.length_bytes + count < REPORT_FILE_BYTES_MAX; mark = 0) {
+        sim_builder_append(&text, rp_view_make(block + mark, count - mark));
+        count = fread(block, 1, sizeof block, file);
     }
-    if (text != NULL && ferror(file)) {
-        free(text);
-        text = NULL;
+    if (count > 0 || ferror(file)) {
+        sim_builder_clear(&text);
+        return NULL;
     }
-    if (text != NULL) {
-        /* Spreadsheets save with a byte-order mark. */
-        size_t mark = length >= 3 && memcmp(text, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
-        length -= mark;
-        memmove(text, text + mark, length);
-        text[length] = '\0';
-        *length_out = length;
-    }
-    return text;
+    *length_out = text.length_bytes;
+    return sim_builder_take(&text);
 }
 
 char *report_read_text(const char *path, size_t *length_out, char note_out[REPORT_NOTE_BYTES])
@@ -131,11 +121,7 @@ static int read_table(const char *folder, const struct table *table, char **text
     struct report_csv csv;
     int status =
         report_csv_open(&csv, folder, table->name, table->columns, table->needed_count, note);
-    char *rows = status == 0 ? calloc(csv.line_count, table->row_bytes) : NULL;
-    if (status == 0 && rows == NULL) {
-        snprintf(note, REPORT_NOTE_BYTES, "%.300s: out of memory", csv.path);
-        status = REPORT_ERR_NOMEM;
-    }
+    char *rows = status == 0 ? sim_calloc(csv.line_count, table->row_bytes) : NULL;
     int more = status == 0 ? report_csv_next(&csv, note) : status;
     while (rows != NULL && more > 0) {
         more = table->take(csv.fields, rows + *count_out * table->row_bytes)
@@ -161,7 +147,7 @@ static bool take_sample(const char *const *fields, void *row)
     sample->lag_s = -1;
     bool is_good = report_csv_moment(fields[2], &sample->committed_s) &&
                    (fields[3][0] == '\0' || report_csv_number(fields[3], &sample->lag_s));
-    for (size_t stage = 0; stage < REPORT_STAGE_COUNT && is_good && sample->lag_s >= 0; stage++) {
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && is_good && sample->lag_s >= 0; stage++) {
         const char *field = fields[LAG_STAGES + stage];
         is_good = field == NULL || report_csv_number(field, &sample->stages_s[stage]);
     }
@@ -173,9 +159,9 @@ static bool take_sample(const char *const *fields, void *row)
 
 static int read_lag(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
 {
-#define STAGE_COLUMN(name, column, words) column,
+#define STAGE_COLUMN(name, key, label, description) key,
     static const char *const columns[] = {"node",  "path", "committed_s",
-                                          "lag_s", "end",  REPORT_STAGE_TABLE(STAGE_COLUMN) NULL};
+                                          "lag_s", "end",  SIM_LAG_STAGE_TABLE(STAGE_COLUMN) NULL};
 #undef STAGE_COLUMN
     static const struct table table = {"lag.csv", columns, 4, sizeof(struct report_sample),
                                        take_sample};
@@ -187,9 +173,6 @@ static int read_lag(const char *folder, struct report_run *run, char note[REPORT
         if (run->samples[row].node != NULL) {
             run->samples[run->sample_count++] = run->samples[row];
             run->unbounded_count += run->samples[row].lag_s < 0;
-        }
-        for (size_t stage = 0; stage < REPORT_STAGE_COUNT; stage += 1) {
-            run->has_stages = run->has_stages || run->samples[row].stages_s[stage] > 0;
         }
     }
     return status;

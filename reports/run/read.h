@@ -9,31 +9,19 @@
 #include <stdint.h>
 
 #include "reports/run/report.h"
+#include "sim/base/lag_format.h"
 
 /* Larger files are refused. */
 #define REPORT_FILE_BYTES_MAX (UINT64_C(1) << 30)
 /* The version of result.json that is understood; newer ones only add keys. */
 #define REPORT_RESULT_VERSION 1
 
-/* Where the time of a copy went. X(name, its column in lag.csv, words) */
-#define REPORT_STAGE_TABLE(X)                                                                      \
-    X(REPORT_STAGE_DOWN, "down", "node down")                                                      \
-    X(REPORT_STAGE_UNHEARD, "unheard", "not heard of")                                             \
-    X(REPORT_STAGE_QUEUED, "queued", "queue")                                                      \
-    X(REPORT_STAGE_FAILED, "failed", "retrying")                                                   \
-    X(REPORT_STAGE_TRANSFER, "transfer", "transfer")                                               \
-    X(REPORT_STAGE_VERIFY, "verify", "verify")
-
-#define REPORT_STAGE_ENUM(name, column, words) name,
-enum report_stage { REPORT_STAGE_TABLE(REPORT_STAGE_ENUM) REPORT_STAGE_COUNT };
-#undef REPORT_STAGE_ENUM
-
 /* A copy that arrived or is missing. Those that were owed no more are left out. */
 struct report_sample {
     const char *node, *path; /* borrowed from the run */
     double committed_s;
     double lag_s; /* < 0: never held by the end */
-    double stages_s[REPORT_STAGE_COUNT];
+    double stages_s[SIM_LAG_STAGE_COUNT];
 };
 
 /* A corner of a node's staleness. */
@@ -70,7 +58,6 @@ struct report_run {
     char *texts[4];                /* owned; what the rows point into */
     struct report_sample *samples; /* owned; in the order of the file, as all rows */
     size_t sample_count, unbounded_count;
-    bool has_stages; /* results of older programs do not tell them */
     struct report_corner
         *corners; /* owned; those of one node follow each other. None: of an older program */
     size_t corner_count;
@@ -81,7 +68,7 @@ struct report_run {
     char seed[24]; /* decimal; a seed may exceed what the JSON reader holds */
 };
 
-/* Errors: REPORT_ERR_NOMEM, REPORT_ERR_READ. The run is the caller's to clear in any case. */
+/* Errors: REPORT_ERR_READ. The run is the caller's to clear in any case. */
 __attribute__((warn_unused_result)) int report_read(const char *folder, struct report_run *run_out,
                                                     char note_out[REPORT_NOTE_BYTES]);
 void report_read_clear(struct report_run *run);

@@ -1,15 +1,16 @@
 #include "reports/run/remarks.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/run/markup.h"
+#include "sim/base/memory.h"
 
-/* A result may come from anywhere, so control characters become spaces. Returns NULL if there is no memory. */
+/* A result may come from anywhere, so control characters become spaces.  */
 static char *copy_line(const char *text)
 {
-    char *copy = strdup(text);
-    for (char *at = copy; at != NULL && *at != '\0'; at++) {
+    char *copy = sim_copy_text(text);
+    for (char *at = copy; *at != '\0'; at++) {
         *at = (char)((unsigned char)*at < 0x20 || *at == 0x7F ? ' ' : *at);
     }
     return copy;
@@ -36,14 +37,14 @@ static void clear_warning(struct report_warning *warning)
     free(warning->scenario);
 }
 
-/* Takes `warning`. In a full list a first warning displaces the last of the others. */
+/* Takes ownership of `warning`. In a full list, a warning with `is_first` displaces the last of the others. */
 static void insert_warning(struct report_remarks *remarks, struct report_warning warning)
 {
     size_t index = warning.is_first ? 0 : remarks->warning_count;
     while (index < remarks->warning_count && remarks->warnings[index].is_first) {
         index += 1;
     }
-    if (warning.text == NULL || index == REPORT_WARNINGS_MAX) {
+    if (index == REPORT_WARNINGS_MAX) {
         remarks->has_dropped_warnings = true;
         clear_warning(&warning);
         return;
@@ -62,7 +63,7 @@ static void add_warning(struct report_remarks *remarks, const char *scenario, co
                         bool is_first)
 {
     struct report_warning added = {copy_line(text), copy_line(scenario), 1, is_first};
-    for (size_t i = 0; added.text != NULL && i < remarks->warning_count; i++) {
+    for (size_t i = 0; i < remarks->warning_count; i++) {
         struct report_warning *known = &remarks->warnings[i];
         if (known->is_first == is_first && strcmp(known->text, added.text) == 0) {
             known->run_count += 1;
@@ -104,72 +105,6 @@ void report_remarks_clear(struct report_remarks *remarks)
         clear_warning(&remarks->warnings[i]);
     }
     *remarks = (struct report_remarks){.run_count = 0};
-}
-
-void report_remarks_release(const struct report_remarks *remarks,
-                            char text_out[REPORT_REMARK_BYTES])
-{
-    size_t used = 0;
-    (void)snprintf(text_out, REPORT_REMARK_BYTES, "not recorded");
-    for (size_t i = 0; i < remarks->release_count; i++) {
-        const char *name = remarks->releases[i];
-        used += (size_t)snprintf(
-            text_out + used, REPORT_REMARK_BYTES - used, "%s%s (%s)", i > 0 ? ", " : "", name,
-            strcmp(name, "current") == 0 ? "replisim's own implementation, not Arc"
-                                         : "a model of Arc");
-    }
-}
-
-bool report_remarks_next(const struct report_remarks *remarks, bool is_first, size_t *index,
-                         char text_out[REPORT_REMARK_BYTES])
-{
-    while (!is_first && *index < remarks->warning_count && remarks->warnings[*index].is_first) {
-        *index += 1;
-    }
-    if (*index == remarks->warning_count && remarks->has_dropped_warnings && !is_first) {
-        (void)snprintf(text_out, REPORT_REMARK_BYTES,
-                       "Further warnings are only in the results of the runs.");
-        *index += 1;
-        return true;
-    }
-    if (*index >= remarks->warning_count || remarks->warnings[*index].is_first != is_first) {
-        return false;
-    }
-    const struct report_warning *warning = &remarks->warnings[(*index)++];
-    size_t used = (size_t)snprintf(text_out, REPORT_REMARK_BYTES, "%.4200s", warning->text);
-    if (warning->run_count < remarks->run_count) {
-        (void)snprintf(text_out + used, REPORT_REMARK_BYTES - used, " (%.200s%s%zu of %zu runs)",
-                       warning->scenario != NULL ? warning->scenario : "",
-                       warning->scenario != NULL ? "; " : "", warning->run_count,
-                       remarks->run_count);
-    }
-    return true;
-}
-
-void report_remarks_print(const struct report_remarks *remarks, bool is_first, const char *before,
-                          FILE *file)
-{
-    char text[REPORT_REMARK_BYTES];
-    for (size_t index = 0; report_remarks_next(remarks, is_first, &index, text);) {
-        (void)fprintf(file, "%s%s\n", before, text);
-    }
-}
-
-void report_remarks_html(const struct report_remarks *remarks, bool is_first, FILE *page)
-{
-    char text[REPORT_REMARK_BYTES];
-    for (size_t index = 0; report_remarks_next(remarks, is_first, &index, text);) {
-        report_element(is_first ? "<p class=\"answer warn\">"
-                                : "<p><span class=\"warn\">Warning:</span> ",
-                       text, "</p>\n", page);
-    }
-}
-
-void report_remarks_html_release(const struct report_remarks *remarks, FILE *page)
-{
-    char text[REPORT_REMARK_BYTES];
-    report_remarks_release(remarks, text);
-    report_element("<p class=\"soft\">release ", text, "</p>\n", page);
 }
 
 void report_remarks_json(const struct report_remarks *remarks, json_t *object)

@@ -1,29 +1,96 @@
 #include "reports/run/report.h"
 
-#include <stdio.h>
-#include <string.h>
+#include <stdlib.h>
 
-#include "reports/run/html.h"
-#include "reports/run/plot.h"
-#include "reports/run/read.h"
+#include "reports/run/lag.h"
+#include "reports/run/remarks.h"
+#include "reports/run/render.h"
+#include "sim/base/arguments.h"
+#include "sim/base/memory.h"
 
-int report_run_write(const char *folder, const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
+/* The page lists this many of the copies that never arrived. */
+#define MISSING_ROWS_MAX 200
+
+/* Returns each parameter with its value as text. */
+static json_t *make_params(json_t *params)
 {
-    char plots_note[REPORT_NOTE_BYTES] = "";
+    json_t *list = json_array(), *value;
+    const char *name;
+    json_object_foreach(params, name, value)
+    {
+        char *text =
+            sim_must(json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION(15)));
+        size_t length = strlen(text);
+        /* Integers were read as reals; they are shown as they were written. */
+        if (json_is_real(value) && length > 2 && strcmp(text + length - 2, ".0") == 0) {
+            text[length - 2] = '\0';
+        }
+        const char *shown = json_is_string(value) ? json_string_value(value) : text;
+        json_array_append_new(list, json_pack("{ss ss}", "name", name, "value", shown));
+        free(text);
+    }
+    return list;
+}
+
+/* Returns the document that page.lua describes. Text from CSV files need not be UTF-8. */
+static json_t *make_document(const struct report_run *run)
+{
+    json_t *stages = json_array(), *faults = json_array(), *missing = json_array();
+    for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
+        json_array_append_new(stages, json_pack("{ss ss}", "key", sim_lag_stages[i].key, "label",
+                                                sim_lag_stages[i].label));
+    }
+    for (size_t i = 0; i < run->fault_count; i++) {
+        const struct report_fault *fault = &run->faults[i];
+        json_array_append_new(faults, json_pack("{so so so sf sf}", "kind",
+                                                json_string_nocheck(fault->kind), "node",
+                                                json_string_nocheck(fault->node), "detail",
+                                                json_string_nocheck(fault->detail), "from_s",
+                                                fault->from_s, "to_s", fault->to_s));
+    }
+    for (size_t i = 0; i < run->sample_count && json_array_size(missing) < MISSING_ROWS_MAX; i++) {
+        const struct report_sample *copy = &run->samples[i];
+        if (copy->lag_s < 0) {
+            json_array_append_new(missing,
+                                  json_pack("{so so sf}", "node", json_string_nocheck(copy->node),
+                                            "path", json_string_nocheck(copy->path), "committed_s",
+                                            copy->committed_s));
+        }
+    }
+    struct report_remarks remarks = {.run_count = 0};
+    struct report_coloured coloured;
+    report_remarks_add(&remarks, "", run->root);
+    json_t *document = json_pack(
+        "{sO ss so? so so so so so sI sI so?}", "result", run->root, "seed", run->seed, "arguments",
+        sim_arguments_of(run->root), "remarks", report_remarks_document(&remarks), "params",
+        make_params(json_object_get(run->root, "params")), "stages", stages, "faults", faults,
+        "missing", missing, "copy_count", (json_int_t)run->sample_count, "missing_count",
+        (json_int_t)run->unbounded_count, "staleness", report_staleness_reduce(run, &coloured));
+    report_lag_reduce(run, &coloured, document);
+    report_remarks_clear(&remarks);
+    return document;
+}
+
+static int render(const char *module, const char *function, const char *folder,
+                  const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
+{
     struct report_run run;
     int status = report_read(folder, &run, note_out);
-    if (status == 0) {
-        status = report_plot(&run, folder, plots_folder, plots_note);
-        memcpy(note_out, plots_note, sizeof plots_note);
-    }
-    if (status == 0) {
-        char page_note[REPORT_NOTE_BYTES] = "";
-        status = report_html_write(&run, folder, plots_folder, plots_note, page_note);
-        report_plot_drop_narrow(folder);
-        if (status != 0) {
-            memcpy(note_out, page_note, sizeof page_note);
-        }
+    if (status == REPORT_OK) {
+        status =
+            report_render(module, function, make_document(&run), folder, plots_folder, note_out);
     }
     report_read_clear(&run);
     return status;
+}
+
+int report_run_write(const char *folder, const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
+{
+    return render("reports.run.page", "write", folder, plots_folder, note_out);
+}
+
+int report_run_draw_staleness(const char *folder, const char *plots_folder,
+                              char note_out[REPORT_NOTE_BYTES])
+{
+    return render("reports.run.plots", "draw_staleness", folder, plots_folder, note_out);
 }

@@ -1,27 +1,25 @@
-/* From the curves and lanes of all nodes to what a plot can hold, whatever the number of nodes and of moments. */
+/* Reduces the staleness curves and state lanes of all nodes to what a plot can hold, however many there are. */
 #ifndef REPLISIM_REPORTS_RUN_STALENESS_H
 #define REPLISIM_REPORTS_RUN_STALENESS_H
 
-#include <stdio.h>
-
 #include "reports/run/read.h"
 
-/* So many nodes have a lane each. When there are more, only the most remarkable have one, and all others share one. */
-#define REPORT_LANES_MAX 12
-/* So many curves are drawn: of the nodes that were behind for longest, then of the stalest. */
+/* A plot has at most this many curves: those of the nodes that were behind for longest, then of the stalest. */
 #define REPORT_CURVES_MAX 8
 
-/* The nodes that have a colour of their own, the same one in all plots: that of their place. Borrowed; NULL: none. */
+/* The nodes that have a colour of their own. A node's index selects its colour in all plots. */
 struct report_coloured {
-    const char *nodes[REPORT_CURVES_MAX];
+    const char *nodes[REPORT_CURVES_MAX]; /* borrowed from the run; unused entries are NULL */
 };
 
-/* Writes the data blocks and variables that plots/staleness.gp draws: $lanes (from, to, lane, state), $down and $faults
- * (from, to: some node was down, some fault lasted), $curves (time, staleness, a section a curve), lane_names, lane_curves
- * (number of its curve, or 0), curve_count, is_any_down, fault_count, end and highest with their units. Gives the number of lanes; 0: there is nothing to draw.
- * Errors: REPORT_ERR_NOMEM. */
-__attribute__((warn_unused_result)) int
-report_staleness_write_data(const struct report_run *run, FILE *script, size_t *lane_count_out,
-                            struct report_coloured *coloured_out);
+/* Returns NULL if there is nothing to draw, and otherwise an object that the caller owns:
+ *
+ *     end_s, highest_s   the ends of the two axes
+ *     curves             [{number, points}], where a point is [time, staleness]
+ *     lanes              [{node, curve, slots}]. The last has no `node` if the rest of `node_count` nodes share it.
+ *     down, faults       slots that mark when any node was down (`is_any_down`), and when any fault lasted
+ *
+ * Slots divide time evenly. They are a string with one digit, an enum report_state, for each. */
+json_t *report_staleness_reduce(const struct report_run *run, struct report_coloured *coloured_out);
 
 #endif

@@ -151,6 +151,12 @@ run sweep one.lua --seeds 1..12 --no-loss --without no-replay --db strict.db -q
 run report strict.db --against a.db
 expect 0 '' "other checks"
 says '^What differs: nothing that the results tell$' "other checks"
+run run one.lua --no-loss --out strict -q
+run report strict --json
+says '"params":"",' "--no-loss in a folder is not a parameter"
+sqlite3 strict.db "UPDATE run SET scenario = 'x' || replace(hex(zeroblob(50)), '0', 'é')"
+run report strict.db --at-most missing=0 --json
+says '"figure":"missing"' "the limit of a long name that is cut inside a character"
 run report a.db --against workers.db --against down.db
 expect 2 'several of the results .* "--config replication_pull_workers=1" and .* "down=5s"' "two that are equally near"
 sed 's/"one"/"two"/' one.lua >two.lua

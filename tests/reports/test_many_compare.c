@@ -9,7 +9,7 @@
 
 #define RUNS_MAX 200
 
-static char note[MANY_NOTE_BYTES];
+static char note[REPORT_NOTE_BYTES];
 
 /* One scenario; lags of a run are powers, as those of real runs are spread. */
 struct side {
@@ -70,7 +70,7 @@ static struct many_change compare(const struct side *old, const struct side *new
     struct many_comparison comparison;
     ck_assert_msg(many_gate_read(gate, gates, note), "%s", note);
     int status = many_compare(&old->set, &new->set, gates, 1, is_unpaired, &comparison, note);
-    ck_assert_msg(status == MANY_OK, "%s", note);
+    ck_assert_msg(status == REPORT_OK, "%s", note);
     struct many_change first = comparison.changes[0];
     many_comparison_clear(&comparison);
     return first;
@@ -152,8 +152,8 @@ TEST(a_limit_decides, .end = ROWS(cases))
     }
     struct many_change found = compare(&old, &new, cases[_i].gate, false);
     ck_assert_msg(found.verdict == cases[_i].verdict, "%s: %s", cases[_i].name,
-                  many_verdict_name(found.verdict, found.gate.what));
-    ck_assert(found.is_closed == (found.verdict == MANY_SLOWER));
+                  many_verdict_name(found.verdict, found.gate.measure));
+    ck_assert(found.fails_gate == (found.verdict == MANY_SLOWER));
     ck_assert(found.verdict != MANY_CANNOT_TELL || found.seeds_needed >= MANY_SEEDS_MIN);
 }
 
@@ -192,16 +192,18 @@ TEST(a_missing_copy_closes_every_gate)
     make(&new, 8, 1, 7);
     new.runs[5].values[SIM_MEASURE_MISSING] = 1;
     ck_assert(many_gate_read("lag.p50=50%", &gate, note));
-    ck_assert_int_eq(many_compare(&old.set, &new.set, &gate, 1, false, &comparison, note), MANY_OK);
-    ck_assert_uint_eq(comparison.closed, 1);
-    ck_assert_int_eq(comparison.changes[1].gate.what, SIM_MEASURE_MISSING);
+    ck_assert_int_eq(many_compare(&old.set, &new.set, &gate, 1, false, &comparison, note),
+                     REPORT_OK);
+    ck_assert_uint_eq(comparison.failed_gates, 1);
+    ck_assert_int_eq(comparison.changes[1].gate.measure, SIM_MEASURE_MISSING);
     many_comparison_clear(&comparison);
-    ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note), MANY_OK);
-    ck_assert_uint_eq(comparison.closed, 0);
+    ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note),
+                     REPORT_OK);
+    ck_assert_uint_eq(comparison.failed_gates, 0);
     ck_assert_uint_eq(comparison.verdicts[MANY_SLOWER], 1);
     many_comparison_clear(&comparison);
-    ck_assert(compare(&old, &new, "missing=0", false).is_closed);
-    ck_assert(!compare(&old, &new, "missing=1", false).is_closed);
+    ck_assert(compare(&old, &new, "missing=0", false).fails_gate);
+    ck_assert(!compare(&old, &new, "missing=1", false).fails_gate);
 }
 
 TEST(strangers_are_not_compared)
@@ -211,22 +213,22 @@ TEST(strangers_are_not_compared)
     make(&old, 8, 1, 7);
     make(&new, 8, 9, 7);
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note),
-                     MANY_ERR_READ);
+                     REPORT_ERR_READ);
     ck_assert_ptr_nonnull(strstr(note, "--unpaired"));
     many_comparison_clear(&comparison);
     char other[] = "b";
     new.group.scenario = other;
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, true, &comparison, note),
-                     MANY_ERR_READ);
+                     REPORT_ERR_READ);
     ck_assert_ptr_nonnull(strstr(note, "no scenario in common: b here, and a behind --against"));
     many_comparison_clear(&comparison);
     make(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {
         new.runs[i].values[SIM_MEASURE_BEHIND] = NAN;
     }
-    const struct many_gate behind = {.what = SIM_MEASURE_BEHIND, .factor = 1.05};
+    const struct many_gate behind = {.measure = SIM_MEASURE_BEHIND, .factor = 1.05};
     ck_assert_int_eq(many_compare(&old.set, &new.set, &behind, 1, false, &comparison, note),
-                     MANY_OK); /* missing copies can be compared */
+                     REPORT_OK); /* missing copies can be compared */
     ck_assert_int_eq(comparison.changes[0].verdict, MANY_CANNOT_TELL);
     ck_assert_uint_eq(comparison.changes[0].seeds_needed, 0);
     many_comparison_clear(&comparison);
@@ -236,7 +238,7 @@ static const struct {
     const char *name;
     struct {
         char name[32], value[4];
-        enum many_kind kind;
+        enum many_setting_kind kind;
     } before, now;    /* name "": not set */
     const char *text; /* of the difference; NULL: there is none */
 } differences[] = {
@@ -267,7 +269,7 @@ static const struct {
 };
 
 static void set(struct side *side, struct many_setting settings[2], const char *name,
-                const char *value, enum many_kind kind)
+                const char *value, enum many_setting_kind kind)
 {
     settings[1] = (struct many_setting){strdup(name), strdup(value), kind};
     side->group.settings = settings;
@@ -287,7 +289,8 @@ TEST(other_settings_are_compared_and_named, .end = ROWS(differences))
     set(&old, before, differences[_i].before.name, differences[_i].before.value,
         differences[_i].before.kind);
     set(&new, now, differences[_i].now.name, differences[_i].now.value, differences[_i].now.kind);
-    ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note), MANY_OK);
+    ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note),
+                     REPORT_OK);
     ck_assert_msg(comparison.difference_count == (differences[_i].text != NULL), "%s: %zu",
                   differences[_i].name, comparison.difference_count);
     if (differences[_i].text != NULL) {
@@ -322,7 +325,7 @@ TEST(next_to_no_difference_is_none)
     }
     ck_assert_double_eq(compare(&old, &new, "lag.p50=200ms", false).change.high, 0);
     ck_assert_double_gt(compare(&old, &new, "lag.p50=0ms", false).change.high, 0);
-    ck_assert(compare(&old, &new, "lag.p50=0ms", false).is_closed);
+    ck_assert(compare(&old, &new, "lag.p50=0ms", false).fails_gate);
 }
 
 /* 0.05 ms to 0.5 ms is no "+900 %", and 0 to 2 s no "2,000,000 times". */
@@ -364,13 +367,13 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
     side.runs[2].values[SIM_MEASURE_MISSING] = 1;
     side.runs[2].values[SIM_MEASURE_STALE_MAX] = INFINITY;
     ck_assert(many_limit_read(rows[_i].text, &limit, note));
-    ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), MANY_OK);
+    ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), REPORT_OK);
     ck_assert_msg(limits.exceeded == rows[_i].is_exceeded, "%s", rows[_i].text);
     ck_assert_uint_eq(limits.list[0].worst->seed, 3);
     many_limits_clear(&limits);
-    side.runs[0].values[limit.what] = NAN;
+    side.runs[0].values[limit.measure] = NAN;
     side.runs[0].copies = 1;
-    ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), MANY_ERR_READ);
+    ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), REPORT_ERR_READ);
     many_limits_clear(&limits);
     ck_assert(!many_limit_read("lag.max=5%", &limit, note));
     ck_assert_str_eq(note, "--at-most lag.max=5%: the limit is not a duration such as 200ms");
@@ -405,15 +408,15 @@ TEST(probabilities_are_those_of_all_flips)
 {
     double up[] = {1, 2, 3, 4, 5, 6}, mixed[] = {-1, 2, 3, 4, 5, 6, 7, 8};
     double ties[] = {1, 1, 1, 1, 1, 1, 0, 0};
-    ck_assert_double_eq_tol(many_sign_flip(up, 6), 2.0 / 64, 1e-12);
-    ck_assert_double_eq_tol(many_sign_flip(mixed, 8), 4.0 / 256, 1e-12);
-    ck_assert_double_eq_tol(many_sign_flip(ties, 8), 2.0 / 64, 1e-12);
-    ck_assert_double_eq(many_sign_flip(ties + 6, 2), 1);
+    ck_assert_double_eq_tol(many_wilcoxon(up, 6), 2.0 / 64, 1e-12);
+    ck_assert_double_eq_tol(many_wilcoxon(mixed, 8), 4.0 / 256, 1e-12);
+    ck_assert_double_eq_tol(many_wilcoxon(ties, 8), 2.0 / 64, 1e-12);
+    ck_assert_double_eq(many_wilcoxon(ties + 6, 2), 1);
     double far[] = {7, 8, 9, 10, 11, 12};
-    ck_assert_double_lt(many_apart(up, 6, far, 6), 0.01);
-    ck_assert_double_gt(many_apart(up, 6, up, 6), 0.9);
+    ck_assert_double_lt(many_mann_whitney(up, 6, far, 6), 0.01);
+    ck_assert_double_gt(many_mann_whitney(up, 6, up, 6), 0.9);
     double probabilities[] = {0.04, 0.01, 0.03};
-    ck_assert(many_correct(probabilities, 3));
+    many_holm_correct(probabilities, 3);
     ck_assert_double_eq_tol(probabilities[0], 0.06, 1e-12);
     ck_assert_double_eq_tol(probabilities[1], 0.03, 1e-12);
     ck_assert_double_eq_tol(probabilities[2], 0.06, 1e-12);

@@ -9,11 +9,28 @@
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_files.h"
 
-static const struct many_query whole_story = {.fresh_s = 1};
+static const struct many_query whole_run = {.fresh_s = 1};
+
+static int read_all(const char *const *paths, size_t count, const struct many_query *query,
+                    struct many_set *set)
+{
+    int status = REPORT_OK;
+    *set = (struct many_set){0};
+    for (size_t i = 0; i < count && status == REPORT_OK; i++) {
+        char ignored[SWEEP_NOTE_BYTES];
+        struct sweep_db *db = NULL;
+        status = sweep_db_skim(paths[i], &db, note) == SWEEP_OK
+                     ? many_read(set, &(struct many_source){sweep_db_handle(db), paths[i], false},
+                                 query, note)
+                     : REPORT_ERR_READ;
+        (void)sweep_db_close(db, ignored);
+    }
+    return status == REPORT_OK ? many_arrange(set, query, note) : status;
+}
 
 static int read_one(const char *path, const struct many_query *query, struct many_set *set)
 {
-    return many_read(set, &path, 1, query, note);
+    return read_all(&path, 1, query, set);
 }
 
 /* ---- Estimates --------------------------------------------------------------------------------- */
@@ -35,16 +52,17 @@ static double draw_normal(uint64_t *state)
 
 /* Copies of one run share what befell it: half of the spread of their lags is the run's. */
 static void draw_group(struct many_set *set, struct many_group *group, struct many_run *runs,
-                       struct many_slot *slots, uint64_t *state)
+                       struct many_bin *bins, uint64_t *state)
 {
-    *group = (struct many_group){.run_count = RUNS, .number_end = RUNS, .slots = slots};
+    *group = (struct many_group){.run_count = RUNS, .number_end = RUNS, .bins = bins};
     *set = (struct many_set){.runs = runs, .run_count = RUNS, .groups = group, .group_count = 1};
     for (uint32_t i = 0; i < RUNS; i++) {
         double shared = draw_normal(state);
         runs[i] = (struct many_run){.number = i, .is_distributed = true, .copies = COPIES};
         for (size_t k = 0; k < COPIES; k++) {
             double lag_s = 0.1 * exp(shared + draw_normal(state));
-            slots[group->slot_count++] = (struct many_slot){i, (uint16_t)many_bucket(lag_s), 1};
+            bins[group->bin_count++] =
+                (struct many_bin){i, (uint16_t)sim_lag_merged_bucket(lag_s), 1};
             runs[i].values[SIM_MEASURE_LAG_MAX] = fmax(runs[i].values[SIM_MEASURE_LAG_MAX], lag_s);
         }
     }
@@ -54,17 +72,17 @@ static void draw_group(struct many_set *set, struct many_group *group, struct ma
 TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 {
     static struct many_run runs[RUNS];
-    static struct many_slot slots[RUNS * COPIES];
+    static struct many_bin bins[RUNS * COPIES];
     static const double truths[] = {0.1, 0.6126, 2.6845}; /* of exp(sqrt(2) z) / 10 */
     uint64_t state = 11;
     int held = 0;
     for (int round = 0; round < 300; round++) {
         struct many_set set;
         struct many_group group;
-        struct many_figures figures;
-        draw_group(&set, &group, runs, slots, &state);
-        ck_assert_int_eq(many_figures_make(&set, &group, &figures), MANY_OK);
-        const struct many_interval *lag = &figures.lag[_i];
+        struct many_summary summary;
+        draw_group(&set, &group, runs, bins, &state);
+        many_summarize(&set, &group, &summary);
+        const struct many_interval *lag = &summary.lag[_i];
         ck_assert(lag->low <= lag->value && !(lag->high < lag->value));
         held += lag->low <= truths[_i] * 1.011 && !(lag->high * 1.011 < truths[_i]);
     }
@@ -87,24 +105,24 @@ TEST(a_database_is_read_as_it_is_written)
     struct many_report report;
     const struct many_query window = {.window = "update", .fresh_s = 1};
     fill("a.db", 1, 8);
-    ck_assert_msg(read_one("a.db", &whole_story, &set) == MANY_OK, "%s", note);
-    ck_assert_int_eq(many_report_make(&report, &set, &whole_story), MANY_OK);
+    ck_assert_msg(read_one("a.db", &whole_run, &set) == REPORT_OK, "%s", note);
+    many_report_init(&report, &set, &whole_run);
     ck_assert_uint_eq(set.group_count, 1);
     ck_assert_str_eq(set.groups[0].path, "scenarios/fill.lua");
     ck_assert_str_eq(set.groups[0].params, "readers=3");
-    const struct many_figures *figures = &report.figures[0];
-    ck_assert_uint_eq(figures->copies, 320);
-    ck_assert_double_eq_tol(figures->lag[SIM_MEASURE_LAG_P50].value, 0.01, 0.0002);
-    ck_assert(isinf(figures->lag[SIM_MEASURE_LAG_P99].value));
-    ck_assert_uint_eq(figures->watched_runs, 8);
-    ck_assert_uint_eq(figures->behind_runs, 8);
-    ck_assert_double_eq(figures->stages_s[MANY_DOWN], 8 * 2.5);
+    const struct many_summary *summary = &report.summaries[0];
+    ck_assert_uint_eq(summary->copies, 320);
+    ck_assert_double_eq_tol(summary->lag[SIM_MEASURE_LAG_P50].value, 0.01, 0.0002);
+    ck_assert(isinf(summary->lag[SIM_MEASURE_LAG_P99].value));
+    ck_assert_uint_eq(summary->watched_runs, 8);
+    ck_assert_uint_eq(summary->behind_runs, 8);
+    ck_assert_double_eq(summary->stages_s[SIM_LAG_DOWN], 8 * 2.5);
     ck_assert_uint_eq(set.groups[0].slow_count, 8);
     ck_assert(isinf(set.groups[0].slow[0].lag_s));
-    ck_assert_uint_eq(set.groups[0].flows[0].refused, 16);
+    ck_assert_uint_eq(set.groups[0].transfers[0].refused, 16);
     many_report_clear(&report);
     many_clear(&set);
-    ck_assert_msg(read_one("a.db", &window, &set) == MANY_OK, "%s", note);
+    ck_assert_msg(read_one("a.db", &window, &set) == REPORT_OK, "%s", note);
     ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_MISSING], 0);
     ck_assert_double_eq_tol(set.runs[0].values[SIM_MEASURE_LAG_P99], 0.02, 0.0005);
     ck_assert_uint_eq(set.runs[0].copies, 10);
@@ -120,7 +138,7 @@ TEST(older_results_count_what_is_missing)
     change_db("a.db",
               "UPDATE run SET lag_count = 100, lag_unbounded = 5, lag_p90 = 0.2, lag_p99 = 0.3,"
               " lag_max = 0.4");
-    ck_assert_int_eq(read_one("a.db", &whole_story, &set), MANY_OK);
+    ck_assert_int_eq(read_one("a.db", &whole_run, &set), REPORT_OK);
     ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_LAG_P90], 0.2);
     ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_P99]));
     ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_MAX]));
@@ -134,12 +152,12 @@ TEST(a_run_counts_once)
     struct many_set set;
     fill("a.db", 1, 8);
     fill("b.db", 5, 12);
-    ck_assert_msg(many_read(&set, paths, 2, &whole_story, note) == MANY_OK, "%s", note);
+    ck_assert_msg(read_all(paths, 2, &whole_run, &set) == REPORT_OK, "%s", note);
     ck_assert_uint_eq(set.run_count, 12);
-    ck_assert_uint_eq(set.groups[0].nodes[0].ends[MANY_ARRIVED], 468);
+    ck_assert_uint_eq(set.groups[0].nodes[0].ends[SIM_LAG_ARRIVED], 468);
     many_clear(&set);
     change_db("b.db", "UPDATE run SET fingerprint = 'another' WHERE seed = 6");
-    ck_assert_int_eq(many_read(&set, paths, 2, &whole_story, note), MANY_ERR_READ);
+    ck_assert_int_eq(read_all(paths, 2, &whole_run, &set), REPORT_ERR_READ);
     ck_assert_msg(
         strstr(note, "a.db and b.db have two results of scenarios/fill.lua with seed 6") == note,
         "%s", note);
@@ -162,12 +180,11 @@ TEST(changed_bytes_never_crash)
         bytes[at] = (char)draw(&state);
         spill("b.db", bytes, size_bytes);
         bytes[at] = byte;
-        if (read_one("b.db", &whole_story, &set) == MANY_OK) {
-            ck_assert_int_eq(many_report_make(&report, &set, &whole_story), MANY_OK);
-            ck_assert_int_eq(many_markdown(&report, nowhere), MANY_OK);
-            ck_assert_int_eq(many_json(&report, nowhere), MANY_OK);
-            many_openmetrics(&report, nowhere);
-            many_csv(&report, nowhere);
+        if (read_one("b.db", &whole_run, &set) == REPORT_OK) {
+            many_report_init(&report, &set, &whole_run);
+            for (enum many_form form = MANY_TERMINAL; form <= MANY_JSON; form++) {
+                many_report_print(&report, form, &(struct many_colours){"", "", "", ""}, nowhere);
+            }
             many_report_clear(&report);
         }
         many_clear(&set);

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "reports/run/format.h"
 #include "reports/run/read.h"
 #include "tests/lib/test.h"
 
@@ -305,8 +304,32 @@ TEST(bar_names_the_faults, .end = ROWS(fault_rows))
 
 TEST(a_full_disk_is_named_as_the_cause)
 {
-    ck_assert_str_eq(report_failure_text("sink"), "own disk");
-    ck_assert_str_eq(report_failure_text("not_found"), "not_found");
+    char note[REPORT_NOTE_BYTES];
+    write_text("result.json",
+               "{\"slow_copies\":[{\"last_code\":\"sink\"},{\"last_code\":\"not_found\"}]}");
+    write_text("lag.csv", header);
+    ck_assert_int_eq(report_run_write(folder, PLOTS, note), 0);
+    char *page = page_text();
+    ck_assert_ptr_nonnull(strstr(page, "<code>own disk</code>"));
+    ck_assert_ptr_nonnull(strstr(page, "<code>not_found</code>"));
+    free(page);
+}
+
+/* Any member of a result may have any type. */
+TEST(members_of_the_wrong_type_read_as_defaults)
+{
+    char note[REPORT_NOTE_BYTES];
+    write_text("result.json",
+               "{\"scenario\":7,\"nodes\":\"3\",\"violations\":[null,\"x\"],"
+               "\"lost\":{\"count\":1,\"files\":{}},\"counters\":[1],\"arguments\":{\"text\":1}}");
+    write_text("lag.csv", header);
+    ck_assert_msg(report_run_write(folder, PLOTS, note) == 0, "%s", note);
+    char *page = page_text();
+    ck_assert_ptr_nonnull(strstr(page, "<h1>(no name)<"));
+    ck_assert_ptr_nonnull(strstr(page, "<dt>nodes</dt><dd>0</dd>"));
+    ck_assert_ptr_nonnull(strstr(page, "<h2>Violations (2)</h2>"));
+    ck_assert_ptr_nonnull(strstr(page, "The first 0 of 1 lost files."));
+    free(page);
 }
 
 /* What a plot says of a node, it says in one colour. */

@@ -1,24 +1,36 @@
 /* Tests of the space-time diagram: what is drawn is there, in its place and order, and no text of a user acts
  * in the page. */
-#include "reports/run/spacetime.h"
+#include "sim/base/lua/host.h"
 #include "tests/lib/test.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-static const char *const three[] = {"writer-1", "reader-1", "reader-2"};
-
-/* Owned by the caller. */
-static char *draw(const struct spacetime *diagram)
+/* Returns a diagram of three columns, with the members of `json` set. */
+static json_t *diagram_of(const char *json)
 {
-    char *text = NULL;
-    size_t length = 0;
-    FILE *file = open_memstream(&text, &length);
-    ck_assert_ptr_nonnull(file);
-    ck_assert(spacetime_write(diagram, file));
-    ck_assert_int_eq(fclose(file), 0);
-    return text;
+    json_t *diagram =
+        json_pack("{s[sss] s[] s[] s[] si ss}", "columns", "writer-1", "reader-1", "reader-2",
+                  "arrows", "points", "bands", "violated_s", 2, "violation", "x");
+    ck_assert_int_eq(json_object_update_new(diagram, json_loads(json, 0, NULL)), 0);
+    return diagram;
+}
+
+static void add_point(json_t *diagram, int column, double time_s, const char *label)
+{
+    json_array_append_new(
+        json_object_get(diagram, "points"),
+        json_pack("{si sf ss}", "column", column, "time_s", time_s, "label", label));
+}
+
+/* Releases the diagram. The caller frees the result. */
+static char *draw(json_t *diagram)
+{
+    struct sim_builder text = {0};
+    ck_assert_msg(sim_lua_render("reports.run.spacetime", "draw", diagram, &text) == 0, "%s",
+                  text.bytes);
+    json_decref(diagram);
+    return sim_builder_take(&text);
 }
 
 /* The `y` of the element with that text. */
@@ -48,18 +60,14 @@ static size_t count_of(const char *text, const char *part)
 /* Rows go down with time, whatever the order in which they are given; a long quiet stretch says how long. */
 TEST(later_is_lower_and_quiet_time_is_named)
 {
-    const struct spacetime_point points[] = {
-        {1, 601.002, "last", false}, {0, 1, "first", false},      {1, 1.001, "second", false},
-        {2, 1.002, "third", false},  {0, 601.001, "back", false},
-    };
-    const struct spacetime diagram = {.columns = three,
-                                      .column_count = 3,
-                                      .points = points,
-                                      .point_count = 5,
-                                      .violated_s = 601.003,
-                                      .violated_column = 1,
-                                      .violation = "converges"};
-    char *svg = draw(&diagram);
+    json_t *diagram =
+        diagram_of("{\"violated_s\":601.003,\"violated_column\":2,\"violation\":\"converges\"}");
+    add_point(diagram, 2, 601.002, "last");
+    add_point(diagram, 1, 1, "first");
+    add_point(diagram, 2, 1.001, "second");
+    add_point(diagram, 3, 1.002, "third");
+    add_point(diagram, 1, 601.001, "back");
+    char *svg = draw(diagram);
     ck_assert_double_lt(y_of(svg, "first"), y_of(svg, "second"));
     ck_assert_double_lt(y_of(svg, "second"), y_of(svg, "third"));
     ck_assert_double_lt(y_of(svg, "third"), y_of(svg, "600.0 s pass"));
@@ -73,20 +81,13 @@ TEST(later_is_lower_and_quiet_time_is_named)
 /* Words of one column at one time stand below each other. */
 TEST(words_do_not_lie_on_each_other)
 {
-    struct spacetime_point points[20];
+    json_t *diagram = diagram_of("{}");
     char words[20][16];
     for (size_t at = 0; at < 20; at += 1) {
         (void)snprintf(words[at], sizeof words[at], "event %zu", at);
-        points[at] = (struct spacetime_point){.column = 0, .time_s = 2, .label = words[at]};
+        add_point(diagram, 1, 2, words[at]);
     }
-    const struct spacetime diagram = {.columns = three,
-                                      .column_count = 3,
-                                      .points = points,
-                                      .point_count = 20,
-                                      .violated_s = 2,
-                                      .violated_column = SPACETIME_NO_COLUMN,
-                                      .violation = "x"};
-    char *svg = draw(&diagram);
+    char *svg = draw(diagram);
     for (size_t at = 1; at < 20; at += 1) {
         ck_assert_double_ge(y_of(svg, words[at]) - y_of(svg, words[at - 1]), 14);
     }
@@ -101,12 +102,9 @@ TEST(a_long_violation_takes_several_lines)
         (void)snprintf(violation + strlen(violation), sizeof violation - strlen(violation),
                        "%sword-%02d", word == 0 ? "" : " ", word);
     }
-    struct spacetime diagram = {.columns = three,
-                                .column_count = 3,
-                                .violated_s = 2,
-                                .violated_column = 0,
-                                .violation = violation};
-    char *svg = draw(&diagram);
+    json_t *diagram = diagram_of("{\"violated_column\":1}");
+    json_object_set_new(diagram, "violation", json_string(violation));
+    char *svg = draw(json_incref(diagram));
     const char *at = svg;
     size_t lines = 0;
     while ((at = strstr(at, "class=\"violated\"")) != NULL) {
@@ -119,7 +117,8 @@ TEST(a_long_violation_takes_several_lines)
     ck_assert_ptr_nonnull(strstr(svg, "word-29</text>"));
     memset(violation, 'x', sizeof violation - 1); /* one word without an end */
     free(svg);
-    svg = draw(&diagram);
+    json_object_set_new(diagram, "violation", json_string(violation));
+    svg = draw(diagram);
     ck_assert_uint_eq(count_of(svg, "class=\"violated\""), 4);
     free(svg);
 }
@@ -128,32 +127,22 @@ TEST(a_long_violation_takes_several_lines)
 
 TEST(a_lost_message_ends_in_a_cross)
 {
-    const struct spacetime_arrow arrows[] = {
-        {.from = 0, .to = 1, .sent_s = 1, .arrived_s = 1.5, .label = "here"},
-        {.from = 1, .to = 2, .sent_s = 1.1, .is_lost = true, .label = "gone"},
-    };
-    const struct spacetime_band bands[] = {
-        {SPACETIME_CUT, 2, 0.5, 1.2, "cut off"},
-        {SPACETIME_DOWN, 1, 0.7, HUGE_VAL, "killed"},
-    };
-    struct spacetime diagram = {.columns = three,
-                                .column_count = 3,
-                                .arrows = arrows,
-                                .arrow_count = 1,
-                                .bands = bands,
-                                .band_count = 2,
-                                .violated_s = 2,
-                                .violated_column = 0,
-                                .violation = "x"};
-    char *svg = draw(&diagram);
+    json_t *diagram = diagram_of(
+        "{\"arrows\":[{\"from\":1,\"to\":2,\"sent_s\":1,\"arrived_s\":1.5,\"label\":\"here\"}],"
+        "\"bands\":[{\"kind\":\"cut\",\"column\":3,\"begin_s\":0.5,\"end_s\":1.2,\"label\":\"cut "
+        "off\"},"
+        "{\"kind\":\"down\",\"column\":2,\"begin_s\":0.7,\"label\":\"killed\"}]}");
+    char *svg = draw(json_incref(diagram));
     ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 0);
     ck_assert_ptr_null(strstr(svg, "lost message"));
     ck_assert_ptr_nonnull(strstr(svg, "network fault"));
     ck_assert_ptr_nonnull(strstr(svg, "process is down"));
     ck_assert_ptr_null(strstr(svg, "wrong clock"));
     free(svg);
-    diagram.arrow_count = 2;
-    svg = draw(&diagram);
+    json_array_append_new(
+        json_object_get(diagram, "arrows"),
+        json_pack("{si si sf ss}", "from", 2, "to", 3, "sent_s", 1.1, "label", "gone"));
+    svg = draw(diagram);
     ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 2); /* its own, and the legend's */
     ck_assert_ptr_nonnull(strstr(svg, "lost message"));
     free(svg);
@@ -164,19 +153,12 @@ TEST(a_lost_message_ends_in_a_cross)
 TEST(no_text_acts)
 {
     static const char evil[] = "</text><script>alert('1')</script>\"&\x01";
-    const char *const columns[] = {evil};
-    const struct spacetime_point points[] = {{0, 1, evil, true}};
-    const struct spacetime_band bands[] = {{SPACETIME_DISK, 0, 0, 2, evil}};
-    const struct spacetime diagram = {.columns = columns,
-                                      .column_count = 1,
-                                      .points = points,
-                                      .point_count = 1,
-                                      .bands = bands,
-                                      .band_count = 1,
-                                      .violated_s = 2,
-                                      .violated_column = 0,
-                                      .violation = evil};
-    char *svg = draw(&diagram);
+    json_t *diagram = diagram_of("{}");
+    json_object_update_new(diagram, json_pack("{s[s] s[{ss si si si ss}] ss}", "columns", evil,
+                                              "bands", "kind", "disk", "column", 1, "begin_s", 0,
+                                              "end_s", 2, "label", evil, "violation", evil));
+    add_point(diagram, 1, 1, evil);
+    char *svg = draw(diagram);
     ck_assert_ptr_null(strstr(svg, "<script"));
     ck_assert_ptr_null(strchr(svg, '\x01'));
     ck_assert_uint_eq(count_of(svg, "&lt;script&gt;alert(&#39;1&#39;)"), 5);
@@ -185,6 +167,7 @@ TEST(no_text_acts)
 
 TEST(nothing_is_drawn_of_nobody)
 {
-    const struct spacetime diagram = {.columns = three, .violation = "x"};
-    ck_assert(!spacetime_write(&diagram, stderr));
+    char *svg = draw(diagram_of("{\"columns\":[]}"));
+    ck_assert_str_eq(svg, "");
+    free(svg);
 }

@@ -30,4 +30,11 @@ function format.bytes(bytes)
   return ("%." .. decimals .. "f %s"):format(bytes, BYTE_UNITS[unit])
 end
 
+--- Returns why the last attempt to fetch a file failed, from its code in results.
+---@param code string
+---@return string
+function format.fetch_failure(code)
+  return code == "sink" and "own disk" or code
+end
+
 return format

@@ -5,24 +5,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "reports/lag/pages.h"
 #include "reports/lag/report.h"
 #include "sim/cli/commands/report_again.h"
-#include "sim/live/traces/traces.h"
+#include "sim/search/sweep/load/load.h"
 
 #define GATES_MAX 32
-
-enum form { FORM_SUMMARY, FORM_MARKDOWN, FORM_CSV, FORM_OPENMETRICS, FORM_JSON };
 
 struct report_options {
     struct cli_words paths, against;
     struct many_gate gates[GATES_MAX];
     size_t gate_count;
-    struct many_gate limits[GATES_MAX]; /* of --at-most */
+    struct many_gate limits[GATES_MAX]; /* the values of --at-most */
     size_t limit_count;
     struct many_query query;
-    const char *out; /* NULL: not asked for */
-    enum form form;
+    const struct sim_traces_progress *progress; /* NULL without a terminal */
+    const char *out;                            /* may be NULL */
+    enum many_form form;
     bool is_unpaired;
 };
 
@@ -32,9 +30,9 @@ static struct report_options given = {.query = {.fresh_s = 1}};
 
 static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
                      bool (*read)(const char *text, struct many_gate *gate_out,
-                                  char note_out[MANY_NOTE_BYTES]))
+                                  char note_out[REPORT_NOTE_BYTES]))
 {
-    char note[MANY_NOTE_BYTES];
+    char note[REPORT_NOTE_BYTES];
     if (*count == GATES_MAX) {
         return cli_refuse("more than %d gates or limits", GATES_MAX);
     }
@@ -45,16 +43,16 @@ static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
     return true;
 }
 
-/* "lag.p99=5" is 5 seconds, and most who write it mean 5 %: such a gate would never close. */
+/* "lag.p99=5" means 5 seconds, but most who write it mean 5 %. Such a gate would never fail. */
 static bool warn_of_unit(const char *value, const struct many_gate *gate)
 {
-    char amount[64];
     bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
-    if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->what) != SIM_UNIT_COUNT) {
-        many_limit_text(gate, amount);
+    if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->measure) != SIM_UNIT_COUNT) {
+        char *amount = many_gate_text(gate);
         cli_error("replisim report: warning: --gate %s lets it get worse by %s; for %s %% write "
                   "%s%%",
                   value, amount, strchr(value, '=') + 1, value);
+        free(amount);
     }
     return true;
 }
@@ -73,11 +71,11 @@ static bool take_limit(const char *value)
 static bool take_form(const char *option)
 {
     static const char *const options[] = {"", "--markdown", "--csv", "--openmetrics", "--json"};
-    enum form form = FORM_MARKDOWN;
-    while (form < FORM_JSON && strcmp(options[form], option) != 0) {
+    enum many_form form = MANY_MARKDOWN;
+    while (form < MANY_JSON && strcmp(options[form], option) != 0) {
         form++;
     }
-    bool is_only = given.form == FORM_SUMMARY || given.form == form;
+    bool is_only = given.form == MANY_TERMINAL || given.form == form;
     given.form = form;
     return is_only ||
            cli_refuse("standard output takes one of --markdown, --csv, --openmetrics and --json");
@@ -102,125 +100,136 @@ static bool check_options(const struct report_options *options)
 #define PROGRESS_EVERY_S 0.2
 
 struct progress {
-    double began_s, told_s;
+    double began_s, shown_s;
 };
 
 /* Traces of real clusters may be large. */
-static void tell_progress(void *context, double share)
+static void show_progress(void *context, double share)
 {
     struct progress *progress = context;
     double now_s = cli_watch_now();
     if (now_s > progress->began_s + PROGRESS_FIRST_S &&
-        now_s > progress->told_s + PROGRESS_EVERY_S) {
-        progress->told_s = now_s;
+        now_s > progress->shown_s + PROGRESS_EVERY_S) {
+        progress->shown_s = now_s;
         (void)fprintf(stderr, "\r\x1b[Kreading traces: %.0f %%", 100 * share);
     }
 }
 
 static void hide_progress(const struct progress *progress)
 {
-    if (progress->told_s > 0) {
+    if (progress->shown_s > 0) {
         (void)fputs("\r\x1b[K", stderr);
     }
 }
 
-/* ---- Telling ----------------------------------------------------------------------------------- */
+/* ---- Reporting --------------------------------------------------------------------------------- */
 
-static int tell_error(int status, const char *note)
+static int print_error(int status, const char *note)
 {
-    cli_error("replisim report: %s", status == MANY_ERR_NOMEM ? "out of memory" : note);
-    return status == MANY_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+    cli_error("replisim report: %s", note);
+    return status == REPORT_ERR_READ ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
 
-static int print(const struct report_options *options, const struct many_report *report)
+/* Reads all named results into `set`, which the caller clears even after an error. */
+static int read_results(const struct report_options *options, const struct cli_words *paths,
+                        struct many_set *set, char note_out[REPORT_NOTE_BYTES])
 {
-    const char *const colours[MANY_TONE_COUNT] = {
-        [MANY_PLAIN] = cli_colour(stdout, CLI_PLAIN),
-        [MANY_GOOD] = cli_colour(stdout, CLI_GREEN),
-        [MANY_BAD] = cli_colour(stdout, CLI_RED),
-        [MANY_DOUBT] = cli_colour(stdout, CLI_YELLOW),
-    };
-    switch (options->form) {
-    case FORM_MARKDOWN: return many_markdown(report, stdout);
-    case FORM_CSV: many_csv(report, stdout); return MANY_OK;
-    case FORM_OPENMETRICS: many_openmetrics(report, stdout); return MANY_OK;
-    case FORM_JSON: return many_json(report, stdout);
-    default: many_print(report, colours, stdout); return MANY_OK;
+    int status = REPORT_OK;
+    for (size_t i = 0; i < paths->count && status == REPORT_OK; i++) {
+        char ignored[SWEEP_NOTE_BYTES];
+        struct sweep_db *db = NULL;
+        const char *path = paths->items[i];
+        const int error = sweep_load(path, options->progress, &db, note_out);
+        if (error == SWEEP_OK) {
+            const struct many_source source = {sweep_db_handle(db), path,
+                                               sweep_load_is_traces(path)};
+            status = many_read(set, &source, &options->query, note_out);
+        } else {
+            status = error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
+        }
+        (void)sweep_db_close(db, ignored);
     }
+    return status == REPORT_OK ? many_arrange(set, &options->query, note_out) : status;
 }
 
-/* Gives an exit code. */
+/* Returns an exit code. */
 static int write_pages(const struct report_options *options, const struct many_report *report)
 {
     struct cli_again again = {.runs = NULL};
     struct cli_folder folder;
-    char note[MANY_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
-    int status = MANY_ERR_WRITE;
+    char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
+    int status = REPORT_ERR_WRITE;
     if (cli_again_run(&again, report) && cli_folder_open(&folder, options->out)) {
         cli_data_path("reports/plots", plots);
-        status = many_pages_write(report, again.runs, folder.temporary, plots, note);
-        if (status != MANY_OK) {
+        status = many_report_write_pages(report, again.runs, folder.temporary, plots, note);
+        if (status != REPORT_OK) {
             cli_error("replisim report: %s: %s%s", options->out, note,
-                      status == MANY_ERR_READ
+                      status == REPORT_ERR_READ
                           ? "; the program needs the share folder that it was installed with"
                           : "");
             cli_folder_drop(&folder);
         } else if (note[0] != '\0') {
             cli_error("warning: %s", note);
         }
-        status = status == MANY_OK && !cli_folder_commit(&folder) ? MANY_ERR_WRITE : status;
-        if (status == MANY_OK && options->form == FORM_SUMMARY) {
+        status = status == REPORT_OK && !cli_folder_commit(&folder) ? REPORT_ERR_WRITE : status;
+        if (status == REPORT_OK && options->form == MANY_TERMINAL) {
             printf("\nreport: %s/index.html\n", options->out);
         }
     }
     cli_again_clear(&again);
-    return status == MANY_OK ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+    return status == REPORT_OK ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
 }
 
-/* Gives the exit code. */
-static int tell(const struct report_options *options, const struct many_set *set,
-                const struct many_comparison *comparison)
+/* Prints the report, writes its pages if asked, and returns the exit code. */
+static int write_report(const struct report_options *options, const struct many_set *set,
+                        const struct many_comparison *comparison)
 {
     struct many_report report;
     struct many_limits limits = {.list = NULL};
-    char note[MANY_NOTE_BYTES] = "";
-    int status = many_report_make(&report, set, &options->query);
+    char note[REPORT_NOTE_BYTES] = "";
+    int status = REPORT_OK;
+    many_report_init(&report, set, &options->query);
     report.comparison = comparison;
-    report.is_unpaired = comparison != NULL && comparison->is_unpaired;
-    if (status == MANY_OK && options->limit_count > 0) {
+    if (options->limit_count > 0) {
         status = many_limits_check(set, options->limits, options->limit_count, &limits, note);
         report.limits = &limits;
     }
-    status = status == MANY_OK ? print(options, &report) : status;
-    int code = status != MANY_OK      ? tell_error(status, note)
+    if (status == REPORT_OK) {
+        const struct many_colours colours = {
+            cli_colour(stdout, CLI_PLAIN), cli_colour(stdout, CLI_GREEN),
+            cli_colour(stdout, CLI_RED), cli_colour(stdout, CLI_YELLOW)};
+        many_report_print(&report, options->form, &colours, stdout);
+    }
+    int code = status != REPORT_OK    ? print_error(status, note)
                : options->out != NULL ? write_pages(options, &report)
                                       : CLI_EXIT_PASS;
-    bool is_closed = limits.exceeded > 0 || (comparison != NULL && comparison->closed > 0);
+    bool has_failed = limits.exceeded > 0 || (comparison != NULL && comparison->failed_gates > 0);
     many_report_clear(&report);
     many_limits_clear(&limits);
-    return code == CLI_EXIT_PASS && is_closed ? CLI_EXIT_FAIL : code;
+    return code == CLI_EXIT_PASS && has_failed ? CLI_EXIT_FAIL : code;
 }
 
-static int compare_and_tell(const struct report_options *options, const struct many_set *set)
+static int compare_and_report(const struct report_options *options, const struct many_set *set)
 {
-    struct many_set old;
+    struct many_set old = {0};
     struct many_comparison comparison = {.changes = NULL};
-    char note[MANY_NOTE_BYTES] = "";
-    int status =
-        many_read(&old, options->against.items, options->against.count, &options->query, note);
-    if (status == MANY_OK) {
+    char note[REPORT_NOTE_BYTES] = "";
+    int status = read_results(options, &options->against, &old, note);
+    if (status == REPORT_OK) {
         status = many_compare(&old, set, options->gates, options->gate_count, options->is_unpaired,
                               &comparison, note);
     }
-    size_t needed =
-        status == MANY_OK && options->gate_count > 0 ? many_comparison_lacks_seeds(&comparison) : 0;
+    size_t needed = status == REPORT_OK && options->gate_count > 0
+                        ? many_comparison_lacks_seeds(&comparison)
+                        : 0;
     if (needed > 0) {
         cli_error(
             "replisim report: warning: with so few seeds only missing copies can close a gate; "
             "run at least %zu",
             needed);
     }
-    int code = status == MANY_OK ? tell(options, set, &comparison) : tell_error(status, note);
+    int code =
+        status == REPORT_OK ? write_report(options, set, &comparison) : print_error(status, note);
     many_comparison_clear(&comparison);
     many_clear(&old);
     return code;
@@ -228,13 +237,13 @@ static int compare_and_tell(const struct report_options *options, const struct m
 
 static int report(const struct report_options *options, struct progress *progress)
 {
-    struct many_set set;
-    char note[MANY_NOTE_BYTES] = "";
-    int status = many_read(&set, options->paths.items, options->paths.count, &options->query, note);
+    struct many_set set = {0};
+    char note[REPORT_NOTE_BYTES] = "";
+    int status = read_results(options, &options->paths, &set, note);
     hide_progress(progress);
-    int code = status != MANY_OK             ? tell_error(status, note)
-               : options->against.count == 0 ? tell(options, &set, NULL)
-                                             : compare_and_tell(options, &set);
+    int code = status != REPORT_OK           ? print_error(status, note)
+               : options->against.count == 0 ? write_report(options, &set, NULL)
+                                             : compare_and_report(options, &set);
     many_clear(&set);
     return code;
 }
@@ -242,9 +251,9 @@ static int report(const struct report_options *options, struct progress *progres
 static int report_command(void)
 {
     static struct progress progress;
-    static const struct sim_traces_progress watch = {&progress, tell_progress};
+    static const struct sim_traces_progress watch = {&progress, show_progress};
     progress.began_s = cli_watch_now();
-    given.query.progress = cli_has_terminal() ? &watch : NULL;
+    given.progress = cli_has_terminal() ? &watch : NULL;
     if (given.query.window != NULL && given.query.window[0] == '\0') {
         given.query.window = NULL;
     }

@@ -32,6 +32,7 @@ struct run_options {
     enum sim_trace_format trace_format;
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
+    int (*write_report)(const char *folder, const char *plots_folder, char *note_out);
 };
 
 /* One run of the script, and the sink of its trace. */
@@ -49,7 +50,7 @@ struct run {
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
-static struct run_options given = {.seed = 1};
+static struct run_options given = {.seed = 1, .write_report = report_run_write};
 
 static bool take_trace(const char *value)
 {
@@ -227,7 +228,7 @@ static bool write_folder(const struct run_options *options, const struct run *ru
         return false;
     }
     cli_data_path("reports/plots", plots);
-    int error = report_run_write(folder.temporary, plots, note);
+    int error = options->write_report(folder.temporary, plots, note);
     *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
         cli_error("warning: %s: no index.html: %s; the program needs the share folder that it was "
@@ -523,3 +524,9 @@ const struct cli_command cli_run_command = {
     .is_simulation = true,
     .run = run_command,
 };
+
+int cli_run_for_staleness(int argc, char **argv)
+{
+    given.write_report = report_run_draw_staleness;
+    return cli_execute(cli_command_find("run"), argc, argv);
+}

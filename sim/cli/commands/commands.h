@@ -9,6 +9,9 @@ extern const struct cli_command *const cli_commands[];
 /* Returns NULL for an unknown name. */
 const struct cli_command *cli_command_find(const char *name);
 
+/* Executes `replisim run`, with --out writing the staleness plot instead of the page. Returns the exit code. */
+int cli_run_for_staleness(int argc, char **argv);
+
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
 /* Prints docs/replisim.1. */

@@ -8,66 +8,64 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "reports/lag/traces.h"
-#include "reports/lag/words.h"
 #include "reports/run/read.h"
-#include "sim/cli/commands/commands.h"
+#include "sim/base/arguments.h"
+#include "sim/base/memory.h"
 #include "sim/base/process/pool.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/search/sweep/load/traces.h"
 
-/* One run that is repeated. */
 struct job {
     const struct many_run *run; /* borrowed */
-    struct many_again *again;   /* borrowed */
-    struct many_words words;
+    struct many_rerun *again;   /* borrowed */
+    json_t *arguments;          /* owned; NULL if the results have no command */
 };
 
 /* ---- What may be run --------------------------------------------------------------------------- */
 
-/* A database may come from anywhere: only what makes a run the one it was is taken over, never where results go. */
-static bool is_repeatable(const struct many_words *words)
+static bool is_command(const json_t *arguments, const char *command)
+{
+    return strcmp(report_text(arguments, "command", ""), command) == 0 &&
+           report_text(arguments, "path", NULL) != NULL;
+}
+
+/* A database may come from anywhere. Only options that define the run are accepted, never one that writes files. */
+static bool is_safe_run(const json_t *arguments)
 {
     static const char *const known[] = {"--seed",    "--set",       "--config",
                                         "--without", "--decisions", "--at-most"};
-    if (words->count < 3 || strcmp(words->words[0], "replisim") != 0 ||
-        strcmp(words->words[1], "run") != 0 || words->words[2][0] == '-') {
-        return false;
-    }
-    for (size_t at = 3; at < words->count; at++) {
-        bool is_known = false;
-        if (strcmp(words->words[at], "--no-loss") == 0) {
-            continue;
-        }
+    const json_t *options = json_object_get(arguments, "options");
+    bool is_safe = is_command(arguments, "run") && report_text(arguments, "path", "")[0] != '-';
+    for (size_t at = 0; at < json_array_size(options) && is_safe; at++) {
+        const json_t *option = json_array_get(options, at);
+        const char *name = json_string_value(json_array_get(option, 0));
+        is_safe = strcmp(name, "--no-loss") == 0;
         for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
-            is_known = is_known || strcmp(words->words[at], known[i]) == 0;
-        }
-        at += 1; /* its value */
-        if (!is_known || at >= words->count) {
-            return false;
+            is_safe = is_safe || (strcmp(name, known[i]) == 0 && json_array_size(option) == 2);
         }
     }
-    return words->count + 4 < MANY_WORDS_MAX;
+    return is_safe;
 }
 
-/* Of a real cluster the traces are read again instead. */
-static bool is_report(const struct many_words *words)
+/* The command of a real cluster's run reads its traces again. */
+static bool is_report(const json_t *arguments)
 {
-    return words->count == 3 && strcmp(words->words[0], "replisim") == 0 &&
-           strcmp(words->words[1], "report") == 0;
+    return is_command(arguments, "report") &&
+           json_array_size(json_object_get(arguments, "options")) == 0;
 }
 
-static bool is_ready(struct job *job)
+/* Returns false after writing the reason into the job's note. */
+static bool can_run(struct job *job)
 {
-    const char *repeat = job->run->repeat;
-    if (repeat == NULL || !many_words_read(&job->words, repeat) ||
-        (!is_repeatable(&job->words) && !is_report(&job->words))) {
+    if (!is_safe_run(job->arguments) && !is_report(job->arguments)) {
         snprintf(job->again->note, sizeof job->again->note,
                  "No curves: the results do not say how to repeat the run.");
         return false;
     }
-    if (access(job->words.words[2], R_OK) != 0) {
+    const char *path = report_text(job->arguments, "path", "");
+    if (access(path, R_OK) != 0) {
         snprintf(job->again->note, sizeof job->again->note,
-                 "No curves: %.150s is not here. Make the report where its runs were made.",
-                 job->words.words[2]);
+                 "No curves: %.150s is not here. Make the report where its runs were made.", path);
         return false;
     }
     return true;
@@ -77,51 +75,57 @@ static bool is_ready(struct job *job)
 
 static int replay(const char *traces, const char *folder)
 {
-    char note[MANY_NOTE_BYTES], page_note[REPORT_NOTE_BYTES], plots[CLI_PATH_MAX];
-    if (mkdir(folder, 0777) != 0 || many_traces_write(traces, folder, note) != MANY_OK) {
-        return CLI_EXIT_BROKEN;
-    }
+    char note[REPORT_NOTE_BYTES], plots[CLI_PATH_MAX];
     cli_data_path("reports/plots", plots);
-    return report_run_write(folder, plots, page_note) == REPORT_OK ? CLI_EXIT_PASS
-                                                                   : CLI_EXIT_BROKEN;
+    const bool is_drawn = mkdir(folder, 0777) == 0 && sweep_traces_write(traces, folder) &&
+                          report_run_draw_staleness(folder, plots, note) == REPORT_OK;
+    return is_drawn ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
 }
 
-/* In a process of its own, which ends with it: `replisim run ... --quiet --out FOLDER`. */
+/* Runs `replisim run ... --quiet --out FOLDER` in a worker process. */
 static int work(void *context, void *pointer, int result_file)
 {
     struct job *job = pointer;
-    char **words = job->words.words + 1;
-    size_t count = job->words.count - 1;
-    char quiet[] = "--quiet", out[] = "--out";
+    const char *path = report_text(job->arguments, "path", "");
     (void)context, (void)result_file;
-    if (is_report(&job->words)) {
-        return replay(job->words.words[2], job->again->folder);
+    if (is_report(job->arguments)) {
+        return replay(path, job->again->folder);
     }
-    words[count++] = quiet;
-    words[count++] = out;
-    words[count++] = job->again->folder;
-    words[count] = NULL;
-    return cli_execute(cli_command_find("run"), (int)count, words);
+    sim_arguments_add(job->arguments, "--quiet", NULL);
+    sim_arguments_add(job->arguments, "--out", job->again->folder);
+    const json_t *options = json_object_get(job->arguments, "options");
+    SIM_ARRAY(char *) words = {0};
+    *SIM_APPEND(words) = sim_copy_text("run");
+    *SIM_APPEND(words) = sim_copy_text(path);
+    for (size_t at = 0; at < json_array_size(options); at++) {
+        const json_t *option = json_array_get(options, at);
+        for (size_t i = 0; i < json_array_size(option); i++) {
+            *SIM_APPEND(words) = sim_copy_text(json_string_value(json_array_get(option, i)));
+        }
+    }
+    *SIM_APPEND(words) = NULL;
+    const int code = cli_run_for_staleness((int)words.count - 1, words.items);
+    for (size_t i = 0; i < words.count; i++) {
+        free(words.items[i]);
+    }
+    free((void *)words.items);
+    return code;
 }
 
-/* Another program may make another run of it. */
+/* Another program or a changed scenario may give a different run. */
 static void check(struct job *job, const struct process_ended *ended)
 {
-    struct many_again *again = job->again;
-    struct report_run run;
+    struct many_rerun *again = job->again;
+    struct report_run run = {0};
     char note[REPORT_NOTE_BYTES];
-    bool is_run = !ended->is_signalled && ended->code <= CLI_EXIT_FAIL &&
-                  report_read(again->folder, &run, note) == REPORT_OK;
-    if (!is_run) {
+    if (ended->is_signalled || ended->code > CLI_EXIT_FAIL ||
+        report_read(again->folder, &run, note) != REPORT_OK) {
         snprintf(again->note, sizeof again->note, "No curves: the run could not be repeated.");
         again->folder[0] = '\0';
-        return;
-    }
-    if (strcmp(report_text(run.root, "fingerprint", ""), job->run->fingerprint) != 0) {
+    } else if (strcmp(report_text(run.root, "fingerprint", ""), job->run->fingerprint) != 0) {
         snprintf(again->note, sizeof again->note,
                  "The curves are of another run than the figures: this replisim, or the scenario, "
-                 "is not the "
-                 "one that made the results.");
+                 "is not the one that made the results.");
     }
     report_read_clear(&run);
 }
@@ -133,15 +137,10 @@ static bool ended(void *context, const struct process_ended *how)
     return true;
 }
 
-static bool run_jobs(struct job *jobs, size_t count)
+static void run_jobs(struct job *jobs, size_t count)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    const struct process_pool_spec spec = {.jobs = processors < 1    ? 1
-                                                   : processors > 64 ? 64
-                                                                     : (uint32_t)processors,
-                                           .now = cli_watch_now,
-                                           .work = work,
-                                           .ended = ended};
+    const struct process_pool_spec spec = {
+        .jobs = cli_default_jobs(64), .now = cli_watch_now, .work = work, .ended = ended};
     struct process_pool *pool = process_pool_new(&spec);
     for (size_t i = 0; i < count; i++) {
         char note[PROCESS_NOTE_BYTES];
@@ -157,10 +156,9 @@ static bool run_jobs(struct job *jobs, size_t count)
         (void)process_pool_wait(pool, 1);
     }
     process_pool_free(pool);
-    return true;
 }
 
-/* ---- All of them ------------------------------------------------------------------------------- */
+/* ---- All groups -------------------------------------------------------------------------------- */
 
 static bool make_folder(struct cli_again *again)
 {
@@ -177,31 +175,29 @@ static bool make_folder(struct cli_again *again)
 
 bool cli_again_run(struct cli_again *again, const struct many_report *report)
 {
-    size_t group_count = report->set->group_count, count = 0;
-    struct job *jobs = calloc(group_count + 1, sizeof *jobs);
-    again->runs = calloc(group_count + 1, sizeof *again->runs);
-    if (jobs == NULL || again->runs == NULL) {
-        free(jobs);
-        cli_error("replisim report: out of memory");
+    if (!make_folder(again)) {
         return false;
     }
-    bool is_made = make_folder(again);
-    for (size_t i = 0; i < group_count && is_made; i++) {
-        struct job *job = &jobs[count];
-        *job = (struct job){.run = report->figures[i].worst, .again = &again->runs[i]};
-        if (job->run != NULL && is_ready(job)) {
-            snprintf(job->again->folder, sizeof job->again->folder, "%s/%zu", again->folder, i + 1);
-            count++;
+    size_t group_count = report->set->group_count, count = 0;
+    struct job *jobs = sim_calloc(group_count, sizeof *jobs);
+    again->runs = sim_calloc(group_count, sizeof *again->runs);
+    for (size_t i = 0; i < group_count; i++) {
+        const struct many_run *worst = report->summaries[i].worst;
+        struct job job = {worst, &again->runs[i],
+                          worst != NULL ? sim_arguments_parse(worst->repeat) : NULL};
+        if (worst != NULL && can_run(&job)) {
+            snprintf(job.again->folder, sizeof job.again->folder, "%s/%zu", again->folder, i + 1);
+            jobs[count++] = job;
         } else {
-            many_words_clear(&job->words);
+            json_decref(job.arguments);
         }
     }
-    is_made = is_made && run_jobs(jobs, count);
+    run_jobs(jobs, count);
     for (size_t i = 0; i < count; i++) {
-        many_words_clear(&jobs[i].words);
+        json_decref(jobs[i].arguments);
     }
     free(jobs);
-    return is_made;
+    return true;
 }
 
 static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *where)

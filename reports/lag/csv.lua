@@ -1,0 +1,67 @@
+-- A report over many runs as CSV: a row for each scenario, node and statistic. Numbers have no units, "inf" means
+-- never, and an unknown bound is empty.
+local document = require "reports.lag.document"
+
+local csv = {}
+
+--- Follows the rules of sim/base/csv.h: a spreadsheet must neither split the text nor take it for a formula.
+local function field(text)
+  local guarded = text:find("^'*[=+%-@\t]") and "'" .. text or text
+  return text:find('[",;\t\r\n]') and '"' .. guarded:gsub('"', '""') .. '"' or guarded
+end
+
+local function number(value)
+  return value and ("%.9g"):format(value) or ""
+end
+
+local function parameters(report, scenario)
+  if not scenario.value then return scenario.params end
+  return ("%.60s=%.60s%s%s"):format(report.by, scenario.value, scenario.params == "" and "" or " ",
+    scenario.params:sub(1, 100))
+end
+
+local function add_scenario(lines, report, scenario)
+  local name, settings = field(scenario.scenario), field(parameters(report, scenario))
+  local function add(node, statistic, value, low, high)
+    if not value then return end
+    lines[#lines + 1] = ("%s,%s,%s,%s,%s,%s,%d,%s\n"):format(name, field(node), statistic,
+      number(value), number(low), number(high), scenario.seeds, settings)
+  end
+  for measure, median in pairs(scenario.median_run) do
+    local quantile = measure:match("^lag%.(.*)")
+    if quantile and (scenario.is_distributed or quantile == "max") then
+      add("", measure, table.unpack(scenario.lag[quantile]))
+    end
+    add("", "run." .. measure, table.unpack(median))
+  end
+  add("", "copies", scenario.copies)
+  add("", "missing", scenario.missing)
+  add("", "refill.p99", scenario.refill_p99)
+  add("", "lost", scenario.lost_files)
+  add("", "failed_runs", scenario.failed_runs)
+  for _, node in ipairs(scenario.nodes) do
+    add(node.node, "lag.max", node.max)
+    for _, key in ipairs(report.ends) do add(node.node, key, node[key]) end
+    add(node.node, "stale.max", node.stalest)
+    if node.runs > 0 then
+      add(node.node, "stale.ready", node.ready_stalest)
+      for _, key in ipairs({ "behind", "down", "not_ready" }) do add(node.node, key, node[key]) end
+    end
+  end
+end
+
+---@param report lag.Report
+---@return string
+function csv.text(report)
+  local lines = { "scenario,node,statistic,value,low,high,seeds,parameters\n" }
+  for _, scenario in ipairs(report.scenarios) do add_scenario(lines, report, scenario) end
+  return table.concat(lines)
+end
+
+---@param source table the document of report.c
+---@return string
+function csv.render(source)
+  return csv.text(document.load(source))
+end
+
+return csv

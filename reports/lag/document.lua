@@ -1,0 +1,114 @@
+-- Prepares the document of report.c, from which every form of a report over many runs is written.
+--
+-- The document is that of `report --json` (docs/results.md), except that objects may have further members in `extra`,
+-- and that infinity is the largest finite number. After loading, those members are in the object itself, "never" is
+-- math.huge, and an unknown number is nil, or false in an array. An estimate is { value, low, high }.
+local document = {}
+
+---@class lag.Totals Sums over the runs of one scenario, or of all.
+---@field copies integer
+---@field missing integer
+---@field lost_files integer
+---@field failed_runs integer
+---@field watched_runs integer runs whose results say whether a ready node was behind
+---@field behind_runs integer runs in which one was
+---@field ready_stalest number? the greatest staleness of a ready node
+---@field slowest_s number?
+---@field [string] any
+
+---@class lag.Scenario: lag.Totals A member of `scenarios`.
+---@field name string unique in the report
+---@field page string the file name of its page
+
+---@class lag.Report
+---@field scenarios lag.Scenario[]
+---@field ranked lag.Scenario[] those that replicated anything, by most missing copies and then by greatest lag
+---@field totals lag.Totals
+---@field [string] any
+
+local LARGEST_NUMBER = 1.7976931348623157e308
+
+local function unpack_object(object)
+  for key, value in next, object do
+    if type(value) == "table" then
+      unpack_object(value)
+    elseif value == LARGEST_NUMBER or value == -LARGEST_NUMBER then
+      object[key] = value * math.huge
+    end
+  end
+  for key, value in next, object.extra or {} do object[key] = value end
+end
+
+--- A page keeps its name from one report to the next, so that links to it stay valid.
+local function name_pages(scenarios)
+  local counts = {}
+  for _, scenario in ipairs(scenarios) do
+    local slug = scenario.scenario:sub(1, 60):lower():gsub("%W", "-")
+    counts[slug] = (counts[slug] or 0) + 1
+    local number = counts[slug] > 1 and "." .. counts[slug] or ""
+    scenario.page = ("scenario-%s%s.html"):format(slug, number)
+  end
+end
+
+local SUMMED = { "copies", "missing", "lost_files", "failed_runs", "watched_runs", "behind_runs" }
+
+local function sum_up(scenarios)
+  local totals = {}
+  for _, scenario in ipairs(scenarios) do
+    for _, key in ipairs(SUMMED) do totals[key] = (totals[key] or 0) + scenario[key] end
+    for _, key in ipairs({ "ready_stalest", "slowest_s" }) do
+      if scenario[key] then totals[key] = math.max(totals[key] or -math.huge, scenario[key]) end
+    end
+  end
+  return totals
+end
+
+local function rank(scenarios)
+  local ranked = {}
+  for _, scenario in ipairs(scenarios) do
+    if scenario.copies > 0 then ranked[#ranked + 1] = scenario end
+  end
+  table.sort(ranked, function(a, b)
+    local a_s, b_s = math.max(a.slowest_s or 0, 0), math.max(b.slowest_s or 0, 0)
+    if a.missing ~= b.missing then return a.missing > b.missing end
+    if a_s ~= b_s then return a_s > b_s end
+    return a.index < b.index
+  end)
+  return ranked
+end
+
+---@param report table the document, which is changed in place
+---@return lag.Report
+function document.load(report)
+  unpack_object(report)
+  local scenarios, has_traces = report.scenarios, false
+  for index, scenario in ipairs(scenarios) do
+    scenario.index, scenario.slowest_s = index, scenario.lag.max[1] or nil
+    has_traces = has_traces or scenario.is_traced
+  end
+  name_pages(scenarios)
+  report.totals = #scenarios == 1 and scenarios[1] or sum_up(scenarios)
+  report.ranked = rank(scenarios)
+  report.is_side_by_side = has_traces and #scenarios > 1
+  report.exceeded = {}
+  for _, limit in ipairs(report.limits) do
+    if limit.exceeded then table.insert(report.exceeded, limit) end
+  end
+  return report
+end
+
+--- Returns the changes with the given outcomes, in that order.
+---@param report lag.Report
+---@param outcomes ("slower"|"faster"|"same"|"cannot tell")[]
+---@return table[]
+function document.changes(report, outcomes)
+  local changes = {}
+  for _, outcome in ipairs(outcomes) do
+    for _, change in ipairs(report.changes) do
+      if change.outcome == outcome then changes[#changes + 1] = change end
+    end
+  end
+  return changes
+end
+
+return document

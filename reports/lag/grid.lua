@@ -1,0 +1,134 @@
+-- A table that can be shown on a terminal, in Markdown and on a page. Text from users is never interpreted in any.
+local html = require "reports.run.html"
+
+local grid = {}
+
+---@class grid.Cell
+---@field text string
+---@field tone? "good"|"bad"|"warn"
+---@field is_name? boolean The text comes from a user.
+---@field link? string another page of the report
+
+---@class grid.Column: grid.Cell The cell that heads a column.
+---@field is_number boolean
+---@field cell_of fun(item: any): grid.Cell|string
+
+---@class grid.Grid
+---@field title string
+---@field columns grid.Column[]
+---@field rows grid.Cell[][]
+
+--- Makes a table with a row for each item.
+---@param title string
+---@param items any[]
+---@param columns grid.Column[]
+---@return grid.Grid
+function grid.new(title, items, columns)
+  local rows = {}
+  for index, item in ipairs(items) do
+    rows[index] = {}
+    for at, column in ipairs(columns) do
+      local cell = column.cell_of(item)
+      rows[index][at] = type(cell) == "string" and { text = cell } or cell
+    end
+  end
+  return { title = title, columns = columns, rows = rows }
+end
+
+--- Counts the characters of UTF-8 text, which need not be valid.
+---@param text string
+---@return integer
+function grid.width(text)
+  return #text:gsub("[\128-\191]", "")
+end
+
+--- Returns the table as aligned lines, without a final newline.
+---@param source grid.Grid
+---@param paint fun(tone: string, text: string): string
+---@return string
+function grid.terminal(source, paint)
+  local rows = table.move(source.rows, 1, #source.rows, 2, { source.columns })
+  local widths, lines = {}, {}
+  for _, row in ipairs(rows) do
+    for at, cell in ipairs(row) do widths[at] = math.max(widths[at] or 0, grid.width(cell.text)) end
+  end
+  for index, row in ipairs(rows) do
+    local texts = {}
+    for at, cell in ipairs(row) do
+      local text = cell.tone and paint(cell.tone, cell.text) or cell.text
+      local blank = (" "):rep(widths[at] - grid.width(cell.text))
+      local padded = at < #row and text .. blank or text
+      texts[at] = source.columns[at].is_number and blank .. text or padded
+    end
+    lines[index] = table.concat(texts, "  ")
+  end
+  return table.concat(lines, "\n")
+end
+
+--- Returns text as Markdown code, in which nothing is markup, a link or a mention.
+---@param text string
+---@return string
+function grid.code(text)
+  local longest = 0
+  for ticks in text:gmatch("`+") do longest = math.max(longest, #ticks) end
+  local fence, space = ("`"):rep(longest + 1), longest > 0 and " " or ""
+  return fence .. space .. (text == "" and " " or text:gsub("[\r\n]", " ")) .. space .. fence
+end
+
+local function markdown_row(cells)
+  local texts = {}
+  for at, cell in ipairs(cells) do
+    if cell.is_name then
+      texts[at] = grid.code(cell.text):gsub("|", "\\|") -- A bar ends a cell even inside code.
+    else
+      texts[at] = cell.tone == "bad" and "**" .. cell.text .. "**" or cell.text
+    end
+  end
+  return "| " .. table.concat(texts, " | ") .. " |\n"
+end
+
+--- Returns the first rows as Markdown, with a note if there are more.
+---@param source grid.Grid
+---@param row_count integer
+---@return string
+function grid.markdown(source, row_count)
+  local parts = { markdown_row(source.columns), "|" }
+  for _, column in ipairs(source.columns) do
+    parts[#parts + 1] = column.is_number and " ---: |" or " --- |"
+  end
+  parts[#parts + 1] = "\n"
+  for index = 1, row_count do parts[#parts + 1] = markdown_row(source.rows[index]) end
+  if row_count < #source.rows then
+    parts[#parts + 1] = ("\nThe first %d of %d rows.\n"):format(row_count, #source.rows)
+  end
+  return table.concat(parts)
+end
+
+--- In a narrow column, "9.1 s (8.8..9.5)" may wrap before the bracket and nowhere else.
+local function html_number(text)
+  local value, interval = text:match("^(.-) (%(.*)")
+  return value and html.fragment('%s<span class="gap"> </span>%s', value, interval) or text
+end
+
+--- Adds the table to a page.
+---@param page html.Page
+---@param source grid.Grid
+function grid.put(page, source)
+  local columns = {}
+  for at, column in ipairs(source.columns) do
+    local kind = column.is_number and "number" or at == 1 and "name" or "text"
+    columns[at] = { column.text, kind, function(row)
+      local cell = row[at]
+      local content = column.is_number and html_number(cell.text) or html.path(cell.text)
+      if cell.tone then
+        content = html.fragment('<span class="%s">%s</span>', cell.tone, content)
+      end
+      return cell.link and html.fragment('<a href="%s">%s</a>', cell.link, content) or content
+    end }
+  end
+  page:put("<section>\n")
+  page:table(source.title, columns, source.rows)
+  page:put("</section>\n")
+end
+
+return grid

@@ -1,0 +1,105 @@
+-- A report over many runs as a comment on a pull request.
+local document = require "reports.lag.document"
+local grid = require "reports.lag.grid"
+local remarks = require "reports.run.remarks"
+local tables = require "reports.lag.tables"
+local words = require "reports.lag.words"
+
+local markdown = {}
+
+local CHARACTERS_MAX = 65536 -- GitHub's limit for a comment
+local COMMAND_MAX = 4000 -- A longer command is of no use in a comment.
+local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
+local WARNINGS_MAX = 6000 -- room for the first warnings, and as much for the others
+local HEADINGS_MAX = 4000 -- room for the text between tables
+
+local function add_warnings(paragraphs, report, is_first)
+  local used = 0
+  for _, text in ipairs(remarks.warnings(report.remarks, is_first)) do
+    used = used + #text + 32
+    if used > WARNINGS_MAX then
+      table.insert(paragraphs, "**Warning:** `replisim report` shows further warnings.")
+      return
+    end
+    table.insert(paragraphs, "**Warning:** " .. grid.code(text))
+  end
+end
+
+local function inline(text, suffix)
+  return text and #text <= INLINE_MAX and grid.code(text) .. suffix or ""
+end
+
+--- Returns everything that precedes the tables.
+local function head(report)
+  local paragraphs, answer = {}, words.answer(report, report.totals)
+  local function add(template, text)
+    if text then table.insert(paragraphs, template:format(text)) end
+  end
+  add_warnings(paragraphs, report, true)
+  add("%s", words.unfinished(report))
+  for _, failure in ipairs(words.failures(report.scenarios)) do
+    add("**%s", failure.text .. "** " .. inline(failure.reason, " ") .. inline(failure.command, ""))
+  end
+  add("**%s**", words.limits(report))
+  if report.comparison then
+    add("**Replication lag: %s**", words.verdicts(report))
+    add("What differs: %s", grid.code(words.differences(report)))
+    add("%s", words.unmatched(report.comparison))
+    add("Now: %s", answer)
+  else
+    add("**Replication lag.** %s", answer)
+  end
+  add_warnings(paragraphs, report, false)
+  add("release %s\n\n", grid.code(remarks.release(report.remarks)))
+  return table.concat(paragraphs, "\n\n")
+end
+
+local function choose_tables(report)
+  local parts = {}
+  if #report.exceeded > 0 then parts[1] = { grid = tables.exceeded_limits(report) } end
+  if report.comparison then parts[#parts + 1] = { grid = tables.changes(report) } end
+  if report.is_side_by_side then parts[#parts + 1] = { grid = tables.side_by_side(report) } end
+  for _, by in ipairs(tables.by(report)) do parts[#parts + 1] = by end
+  if not report.by then parts[#parts + 1] = { grid = tables.scenarios(report, false) } end
+  return parts
+end
+
+local function render_part(part, row_count)
+  part.row_count, part.text = row_count, grid.markdown(part.grid, row_count)
+  part.width = grid.width(part.text)
+end
+
+--- Renders the tables, and takes rows from the longest until all fit into `room` characters.
+local function fit(parts, room)
+  for _, part in ipairs(parts) do render_part(part, #part.grid.rows) end
+  while true do
+    local sum, longest = 0, parts[1]
+    for _, part in ipairs(parts) do
+      sum = sum + part.width
+      if part.width > longest.width then longest = part end
+    end
+    if sum <= room or longest.row_count == 0 then return end
+    render_part(longest, longest.row_count - longest.row_count // 8 - 1)
+  end
+end
+
+local function worst_command(report)
+  local command = (report.ranked[1] or report.scenarios[1]).worst["repeat"]
+  if not command or #command > COMMAND_MAX then return "" end
+  local block = command:find("```", 1, true) and "~~~~~~~~\n%s\n~~~~~~~~\n" or "```sh\n%s\n```\n"
+  return "\nRepeat the worst run:\n\n" .. block:format(command)
+end
+
+---@param source table the document of report.c
+---@return string
+function markdown.render(source)
+  local report = document.load(source)
+  local text, parts, blocks = head(report), choose_tables(report), {}
+  fit(parts, CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text))
+  for index, part in ipairs(parts) do
+    blocks[index] = (part.heading and grid.code(part.heading) .. "\n\n" or "") .. part.text
+  end
+  return text .. table.concat(blocks, "\n") .. worst_command(report)
+end
+
+return markdown

@@ -1,0 +1,70 @@
+-- A report over many runs as OpenMetrics text. The names resemble those of exporters, so that one dashboard can show
+-- simulated and real clusters.
+local document = require "reports.lag.document"
+
+local openmetrics = {}
+
+local function label(name, value)
+  return ('%s="%s"'):format(name, (value:gsub('["\\]', "\\%0")))
+end
+
+local function labels_of(report, scenario, node)
+  local labels = { label("scenario", scenario.scenario), label("node", node.node) }
+  if scenario.params ~= "" then labels[3] = label("parameters", scenario.params) end
+  if scenario.value then
+    labels[#labels + 1] = label("by", report.by) .. "," .. label("value", scenario.value)
+  end
+  return table.concat(labels, ",")
+end
+
+local function number(template, value)
+  return math.abs(value) == math.huge and "+Inf" or template:format(value)
+end
+
+--- The histogram has no sum, since a missing copy is infinitely late. The format then allows no count either.
+local function add_histogram(lines, name, labels, node)
+  for _, bucket in ipairs(node.histogram or {}) do
+    -- The canonical form of a whole number has a decimal point.
+    local bound = number(bucket[1] % 1 == 0 and "%.1f" or "%g", bucket[1])
+    lines[#lines + 1] = ('%s_bucket{%s,le="%s"} %d'):format(name, labels, bound, bucket[2])
+  end
+end
+
+local function gauge(value_of)
+  return function(lines, name, labels, node)
+    local value = value_of(node)
+    if value then lines[#lines + 1] = ("%s{%s} %s"):format(name, labels, number("%.9g", value)) end
+  end
+end
+
+local FAMILIES = {
+  { name = "replisim_lag_seconds", type = "histogram", unit = "seconds", add = add_histogram,
+    help = "From the commit of a file to its presence on a node." },
+  { name = "replisim_copies_missing", type = "gauge", help = "Copies that never arrived.",
+    add = gauge(function(node) return node.missing end) },
+  { name = "replisim_staleness_max_seconds", type = "gauge", unit = "seconds",
+    help = "Greatest age of a committed file that the node lacked.",
+    add = gauge(function(node) return node.stalest end) },
+  { name = "replisim_ready_behind_seconds", type = "gauge", unit = "seconds",
+    help = "How long the node was ready and over a second behind, in all runs.",
+    add = gauge(function(node) return node.runs > 0 and node.behind end) },
+}
+
+---@param source table the document of report.c
+---@return string
+function openmetrics.render(source)
+  local report, lines = document.load(source), {}
+  for _, family in ipairs(FAMILIES) do
+    lines[#lines + 1] = ("# TYPE %s %s"):format(family.name, family.type)
+    if family.unit then lines[#lines + 1] = ("# UNIT %s %s"):format(family.name, family.unit) end
+    lines[#lines + 1] = ("# HELP %s %s"):format(family.name, family.help)
+    for _, scenario in ipairs(report.scenarios) do
+      for _, node in ipairs(scenario.nodes) do
+        family.add(lines, family.name, labels_of(report, scenario, node), node)
+      end
+    end
+  end
+  return table.concat(lines, "\n") .. "\n# EOF\n"
+end
+
+return openmetrics

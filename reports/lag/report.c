@@ -1,0 +1,458 @@
+#include "reports/lag/report.h"
+
+#include <float.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "reports/lag/many_internal.h"
+#include "reports/run/render.h"
+#include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
+
+#define NAME_BYTES_MAX 255
+
+void many_report_init(struct many_report *report, const struct many_set *set,
+                      const struct many_query *query)
+{
+    *report = (struct many_report){.set = set, .query = query};
+    report->summaries = sim_calloc(set->group_count + 1, sizeof *report->summaries);
+    for (size_t i = 0; i < set->group_count; i++) {
+        many_summarize(set, &set->groups[i], &report->summaries[i]);
+    }
+}
+
+void many_report_clear(struct many_report *report)
+{
+    free(report->summaries);
+    *report = (struct many_report){0};
+}
+
+/* ---- Values ------------------------------------------------------------------------------------ */
+
+/* JSON has neither infinity nor NaN. They become the largest number and null. */
+static json_t *number(double value)
+{
+    return sim_json_real(isinf(value) ? copysign(DBL_MAX, value) : value);
+}
+
+/* Accepts NULL, and text that is not UTF-8: a command-line argument, or a name that was cut. */
+static json_t *bytes(const char *text)
+{
+    return text != NULL ? json_string_nocheck(text) : json_null();
+}
+
+static json_t *make_estimate(struct many_interval interval)
+{
+    return json_pack("[ooo]", number(interval.value), number(interval.low), number(interval.high));
+}
+
+/* A seed may exceed the range of Jansson's integers. */
+static json_t *make_seed(uint64_t seed)
+{
+    return seed <= INT64_MAX ? json_integer((json_int_t)seed)
+                             : json_sprintf("%llu", (unsigned long long)seed);
+}
+
+static json_t *make_stages(const double stages_s[SIM_LAG_STAGE_COUNT])
+{
+    json_t *stages = json_object();
+    for (int i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
+        json_object_set_new(stages, sim_lag_stages[i].key,
+                            number(isnan(stages_s[i]) ? 0 : stages_s[i]));
+    }
+    return stages;
+}
+
+static json_t *make_gate(const struct many_gate *gate)
+{
+    static const char *const units[] = {
+        [SIM_UNIT_SECONDS] = "seconds", [SIM_UNIT_BYTES] = "bytes", [SIM_UNIT_COUNT] = "count"};
+    return json_pack("{so so ss}", "factor", number(gate->factor), "amount", number(gate->amount),
+                     "unit", units[sim_measure_unit(gate->measure)]);
+}
+
+/* ---- Names ------------------------------------------------------------------------------------- */
+
+/* Returns the scenario's own name. Its path is added if another file uses the same name, and traces are marked if the
+ * scenario was also simulated. The caller frees the result. */
+static char *base_name_of(const struct many_set *set, const struct many_group *group)
+{
+    bool has_namesake = false, is_also_simulated = false;
+    for (const struct many_group *other = set->groups; other < set->groups + set->group_count;
+         other++) {
+        if (strcmp(other->scenario, group->scenario) == 0 &&
+            strcmp(other->path, group->path) != 0) {
+            has_namesake = has_namesake || other->is_traced == group->is_traced;
+            is_also_simulated = is_also_simulated || (group->is_traced && !other->is_traced);
+        }
+    }
+    /* Long paths tend to differ at their ends. */
+    const size_t length = strlen(group->path);
+    const char *slash = length > 60 ? strchr(group->path + length - 60, '/') : NULL;
+    const char *path = slash != NULL ? slash + 1 : group->path;
+    return sim_format("%.120s%s%s%.60s", group->scenario, is_also_simulated ? " (traces)" : "",
+                      has_namesake ? " " : "", has_namesake ? path : "");
+}
+
+/* Returns the base name, with the parameters if several groups come from one file. */
+static json_t *make_name(const struct many_report *report, const struct many_group *group)
+{
+    size_t same_file_count = 0;
+    for (size_t i = 0; i < report->set->group_count; i++) {
+        same_file_count += strcmp(report->set->groups[i].path, group->path) == 0;
+    }
+    struct sim_builder name = {0};
+    char *base_name = base_name_of(report->set, group);
+    sim_builder_text(&name, base_name);
+    if (same_file_count > 1 && group->value != NULL) {
+        sim_builder_format(&name, " %.60s=%.60s", report->query->by, group->value);
+    }
+    if (same_file_count > 1 && group->params[0] != '\0') {
+        sim_builder_format(&name, " %s", group->params);
+    }
+    json_t *text = json_stringn_nocheck(name.bytes, strnlen(name.bytes, NAME_BYTES_MAX));
+    sim_builder_clear(&name);
+    free(base_name);
+    return text;
+}
+
+/* ---- Scenarios --------------------------------------------------------------------------------- */
+
+/* Returns [bound, copies within it] for the bounds that exporters commonly use. */
+static json_t *make_histogram(const struct many_node *node)
+{
+    static const double bounds_s[] = {0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,   0.1,
+                                      0.25,  0.5,    1,     2.5,  5,     10,     25,
+                                      50,    100,    250,   1000, 10000, 100000, INFINITY};
+    json_t *histogram = json_array();
+    uint64_t count = 0;
+    for (size_t i = 0, bucket = 0; i < sizeof bounds_s / sizeof bounds_s[0]; i++) {
+        for (; bucket < SIM_LAG_MERGED_BUCKET_COUNT &&
+               (node->lags[bucket] == 0 || sim_lag_merged_bound_s(bucket) <= bounds_s[i]);
+             bucket++) {
+            count += node->lags[bucket];
+        }
+        count += isinf(bounds_s[i]) ? node->ends[SIM_LAG_MISSING] : 0;
+        json_array_append_new(histogram,
+                              json_pack("[oo]", number(bounds_s[i]), sim_json_count(count)));
+    }
+    return histogram;
+}
+
+static json_t *make_node(const struct many_node *node)
+{
+    json_t *object = json_pack(
+        "{ss so so so so so so so s{so so?}}", "node", node->name, "max", number(node->max_s),
+        "stalest", number(node->stalest_s), "ready_stalest", number(node->ready_stalest_s),
+        "behind", number(node->behind_s), "down", number(node->down_s), "not_ready",
+        number(node->not_ready_s), "stages", make_stages(node->stages_s), "extra", "runs",
+        sim_json_count(node->runs), "histogram", node->lags != NULL ? make_histogram(node) : NULL);
+    for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
+        json_object_set_new(object, sim_lag_end_keys[i], sim_json_count(node->ends[i]));
+    }
+    return object;
+}
+
+static json_t *make_slow_copy(const struct many_slow_copy *slow)
+{
+    return json_pack("{ss ss so so so ss? so ss? so}", "node", slow->node, "path", slow->path,
+                     "seed", make_seed(slow->seed), "committed_s", number(slow->committed_s),
+                     "lag_s", number(slow->lag_s), "server", slow->server, "attempts",
+                     sim_json_count(slow->attempts), "last_code", slow->last_code, "stages",
+                     make_stages(slow->stages_s));
+}
+
+static json_t *make_transfer(const struct many_transfer *pair)
+{
+    return json_pack("{ss ss so so so so so so}", "server", pair->server, "puller", pair->puller,
+                     "files", sim_json_count(pair->files), "bytes", sim_json_count(pair->bytes),
+                     "wasted_bytes", sim_json_count(pair->wasted_bytes), "refused",
+                     sim_json_count(pair->refused), "broken", sim_json_count(pair->broken),
+                     "retries", sim_json_count(pair->retries));
+}
+
+/* Adds one kind of failure, if any run had it. */
+static void add_failure(json_t *failures, const char *key, size_t runs, uint64_t files,
+                        const struct many_run *example, bool is_loss)
+{
+    if (runs > 0) {
+        json_object_set_new(failures, key,
+                            json_pack("{so so so ss? s{ss?}}", "runs", sim_json_count(runs),
+                                      "files", sim_json_count(files), "seed",
+                                      make_seed(example->seed), "repeat", example->repeat, "extra",
+                                      "reason", is_loss ? example->loss : example->reason));
+    }
+}
+
+static json_t *make_failures(const struct many_summary *summary)
+{
+    const struct many_group *group = summary->group;
+    const struct many_run unmeasured = {.seed = group->unmeasured_seed,
+                                        .repeat = group->unmeasured_repeat};
+    json_t *failures = json_object();
+    add_failure(failures, "lost", summary->lost_runs, summary->lost_files, summary->most_lost,
+                true);
+    add_failure(failures, "failed", summary->failed_runs, 0, summary->first_failed, false);
+    add_failure(failures, "without_result", group->unmeasured, 0, &unmeasured, false);
+    return failures;
+}
+
+static json_t *make_scenario_extra(const struct many_report *report,
+                                   const struct many_summary *summary)
+{
+    const struct many_group *group = summary->group;
+    char *base_name = base_name_of(report->set, group);
+    json_t *extra = json_pack(
+        "{so so ss ss? sb sb so so so so so so so so so}", "name", make_name(report, group),
+        "base_name", bytes(base_name), "program", group->program, "node_kind",
+        many_setting(group, "nodes"), "is_traced", group->is_traced, "is_distributed",
+        summary->is_distributed, "outdated", sim_json_count(summary->outdated), "lost_files",
+        sim_json_count(summary->lost_files), "failed_runs", sim_json_count(summary->failed_runs),
+        "watched_runs", sim_json_count(summary->watched_runs), "behind_runs",
+        sim_json_count(summary->behind_runs), "ready_stalest", number(summary->ready_stalest_s),
+        "refill_p99", number(summary->refill_p99), "stage_sum_s", number(summary->stage_sum_s),
+        "remarks", report_remarks_document(&group->remarks));
+    free(base_name);
+    return extra;
+}
+
+static json_t *make_scenario(const struct many_report *report, const struct many_summary *summary)
+{
+    const struct many_group *group = summary->group;
+    const struct many_run *worst = summary->worst;
+    const char *repeat = worst != NULL ? worst->repeat : NULL;
+    json_t *lag = json_object(), *median = json_object(), *ranges = json_object();
+    json_t *worst_extra =
+        json_pack("{so?}", "arguments", group->is_traced ? sim_arguments_parse(repeat) : NULL);
+    for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
+        json_object_set_new(median, sim_measure_name(i), make_estimate(summary->median[i]));
+    }
+    for (enum sim_measure i = 0; i < MANY_QUANTILES; i++) {
+        const char *key = sim_measure_name(i) + strlen("lag.");
+        json_object_set_new(lag, key, make_estimate(summary->lag[i]));
+        json_object_set_new(ranges, sim_measure_name(i), make_estimate(summary->range[i]));
+        json_object_set_new(worst_extra, key, number(worst != NULL ? worst->values[i] : NAN));
+    }
+    json_t *nodes = json_array(), *slow = json_array(), *transfers = json_array();
+    json_t *notes = json_array();
+    for (size_t i = 0; i < group->node_count; i++) {
+        json_array_append_new(nodes, make_node(&group->nodes[i]));
+    }
+    for (size_t i = 0; i < group->slow_count; i++) {
+        json_array_append_new(slow, make_slow_copy(&group->slow[i]));
+    }
+    for (size_t i = 0; i < group->transfer_count; i++) {
+        json_array_append_new(transfers, make_transfer(&group->transfers[i]));
+    }
+    for (size_t i = 0; i < group->note_count; i++) {
+        json_array_append_new(notes, json_string(group->notes[i]));
+    }
+    json_t *scenario = json_pack(
+        "{ss ss ss ss? si si so so so so so s{so ss? so} so so so so so so so}", "scenario",
+        group->scenario, "path", group->path, "params", group->params, "value", group->value,
+        "seeds", (int)group->run_count, "without_result", (int)group->unmeasured, "copies",
+        sim_json_count(summary->copies), "missing", sim_json_count(summary->missing), "lag", lag,
+        "median_run", median, "stages", make_stages(summary->stages_s), "worst", "seed",
+        worst != NULL ? make_seed(worst->seed) : json_null(), "repeat", repeat, "extra",
+        worst_extra, "nodes", nodes, "slow_copies", slow, "transfers", transfers, "run_range",
+        ranges, "notes", notes, "troubles", make_failures(summary), "extra",
+        make_scenario_extra(report, summary));
+    RP_ASSERT(scenario != NULL);
+    report_remarks_json(&group->remarks, scenario);
+    return scenario;
+}
+
+/* ---- Comparison and limits --------------------------------------------------------------------- */
+
+static json_t *make_change(const struct many_report *report, const struct many_change *change)
+{
+    const struct many_gate *gate = &change->gate;
+    return json_pack(
+        "{so ss so so so ss so ss sb so so s{ss so}}", "scenario", make_name(report, change->new),
+        "figure", sim_measure_name(gate->measure), "before", make_estimate(change->before), "now",
+        make_estimate(change->now), "change", make_estimate(change->change), "change_is",
+        gate->factor > 0 ? "factor" : "difference", "pairs", sim_json_count(change->pairs),
+        "verdict", many_verdict_name(change->verdict, gate->measure), "closed", change->fails_gate,
+        "probability", number(change->probability), "seeds_needed",
+        sim_json_count(change->seeds_needed), "extra", "outcome",
+        many_verdict_name(change->verdict, SIM_MEASURE_LAG_MAX), "gate", make_gate(gate));
+}
+
+static void add_comparison(const struct many_report *report, json_t *document)
+{
+    const struct many_comparison *comparison = report->comparison;
+    for (size_t i = 0; i < comparison->count; i++) {
+        json_array_append_new(json_object_get(document, "changes"),
+                              make_change(report, &comparison->changes[i]));
+    }
+    for (size_t i = 0; i < comparison->difference_count; i++) {
+        const struct many_difference *one = &comparison->differences[i];
+        char text[256];
+        many_difference_text(one, text);
+        json_array_append_new(json_object_get(document, "differences"),
+                              json_pack("{ss ss? ss? s{so}}", "name", one->name, "before",
+                                        one->before, "now", one->now, "extra", "text",
+                                        bytes(text)));
+    }
+    json_object_set_new(
+        json_object_get(document, "extra"), "comparison",
+        json_pack("{sb sb so so so so}", "is_unpaired", comparison->is_unpaired, "is_unfinished",
+                  comparison->is_old_unfinished, "only_new", sim_json_count(comparison->only_new),
+                  "only_old", sim_json_count(comparison->only_old), "wall_before_s",
+                  number(comparison->wall_before_s), "wall_now_s", number(comparison->wall_now_s)));
+}
+
+static json_t *make_limit(const struct many_report *report, const struct many_limit *limit)
+{
+    const struct many_run *worst = limit->worst;
+    const enum sim_measure measure = limit->limit.measure;
+    return json_pack("{so ss so so so ss? sb s{so}}", "scenario", make_name(report, limit->group),
+                     "figure", sim_measure_name(measure), "at_most", number(limit->limit.amount),
+                     "worst", number(worst != NULL ? worst->values[measure] : NAN), "seed",
+                     worst != NULL ? make_seed(worst->seed) : json_null(), "repeat",
+                     worst != NULL ? worst->repeat : NULL, "exceeded", limit->is_exceeded, "extra",
+                     "gate", make_gate(&limit->limit));
+}
+
+/* ---- The document and its forms ---------------------------------------------------------------- */
+
+static json_t *make_document(const struct many_report *report)
+{
+    const struct many_set *set = report->set;
+    json_t *scenarios = json_array(), *limits = json_array();
+    json_t *stages = json_array(), *ends = json_array();
+    RP_ASSERT(set->group_count > 0);
+    for (size_t i = 0; i < set->group_count; i++) {
+        json_array_append_new(scenarios, make_scenario(report, &report->summaries[i]));
+    }
+    for (size_t i = 0; report->limits != NULL && i < report->limits->count; i++) {
+        json_array_append_new(limits, make_limit(report, &report->limits->list[i]));
+    }
+    for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
+        json_array_append_new(stages, json_pack("{ss ss}", "key", sim_lag_stages[i].key,
+                                                "description", sim_lag_stages[i].description));
+    }
+    for (size_t i = 0; i < SIM_LAG_END_COUNT; i++) {
+        json_array_append_new(ends, json_string(sim_lag_end_keys[i]));
+    }
+    json_t *document = json_pack(
+        "{si so so so s[] s[] so s{so so si so sb so}}", "version", 1, "window",
+        bytes(report->query->window), "by", bytes(report->query->by), "scenarios", scenarios,
+        "changes", "differences", "limits", limits, "extra", "stages", stages, "ends", ends,
+        "seeds_min", MANY_SEEDS_MIN, "fresh_s", number(report->query->fresh_s), "is_unfinished",
+        set->is_unfinished, "remarks", report_remarks_document(&set->remarks));
+    report_remarks_json(&set->remarks, document);
+    if (report->comparison != NULL) {
+        add_comparison(report, document);
+    }
+    return document;
+}
+
+/* Copies a value as `report --json` shows it: without `extra`, with null for infinity, and in valid UTF-8. */
+static json_t *make_public(json_t *value)
+{
+    if (json_is_string(value)) {
+        return sim_json_text(json_string_value(value));
+    }
+    if (!json_is_object(value) && !json_is_array(value)) {
+        return fabs(json_real_value(value)) == DBL_MAX ? json_null() : json_incref(value);
+    }
+    json_t *copy = json_is_object(value) ? json_object() : json_array(), *member;
+    const char *key;
+    json_object_foreach(value, key, member)
+    {
+        if (strcmp(key, "extra") != 0) {
+            json_object_set_new(copy, key, make_public(member));
+        }
+    }
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        json_array_append_new(copy, make_public(json_array_get(value, i)));
+    }
+    return copy;
+}
+
+static char *render(const char *module, const char *function, json_t *argument)
+{
+    struct sim_builder text = {0};
+    if (sim_lua_render(module, function, argument, &text) != 0) {
+        rp_panic(__FILE__, __LINE__, text.bytes);
+    }
+    json_decref(argument);
+    return sim_builder_take(&text);
+}
+
+char *many_words(const char *function, json_t *argument)
+{
+    return render("reports.lag.words", function, argument);
+}
+
+char *many_gate_text(const struct many_gate *gate)
+{
+    return many_words("gate", make_gate(gate));
+}
+
+void many_report_print(const struct many_report *report, enum many_form form,
+                       const struct many_colours *colours, FILE *file)
+{
+    static const char *const modules[] = {[MANY_TERMINAL] = "reports.lag.terminal",
+                                          [MANY_MARKDOWN] = "reports.lag.markdown",
+                                          [MANY_CSV] = "reports.lag.csv",
+                                          [MANY_OPENMETRICS] = "reports.lag.openmetrics"};
+    json_t *document = make_document(report);
+    if (form == MANY_JSON) {
+        json_t *shown = make_public(document);
+        (void)json_dumpf(shown, file, JSON_COMPACT | JSON_REAL_PRECISION(12));
+        (void)fputc('\n', file);
+        json_decref(shown);
+        json_decref(document);
+        return;
+    }
+    if (form == MANY_TERMINAL) {
+        json_object_set_new(document, "colours",
+                            json_pack("{ss ss ss ss}", "plain", colours->plain, "good",
+                                      colours->good, "bad", colours->bad, "warn", colours->warn));
+    }
+    char *text = render(modules[form], "render", document);
+    (void)fputs(text, file);
+    free(text);
+}
+
+/* Returns the rows [bound, low, median, high] of a band, from the last bound within which no run has a copy to the
+ * first beyond which none has one. Returns NULL if the results have no histograms. */
+static json_t *make_band(const struct many_set *set, const struct many_group *group)
+{
+    struct many_interval band[SIM_LAG_MERGED_BUCKET_COUNT];
+    size_t first = 0, last = SIM_LAG_MERGED_BUCKET_COUNT - 1;
+    if (group->bin_count == 0 || !many_summarize_band(set, group, band)) {
+        return NULL;
+    }
+    while (first < last && band[first + 1].high == 0) {
+        first++;
+    }
+    while (last > first + 1 && band[last - 1].low == band[last].low &&
+           band[last - 1].high == band[last].high) {
+        last--;
+    }
+    json_t *rows = json_array();
+    for (size_t i = first; i <= last; i++) {
+        json_array_append_new(rows, json_pack("[ffff]", sim_lag_merged_bound_s(i), band[i].low,
+                                              band[i].value, band[i].high));
+    }
+    return rows;
+}
+
+int many_report_write_pages(const struct many_report *report, const struct many_rerun *reruns,
+                            const char *folder, const char *plots_folder,
+                            char note_out[REPORT_NOTE_BYTES])
+{
+    json_t *document = make_document(report);
+    for (size_t i = 0; i < report->set->group_count; i++) {
+        json_object_update_new(json_array_get(json_object_get(document, "scenarios"), i),
+                               json_pack("{so? so so}", "band",
+                                         make_band(report->set, &report->set->groups[i]),
+                                         "rerun_folder", bytes(reruns[i].folder), "rerun_note",
+                                         bytes(reruns[i].note)));
+    }
+    return report_render("reports.lag.pages", "write", document, folder, plots_folder, note_out);
+}

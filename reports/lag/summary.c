@@ -1,0 +1,296 @@
+#include "reports/lag/summary.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/base/memory.h"
+
+static const double shares[MANY_QUANTILES] = {0.5, 0.9, 0.99, 1};
+
+/* ---- Over all copies --------------------------------------------------------------------------- */
+
+/* The histograms of all runs of a group. */
+struct pool {
+    const struct many_group *group; /* borrowed */
+    size_t *order;                  /* owned; the indices of the bins, sorted by bucket */
+    double *sizes;                  /* owned; the copies of each run, including missing ones */
+    double *arrived;                /* owned; the copies of each run up to the current bucket */
+    size_t run_count;               /* Counts the runs that have copies. */
+};
+
+static void pool_clear(struct pool *pool)
+{
+    free(pool->order);
+    free(pool->sizes);
+    free(pool->arrived);
+}
+
+static void order_bins(struct pool *pool)
+{
+    size_t starts[SIM_LAG_MERGED_BUCKET_COUNT + 1] = {0};
+    const struct many_group *group = pool->group;
+    for (size_t i = 0; i < group->bin_count; i++) {
+        starts[group->bins[i].bucket + 1] += 1;
+    }
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
+        starts[i + 1] += starts[i];
+    }
+    for (size_t i = 0; i < group->bin_count; i++) {
+        pool->order[starts[group->bins[i].bucket]++] = i;
+    }
+}
+
+static void pool_init(struct pool *pool, const struct many_set *set, const struct many_group *group)
+{
+    *pool = (struct pool){.group = group,
+                          .order = sim_calloc(group->bin_count + 1, sizeof *pool->order),
+                          .sizes = sim_calloc(group->number_end + 1, sizeof *pool->sizes),
+                          .arrived = sim_calloc(group->number_end + 1, sizeof *pool->arrived)};
+    order_bins(pool);
+    for (size_t i = 0; i < group->bin_count; i++) {
+        pool->sizes[group->bins[i].run] += (double)group->bins[i].count;
+    }
+    for (size_t i = 0; i < group->run_count; i++) {
+        const struct many_run *run = &set->runs[group->first_run + i];
+        if (run->is_distributed) {
+            pool->sizes[run->number] += run->values[SIM_MEASURE_MISSING];
+            pool->run_count += pool->sizes[run->number] > 0;
+        }
+    }
+}
+
+/* Returns the first bound within which `count` copies arrived, or infinity. */
+static double bound_of(const struct pool *pool, double count)
+{
+    double sum = 0;
+    for (size_t i = 0; i < pool->group->bin_count; i++) {
+        sum += (double)pool->group->bins[pool->order[i]].count;
+        if (sum >= count - 1e-6) {
+            return sim_lag_merged_bound_s(pool->group->bins[pool->order[i]].bucket);
+        }
+    }
+    return INFINITY;
+}
+
+/* Returns the margin of error for the share of copies within a bound, from its variance between runs (Woodruff's
+ * method). */
+static double share_error(struct pool *pool, double bound_s, double share, double copies)
+{
+    const struct many_group *group = pool->group;
+    double sum = 0, squares = 0, n = (double)pool->run_count;
+    memset(pool->arrived, 0, (group->number_end + 1) * sizeof *pool->arrived);
+    for (size_t i = 0; i < group->bin_count; i++) {
+        const struct many_bin *bin = &group->bins[i];
+        pool->arrived[bin->run] +=
+            sim_lag_merged_bound_s(bin->bucket) <= bound_s ? (double)bin->count : 0;
+    }
+    for (size_t i = 0; i < group->number_end; i++) {
+        double more = pool->arrived[i] - share * pool->sizes[i];
+        sum += more;
+        squares += more * more;
+    }
+    return many_student(pool->run_count) * sqrt(fmax(0, squares - sum * sum / n) * n / (n - 1)) /
+           copies;
+}
+
+static struct many_interval pool_quantile(struct pool *pool, double share)
+{
+    double copies = 0;
+    for (size_t i = 0; i < pool->group->number_end; i++) {
+        copies += pool->sizes[i];
+    }
+    struct many_interval quantile = {bound_of(pool, share * copies), NAN, NAN};
+    if (pool->run_count >= MANY_SEEDS_MIN) {
+        double error = share_error(pool, quantile.value, share, copies);
+        quantile.low = bound_of(pool, fmax(0, share - error) * copies);
+        quantile.high = share + error < 1 ? bound_of(pool, (share + error) * copies) : NAN;
+    }
+    return quantile;
+}
+
+/* Caps an interval at the greatest lag, which a bucket's bound may exceed. */
+static struct many_interval clip(struct many_interval interval, double most_s)
+{
+    interval.low = interval.low > most_s ? most_s : interval.low;
+    interval.value = interval.value > most_s ? most_s : interval.value;
+    interval.high = interval.high > most_s ? most_s : interval.high;
+    return interval;
+}
+
+static void pool_all(const struct many_set *set, struct many_summary *summary)
+{
+    struct pool pool;
+    pool_init(&pool, set, summary->group);
+    if (pool.run_count > 1) {
+        summary->is_distributed = true;
+        for (int i = 0; i < MANY_QUANTILES - 1; i++) {
+            summary->lag[i] =
+                clip(pool_quantile(&pool, shares[i]), summary->worst->values[SIM_MEASURE_LAG_MAX]);
+        }
+    }
+    pool_clear(&pool);
+}
+
+/* ---- Over runs --------------------------------------------------------------------------------- */
+
+/* Ignores unknown values. */
+static struct many_interval median_of(const struct many_set *set, const struct many_group *group,
+                                      enum sim_measure measure, double *values)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < group->run_count; i++) {
+        double value = set->runs[group->first_run + i].values[measure];
+        if (!isnan(value)) {
+            values[count++] = value;
+        }
+    }
+    many_sort(values, count);
+    return count == 0 ? (struct many_interval){NAN, NAN, NAN} : many_median(values, count);
+}
+
+static struct many_interval range_of(const struct many_set *set, const struct many_summary *summary,
+                                     int measure)
+{
+    struct many_interval range = {summary->median[measure].value, NAN, NAN};
+    for (size_t i = 0; i < summary->group->run_count; i++) {
+        double value = set->runs[summary->group->first_run + i].values[measure];
+        range.low = fmin(range.low, value); /* fmin and fmax ignore NAN. */
+        range.high = fmax(range.high, value);
+    }
+    return range;
+}
+
+static bool is_worse(const struct many_run *run, const struct many_run *than)
+{
+    for (int i = MANY_QUANTILES - 1; i >= 0; i--) {
+        double left = run->values[i], right = than->values[i];
+        if (isnan(right) || left != right) {
+            return !isnan(left) && (isnan(right) || left > right);
+        }
+    }
+    return false;
+}
+
+static void find_worst(const struct many_set *set, struct many_summary *summary)
+{
+    const struct many_group *group = summary->group;
+    for (size_t i = 0; i < group->run_count; i++) {
+        const struct many_run *run = &set->runs[group->first_run + i];
+        summary->copies += run->copies;
+        summary->missing += isnan(run->values[SIM_MEASURE_MISSING])
+                                ? 0
+                                : (uint64_t)run->values[SIM_MEASURE_MISSING];
+        if (summary->worst == NULL || is_worse(run, summary->worst)) {
+            summary->worst = run;
+        }
+    }
+}
+
+static void count_runs(const struct many_set *set, struct many_summary *summary)
+{
+    for (size_t i = 0; i < summary->group->run_count; i++) {
+        const struct many_run *run = &set->runs[summary->group->first_run + i];
+        double lost = run->values[SIM_MEASURE_LOST];
+        summary->watched_runs += run->is_watched;
+        summary->behind_runs += run->is_behind;
+        if (lost > 0) {
+            const struct many_run *most = summary->most_lost;
+            summary->lost_runs += 1;
+            summary->lost_files += (uint64_t)lost;
+            summary->most_lost = most == NULL || lost > most->values[SIM_MEASURE_LOST] ? run : most;
+        }
+        if (run->is_failed) {
+            summary->failed_runs += 1;
+            summary->first_failed = summary->first_failed != NULL ? summary->first_failed : run;
+        }
+    }
+}
+
+/* ---- Over nodes -------------------------------------------------------------------------------- */
+
+static void sum_nodes(struct many_summary *summary)
+{
+    const struct many_group *group = summary->group;
+    summary->ready_stalest_s = NAN;
+    for (size_t i = 0; i < group->node_count; i++) {
+        const struct many_node *node = &group->nodes[i];
+        summary->outdated += node->ends[SIM_LAG_SUPERSEDED] + node->ends[SIM_LAG_DELETED];
+        summary->ready_stalest_s = fmax(summary->ready_stalest_s, node->ready_stalest_s);
+
+        for (int stage = 0; stage < SIM_LAG_STAGE_COUNT; stage++) {
+            summary->stages_s[stage] += node->stages_s[stage];
+            summary->stage_sum_s += node->stages_s[stage];
+        }
+    }
+}
+
+static double refill_p99(const struct many_group *group)
+{
+    uint64_t count = group->refill_missing, seen = 0;
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
+        count += group->refills[i];
+    }
+    for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
+        seen += group->refills[i];
+        if (seen > 0 && (double)seen >= 0.99 * (double)count) {
+            return sim_lag_merged_bound_s(i);
+        }
+    }
+    return count > 0 ? INFINITY : NAN;
+}
+
+void many_summarize(const struct many_set *set, const struct many_group *group,
+                    struct many_summary *summary_out)
+{
+    double *values = sim_calloc(group->run_count + 1, sizeof *values);
+    *summary_out = (struct many_summary){.group = group};
+    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
+        summary_out->median[i] = median_of(set, group, (enum sim_measure)i, values);
+    }
+    free(values);
+    for (int i = 0; i < MANY_QUANTILES; i++) {
+        summary_out->range[i] = range_of(set, summary_out, i);
+    }
+    memcpy(summary_out->lag, summary_out->median, sizeof summary_out->lag);
+    find_worst(set, summary_out);
+    count_runs(set, summary_out);
+    sum_nodes(summary_out);
+    summary_out->refill_p99 = refill_p99(group);
+    pool_all(set, summary_out);
+    double worst_s =
+        summary_out->worst != NULL ? summary_out->worst->values[SIM_MEASURE_LAG_MAX] : NAN;
+    summary_out->lag[SIM_MEASURE_LAG_MAX] = (struct many_interval){worst_s, NAN, NAN};
+}
+
+bool many_summarize_band(const struct many_set *set, const struct many_group *group,
+                         struct many_interval band_out[SIM_LAG_MERGED_BUCKET_COUNT])
+{
+    struct pool pool;
+    double *percents = sim_calloc(group->number_end + 1, sizeof *percents);
+    pool_init(&pool, set, group);
+    const bool is_made = pool.run_count > 0;
+    for (size_t bucket = 0, at = 0; is_made && bucket < SIM_LAG_MERGED_BUCKET_COUNT; bucket++) {
+        size_t count = 0, first = at;
+        for (; at < group->bin_count && group->bins[pool.order[at]].bucket == bucket; at++) {
+            const struct many_bin *bin = &group->bins[pool.order[at]];
+            pool.arrived[bin->run] += (double)bin->count;
+        }
+        if (at == first && bucket > 0) {
+            band_out[bucket] = band_out[bucket - 1];
+            continue;
+        }
+        for (size_t i = 0; i < group->number_end; i++) {
+            if (pool.sizes[i] > 0) {
+                percents[count++] = 100 * pool.arrived[i] / pool.sizes[i];
+            }
+        }
+        many_sort(percents, count);
+        band_out[bucket] = (struct many_interval){percents[many_rank(count, 0.5)],
+                                                  percents[many_rank(count, 0.05)],
+                                                  percents[many_rank(count, 0.95)]};
+    }
+    pool_clear(&pool);
+    free(percents);
+    return is_made;
+}

@@ -1,0 +1,280 @@
+-- The tables of a report over many runs. Bad news comes first, since a narrow screen shows only the first columns.
+local document = require "reports.lag.document"
+local format = require "sim.base.lua.format"
+local grid = require "reports.lag.grid"
+local words = require "reports.lag.words"
+
+local tables = {}
+
+local function left(text, cell_of) return { text = text, is_number = false, cell_of = cell_of } end
+local function right(text, cell_of) return { text = text, is_number = true, cell_of = cell_of } end
+
+local function name(text, link) return { text = text, is_name = true, link = link } end
+local function bad_if(is_bad, text) return { text = text, tone = is_bad and "bad" or nil } end
+local function bad_count(count) return bad_if(count > 0, words.count(count)) end
+local function seconds(value) return bad_if(value == math.huge, words.seconds(value)) end
+local function estimate(value) return bad_if(value[1] == math.huge, words.estimate(value)) end
+
+--- Returns a function that shows one member of an item.
+local function member(key, show)
+  return function(item) return show(item[key]) end
+end
+
+local function lost_files(scenario)
+  return scenario.median_run.lost[1] and bad_count(scenario.lost_files) or "not known"
+end
+
+local function failed_runs(scenario)
+  return bad_count(scenario.failed_runs + scenario.without_result)
+end
+
+local function behind_runs(scenario)
+  if scenario.watched_runs == 0 then return "not known" end
+  return bad_if(scenario.behind_runs > 0, words.behind_runs(scenario))
+end
+
+local function p50(scenario) return estimate(scenario.lag.p50) end
+local function worst(scenario) return estimate(scenario.lag.max) end
+local function p99(scenario)
+  return estimate(scenario.lag[scenario.copies < words.P99_COPIES_MIN and "max" or "p99"])
+end
+
+---@param report lag.Report
+---@param has_pages boolean links each scenario to its page, which then names the worst run
+---@return grid.Grid
+function tables.scenarios(report, has_pages)
+  local columns = {
+    left("scenario", function(row) return name(row.name, has_pages and row.page or nil) end),
+    right("lost files", lost_files),
+    right("failed runs", failed_runs),
+    right("missing", member("missing", bad_count)),
+    right("ready but behind", behind_runs),
+    right("worst", worst),
+    right("p99", p99),
+    right("p50", p50),
+    right("copies", member("copies", words.count)),
+    right("runs", member("seeds", words.count)),
+  }
+  if not has_pages then
+    table.insert(columns, 7, right("of run",
+      function(row) return row.copies > 0 and name(words.worst_run(row)) or " " end))
+  end
+  return grid.new("Scenarios", report.scenarios, columns)
+end
+
+local BY_ROWS = {
+  { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "worst", worst },
+  { "ready but behind", behind_runs }, { "missing", member("missing", bad_count) },
+  { "lost files", lost_files }, { "failed runs", failed_runs },
+}
+local BY_VALUES_MAX = 23
+
+--- Returns the tables of --by, with a column for each value. More values than fit continue in a further table.
+---@param report lag.Report
+---@return { heading: string, grid: grid.Grid }[]
+function tables.by(report)
+  local list, scenarios, index = {}, report.scenarios, 1
+  while report.by and scenarios[index] do
+    local first, columns = scenarios[index], { left(report.by, function(row) return row[1] end) }
+    repeat
+      local scenario = scenarios[index]
+      table.insert(columns,
+        right(scenario.value or "not set", function(row) return row[2](scenario) end))
+      index = index + 1
+      local other = scenarios[index] or {}
+    until other.path ~= first.path or other.params ~= first.params or #columns > BY_VALUES_MAX
+    for _, column in ipairs(columns) do column.is_name = true end
+    local heading = first.base_name .. (first.params == "" and "" or " " .. first.params)
+    list[#list + 1] =
+      { heading = heading:sub(1, 255), grid = grid.new(first.scenario, BY_ROWS, columns) }
+  end
+  return list
+end
+
+--- Compares real and simulated runs: their median run, and the range of all runs.
+---@param report lag.Report
+---@return grid.Grid
+function tables.side_by_side(report)
+  local function median(key)
+    return function(scenario) return seconds(scenario.run_range[key][1]) end
+  end
+  local function range(key)
+    return function(scenario)
+      local _, low, high = table.unpack(scenario.run_range[key])
+      return low and words.seconds(low) .. " to " .. words.seconds(high) or ""
+    end
+  end
+  return grid.new("Side by side", report.scenarios, {
+    left("name", member("name", name)),
+    right("p50", median("lag.p50")),
+    right("p99", median("lag.p99")),
+    right("p50 of all runs", range("lag.p50")),
+    right("p99 of all runs", range("lag.p99")),
+    right("runs", member("seeds", words.count)),
+    left("nodes", function(scenario) return scenario.node_kind or "simulated" end),
+  })
+end
+
+local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
+
+local function verdict(change)
+  local remark = change.closed and ": gate closed" or ""
+  if change.seeds_needed > 0 then remark = ("; %d seeds might"):format(change.seeds_needed) end
+  return { text = change.verdict .. remark, tone = TONES[change.outcome] }
+end
+
+---@param report lag.Report
+---@return grid.Grid
+function tables.changes(report)
+  local is_unpaired = report.comparison.is_unpaired
+  local changes = document.changes(report, { "slower", "cannot tell", "faster", "same" })
+  return grid.new("Changes", changes, {
+    left("scenario", member("scenario", name)),
+    left("figure", member("figure", tostring)),
+    left("verdict", verdict),
+    right("before", function(change) return words.value(change.before[1], change.gate.unit) end),
+    right("now", function(change) return words.value(change.now[1], change.gate.unit) end),
+    right(is_unpaired and "change" or "change by seed", words.change),
+    right("limit", member("gate", words.gate)),
+    right(is_unpaired and "seeds" or "pairs", member("pairs", words.count)),
+  })
+end
+
+---@param report lag.Report
+---@return grid.Grid
+function tables.exceeded_limits(report)
+  return grid.new("Limits exceeded", report.exceeded, {
+    left("scenario", member("scenario", name)),
+    left("figure", member("figure", tostring)),
+    right("at most", member("gate", words.gate)),
+    right("worst run",
+      function(limit) return bad_if(true, words.value(limit.worst, limit.gate.unit)) end),
+    left("to see it", function(limit) return name(limit["repeat"] or "") end),
+  })
+end
+
+local QUANTILES = {
+  { key = "p50", title = "half within" }, { key = "p90", title = "90 % within" },
+  { key = "p99", title = "99 % within" }, { key = "max", title = "latest" },
+}
+
+---@param scenario lag.Scenario
+---@return grid.Grid
+function tables.quantiles(scenario)
+  local columns = {
+    left("copies", member("title", tostring)),
+    right("over all copies", function(row)
+      local is_known = scenario.is_distributed or row.key == "max" or scenario.seeds == 1
+      return is_known and words.estimate(scenario.lag[row.key]) or ""
+    end),
+  }
+  if scenario.seeds ~= 1 then
+    columns[3] = right("in the median run",
+      function(row) return words.estimate(scenario.median_run["lag." .. row.key]) end)
+    columns[4] = right("in the worst run",
+      function(row) return seconds(scenario.worst[row.key]) end)
+  end
+  return grid.new("Quantiles of lag", QUANTILES, columns)
+end
+
+--- A page has at most 200 rows in a table. report.csv and --json have all.
+local function first_rows(items)
+  return table.move(items, 1, math.min(#items, 200), 1, {})
+end
+
+---@param scenario lag.Scenario
+---@param report lag.Report
+---@return grid.Grid
+function tables.stages(scenario, report)
+  local rows, columns = {}, { left("node", member("node", name)) }
+  for _, node in ipairs(first_rows(scenario.nodes)) do
+    local sum_s, copies = 0, 0.0
+    for _, stage in ipairs(report.stages) do sum_s = sum_s + node.stages[stage.key] end
+    for _, key in ipairs(report.ends) do copies = copies + node[key] end
+    if sum_s > 0 and copies > 0 then
+      rows[#rows + 1] = { node = node.node, stages = node.stages, sum_s = sum_s, copies = copies }
+    end
+  end
+  for _, stage in ipairs(report.stages) do
+    table.insert(columns, right(stage.description, function(row)
+      local share = 100 * row.stages[stage.key] / row.sum_s
+      return { text = ("%.0f %%"):format(share), tone = share >= 50 and "warn" or nil }
+    end))
+  end
+  table.insert(columns, right("mean lag", function(row) return seconds(row.sum_s / row.copies) end))
+  return grid.new("Where the time went", rows, columns)
+end
+
+---@param scenario lag.Scenario
+---@return grid.Grid
+function tables.nodes(scenario)
+  local function mean(key)
+    return function(node) return seconds(node.runs > 0 and node[key] and node[key] / node.runs) end
+  end
+  return grid.new("Nodes", first_rows(scenario.nodes), {
+    left("node", member("node", name)),
+    right("ready but behind", mean("behind")),
+    right("longest at once", member("ready_stalest", seconds)),
+    right("latest", member("max", seconds)),
+    right("stalest", member("stalest", seconds)),
+    right("missing", member("missing", bad_count)),
+    right("arrived", member("arrived", words.count)),
+    right("in the closing", member("after_story", words.count)),
+    right("replaced before", function(node) return words.count(node.superseded + node.deleted) end),
+    right("not ready", mean("not_ready")),
+    right("down", mean("down")),
+  })
+end
+
+---@param scenario lag.Scenario
+---@return grid.Grid
+function tables.transfers(scenario)
+  return grid.new("Who served whom", first_rows(scenario.transfers), {
+    left("from", function(pair) return name(pair.server == "" and "all others" or pair.server) end),
+    left("to", member("puller", name)),
+    right("files", member("files", words.count)),
+    right("bytes", member("bytes", format.bytes)),
+    right("wasted", member("wasted_bytes", format.bytes)),
+    right("refused", member("refused", words.count)),
+    right("broken", member("broken", words.count)),
+    right("retries", member("retries", words.count)),
+  })
+end
+
+---@param scenario lag.Scenario
+---@param report lag.Report
+---@return grid.Grid
+function tables.slow_copies(scenario, report)
+  local columns = {
+    left("node", member("node", name)),
+    left("file", member("path", name)),
+    right(scenario.is_traced and "run" or "seed", member("seed", words.count)),
+    right("lag", member("lag_s", seconds)),
+  }
+  for _, stage in ipairs(report.stages) do
+    table.insert(columns,
+      right(stage.description, function(copy) return seconds(copy.stages[stage.key]) end))
+  end
+  table.insert(columns, right("attempts", member("attempts", words.count)))
+  table.insert(columns, left("last failure",
+    function(copy) return name(format.fetch_failure(copy.last_code or "")) end))
+  return grid.new("The slowest copies", scenario.slow_copies, columns)
+end
+
+---@param scenario lag.Scenario
+---@param report lag.Report
+---@return grid.Grid
+function tables.origin(scenario, report)
+  local rows = { { scenario.is_traced and "traces" or "scenario", scenario.path } }
+  if not scenario.is_traced then
+    rows[2] = { "parameters", scenario.params ~= "" and scenario.params or "as in the scenario" }
+  end
+  if scenario.value then rows[#rows + 1] = { report.by, scenario.value } end
+  rows[#rows + 1] = { "replisim", scenario.program ~= "" and scenario.program or "not known" }
+  local runs = scenario.without_result > 0 and "%d, and %d more that ended without a result" or "%d"
+  rows[#rows + 1] = { "runs", runs:format(scenario.seeds, scenario.without_result) }
+  return grid.new("Where this comes from", rows,
+    { left("what", member(1, name)), left("value", member(2, name)) })
+end
+
+return tables

@@ -1,0 +1,160 @@
+-- The summary of a report over many runs on the terminal. The answer comes first.
+local document = require "reports.lag.document"
+local grid = require "reports.lag.grid"
+local remarks = require "reports.run.remarks"
+local tables = require "reports.lag.tables"
+local words = require "reports.lag.words"
+
+local terminal = {}
+
+-- Up to this many scenarios are described in full. With more there is a table, and only the worst is described.
+local DESCRIBED_MAX = 6
+
+---@param colours table<string, string> the escape sequences that begin each tone, and `plain`, which ends it
+local function new_screen(colours)
+  local screen = { lines = {} }
+  function screen.line(template, ...) table.insert(screen.lines, template:format(...)) end
+  function screen.paint(tone, text) return colours[tone] .. text .. colours.plain end
+  function screen.grid(source) screen.line("%s", grid.terminal(source, screen.paint)) end
+  return screen
+end
+
+local function print_lag(screen, scenario)
+  local has_p99 = scenario.copies >= words.P99_COPIES_MIN
+  screen.line("  lag          p50 %s%s, worst %s (%s)", words.estimate(scenario.lag.p50),
+    has_p99 and ", p99 " .. words.estimate(scenario.lag.p99) or "",
+    words.seconds(scenario.slowest_s), words.worst_run(scenario))
+  if not scenario.is_distributed and scenario.seeds > 1 then
+    screen.line("               of the median run: these results do not say how lags are spread")
+  end
+  if scenario.refill_p99 then
+    screen.line("  refill       after a lost disk: p99 %s", words.seconds(scenario.refill_p99))
+  end
+end
+
+--- Prints the three stages with the largest shares of all lag.
+local function print_stages(screen, scenario, stages)
+  if (scenario.stage_sum_s or 0) <= 0 then return end
+  local ranked, parts = {}, {}
+  for index, stage in ipairs(stages) do
+    ranked[index] = { index = index, seconds = scenario.stages[stage.key] }
+  end
+  table.sort(ranked, function(a, b)
+    return a.seconds > b.seconds or (a.seconds == b.seconds and a.index < b.index)
+  end)
+  for rank = 1, 3 do
+    local share = 100 * ranked[rank].seconds / scenario.stage_sum_s
+    if rank == 1 or share >= 1 then
+      parts[#parts + 1] = ("%s %.0f %%"):format(stages[ranked[rank].index].description, share)
+    end
+  end
+  screen.line("  why          %s of all lag", table.concat(parts, ", "))
+end
+
+local function headline(screen, report, scenario)
+  local parts = { ("%d %s%s"):format(scenario.seeds, scenario.is_traced and "run" or "seed",
+    scenario.seeds == 1 and "" or "s") }
+  if report.window then parts[2] = ('window "%s"'):format(report.window) end
+  parts[#parts + 1] = words.count(scenario.copies) .. " copies"
+  if scenario.missing > 0 then
+    parts[#parts + 1] = screen.paint("bad", words.count(scenario.missing) .. " missing")
+  end
+  if scenario.lost_files > 0 then
+    parts[#parts + 1] = screen.paint("bad", words.counted(scenario.lost_files, "file") .. " lost")
+  elseif scenario.missing == 0 then
+    parts[#parts + 1] = "none missing"
+  end
+  local clauses = { table.concat(parts, ", ") }
+  if scenario.outdated > 0 then
+    clauses[2] = words.count(scenario.outdated) .. " replaced or deleted before they arrived"
+  end
+  if scenario.without_result > 0 then
+    clauses[#clauses + 1] = scenario.without_result .. " more ended without a result"
+  end
+  return table.concat(clauses, "; ")
+end
+
+local function print_scenario(screen, report, scenario)
+  screen.line("\n%s   %s", scenario.name, headline(screen, report, scenario))
+  if #report.scenarios > 1 then
+    screen.line("  release      %s", remarks.release(scenario.remarks))
+  end
+  if scenario.copies > 0 then
+    print_lag(screen, scenario)
+    print_stages(screen, scenario, report.stages)
+    if scenario.behind_runs > 0 then
+      screen.line("  ready        but over %s behind: a node in %s%s",
+        words.seconds(report.fresh_s), words.behind_runs(scenario),
+        scenario.ready_stalest and ", at most " .. words.seconds(scenario.ready_stalest) or "")
+    end
+    screen.line("  worst run    %s", scenario.worst["repeat"] or "not known")
+  end
+  for index, note in ipairs(scenario.notes) do
+    screen.line("  %-12s %s", index == 1 and "note" or "", note)
+  end
+end
+
+local function print_warnings(screen, report, is_first)
+  for _, text in ipairs(remarks.warnings(report.remarks, is_first)) do
+    screen.line("warning  %s", text)
+  end
+end
+
+local function print_failures_and_limits(screen, report)
+  local unfinished, limits = words.unfinished(report), words.limits(report)
+  if unfinished then screen.line("%s", screen.paint("warn", unfinished)) end
+  for _, failure in ipairs(words.failures(report.scenarios)) do
+    screen.line("%s", screen.paint("bad", failure.text))
+    if failure.reason then screen.line("  %s", failure.reason) end
+    if failure.command then screen.line("  %s", failure.command) end
+  end
+  if #report.exceeded > 0 then
+    screen.line("%s\n", screen.paint("bad", limits))
+    screen.grid(tables.exceeded_limits(report))
+    screen.line("")
+  elseif limits then
+    screen.line("%s", screen.paint("good", limits))
+  end
+end
+
+local function print_changes(screen, report)
+  local wall_time = words.wall_time(report.comparison)
+  local unmatched = words.unmatched(report.comparison)
+  screen.line("Replication lag: %s", words.verdicts(report))
+  screen.line("What differs: %s\n", words.differences(report))
+  screen.grid(tables.changes(report))
+  screen.line("%s", wall_time and "\n" .. wall_time or "")
+  if unmatched then screen.line("%s", unmatched) end
+end
+
+---@param source table the document of report.c, with `colours`
+---@return string
+function terminal.render(source)
+  local report = document.load(source)
+  local screen = new_screen(report.colours)
+  print_warnings(screen, report, true)
+  print_failures_and_limits(screen, report)
+  if report.comparison then print_changes(screen, report) end
+  screen.line("%s%s", report.comparison and "Now: " or "", words.answer(report, report.totals))
+  print_warnings(screen, report, false)
+  screen.line("release  %s", remarks.release(report.remarks))
+  if report.is_side_by_side then
+    screen.line("")
+    screen.grid(tables.side_by_side(report))
+  end
+  for _, by in ipairs(tables.by(report)) do
+    screen.line("\n%s", by.heading)
+    screen.grid(by.grid)
+  end
+  local is_long = #report.scenarios > DESCRIBED_MAX
+  if is_long and not report.by then
+    screen.line("")
+    screen.grid(tables.scenarios(report, false))
+  end
+  for _, scenario in ipairs((is_long or report.by) and { report.ranked[1] } or report.scenarios) do
+    print_scenario(screen, report, scenario)
+  end
+  return table.concat(screen.lines, "\n") .. "\n"
+end
+
+return terminal

@@ -1,0 +1,266 @@
+-- The quantities and sentences that all forms of a report over many runs share. An unknown number gives "".
+local document = require "reports.lag.document"
+local format = require "sim.base.lua.format"
+
+local words = {}
+
+--- With fewer copies than this, p99 is the greatest lag.
+words.P99_COPIES_MIN = 100
+
+--- Returns "22,044".
+---@param count number|string a seed above the range of integers is a string
+---@return string
+function words.count(count)
+  local digits = math.type(count) == "float" and ("%.0f"):format(count // 1) or tostring(count)
+  return (digits:reverse():gsub("%d%d%d", "%0,"):reverse():gsub("^,", ""))
+end
+
+--- Returns "1 run" or "22,044 runs".
+---@param count integer
+---@param noun string
+---@return string
+function words.counted(count, noun)
+  return ("%s %s%s"):format(words.count(count), noun, count == 1 and "" or "s")
+end
+
+---@param seconds number|false|nil
+---@return string
+function words.seconds(seconds)
+  return seconds and format.seconds(seconds) or ""
+end
+
+local FORMATS = { seconds = format.seconds, bytes = format.bytes, count = words.count }
+
+---@param value number|false|nil
+---@param unit "seconds"|"bytes"|"count"
+---@return string
+function words.value(value, unit)
+  return value and FORMATS[unit](value) or ""
+end
+
+--- Returns "9.1 s (8.8..9.5)", without the parts that are unknown.
+---@param estimate (number|false)[]
+---@return string
+function words.estimate(estimate)
+  local value = words.seconds(estimate[1])
+  local low, high = words.seconds(estimate[2]), words.seconds(estimate[3])
+  if low == "" or low == "never" then return value end
+  if high == "" then return ("%s (%s or more)"):format(value, low) end
+  local unit = value:match("^%S+ (%S+)$")
+  local low_number, low_unit = low:match("^(%S+) (%S+)$")
+  local high_number, high_unit = high:match("^(%S+) (%S+)$")
+  if unit and low_unit == unit and high_unit == unit then low, high = low_number, high_number end
+  return low == high and value or ("%s (%s..%s)"):format(value, low, high)
+end
+
+--- Returns "seed 3" for the worst run of a scenario, or the name of the folder that holds its traces.
+---@param scenario lag.Scenario
+---@return string
+function words.worst_run(scenario)
+  local arguments = scenario.worst.arguments
+  if not (arguments and arguments.path and #arguments.options == 0) then
+    return "seed " .. scenario.worst.seed
+  end
+  return (arguments.path:match("^.*/([^/]+)$") or arguments.path):sub(1, 255)
+end
+
+--- Returns a power of ten that is at least `within_s`, so that similar runs say the same.
+---@param within_s number
+---@return string
+function words.clock_precision(within_s)
+  local limit_s = 1e-3
+  while limit_s < within_s do limit_s = limit_s * 10 end
+  return format.seconds(limit_s)
+end
+
+---@param within_s number `clocks_within_s` of a result
+---@return string
+function words.clocks_agree(within_s)
+  return ("Clocks agree within %s, by what nodes say of the same fetches."):format(
+    words.clock_precision(within_s))
+end
+
+--- Returns "5 %" or "200 ms".
+---@param gate { factor: number, amount: number, unit: string } a factor of 0 selects the amount
+---@return string
+function words.gate(gate)
+  if gate.factor > 0 then return ("%.3g %%"):format((gate.factor - 1) * 100) end
+  return words.value(gate.amount, gate.unit)
+end
+
+local function one_change(value, gate)
+  if gate.factor <= 0 then
+    return (value < 0 and "-" or value > 0 and "+" or "") .. words.value(math.abs(value), gate.unit)
+  end
+  if value == math.huge then return "never" end
+  if value >= 10 then return ("%.0f times"):format(value) end
+  local percent = (math.abs(value - 1) * 1000 + 0.5) // 1 / 10
+  if percent == 0 then return "0 %" end
+  return (percent < 9.95 and "%s%.1f %%" or "%s%.0f %%"):format(value < 1 and "-" or "+", percent)
+end
+
+--- Returns "+18 % to +22 %" or "+200 ms".
+---@param change table a member of `changes`
+---@return string
+function words.change(change)
+  local value, low, high = table.unpack(change.change)
+  if not value then return "not known" end
+  low, high = one_change(low or value, change.gate), one_change(high or value, change.gate)
+  return low == high and low or low .. " to " .. high
+end
+
+--- Returns "2 slower, 1 cannot tell, 5 same".
+---@param report lag.Report
+---@return string
+function words.verdicts(report)
+  local parts = {}
+  for _, outcome in ipairs({ "slower", "faster", "cannot tell", "same" }) do
+    local count = #document.changes(report, { outcome })
+    if count > 0 then parts[#parts + 1] = count .. " " .. outcome end
+  end
+  return table.concat(parts, ", ")
+end
+
+local DIFFERENCES_MAX = 6
+
+--- Returns "replication_pull_workers: 4 -> 8; release: arc -> current".
+---@param report lag.Report
+---@return string
+function words.differences(report)
+  local parts, count = {}, #report.differences
+  for index = 1, math.min(count, DIFFERENCES_MAX) do
+    parts[index] = report.differences[index].text:sub(1, 150)
+  end
+  if count > #parts then parts[#parts + 1] = ("and %d more"):format(count - #parts) end
+  return count > 0 and table.concat(parts, "; ") or "nothing that the results tell"
+end
+
+--- Counts the scenarios that could not be compared, if there are any.
+---@param comparison table
+---@return string?
+function words.unmatched(comparison)
+  local parts = {}
+  if comparison.only_new > 0 then parts[1] = comparison.only_new .. " only here" end
+  if comparison.only_old > 0 then
+    parts[#parts + 1] = comparison.only_old .. " only behind --against"
+  end
+  return parts[1] and ("Scenarios without a counterpart: %s."):format(table.concat(parts, ", "))
+end
+
+--- Says how much real time the simulator took, unless a side consists of real nodes.
+---@param comparison table
+---@return string?
+function words.wall_time(comparison)
+  if comparison.wall_before_s == 0 or comparison.wall_now_s == 0 then return nil end
+  return ("The simulator took %s a run, before %s; this depends on the machine."):format(
+    words.seconds(comparison.wall_now_s), words.seconds(comparison.wall_before_s))
+end
+
+--- Returns "2 of 5 limits exceeded", or nil if there are no limits.
+---@param report lag.Report
+---@return string?
+function words.limits(report)
+  local count = #report.limits
+  if count == 0 then return nil end
+  if #report.exceeded == 0 then return "all limits kept" end
+  return ("%d of %d limit%s exceeded"):format(#report.exceeded, count, count == 1 and "" or "s")
+end
+
+--- Says which results come from sweeps that have not ended, if any do.
+---@param report lag.Report
+---@return string?
+function words.unfinished(report)
+  local parts = {}
+  if report.is_unfinished then parts[1] = "A sweep has not ended: these are its runs so far." end
+  if report.comparison and report.comparison.is_unfinished then
+    parts[#parts + 1] = "Behind --against a sweep has not ended."
+  end
+  return parts[1] and table.concat(parts, " ")
+end
+
+--- Returns in how many runs a ready node was behind: "21 of 50 runs".
+---@param totals lag.Totals
+---@return string
+function words.behind_runs(totals)
+  return words.count(totals.behind_runs) .. " of " .. words.counted(totals.watched_runs, "run")
+end
+
+--- Says whether a node was behind while it reported that it was ready, if the results record that.
+local function readiness(totals, fresh_s)
+  if totals.watched_runs == 0 then return "" end
+  if totals.behind_runs == 0 then
+    -- An all-clear would mislead next to a failure, or to files that are lost or never arrived.
+    if totals.lost_files > 0 or totals.missing > 0 or totals.failed_runs > 0 then return "" end
+    return ("No node said that it was ready while behind for more than %s. "):format(
+      format.seconds(fresh_s))
+  end
+  local how_far = format.seconds(totals.ready_stalest or fresh_s)
+  for _, node in ipairs(totals.seeds == 1 and totals.nodes or {}) do
+    if node.ready_stalest and node.ready_stalest == totals.ready_stalest then
+      return ("%s said that it was ready while behind for up to %s. "):format(
+        node.node:sub(1, 100), how_far)
+    end
+  end
+  return ("In %s a node said that it was ready while behind for %s %s. "):format(
+    words.behind_runs(totals), totals.ready_stalest and "up to" or "over", how_far)
+end
+
+--- Sums up whether a ready node was behind, which copies are missing, and how late the others were.
+---@param report lag.Report
+---@param totals lag.Totals a scenario, or report.totals
+---@return string
+function words.answer(report, totals)
+  if totals.copies == 0 then
+    local has_failed = totals.lost_files > 0 or totals.failed_runs > 0
+    return has_failed and "No file was replicated." or "No file had to be replicated."
+  end
+  local text, slowest = readiness(totals, report.fresh_s), words.seconds(totals.slowest_s)
+  if totals.missing > 0 then
+    return ("%s%s of %s copies never arrived."):format(text, words.count(totals.missing),
+      words.count(totals.copies))
+  end
+  local lead_in = ", and the latest took "
+  if totals.lost_files > 0 then
+    text = text .. "Lag does not count the lost files"
+    lead_in = "; the slowest copy of the others took "
+  elseif totals.failed_runs > 0 then
+    text = text .. "All copies of registered files arrived"
+  else
+    text = text .. "No copy is missing"
+  end
+  return text .. (totals.slowest_s and lead_in .. slowest or "") .. "."
+end
+
+local function describe_failure(key, files, runs)
+  if key == "failed" then return runs .. " failed." end
+  if key == "without_result" then return runs .. " ended without a result." end
+  return ("%s %s lost in %s: no disk has %s any more."):format(words.counted(files, "file"),
+    files == 1 and "was" or "were", runs, files == 1 and "it" or "them")
+end
+
+--- Describes lost files, failed runs and runs without a result. Each entry has a sentence, and the reason and command
+--- of an example. The example is from the first scenario, unless a later one lost more files than all before it.
+---@param scenarios lag.Scenario[]
+---@return { text: string, reason: string?, command: string? }[]
+function words.failures(scenarios)
+  local failures = {}
+  for _, key in ipairs({ "lost", "failed", "without_result" }) do
+    local run_count, runs, files, example = 0, 0, 0, nil
+    for _, scenario in ipairs(scenarios) do
+      local found = scenario.troubles[key]
+      run_count = run_count + scenario.seeds + scenario.without_result
+      if found then
+        if not example or found.files > files then example = found end
+        runs, files = runs + found.runs, files + found.files
+      end
+    end
+    if example then
+      local share = words.count(runs) .. " of " .. words.counted(run_count, "run")
+      failures[#failures + 1] = { text = describe_failure(key, files, share),
+        reason = example.reason, command = example["repeat"] }
+    end
+  end
+  return failures
+end
+
+return words

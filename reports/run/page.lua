@@ -1,0 +1,201 @@
+-- Writes index.html of one run, with its plots.
+local columns = require "reports.run.columns"
+local format = require "sim.base.lua.format"
+local html = require "reports.run.html"
+local lag_sections = require "reports.run.lag_sections"
+local plots = require "reports.run.plots"
+local read_result = require "reports.run.result".read
+local remarks = require "reports.run.remarks"
+
+local run_page = {}
+
+---@class run.Run The document that report.c makes of the result files.
+---@field result table result.json as it was read, with all numbers as reals
+---@field seed string
+---@field arguments table? see sim/base/arguments.h; its members may be of any type
+---@field remarks remarks.Remarks
+---@field params { name: string, value: string }[]
+---@field stages { key: string, label: string }[]
+---@field faults { kind: string, node: string, detail: string, from_s: number, to_s: number }[]
+---@field copy_count integer
+---@field missing_count integer
+---@field missing { node: string, path: string, committed_s: number }[] the first of the copies that never arrived
+---@field staleness table? see staleness.h
+---@field groups table[] see lag.h
+---@field distribution table? see lag.h
+
+local function put_head(page, run, result)
+  local verdict = result.verdict or "error"
+  page:put('<h1>%s<span class="verdict %s">%s</span></h1>\n', result.scenario or "(no name)",
+    (verdict == "pass" or verdict == "fail") and verdict or "error", verdict)
+  remarks.put_first(page, run.remarks)
+  page:paragraph(verdict == "pass" and "answer warn" or "answer bad", result.reason)
+  remarks.put_rest(page, run.remarks)
+  page:put('<p class="soft">seed %s &middot; fingerprint <code>%s</code></p>\n', run.seed,
+    result.fingerprint)
+  page:paragraph("bad", result.error)
+end
+
+--- Adds the command that explains a loss.
+local function put_explain_command(page, arguments)
+  if not arguments or arguments.command ~= "run" or type(arguments.text) ~= "string" then return end
+  local has_option = arguments.text:find(" --no-loss", 1, true)
+  page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
+end
+
+local function put_lost(page, lost, arguments)
+  if lost.count <= 0 then return end
+  -- The first loss is also described in a sentence, which a narrow screen shows in full.
+  local first = lost.files[1] or { time_s = 0, node = "", path = "?", reason = "" }
+  local is_one = lost.count == 1
+  page:put('<p class="answer bad">%.0f %s lost</p>\n', lost.count,
+    is_one and "file is" or "files are")
+  page:put("<p>%s %.3f s%s%s: <code>%s</code>. %s.</p>\n", is_one and "At" or "The first at",
+    first.time_s, first.node == "" and "" or " on ", first.node, first.path, first.reason)
+  page:put("<h2>Lost files (%.0f)</h2>\n", lost.count)
+  page:paragraph("soft",
+    "Nodes had accepted them, and no disk has them any more. To see what it took:")
+  put_explain_command(page, arguments)
+  page:section(lost.files, {
+    label = "Lost files", total = lost.count,
+    rows_max = 500, more = "The first %d of %.0f lost files.",
+    columns.moment("lost at", "time_s"),
+    columns.sentence("what happened", "reason"),
+    columns.sentence("file", function(file)
+      local separator = file.cluster == "" and "" or ": "
+      return html.fragment("<code>%s%s%s</code>", file.cluster, separator, file.path)
+    end),
+    columns.name("last copy on", "node"),
+    columns.bytes("size", "size_bytes"),
+  })
+end
+
+local function put_key_numbers(page, result)
+  local lag = result.lag_seconds
+  local function put(label, value, is_bad)
+    page:put(is_bad and '<div><dt>%s</dt><dd class="bad">%s</dd></div>\n'
+      or "<div><dt>%s</dt><dd>%s</dd></div>\n", label, value)
+  end
+  local function put_count(label, count, is_bad)
+    put(label, ("%.0f"):format(count), is_bad and count > 0)
+  end
+  local function quantile(key)
+    if lag.count <= 0 then return "none" end
+    return format.seconds(lag.unbounded >= lag.count and math.huge or lag[key])
+  end
+  page:put('<dl class="figures">\n')
+  put_count("files lost", result.lost.count, true)
+  if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag does not count lost files.
+    put_count("copies never arrived", lag.unbounded, true)
+  end
+  put("median lag", quantile("p50"))
+  put("99 % within", quantile("p99"))
+  put("slowest copy", quantile("max"))
+  put_count("nodes", result.nodes)
+  put_count("files", result.files)
+  put("replicated", format.bytes(result.bytes_replicated))
+  put("virtual time", format.seconds(result.virtual_seconds))
+  page:put("</dl>\n")
+end
+
+local function no_violation_text(result)
+  if result.verdict ~= "pass" then return "None before the run ended without a verdict." end
+  if result.lost.count > 0 then
+    return "None. Files were lost, but a loss violates no property by itself."
+  end
+  if #result.without > 0 then return "None among the properties that were checked." end
+  return "None: every property held."
+end
+
+local function put_violations(page, result)
+  if #result.violations == 0 then
+    page:put("<h2>Violations</h2>\n<section>%s</section>\n", no_violation_text(result))
+    return
+  end
+  page:put("<h2>Violations (%d)</h2>\n", #result.violations)
+  page:section(result.violations, {
+    label = "Violations",
+    rows_max = 500, more = "The first %d of %d violations; result.json has all.",
+    columns.moment("time", "time_s"),
+    columns.text("property", function(violation)
+      return html.fragment(violation.tolerated and '<span class="warn">%s</span> (accepted)'
+        or '<span class="bad">%s</span>', violation.property)
+    end),
+    columns.sentence("what happened", "detail"),
+    columns.name("node", "node"),
+    columns.code("place", "place"),
+  })
+end
+
+local function put_params(page, params)
+  if #params == 0 then return end
+  page:put("<h2>Parameters</h2>\n")
+  page:section(params,
+    { label = "Parameters", columns.name("parameter", "name"), columns.text("value", "value") })
+end
+
+local COUNTERS_MAX = 64
+
+--- The columns are the counters of the first node, since all nodes have the same ones.
+local function put_counters(page, nodes)
+  if #nodes == 0 or #nodes[1].value == 0 then return end
+  local section = { label = "Counters of pullers", columns.name("node", "name") }
+  for _, node in ipairs(nodes) do
+    node.counts = {}
+    for _, counter in ipairs(node.value) do node.counts[counter.name] = counter.value end
+  end
+  for index = 1, math.min(#nodes[1].value, COUNTERS_MAX) do
+    local name = nodes[1].value[index].name
+    table.insert(section, columns.count(name, function(node) return node.counts[name] or 0 end))
+  end
+  page:put("<h2>Pullers</h2>\n")
+  page:section(nodes, section)
+end
+
+local function put_metrics(page, metrics)
+  if #metrics == 0 then return end
+  page:put("<h2>The scenario's own metrics</h2>\n")
+  page:section(metrics, {
+    label = "Metrics of the scenario",
+    columns.name("metric", "name"),
+    columns.count("samples", function(metric) return metric.value.count end),
+    columns.real("last", function(metric) return metric.value.last end),
+    columns.real("greatest", function(metric) return metric.value.max end),
+  })
+end
+
+local function put_reached(page, names)
+  if #names == 0 then return end
+  page:put("<h2>Reached</h2>\n<section>")
+  for index, name in ipairs(names) do
+    page:put(index == 1 and "<code>%s</code>" or " &middot; <code>%s</code>", name)
+  end
+  page:put("</section>\n")
+end
+
+--- Writes the plots and the page. Returns a warning if gnuplot is missing or failed.
+---@param run run.Run
+---@param output report.Output
+---@return string?
+function run_page.write(run, output)
+  local page, result = html.page(), read_result(run.result, run.stages)
+  local warning = plots.draw(run, output)
+  put_head(page, run, result)
+  put_lost(page, result.lost, run.arguments)
+  lag_sections.put_answer(page, result)
+  put_key_numbers(page, result)
+  put_violations(page, result)
+  if warning then page:put("<section>%s</section>\n", warning) end
+  lag_sections.put(page, run, result, output)
+  page:put("<h2>Repeat this run</h2>\n<pre>%s</pre>\n", result["repeat"])
+  put_params(page, run.params)
+  put_counters(page, result.counters)
+  put_metrics(page, result.metrics)
+  put_reached(page, result.reached)
+  plots.remove_narrow(output)
+  local title = ("%s, seed %s"):format(result.scenario or "run", run.seed)
+  output.write("index.html", page:document(output.template(), title))
+  return warning
+end
+
+return run_page

@@ -1,0 +1,143 @@
+#define _XOPEN_SOURCE 700 /* realpath */
+#include "reports/run/render.h"
+
+#include <errno.h>
+#include <lauxlib.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "protocol/base/panic.h"
+#include "reports/run/read.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/process/spawn.h"
+
+struct output {
+    const char *module, *function, *folder, *plots_folder;
+    json_t *document;
+    int status;
+    char *note; /* REPORT_NOTE_BYTES */
+};
+
+static struct output *output_of(lua_State *lua)
+{
+    return lua_touserdata(lua, lua_upvalueindex(1));
+}
+
+/* Returns the path of the file that the first argument names in the output folder. */
+static const char *push_path(lua_State *lua)
+{
+    return lua_pushfstring(lua, "%s/%s", output_of(lua)->folder, luaL_checkstring(lua, 1));
+}
+
+/* Ends the Lua function because a system call failed. */
+static int fail_to_write(lua_State *lua, const char *subject)
+{
+    struct output *output = output_of(lua);
+    (void)snprintf(output->note, REPORT_NOTE_BYTES, "%.300s: %s", subject, strerror(errno));
+    output->status = REPORT_ERR_WRITE;
+    return lua_error(lua);
+}
+
+/* Pushes the text of a file, or pushes nil and returns false. */
+static bool push_text(lua_State *lua, const char *path, char note_out[REPORT_NOTE_BYTES])
+{
+    size_t length_bytes = 0;
+    char *text = report_read_text(path, &length_bytes, note_out);
+    const bool is_read = lua_pushstring(lua, text) != NULL;
+    free(text);
+    return is_read;
+}
+
+static int read_file(lua_State *lua)
+{
+    char ignored[REPORT_NOTE_BYTES];
+    (void)push_text(lua, luaL_checkstring(lua, 1), ignored);
+    return 1;
+}
+
+static int read_template(lua_State *lua)
+{
+    struct output *output = output_of(lua);
+    const char *path = lua_pushfstring(lua, "%s/../page.html.in", output->plots_folder);
+    if (!push_text(lua, path, output->note)) {
+        output->status = REPORT_ERR_READ;
+        return lua_error(lua);
+    }
+    return 1;
+}
+
+static int write_file(lua_State *lua)
+{
+    const char *text = luaL_checkstring(lua, 2), *path = push_path(lua);
+    FILE *file = fopen(path, "w");
+    const bool is_written = file != NULL && fputs(text, file) >= 0;
+    return file != NULL && fclose(file) == 0 && is_written ? 0 : fail_to_write(lua, path);
+}
+
+static int remove_file(lua_State *lua)
+{
+    (void)unlink(push_path(lua));
+    return 0;
+}
+
+/* gnuplot runs with a fixed locale and without the user's settings. */
+static int run_gnuplot(lua_State *lua)
+{
+    const char *text = luaL_checkstring(lua, 1);
+    FILE *script = tmpfile();
+    if (script == NULL) {
+        return fail_to_write(lua, "plots: no temporary file");
+    }
+    if (fputs(text, script) < 0 || fseek(script, 0, SEEK_SET) != 0 ||
+        lseek(fileno(script), 0, SEEK_SET) != 0) {
+        (void)fclose(script);
+        return fail_to_write(lua, "plots: the script could not be written");
+    }
+    const int status = process_run(&(struct process_spec){
+        .arguments = (const char *const[]){"gnuplot", "-d", "-", NULL},
+        .environment = (const char *const[]){"LC_ALL=C", "GNUTERM=", "DISPLAY=", NULL},
+        .folder = output_of(lua)->folder,
+        .input = fileno(script),
+        .output = PROCESS_DISCARD,
+        .errors = PROCESS_DISCARD});
+    (void)fclose(script);
+    lua_pushinteger(lua, status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1);
+    return 1;
+}
+
+static void call(lua_State *lua, void *context)
+{
+    static const luaL_Reg functions[] = {{"read", read_file},      {"template", read_template},
+                                         {"write", write_file},    {"remove", remove_file},
+                                         {"gnuplot", run_gnuplot}, {NULL, NULL}};
+    struct output *output = context;
+    sim_lua_push_function(lua, output->module, output->function);
+    sim_lua_push_json(lua, output->document);
+    lua_newtable(lua);
+    lua_pushlightuserdata(lua, output);
+    luaL_setfuncs(lua, functions, 1);
+    lua_pushstring(lua, output->folder);
+    lua_setfield(lua, -2, "folder");
+    char *absolute = realpath(output->plots_folder, NULL); /* gnuplot runs in the output folder. */
+    lua_pushstring(lua, absolute != NULL ? absolute : output->plots_folder);
+    lua_setfield(lua, -2, "plots_folder");
+    free(absolute);
+    lua_call(lua, 2, 1);
+    (void)snprintf(output->note, REPORT_NOTE_BYTES, "%s", luaL_optstring(lua, -1, ""));
+}
+
+int report_render(const char *module, const char *function, json_t *document, const char *folder,
+                  const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
+{
+    RP_ASSERT(json_is_object(document));
+    struct output output = {module, function, folder, plots_folder, document, REPORT_OK, note_out};
+    struct sim_builder error = {0};
+    if (sim_lua_run(call, &output, 0, &error) != 0 && output.status == REPORT_OK) {
+        (void)snprintf(note_out, REPORT_NOTE_BYTES, "%s", error.bytes); /* a bug in the module */
+        output.status = REPORT_ERR_WRITE;
+    }
+    sim_builder_clear(&error);
+    json_decref(document);
+    return output.status;
+}

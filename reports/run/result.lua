@@ -1,0 +1,84 @@
+-- The members of result.json that the page of a run shows. The file may come from anywhere, so a member that is absent
+-- or of another type reads as its default, and the page need not check types.
+local json = require "sim.base.lua.json"
+
+local result = {}
+
+local function of_type(name)
+  return function(default)
+    return function(value)
+      if type(value) == name then return value end
+      return default
+    end
+  end
+end
+local text, number, boolean = of_type("string"), of_type("number"), of_type("boolean")
+
+local function record(members)
+  return function(value)
+    local read, object = {}, json.is_object(value) and value or {}
+    for key, member in next, members do read[key] = member(object[key]) end
+    return read
+  end
+end
+
+local function list(item)
+  return function(value)
+    local read, array = {}, json.is_array(value) and value or {}
+    for index, element in ipairs(array) do read[index] = item(element) end
+    return read
+  end
+end
+
+--- Reads an object as a list of { name, value } in document order.
+local function map(item)
+  return function(value)
+    local read = {}
+    for key, member in pairs(json.is_object(value) and value or {}) do
+      read[#read + 1] = { name = key, value = item(member) }
+    end
+    return read
+  end
+end
+
+local NUMBER, TEXT, OPTIONAL_NUMBER, OPTIONAL_TEXT = number(0), text(""), number(nil), text(nil)
+
+--- Returns the members of a result with their types checked.
+---@param document table the content of result.json
+---@param stages { key: string }[]
+---@return table
+function result.read(document, stages)
+  local slow_copy = { node = text("?"), lag_s = number(math.huge), path = text("?"), server = TEXT,
+    last_code = TEXT }
+  for _, stage in ipairs(stages) do slow_copy[stage.key] = OPTIONAL_NUMBER end
+  local read = record({
+    scenario = OPTIONAL_TEXT, verdict = OPTIONAL_TEXT, reason = OPTIONAL_TEXT,
+    error = OPTIONAL_TEXT, fingerprint = text("?"), ["repeat"] = text("(unknown)"),
+    nodes = NUMBER, files = NUMBER, bytes_replicated = NUMBER, virtual_seconds = NUMBER,
+    without = list(TEXT), reached = list(text("?")), counters = map(map(NUMBER)),
+    metrics = map(record { count = NUMBER, last = NUMBER, max = NUMBER }),
+    violations = list(record { time_s = NUMBER, property = text("?"), tolerated = boolean(false),
+      detail = TEXT, node = TEXT, place = TEXT }),
+    lost = record { count = NUMBER, files = list(record { time_s = NUMBER, reason = TEXT,
+      cluster = TEXT, path = text("?"), node = TEXT, size_bytes = NUMBER }) },
+    lag_seconds = record { count = NUMBER, arrived = NUMBER, after_story = NUMBER,
+      unbounded = NUMBER, p50 = number(math.huge), p99 = number(math.huge),
+      max = number(math.huge) },
+    lag_parts = list(record { window = text("?"), node = text("?"), kind = TEXT, arrived = NUMBER,
+      after_story = NUMBER, missing = NUMBER, p50 = OPTIONAL_NUMBER, p99 = OPTIONAL_NUMBER,
+      max = OPTIONAL_NUMBER }),
+    staleness = map(record { behind = NUMBER, ready_max = OPTIONAL_NUMBER, not_ready = NUMBER,
+      down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
+    transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
+      wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
+    slow_copies = list(record(slow_copy)),
+  })(document)
+  -- Older results have only `count`, the number of all copies.
+  local lag = read.lag_seconds
+  for _, member in ipairs(map(NUMBER)(document.lag_seconds)) do
+    if member.name == "arrived" then lag.count = lag.arrived + lag.after_story + lag.unbounded end
+  end
+  return read
+end
+
+return result

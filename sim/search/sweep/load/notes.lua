@@ -1,0 +1,51 @@
+-- The caveats that a result computed from traces carries in `notes`.
+local format = require "sim.base.lua.format"
+local words = require "reports.lag.words"
+
+local notes = {}
+
+local function add_node(add, node)
+  local name = node.name:sub(1, 100)
+  if not node.has_trace then
+    add("%s ran too, and has no trace here: its copies are not counted.", name)
+  elseif node.ahead_s ~= 0 then
+    add("The clock of %s was %s %s the others. Its times are corrected, to within %s.", name,
+      format.seconds(math.abs(node.ahead_s)), node.ahead_s > 0 and "ahead of" or "behind",
+      words.clock_precision(node.within_s or math.huge))
+  end
+  if node.gone_s > 0 then
+    add("%s ended %s before the others without being stopped, and did not start again.", name,
+      format.seconds(node.gone_s))
+  end
+  if node.set_back_s > 0.1 then
+    add("The clock of %s was set back by %s meanwhile.", name, format.seconds(node.set_back_s))
+  end
+end
+
+--- Returns the notes, each followed by a zero byte.
+---@param about { nodes: table[], empty: string?, cut_lines: integer, lost_lines: integer } a struct sim_traces_about
+---@return string
+function notes.render(about)
+  local lines, uncompared, traced_count = {}, {}, 0
+  local function add(template, ...) lines[#lines + 1] = template:format(...) .. "\0" end
+  for _, node in ipairs(about.nodes) do
+    add_node(add, node)
+    if node.has_trace then traced_count = traced_count + 1 end
+    if node.has_trace and not node.is_compared then uncompared[#uncompared + 1] = node.name end
+  end
+  if traced_count > 1 and #uncompared > 0 then
+    add("Nobody knows how far these clocks are off, since no traced node served or fetched a file \z
+      there: %s.", table.concat(uncompared, ", "):sub(1, 239))
+  end
+  if about.empty then add("%s is empty.", about.empty:sub(1, 300)) end
+  if about.cut_lines > 0 then
+    add("%d %s cut off and left out, as a kill leaves them.", about.cut_lines,
+      about.cut_lines == 1 and "line was" or "lines were")
+  end
+  if about.lost_lines > 0 then
+    add("%d lines are missing: there was no room for them.", about.lost_lines)
+  end
+  return table.concat(lines)
+end
+
+return notes

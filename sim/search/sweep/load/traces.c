@@ -1,0 +1,280 @@
+#define _XOPEN_SOURCE 700 /* realpath */
+#include "sim/search/sweep/load/traces.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/memory.h"
+#include "sim/result/result.h"
+
+_Static_assert(SWEEP_NOTE_BYTES >= SIM_TRACE_NOTE_BYTES, "error messages are passed on");
+
+/* ---- Folders ----------------------------------------------------------------------------------- */
+
+struct listing {
+    SIM_ARRAY(char *) files, folders; /* owned paths, sorted */
+};
+
+static void listing_clear(struct listing *listing)
+{
+    for (size_t i = 0; i < listing->files.count; i++) {
+        free(listing->files.items[i]);
+    }
+    for (size_t i = 0; i < listing->folders.count; i++) {
+        free(listing->folders.items[i]);
+    }
+    free((void *)listing->files.items);
+    free((void *)listing->folders.items);
+}
+
+static int refuse(const char *path, const char *cause, char note_out[SWEEP_NOTE_BYTES])
+{
+    snprintf(note_out, SWEEP_NOTE_BYTES, "%.250s: %.240s", path, cause);
+    return SWEEP_ERR_READ;
+}
+
+bool sweep_is_folder(const char *path)
+{
+    struct stat about;
+    return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
+}
+
+static int order_of_entries(const struct dirent **left, const struct dirent **right)
+{
+    return strcmp((*left)->d_name, (*right)->d_name);
+}
+
+/* Lists a folder without its hidden and special files. Any other path lists itself as the only file. */
+static int list(const char *path, struct listing *listing, char note_out[SWEEP_NOTE_BYTES])
+{
+    if (!sweep_is_folder(path)) {
+        *SIM_APPEND(listing->files) = sim_copy_text(path);
+        return SWEEP_OK;
+    }
+    struct dirent **entries = NULL;
+    const int count = scandir(path, &entries, NULL, order_of_entries);
+    if (count < 0) {
+        return refuse(path, strerror(errno), note_out);
+    }
+    for (int i = 0; i < count; i++) {
+        const char *name = entries[i]->d_name;
+        char *inner = sim_format("%s%s%s", path, path[strlen(path) - 1] == '/' ? "" : "/", name);
+        struct stat about;
+        const bool is_visible = name[0] != '.' && stat(inner, &about) == 0;
+        if (is_visible && S_ISREG(about.st_mode)) {
+            *SIM_APPEND(listing->files) = inner;
+        } else if (is_visible && S_ISDIR(about.st_mode)) {
+            *SIM_APPEND(listing->folders) = inner;
+        } else {
+            free(inner);
+        }
+        free(entries[i]);
+    }
+    free((void *)entries);
+    return SWEEP_OK;
+}
+
+static const char *name_of(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return slash != NULL && slash[1] != '\0' ? slash + 1 : path;
+}
+
+/* ---- The result of one run --------------------------------------------------------------------- */
+
+/* The traces of one cluster, after they were read. */
+struct cluster {
+    struct sim_replay *replay; /* owned */
+    struct sim_traces_about about;
+};
+
+static void cluster_clear(struct cluster *cluster)
+{
+    sim_replay_free(cluster->replay);
+    sim_traces_about_clear(&cluster->about);
+}
+
+static int read_cluster(const char *path, const struct sim_traces_progress *progress,
+                        struct cluster *cluster, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct listing listing = {0};
+    int status = list(path, &listing, note_out);
+    if (status == SWEEP_OK && listing.files.count == 0) {
+        status = refuse(path,
+                        "a folder without result.json, as `replisim run --out` makes them, and "
+                        "without traces of `replisim node --trace`",
+                        note_out);
+    } else if (status == SWEEP_OK && listing.folders.count > 0) {
+        status = refuse(listing.folders.items[0],
+                        "a folder beside files; traces are in a folder with one file a node, or in "
+                        "one with such a folder a run",
+                        note_out);
+    } else if (status == SWEEP_OK &&
+               sim_traces_read((const char *const *)listing.files.items, listing.files.count,
+                               progress, &cluster->replay, &cluster->about, note_out) != 0) {
+        status = SWEEP_ERR_READ;
+    }
+    listing_clear(&listing);
+    return status;
+}
+
+static json_t *make_notes(const struct sim_traces_about *about)
+{
+    json_t *nodes = json_array(), *notes = json_array();
+    for (size_t i = 0; i < about->node_count; i++) {
+        const struct sim_traces_node *node = &about->nodes[i];
+        json_array_append_new(
+            nodes, json_pack("{so sb sb sf so sf sf}", "name", json_string_nocheck(node->name),
+                             "has_trace", node->has_trace, "is_compared", node->is_compared,
+                             "ahead_s", node->ahead_s, "within_s", sim_json_real(node->within_s),
+                             "set_back_s", node->set_back_s, "gone_s", node->gone_s));
+    }
+    json_t *document = json_pack(
+        "{so so? so so}", "nodes", nodes, "empty", json_string_nocheck(about->empty), "cut_lines",
+        sim_json_count(about->cut_lines), "lost_lines", sim_json_count(about->lost_lines));
+    struct sim_builder text = {0};
+    sim_must_succeed(sim_lua_render("sim.search.sweep.load.notes", "render", document, &text));
+    for (size_t at = 0; at < text.length_bytes; at += strlen(text.bytes + at) + 1) {
+        json_array_append_new(notes, sim_json_text(text.bytes + at));
+    }
+    sim_builder_clear(&text);
+    json_decref(document);
+    return notes;
+}
+
+/* Returns the greatest uncertainty of a clock, or null if no two clocks could be compared. */
+static json_t *make_clocks(const struct sim_traces_about *about)
+{
+    double within_s = 0;
+    size_t compared = 0;
+    for (size_t i = 0; i < about->node_count; i++) {
+        compared += about->nodes[i].is_compared;
+        within_s = fmax(within_s, about->nodes[i].within_s);
+    }
+    return compared < 2 ? json_null() : sim_json_real(within_s);
+}
+
+/* Returns the command that reports this run alone. It quotes the path only if a shell would interpret it. */
+static json_t *make_repeat(const char *path)
+{
+    json_t *arguments = sim_arguments_new("report", path);
+    char *line = strpbrk(path, " \t\n\r;&|<>()$`\"'*?[]{}~#!\\") != NULL
+                     ? sim_arguments_line(arguments)
+                     : sim_format("replisim report %s", path);
+    json_t *repeat = sim_json_text(line);
+    free(line);
+    json_decref(arguments);
+    return repeat;
+}
+
+static json_t *make_result(const char *path, const char *scenario, uint64_t seed,
+                           const struct cluster *cluster)
+{
+    const struct sim_traces_about *about = &cluster->about;
+    struct sim_lag_report report;
+    struct sim_replay_totals totals;
+    sim_replay_report(cluster->replay, &report, &totals);
+    json_t *result = sim_lag_report_json(&report);
+    sim_lag_report_clear(&report);
+    json_t *more = json_pack("{so sI ss so ss so sf sI sI sI so so ss si}", "scenario",
+                             sim_json_text(scenario), "seed", (json_int_t)seed, "verdict", "pass",
+                             "fingerprint", json_sprintf("%032" PRIx64, about->digest), "closing",
+                             "short", "repeat", make_repeat(path), "virtual_seconds",
+                             totals.seconds, "nodes", (json_int_t)totals.nodes, "files",
+                             (json_int_t)totals.files, "bytes_replicated", (json_int_t)totals.bytes,
+                             "notes", make_notes(about), "clocks_within_s", make_clocks(about),
+                             "traced", about->is_simulated ? "simulated" : "real", "version", 1);
+    RP_ASSERT(more != NULL);
+    json_object_update_new(result, more);
+    json_object_update_new(result,
+                           sim_result_remarks(&(struct sim_result){.releases = totals.releases}));
+    return result;
+}
+
+/* ---- Databases and result files ---------------------------------------------------------------- */
+
+static int add_run(struct sweep_db *db, const char *path, struct sweep_run run,
+                   const struct sim_traces_progress *progress, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct cluster cluster = {0};
+    int status = read_cluster(path, progress, &cluster, note_out);
+    if (status == SWEEP_OK) {
+        json_t *result = make_result(path, run.scenario, run.seed, &cluster);
+        char *line = sim_must(json_dumps(result, JSON_COMPACT | JSON_REAL_PRECISION(15)));
+        run.result = result;
+        run.line = line;
+        status = sweep_db_add(db, &run, note_out);
+        free(line);
+        json_decref(result);
+    }
+    cluster_clear(&cluster);
+    return status;
+}
+
+int sweep_traces_load(const char *path, const struct sim_traces_progress *progress,
+                      struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct listing listing = {0};
+    int status = list(path, &listing, note_out);
+    const bool is_one_run = listing.files.count > 0 || listing.folders.count == 0;
+    const struct sweep_identity identity = {.program = "",
+                                            .scenarios_json = "[]",
+                                            .params_json = "[]",
+                                            .seed_first = 1,
+                                            .seed_last = is_one_run ? 1 : listing.folders.count,
+                                            .shard_count = 1};
+    if (status == SWEEP_OK &&
+        sweep_db_open(NULL, &identity, SWEEP_DB_NEW, db_out, note_out) != SWEEP_OK) {
+        status = SWEEP_ERR_WRITE;
+    }
+    const size_t length = strlen(path);
+    char *trimmed =
+        sim_copy_view(rp_view_make(path, length - (length > 1 && path[length - 1] == '/')));
+    char *absolute = realpath(path, NULL);
+    struct sweep_run run = {.path = path,
+                            .scenario = name_of(absolute != NULL ? absolute : path),
+                            .end = SWEEP_END_PASS};
+    for (run.seed = 1; run.seed <= identity.seed_last && status == SWEEP_OK; run.seed++) {
+        const char *folder = is_one_run ? trimmed : listing.folders.items[run.seed - 1];
+        status = add_run(*db_out, folder, run, progress, note_out);
+    }
+    free(absolute);
+    free(trimmed);
+    listing_clear(&listing);
+    return status == SWEEP_OK ? sweep_db_finish(*db_out, 0, 0, true, note_out) : status;
+}
+
+static bool write_table(const struct sim_replay *replay, size_t table, const char *folder)
+{
+    char *path = sim_format("%s/%s", folder, sim_replay_table_name(table));
+    FILE *file = fopen(path, "w");
+    free(path);
+    const bool is_written = file != NULL && sim_replay_write_table(replay, table, file) == 0;
+    return file != NULL && fclose(file) == 0 && is_written;
+}
+
+bool sweep_traces_write(const char *path, const char *folder)
+{
+    char ignored[SWEEP_NOTE_BYTES];
+    struct cluster cluster = {0};
+    bool is_written = read_cluster(path, NULL, &cluster, ignored) == SWEEP_OK;
+    for (size_t table = 0; table < SIM_REPLAY_TABLES && is_written; table++) {
+        is_written = write_table(cluster.replay, table, folder);
+    }
+    if (is_written) {
+        char *file = sim_format("%s/result.json", folder);
+        json_t *result = make_result(path, name_of(path), 1, &cluster);
+        is_written = json_dump_file(result, file, JSON_COMPACT | JSON_REAL_PRECISION(15)) == 0;
+        json_decref(result);
+        free(file);
+    }
+    cluster_clear(&cluster);
+    return is_written;
+}
