@@ -32,6 +32,8 @@ for name in a b c; do echo "$name" >"$name.parquet"; done
 run flush --node "$writer" --database db --measurement cpu a.parquet b.parquet c.parquet
 expect 0 '' flush
 until_true 10 grep -q '"name":"fetch-end".*"error"' reader.jsonl || fail "no write was refused: $(cat reader.jsonl)"
+grep -q '"mark":"disk".*"settings":\[{"key":"write_error","value":"1"}]' reader.jsonl ||
+    fail "the trace lacks the settings of the fault: $(grep mark reader.jsonl)"
 [ "$(hashes reader | wc -l)" -eq 0 ] || fail "a file was written although the disk refuses it"
 until_true 10 grep -q 'fault ends: disk write_error' reader.log || fail "the fault does not end: $(cat reader.log)"
 until_true 60 has_all || fail "files are missing after the drill: $(cat reader.log)"
