@@ -143,7 +143,7 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
 {
     const int methods = lua_gettop(lua) + 1; /* the first of one table per object */
     for (int object = 0; object < SCRIPT_OBJECT_COUNT; object += 1) {
-        lua_newtable(lua);
+        lua_createtable(lua, 0, object <= SCRIPT_OBJECT_NODE ? 64 : 16);
         (void)luaL_newmetatable(lua, script_objects[object].type);
         lua_pushvalue(lua, -2);
         lua_pushcclosure(lua, index_object, 1);
@@ -156,16 +156,17 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
         }
         lua_pop(lua, 1);
     }
-    const struct script_call *call = NULL;
-    for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
-        struct script_binding *binding = lua_newuserdatauv(lua, sizeof *binding, 0);
-        *binding = (struct script_binding){call, object_of(call), call->function, call->guard};
-        if (rebind != NULL) {
-            rebind(binding);
+    for (size_t table = 0; table < sizeof tables / sizeof tables[0]; table += 1) {
+        for (const struct script_call *call = tables[table]; call->name != NULL; call += 1) {
+            struct script_binding *binding = lua_newuserdatauv(lua, sizeof *binding, 0);
+            *binding = (struct script_binding){call, object_of(call), call->function, call->guard};
+            if (rebind != NULL) {
+                rebind(binding);
+            }
+            lua_pushcclosure(lua, dispatch, 1);
+            script_record_wrap(lua, call);
+            lua_setfield(lua, methods + (int)binding->object, script_call_method(call));
         }
-        lua_pushcclosure(lua, dispatch, 1);
-        script_record_wrap(lua, call);
-        lua_setfield(lua, methods + (int)binding->object, script_call_method(call));
     }
     lua_settop(lua, methods - 1);
 }

@@ -11,6 +11,7 @@ replisim_add_test(sim.consensus_attack SOURCES consensus/test_consensus_attack.c
 replisim_add_test(sim.consensus_ideal SOURCES consensus/test_consensus_ideal.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.event_queue SOURCES engine/test_event_queue.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.expect SOURCES result/test_expect.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.api SOURCES script/test_api.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.drill SOURCES script/test_drill.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim TIMEOUT 120)

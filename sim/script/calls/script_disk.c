@@ -22,9 +22,9 @@ static void read_fault(const struct script_value *value)
 #define DISK_OPTION(name, key, value, member, about, ...)                                          \
     {key,                                                                                          \
      TYPE_OF_##value,                                                                              \
-     DISK(changes[FAULT_DISK_##name]),                                                             \
-     DISK(is_any),                                                                                 \
-     read_fault,                                                                                   \
+     .to = DISK(changes[FAULT_DISK_##name]),                                                       \
+     .given = DISK(is_any),                                                                        \
+     .read = read_fault,                                                                           \
      .may_be_false = true,                                                                         \
      .summary = (about)},
 static const struct script_option disk_options[] = {FAULT_DISK_TABLE(DISK_OPTION){0}};

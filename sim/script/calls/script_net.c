@@ -149,7 +149,7 @@ static void read_jitter(const struct script_value *value)
 enum { LINK_BANDWIDTH = 3, FAULT_LINK_TABLE(LINK_NUMBER) LINK_STALL };
 #define LINK_ROW(row) ((row) + ((row) == LINK_DUPLICATE) - ((row) == LINK_REORDER))
 #define LINK_OPTION(name, key, value, member, low, high, about)                                    \
-    [LINK_ROW(LINK_##name)] = {key, SCRIPT_##value, CHANGE(faults.member),                         \
+    [LINK_ROW(LINK_##name)] = {key, SCRIPT_##value, .to = CHANGE(faults.member),                   \
                                .pass = LINK_##name >= LINK_REORDER, .summary = (about)},
 static const struct script_option link_options[] = {
     {"latency", SCRIPT_DURATION_RANGE, .to = CHANGE(faults.latency_ns),

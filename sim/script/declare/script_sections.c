@@ -17,7 +17,7 @@ static const char *key_within(const char *key, const char *section)
 }
 
 /* Pushes the table of all stored settings, by their full keys. It does not allocate, since it also runs after errors. */
-static bool push_kept(lua_State *lua)
+static bool push_settings(lua_State *lua)
 {
     return lua_rawgetp(lua, LUA_REGISTRYINDEX, sections) == LUA_TTABLE;
 }
@@ -59,7 +59,7 @@ bool script_keep_section_key(lua_State *lua, const char *key, const char *value)
     if (section == SECTION_COUNT) {
         return false;
     }
-    if (!push_kept(lua)) {
+    if (!push_settings(lua)) {
         lua_newtable(lua);
         lua_copy(lua, -1, -2);
         lua_rawsetp(lua, LUA_REGISTRYINDEX, sections);
@@ -73,20 +73,19 @@ bool script_keep_section_key(lua_State *lua, const char *key, const char *value)
 bool script_is_section_key(lua_State *lua, struct rp_view key)
 {
     int base = lua_gettop(lua);
-    bool is_kept = false;
-    if (push_kept(lua)) {
-        for (lua_pushnil(lua); !is_kept && lua_next(lua, base + 1) != 0;
-             lua_settop(lua, base + 2)) {
-            is_kept = rp_view_equal(key, rp_view_text(lua_tostring(lua, -2)));
+    bool is_set = false;
+    if (push_settings(lua)) {
+        for (lua_pushnil(lua); !is_set && lua_next(lua, base + 1) != 0; lua_settop(lua, base + 2)) {
+            is_set = rp_view_equal(key, rp_view_text(lua_tostring(lua, -2)));
         }
     }
     lua_settop(lua, base);
-    return is_kept;
+    return is_set;
 }
 
 void script_add_section_keys(lua_State *lua)
 {
-    (void)push_kept(lua);
+    (void)push_settings(lua);
     script_push_merged(lua, -2, -1);
     lua_replace(lua, -3);
     lua_pop(lua, 1);
@@ -166,11 +165,11 @@ static void assign(lua_State *lua, int target, int params, const char *key, cons
 
 void script_join_section(lua_State *lua, const char *section, int params)
 {
-    int given = lua_gettop(lua), kept = given + 1;
+    int given = lua_gettop(lua), settings = given + 1;
     /* A section that is not a table is an error, which is raised where it is read. */
-    bool has_keys = (lua_isnil(lua, given) || lua_istable(lua, given)) && push_kept(lua);
+    bool has_keys = (lua_isnil(lua, given) || lua_istable(lua, given)) && push_settings(lua);
     /* The order of script_next puts a table before its keys. */
-    for (lua_pushnil(lua); has_keys && script_next(lua, kept); lua_settop(lua, kept + 1)) {
+    for (lua_pushnil(lua); has_keys && script_next(lua, settings); lua_settop(lua, settings + 1)) {
         const char *key = lua_tostring(lua, -2);
         const char *path = key_within(key, section);
         if (path != NULL) {

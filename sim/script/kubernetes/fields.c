@@ -96,8 +96,8 @@ static void read_empty_dir(const struct script_value *value)
 /* ---- Update strategies ------------------------------------------------------------------------ */
 
 static const struct script_option set_rolling_options[] = {
-    {"maxUnavailable", SCRIPT_COUNT, SPEC(max_unavailable), SPEC(has_max_unavailable), read_amount,
-     .max = 100},
+    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable),
+     .given = SPEC(has_max_unavailable), .read = read_amount, .max = 100},
     {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX},
     {0},
 };

@@ -206,7 +206,8 @@ lua_Integer script_draw_between(lua_State *lua, struct sim_rng *rng, lua_Integer
     }
     uint64_t width = (uint64_t)high - (uint64_t)low;
     uint64_t drawn = width == UINT64_MAX ? sim_rng_next(rng) : sim_rng_below(rng, width + 1);
-    return (lua_Integer)((uint64_t)low + drawn);
+    const uint64_t wrapped = (uint64_t)low + drawn;
+    return (lua_Integer)wrapped;
 }
 
 static int math_random(lua_State *lua)

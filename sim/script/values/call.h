@@ -1,4 +1,4 @@
-/* The declaration of a scenario call and its options. Everything else that knows of calls is derived from these rows:
+/* The declaration of a scenario call and its options. Everything else about calls is derived from these rows:
  * the methods of objects, the recorder, drills, suggestions for misspelt names, the API fuzzer, docs/calls.md and the
  * definitions for editors. This header needs no Lua, so that the users of sim/script/api.h need none. */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_CALL_H
@@ -50,12 +50,10 @@ enum script_type { SCRIPT_TYPE_TABLE(SCRIPT_TYPE_ENUM) };
 struct script_member {
     size_t offset, size_bytes;
 };
-/* NOLINTBEGIN(bugprone-macro-parentheses) */
 #define SCRIPT_MEMBER(type, member)                                                                \
     {                                                                                              \
-        offsetof(type, member), sizeof(((type *)0)->member)                                        \
+        offsetof(type, member), sizeof(__typeof__(((type *)0)->member))                            \
     }
-/* NOLINTEND(bugprone-macro-parentheses) */
 /* The target is a single variable, not a struct. */
 #define SCRIPT_WHOLE(type)                                                                         \
     {                                                                                              \
@@ -70,28 +68,28 @@ enum script_label { SCRIPT_LABEL_BOTH, SCRIPT_LABEL_TABLE, SCRIPT_LABEL_KEY };
 struct script_option {
     const char *key;
     enum script_type type;
-    struct script_member to;                        /* receives the value */
-    struct script_member given;                     /* a bool that is set if the key is present */
-    void (*read)(const struct script_value *value); /* replaces the reader of the type */
-    bool is_manual;                                 /* The function of the call reads the key. */
     /* Rows are read by ascending pass, and in their order within a pass. Ranges draw random numbers, so a change of
      * that order changes the runs of existing scenarios. */
     int pass;
-    unsigned variant; /* The row applies only to tables that have all of these bits. */
-    const char *const *words;
-    const struct script_option *options;
-    uint64_t min, max;      /* `min` defaults to 1; a `max` of zero is no limit. */
+    struct script_member to;                        /* receives the value */
+    struct script_member given;                     /* a bool that is set if the key is present */
+    void (*read)(const struct script_value *value); /* replaces the reader of the type */
+    const char *const *words;            /* the allowed values of a WORD, EITHER or CHOICE */
+    const struct script_option *options; /* the rows of an inner table */
+    uint64_t min, max;                   /* `min` defaults to 1; a `max` of zero is no limit. */
     const char *if_smaller; /* enforces `min`; follows the name of the option in the error */
-    const char *if_missing; /* makes the key required, with this error */
-    bool is_required;       /* A missing key is read as nil, which its type refuses. */
-    bool may_be_function;   /* A function of the scenario's parameters may compute the value. */
-    bool may_be_false;      /* `read` accepts false too. */
-    enum script_label label;
+    const char *if_missing; /* makes the key required; follows the key in the error */
     const char *annotation; /* replaces that of the type */
     const char *summary;
+    enum script_label label;
+    unsigned variant;     /* The row applies only to tables that have all of these bits. */
+    bool is_manual;       /* The function of the call reads the key itself. */
+    bool is_required;     /* A missing key is read as nil, which its type refuses. */
+    bool may_be_function; /* A function of the scenario's parameters may compute the value. */
+    bool may_be_false;    /* `read` accepts false too. */
 };
 
-/* The kind tells the recorder and the shrinker what a call does. */
+/* The recorder and the shrinker treat a call according to its kind. */
 enum script_call_kind {
     SCRIPT_CALL_FAULT,  /* begins or ends a fault */
     SCRIPT_CALL_WORK,   /* does what users and operators do */
@@ -103,12 +101,12 @@ enum script_call_kind {
     SCRIPT_CALL_UNKNOWN
 };
 
-/* The guard is checked before the function of a call runs. Each one includes those above it. */
+/* The guard is checked before the function of a call runs. The last two include SCRIPT_READS. */
 enum script_guard {
     SCRIPT_UNGUARDED, /* The function checks its receiver itself. */
     SCRIPT_READS,     /* The receiver must be the right kind of object. */
     SCRIPT_CHANGES,   /* A condition, such as the function of c:wait, may not make the call. */
-    SCRIPT_SLEEPS     /* The caller must be able to yield. */
+    SCRIPT_SLEEPS     /* The caller must be able to yield, and may not be a condition. */
 };
 
 #define SCRIPT_PARAMETER_MAX 3
@@ -119,17 +117,17 @@ struct script_call {
     enum script_call_kind kind;
     enum script_guard guard;
     const char *summary;
-    int argument; /* tells apart calls that share a function */
     struct script_parameter {
         const char *name; /* ends with "?" if the argument is optional */
         enum script_type type;
     } parameters[SCRIPT_PARAMETER_MAX];
     const struct script_option *options; /* the keys of a table that follows the parameters */
-    unsigned variant;                    /* selects among the rows of `options` */
-    bool needs_options;                  /* The table may not be omitted. */
-    bool accepts_false;                  /* The function accepts false in place of the table. */
     const char *label;                   /* replaces `name` in errors about options */
     const char *result;                  /* as an annotation for the Lua language server */
+    unsigned variant;                    /* selects among the rows of `options` */
+    int argument;                        /* distinguishes calls that share a function */
+    bool needs_options;                  /* The table may not be omitted. */
+    bool accepts_false;                  /* The function accepts false in place of the table. */
     bool works_in_drills;
 };
 

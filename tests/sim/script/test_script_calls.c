@@ -51,6 +51,7 @@ static void run_story(const struct story_row *row, uint64_t seed, struct script_
 static const struct story_row naturals[] = {
     {"a clock's range", "w:clock{skew = '-6m..-1m'} r:clock{jump = '-10s..5s', drift_ppm = -3}",
      NULL, NULL},
+    {"a global named next", "next = 1 c:add{config = {replication_pull_workers = 2}}", NULL, NULL},
     {"a tick's interval is drawn each time",
      "local last, gaps = 0, {}\n"
      "c:every('1s..9s', function() gaps[#gaps + 1] = c:now() - last last = c:now() end)\n"
