@@ -43,7 +43,7 @@ bool import_begins(const char *text, const char *beginning)
 
 /* ---- Times ----------------------------------------------------------------------------------- */
 
-/* In a shape, "0" stands for any digit, and "T" for a blank too. */
+/* In a shape, "0" stands for any digit, and "T" also matches a space. */
 static bool has_shape(const char *text, const char *shape)
 {
     for (; *shape != '\0'; shape += 1, text += 1) {
@@ -99,19 +99,20 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     return true;
 }
 
-const char *import_time_text(struct import_job *job, int64_t unix_s)
+const char *import_format_time(int64_t unix_s, char text_out[IMPORT_TIME_BYTES])
 {
     int64_t days = rp_floor_div(unix_s, RP_SECONDS_PER_DAY);
     int second = (int)(unix_s - days * RP_SECONDS_PER_DAY);
     struct rp_date date = rp_date_of_days(days);
-    return import_format(job, "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ",
-                         date.year, date.month, date.day, second / 3600, second / 60 % 60,
-                         second % 60);
+    (void)snprintf(text_out, IMPORT_TIME_BYTES,
+                   "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ", date.year,
+                   date.month, date.day, second / 3600, second / 60 % 60, second % 60);
+    return text_out;
 }
 
 /* ---- Quantities ------------------------------------------------------------------------------ */
 
-/* digits * 10^tens * 2^twos */
+/* The value is digits * 10^tens * 2^twos. */
 struct quantity {
     uint64_t digits;
     int64_t tens, twos;
@@ -178,5 +179,5 @@ bool import_parse_quantity(const char *text, uint64_t *size_bytes_out)
         quantity.digits = (quantity.digits + 9) / 10;
     }
     *size_bytes_out = quantity.digits;
-    return true;
+    return quantity.digits <= INT64_MAX;
 }

@@ -6,8 +6,7 @@
 #include <sys/stat.h>
 
 #include "protocol/release_version.h"
-#include "protocol/base/panic.h"
-#include "sim/cli/commands/directory.h"
+#include "sim/import/directory.h"
 #include "sim/import/import.h"
 
 struct request {
@@ -15,10 +14,8 @@ struct request {
     const char *events, *pods, *out; /* NULL if not given */
     struct cli_words manifests, selections, roles, replicas;
     bool needs_events;         /* An option was given that applies only to events. */
-    struct import_file *files; /* owned: the manifests, or events and pods */
-    size_t file_count;
-    char **listed; /* owned; the paths that directories stand for */
-    size_t listed_count;
+    import_paths paths;        /* the manifests, or the events and then the pods */
+    struct import_file *files; /* owned; one for each path */
 };
 
 static struct request given;
@@ -95,15 +92,6 @@ static bool complete_request(struct request *request)
     if (find_conflict(request) != NULL) {
         return cli_refuse("%s; see replisim import-k8s --help", find_conflict(request));
     }
-    const char *const incident[] = {request->events, request->pods};
-    const char *const *names = request->events != NULL ? incident : request->manifests.items;
-    request->file_count = request->events == NULL ? request->manifests.count
-                          : request->pods == NULL ? 1
-                                                  : 2;
-    request->files = sim_calloc(request->file_count, sizeof *request->files);
-    for (size_t index = 0; index < request->file_count; index += 1) {
-        request->files[index].name = names[index];
-    }
     if (request->out != NULL && strcmp(request->out, "-") == 0) {
         request->out = NULL;
     }
@@ -118,39 +106,32 @@ static bool complete_request(struct request *request)
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-/* Replaces each directory of manifests by its files. Returns false after printing an error. */
-static bool expand_directories(struct request *request)
+/* Collects the paths, with the files of each directory in its place. Returns false after printing an error. */
+static bool find_paths(struct request *request)
 {
-    for (size_t index = request->file_count; index > 0 && request->events == NULL; index -= 1) {
-        const char *name = request->files[index - 1].name;
+    const char *const incident[] = {request->events, request->pods, NULL};
+    const char *error = NULL, *directory = NULL;
+    for (const char *const *name = incident; *name != NULL; name += 1) {
+        *SIM_APPEND(request->paths) = sim_copy_text(*name);
+    }
+    for (size_t index = 0; index < request->manifests.count; index += 1) {
+        const char *name = request->manifests.items[index];
         struct stat about;
-        char **paths = NULL;
-        size_t count = 0;
         if (strcmp(name, "-") == 0 || stat(name, &about) != 0 || !S_ISDIR(about.st_mode)) {
+            *SIM_APPEND(request->paths) = sim_copy_text(name);
             continue;
         }
-        if (!cli_import_list_directory(name, &paths, &count)) {
-            return false;
-        }
-        struct import_file *files =
-            realloc(request->files, (request->file_count + count) * sizeof *files);
-        char **listed = realloc(request->listed, (request->listed_count + count) * sizeof *listed);
-        RP_ASSERT(files != NULL && listed != NULL);
-        memmove(files + index - 1 + count, files + index,
-                (request->file_count - index) * sizeof *files);
-        for (size_t row = 0; row < count; row += 1) {
-            files[index - 1 + row] = (struct import_file){paths[row], NULL};
-            listed[request->listed_count++] = paths[row];
-        }
-        free(paths);
-        request->files = files;
-        request->listed = listed;
-        request->file_count += count - 1;
+        const char *cause = import_list_directory(name, &request->paths);
+        error = cause != NULL ? cause : error;
+        directory = cause != NULL ? name : directory;
     }
-    return true;
+    if (error != NULL) {
+        (void)cli_error("%s: %s", directory, error);
+    }
+    return error == NULL;
 }
 
-/* NULL: it is open. */
+/* Returns NULL, or the reason why the file cannot be used. */
 static const char *open_file(struct import_file *file, const char *out, bool *has_input_in_out)
 {
     if (strcmp(file->name, "-") == 0) {
@@ -175,10 +156,12 @@ static const char *open_file(struct import_file *file, const char *out, bool *ha
 }
 
 /* Returns false after printing an error. */
-static bool open_files(const struct request *request)
+static bool open_files(struct request *request)
 {
     bool has_input = false;
-    for (size_t index = 0; index < request->file_count; index += 1) {
+    request->files = sim_calloc(request->paths.count, sizeof *request->files);
+    for (size_t index = 0; index < request->paths.count; index += 1) {
+        request->files[index].name = request->paths.items[index];
         const char *cause = open_file(&request->files[index], request->out, &has_input);
         if (cause != NULL) {
             (void)cli_error("%s: %s", request->files[index].name, cause);
@@ -190,7 +173,7 @@ static bool open_files(const struct request *request)
 
 static void close_files(const struct request *request)
 {
-    for (size_t index = 0; index < request->file_count; index += 1) {
+    for (size_t index = 0; request->files != NULL && index < request->paths.count; index += 1) {
         FILE *stream = request->files[index].stream;
         if (stream != NULL && stream != stdin) {
             (void)fclose(stream);
@@ -214,7 +197,7 @@ static bool write_scenario(const char *scenario, const char *path)
     return cli_file_commit(&output);
 }
 
-/* As a shell takes it. */
+/* Prints the path quoted for a shell. */
 static void print_path(const char *path)
 {
     static const char plain[] =
@@ -234,8 +217,8 @@ static int import(const struct request *request)
     struct import_result result;
     bool is_imported =
         request->events == NULL
-            ? import_manifests(files, request->file_count, &request->options, &result)
-            : import_incident(&files[0], request->file_count > 1 ? &files[1] : NULL,
+            ? import_manifests(files, request->paths.count, &request->options, &result)
+            : import_incident(&files[0], request->paths.count > 1 ? &files[1] : NULL,
                               &request->options, &result);
     if (!is_imported) {
         return cli_error("%s", result.error);
@@ -252,7 +235,7 @@ static int import(const struct request *request)
 
 static int import_command(void)
 {
-    bool is_ready = complete_request(&given) && expand_directories(&given) && open_files(&given);
+    bool is_ready = complete_request(&given) && find_paths(&given) && open_files(&given);
     int code = is_ready ? import(&given) : CLI_EXIT_WRONG;
     close_files(&given);
     return code;

@@ -7,6 +7,8 @@
 
 #include "sim/engine/rng.h"
 #include "sim/base/text.h"
+#include "sim/base/lua/host.h"
+#include "sim/import/native.h"
 #include "sim/import/value.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
@@ -70,6 +72,7 @@ static const struct {
     {"1288490188800m", 1288490189},
     {"7Ei", INT64_C(7) << 60},
     {"8Ei", -1},
+    {"9223372036854775808", -1},
     {"1e99", -1},
     {"99999999999999999999", -1},
     {"10GB", -1},
@@ -405,6 +408,71 @@ TEST(every_truncation_is_refused)
     sim_text_clear(&text);
 }
 
+/* A Service of some 120,000 values is charged with 30 MiB. */
+TEST(kept_objects_are_limited)
+{
+    struct sim_builder text = {NULL, 0, 0};
+    for (int count = 0; count < 5; count += 1) {
+        sim_builder_text(&text, "---\nkind: Service\na: &a " TEN("1") "b: &b " TEN(
+                                    "*a") "c: &c " TEN("*b") "d: &d " TEN("*c") "e: " TEN("*d"));
+    }
+    struct import_result result = import_plain(text.bytes, NULL);
+    ck_assert_msg(import_begins(result.error, "in:") &&
+                      strstr(result.error, "more than 128 MiB") != NULL,
+                  "%s", result.error);
+    sim_builder_clear(&text);
+}
+
+/* ---- The model ------------------------------------------------------------------------------- */
+
+static const char MODEL_MANIFEST[] = SET("  replicas: 2\n"
+                                         "  template:\n"
+                                         "    spec:\n"
+                                         "      containers:\n"
+                                         "      - image: arc:26.09.1\n"
+                                         "        env:\n"
+                                         "        - {name: ARC_CLUSTER_ROLE, value: writer}\n"
+                                         "        readinessProbe:\n"
+                                         "          httpGet: {path: /ready}\n"
+                                         "          periodSeconds: 7\n"
+                                         "        volumeMounts: [{name: d, mountPath: /app/data}]\n"
+                                         "      volumes:\n"
+                                         "      - name: d\n"
+                                         "        emptyDir: {sizeLimit: 1Ki}\n");
+
+static void check_model(lua_State *lua, void *native)
+{
+    import_native_open(lua, native);
+    ck_assert_int_eq(
+        luaL_loadstring(
+            lua, "local job = require('sim.import.job').new{files = {'in'}, selections = {}, roles "
+                 "= {}}\n"
+                 "local set = require('sim.import.manifest.read').model(job).controllers[1]\n"
+                 "local role, text = set.setup:get('ARC_CLUSTER_ROLE'), ''\n"
+                 "for _, fact in ipairs{set.replicas, set.image, set.readinessProbe.path,\n"
+                 "                      set.readinessProbe.periodSeconds, set.volume.size} do\n"
+                 "  text = text .. ('%s:%d %s, '):format(fact.file, fact.line, fact.value)\n"
+                 "end\n"
+                 "return text .. role.place.line .. ' ' .. set.setup.nodes[2].id"),
+        LUA_OK);
+    lua_call(lua, 0, 1);
+    ck_assert_str_eq(lua_tostring(lua, -1),
+                     "in:4 2, in:8 arc:26.09.1, in:12 /ready, in:13 7, in:17 1024, 10 writer-2");
+}
+
+TEST(facts_of_the_model_have_file_and_line)
+{
+    const struct import_file file = file_of("in", rp_view_text(MODEL_MANIFEST));
+    const struct import_options options = {.container = NULL};
+    struct import_native native = {.files = &file, .file_count = 1};
+    struct import_result result;
+    struct sim_builder error = {NULL, 0, 0};
+    import_job_init(&native.job, &options, &result);
+    ck_assert_msg(sim_lua_run(check_model, &native, 0, &error) == RP_OK, "%s", error.bytes);
+    import_job_clear(&native.job);
+    ck_assert_int_eq(fclose(file.stream), 0);
+}
+
 /* ---- Mutations ------------------------------------------------------------------------------- */
 
 /* What stands in place of a text in quotation marks, or of a word. Those that try to get out say ESCAPED. */
@@ -483,6 +551,22 @@ static void check_scenario(const char *scenario)
     }
     ck_assert_ptr_null(strpbrk(scenario, "\r\x1b"));
     ck_assert_ptr_null(strstr(scenario, "hunter2"));
+}
+
+/* A warning quotes the working directory. */
+TEST(working_directory_cannot_break_the_scenario)
+{
+    struct import_result result = import_plain(
+        SET("  template:\n    spec:\n      volumes: [{name: c, configMap: {name: c}}]\n"
+            "      containers:\n      - image: arc:26.09.1\n"
+            "        workingDir: \"/x\\nESCAPED()\\e\"\n"
+            "        volumeMounts: [{name: c, mountPath: /conf}]\n"
+            "---\nkind: ConfigMap\nmetadata: {name: c}\ndata: {arc.toml: '# empty'}\n"),
+        NULL);
+    ck_assert_msg(result.scenario != NULL, "%s", result.error);
+    ck_assert_ptr_nonnull(strstr(result.scenario, "It reads only /x ESCAPED()"));
+    check_scenario(result.scenario);
+    import_result_clear(&result);
 }
 
 TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
