@@ -11,6 +11,7 @@ local terminal = {}
 local DESCRIBED_MAX = 6
 
 ---@param colours table<string, string> the escape sequences that begin each tone, and `plain`, which ends it
+---@return table screen collects the lines
 local function new_screen(colours)
   local screen = { lines = {} }
   function screen.line(template, ...) table.insert(screen.lines, template:format(...)) end

@@ -5,6 +5,8 @@ local html = require "reports.run.html"
 
 local columns = {}
 
+---@param kind string
+---@param show fun(value: any): html.Cell
 ---@return fun(title: string, getter: string|fun(row: any): any): html.Column
 local function column_of(kind, show)
   return function(title, getter)

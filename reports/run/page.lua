@@ -12,7 +12,7 @@ local run_page = {}
 ---@class run.Run The document that report.c makes of the result files.
 ---@field result table result.json as it was read, with all numbers as reals
 ---@field seed string
----@field arguments table? see sim/base/arguments.h; its members may be of any type
+---@field arguments table? see sim/base/arguments.h
 ---@field remarks remarks.Remarks
 ---@field params { name: string, value: string }[]
 ---@field stages { key: string, label: string }[]
@@ -38,7 +38,7 @@ end
 
 --- Adds the command that explains a loss.
 local function put_explain_command(page, arguments)
-  if not arguments or arguments.command ~= "run" or type(arguments.text) ~= "string" then return end
+  if not arguments or arguments.command ~= "run"  then return end
   local has_option = arguments.text:find(" --no-loss", 1, true)
   page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
 end

@@ -12,6 +12,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/spawn.h"
 
+/* The C side of the table `output`. */
 struct output {
     const char *module, *function, *folder, *plots_folder;
     json_t *document;

@@ -62,6 +62,7 @@ local RANKS = { begin = 1, sent = 2, arrived = 2, point = 2, finish = 2, violati
 
 --- Returns the moments to draw in the order of time. Each has its kind, its item of the diagram, a column and a label.
 ---@param diagram spacetime.Diagram
+---@return table[]
 local function make_rows(diagram)
   local rows = {}
   local function add(kind, time_s, index, item, column, label)
@@ -153,6 +154,7 @@ end
 
 --- Returns the sizes of the picture and its rows with their positions. layout.y[kind][item] finds a row's position.
 ---@param diagram spacetime.Diagram
+---@return table
 local function lay_out(diagram)
   local room = (WIDTH_MIN - AXIS_WIDTH - MARGIN) / #diagram.columns
   local rows = make_rows(diagram)

@@ -29,6 +29,7 @@ static size_t index_of(struct nodes *nodes, const char *name)
 {
     const json_t *known = json_object_get(nodes->indices, name);
     if (known != NULL) {
+        RP_ASSERT(nodes->list.items != NULL);
         return (size_t)json_integer_value(known);
     }
     const size_t index = nodes->list.count;

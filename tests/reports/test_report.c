@@ -545,6 +545,20 @@ TEST(malformed_staleness_is_named, .end = ROWS(bad_staleness_rows))
     ck_assert_msg(strstr(note, bad_staleness_rows[_i].said) != NULL, "%s", note);
 }
 
+TEST(a_missing_template_and_a_failed_write_are_named)
+{
+    char note[REPORT_NOTE_BYTES], page[128];
+    write_text("result.json", "{}");
+    write_text("lag.csv", header);
+    ck_assert_int_eq(report_run_write(folder, "nowhere", note), REPORT_ERR_READ);
+    ck_assert_msg(strstr(note, "nowhere/../page.html.in: ") == note, "%s", note);
+    snprintf(page, sizeof page, "%s/index.html", folder);
+    ck_assert_int_eq(mkdir(page, 0700), 0);
+    ck_assert_int_eq(report_run_write(folder, PLOTS, note), REPORT_ERR_WRITE);
+    ck_assert_msg(strstr(note, page) == note, "%s", note);
+    ck_assert_int_eq(rmdir(page), 0);
+}
+
 /* What lies behind a NUL byte is not dropped in silence. */
 TEST(nul_byte_is_malformed)
 {

@@ -5,7 +5,7 @@ local format = {}
 ---@param s number seconds, not negative
 ---@return string
 function format.seconds(s)
-  if s == math.huge then return "never" end
+  if math.abs(s) == math.huge then return "never" end
   if s == 0 then return "0 s" end
   -- From 0.9995 on, three digits would round up to the next unit.
   if s < 0.9995e-3 then return ("%.3g us"):format(s * 1e6) end

@@ -6,7 +6,7 @@
 #include "fault/catalog.h"
 #include "protocol/config.h"
 #include "protocol/release.h"
-#include "reports/lag/many.h"
+#include "sim/base/limit.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/result/property.h"
 #include "sim/result/reach.h"

@@ -9,7 +9,7 @@
 #include "fault/catalog.h"
 #include "protocol/config.h"
 #include "protocol/release.h"
-#include "reports/lag/many.h"
+#include "sim/base/limit.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/result/property.h"

@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
-#include "reports/run/format.h"
-#include "sim/base/builder.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/memory.h"
 #include "sim/base/printable.h"
 #include "sim/cli/common/version.h"
 
@@ -99,7 +99,12 @@ bool cli_has_terminal(void)
 
 void cli_format_seconds(double seconds, char text_out[32])
 {
-    report_format_seconds(seconds, text_out);
+    struct sim_builder text = {0};
+    json_t *number = json_real(seconds);
+    sim_must_succeed(sim_lua_render("sim.base.lua.format", "seconds", number, &text));
+    (void)snprintf(text_out, 32, "%s", text.bytes);
+    sim_builder_clear(&text);
+    json_decref(number);
 }
 
 void cli_line(FILE *file, const char *format, ...)
