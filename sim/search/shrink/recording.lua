@@ -1,4 +1,4 @@
--- Reads the record of a run. sim/script/script_record.h defines its lines.
+-- Reads the record of a run. sim/script/record/script_record.h defines its lines.
 local recording = {}
 
 ---@class shrink.Call a call of the scenario API, or a decision of c:nemesis
