@@ -92,9 +92,7 @@ static int run_row(void *context, void *row, int result_file)
 {
     struct run run;
     struct script_outcome outcome;
-    if (script_run_file(options_of(context, row, &run), &outcome) != 0) {
-        return SIM_OUT_OF_MEMORY_EXIT_CODE;
-    }
+    sim_must_succeed(script_run_file(options_of(context, row, &run), &outcome));
     const struct sim_result *result = outcome.result;
     struct report report = {.is_complete = true,
                             .end = outcome.end,

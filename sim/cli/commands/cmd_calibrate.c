@@ -155,12 +155,12 @@ static void block_signals(void)
 static int calibrate_command(void)
 {
     struct calibration calibration = {0};
-    struct cli_file file = {.file = NULL};
+    struct atomic_file file = {.file = NULL};
     block_signals();
     int code = given.out == NULL || cli_file_open(&file, given.out) ? measure(&calibration)
                                                                     : CLI_EXIT_WRONG;
     if (code != CLI_EXIT_PASS) {
-        cli_file_drop(&file);
+        atomic_file_drop(&file);
         return code;
     }
     if (given.out != NULL) {

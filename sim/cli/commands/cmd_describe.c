@@ -193,11 +193,11 @@ static bool describe_scenario(const char *word, bool is_last_resort, int *code_o
 {
     char located[CLI_PATH_MAX];
     const char *path = cli_scenario_locate(word, located);
-    if (cli_has_ending(word, ".lua") || (is_last_resort && cli_scenario_is_ambiguous(word))) {
+    if (search_has_ending(word, ".lua") || (is_last_resort && cli_scenario_is_ambiguous(word))) {
         *code_out = cli_scenario_check(path) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
         return *code_out != CLI_EXIT_PASS || describe_scenario_file(path, NULL, code_out);
     }
-    return path != word && cli_has_ending(path, ".lua") &&
+    return path != word && search_has_ending(path, ".lua") &&
            describe_scenario_file(path, is_last_resort ? NULL : word, code_out);
 }
 

@@ -29,7 +29,7 @@ struct diff_options {
 
 static bool is_trace(const char *path)
 {
-    return cli_has_ending(path, ".jsonl");
+    return search_has_ending(path, ".jsonl");
 }
 
 static bool check_words(const struct diff_options *options)

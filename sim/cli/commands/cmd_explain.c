@@ -23,7 +23,7 @@ static bool write_page(json_t *explanation, FILE *page)
 
 static int write_folder(const char *out, json_t *explanation)
 {
-    struct cli_folder folder;
+    struct atomic_folder folder;
     char path[CLI_PATH_MAX + 64];
     if (!cli_folder_open(&folder, out)) {
         return CLI_EXIT_WRONG;
@@ -33,7 +33,7 @@ static int write_folder(const char *out, json_t *explanation)
     bool is_written = page != NULL && write_page(explanation, page) && !ferror(page);
     is_written = page != NULL && fclose(page) == 0 && is_written;
     if (!is_written) {
-        cli_folder_drop(&folder);
+        atomic_folder_drop(&folder);
         cli_error("%s: the page cannot be written", out);
         return CLI_EXIT_WRONG;
     }

@@ -113,12 +113,6 @@ static bool make_folders(const char *path)
     return true;
 }
 
-static bool is_folder(const char *path)
-{
-    struct stat status;
-    return stat(path, &status) == 0 && S_ISDIR(status.st_mode);
-}
-
 /* Returns false after printing an error. */
 __attribute__((format(printf, 2, 3))) static bool put_path(char out[CLI_PATH_MAX],
                                                            const char *format, ...)
@@ -137,7 +131,7 @@ static bool find_seeds(struct fuzz_run *run, const char *folder)
         !put_path(run->dictionary, "%s/tests/fuzz/%s.dict", folder, run->target)) {
         return false;
     }
-    if (!is_folder(run->seeds)) {
+    if (!search_is_folder(run->seeds)) {
         run->seeds[0] = '\0';
     }
     if (access(run->dictionary, R_OK) != 0) {

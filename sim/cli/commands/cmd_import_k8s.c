@@ -189,7 +189,7 @@ static bool write_scenario(const char *scenario, const char *path)
         (void)fflush(stdout); /* before the summary; main sees a failure */
         return true;
     }
-    struct cli_file output;
+    struct atomic_file output;
     if (!cli_file_open(&output, path)) {
         return false;
     }

@@ -57,7 +57,7 @@ static int list_scenarios(void)
 {
     const size_t path_count =
         arguments.count > 0 ? arguments.count - 1 : 0; /* The topic comes first. */
-    struct cli_scenarios scenarios = {NULL, 0};
+    struct search_scenarios scenarios = {0};
     char folder[CLI_PATH_MAX];
     const char *root = folder;
     if (is_markdown && path_count > 1) { /* The names on the page are relative to one folder. */
@@ -80,7 +80,7 @@ static int list_scenarios(void)
         cli_view(stdout, "scenarios.page",
                  json_pack("{so so}", "root", json_string_nocheck(root), "scenarios", rows));
     }
-    cli_scenarios_clear(&scenarios);
+    search_scenarios_clear(&scenarios);
     return is_found && are_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 

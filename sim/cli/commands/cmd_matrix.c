@@ -12,7 +12,7 @@
 
 static struct matrix given = {
     .seed = 1, .jobs = 1, .timeout_s = TIMEOUT_DEFAULT_S, .now = cli_watch_now};
-static struct cli_scenarios scenarios;
+static struct search_scenarios scenarios;
 static bool is_json;
 
 static bool take_path(const char *word)

@@ -156,7 +156,7 @@ static int read_results(const struct report_options *options, const struct cli_w
 static int write_pages(const struct report_options *options, const struct many_report *report)
 {
     struct cli_again again = {.runs = NULL};
-    struct cli_folder folder;
+    struct atomic_folder folder;
     char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
     int status = REPORT_ERR_WRITE;
     if (cli_again_run(&again, report) && cli_folder_open(&folder, options->out)) {
@@ -167,7 +167,7 @@ static int write_pages(const struct report_options *options, const struct many_r
                       status == REPORT_ERR_READ
                           ? "; the program needs the share folder that it was installed with"
                           : "");
-            cli_folder_drop(&folder);
+            atomic_folder_drop(&folder);
         } else if (note[0] != '\0') {
             cli_error("warning: %s", note);
         }

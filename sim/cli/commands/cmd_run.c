@@ -54,9 +54,9 @@ static struct run_options given = {.seed = 1, .write_report = report_run_write};
 
 static bool take_trace(const char *value)
 {
-    bool is_chrome = cli_has_ending(value, ".json");
+    bool is_chrome = search_has_ending(value, ".json");
     given.trace_format = is_chrome ? SIM_TRACE_CHROME : SIM_TRACE_LINES;
-    return is_chrome || cli_has_ending(value, ".jsonl") ||
+    return is_chrome || search_has_ending(value, ".jsonl") ||
            cli_refuse("--trace %s: the name ends neither in .json nor in .jsonl; "
                       "ui.perfetto.dev opens .json, and .jsonl has one event a line",
                       value);
@@ -187,7 +187,7 @@ static int write_result(struct sim_world *world, FILE *file)
     return sim_result_write_json(sim_world_result(world), file);
 }
 
-static bool write_result_files(const struct cli_folder *folder, const struct run *run)
+static bool write_result_files(const struct atomic_folder *folder, const struct run *run)
 {
     static const struct {
         const char *name;
@@ -218,13 +218,13 @@ static bool write_result_files(const struct cli_folder *folder, const struct run
 static bool write_folder(const struct run_options *options, const struct run *run,
                          bool *has_page_out)
 {
-    struct cli_folder folder;
+    struct atomic_folder folder;
     char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
     if (!cli_folder_open(&folder, options->out)) {
         return false;
     }
     if (!write_result_files(&folder, run)) {
-        cli_folder_drop(&folder);
+        atomic_folder_drop(&folder);
         return false;
     }
     cli_data_path("reports/plots", plots);
@@ -236,7 +236,7 @@ static bool write_folder(const struct run_options *options, const struct run *ru
                   options->out, note);
     } else if (error != 0) {
         cli_error("%s: the report could not be written: %s", options->out, note);
-        cli_folder_drop(&folder);
+        atomic_folder_drop(&folder);
         return false;
     } else if (note[0] != '\0') {
         cli_error("warning: %s", note);
@@ -317,7 +317,7 @@ static void note_wrong_hashes(const struct run_options *options, struct run *run
 
 /* False: told. */
 static bool write_trace(const struct run_options *options, const struct run *run,
-                        struct cli_file *trace)
+                        struct atomic_file *trace)
 {
     if (trace->file != NULL && run->is_sink_failed) {
         cli_error("%s: cannot be written: %s", options->trace, strerror(run->sink_errno));
@@ -328,7 +328,7 @@ static bool write_trace(const struct run_options *options, const struct run *run
 
 /* What it did until then is what one wants to see. */
 static int leave_interrupted(const struct run_options *options, const struct run *run,
-                             struct cli_file *trace)
+                             struct atomic_file *trace)
 {
     if (run->outcome.is_run) {
         (void)write_trace(options, run, trace);
@@ -337,7 +337,7 @@ static int leave_interrupted(const struct run_options *options, const struct run
 }
 
 static int write_and_print(const struct run_options *options, const struct run *run,
-                           struct cli_file *trace, int code)
+                           struct atomic_file *trace, int code)
 {
     bool is_written = true, has_page = false;
     /* A script that is wrong leaves nothing behind that could be taken for a result. */
@@ -350,7 +350,8 @@ static int write_and_print(const struct run_options *options, const struct run *
     return code == CLI_EXIT_PASS && !is_written ? CLI_EXIT_WRONG : code;
 }
 
-static int run_and_tell(const struct run_options *options, struct run *run, struct cli_file *trace)
+static int run_and_tell(const struct run_options *options, struct run *run,
+                        struct atomic_file *trace)
 {
     FILE *log = options->is_quiet ? NULL : stderr;
     run->sink = trace->file;
@@ -399,25 +400,26 @@ static bool is_trace_in_out(const struct run_options *options)
 }
 
 /* All that may be found wrong with it is found before the run. */
-static bool open_outputs(struct run_options *options, struct cli_file *trace)
+static bool open_outputs(struct run_options *options, struct atomic_file *trace)
 {
     if (options->out != NULL && !cli_folder_check(options->out)) {
         return false;
     }
     if (is_trace_in_out(options)) {
-        options->is_out_made = cli_folder_make(options->out, &options->out_there);
+        struct sim_builder error = {0};
+        options->is_out_made = atomic_folder_make(options->out, &options->out_there, &error);
         if (!options->is_out_made) {
-            return false;
+            return cli_fail_with(&error);
         }
     }
     return options->trace == NULL || cli_file_open(trace, options->trace);
 }
 
-static void close_outputs(const struct run_options *options, struct cli_file *trace)
+static void close_outputs(const struct run_options *options, struct atomic_file *trace)
 {
-    cli_file_drop(trace);
+    atomic_file_drop(trace);
     if (options->is_out_made) {
-        cli_folder_unmake(options->out, options->out_there);
+        atomic_folder_unmake(options->out, options->out_there);
     }
 }
 
@@ -427,7 +429,7 @@ static int run_command(void)
         return cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; "
                          "replisim list scenarios lists those that come with the program");
     }
-    struct cli_file trace = {.file = NULL};
+    struct atomic_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
     int code = CLI_EXIT_WRONG;

@@ -23,14 +23,14 @@ static int refuse_file(const struct cli_small *small)
 static int write_file(const struct cli_small *small, const struct shrink_small *found,
                       const char *text)
 {
-    struct cli_file file = {.file = NULL};
+    struct atomic_file file = {.file = NULL};
     if (!cli_file_open(&file, small->out)) {
         return CLI_EXIT_WRONG;
     }
     (void)fputs(text, file.file);
     (void)fflush(file.file);
     if (!shrink_fails_alone(file.temporary, small->request.seed, &found->failure)) {
-        cli_file_drop(&file);
+        atomic_file_drop(&file);
         return refuse_file(small);
     }
     return cli_file_commit(&file) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;

@@ -25,7 +25,7 @@
 #define MEMORY_MIB_MIN     64
 
 struct sweep {
-    struct cli_scenarios files;
+    struct search_scenarios files;
     /* By file; all owned. */
     struct sweep_source *sources;
     struct sweep_scenario *scenarios;
@@ -39,7 +39,7 @@ struct sweep {
     uint64_t memory_mib;
     const char *db_path, *junit_path, *label;
     const char *curve_path;
-    struct cli_file curve_file;
+    struct atomic_file curve_file;
     struct sweep_seen *seen;       /* owned; for the curve */
     struct sweep_explore *explore; /* owned; NULL: the plan in its order */
     double began_s;
@@ -48,7 +48,7 @@ struct sweep {
     bool is_unjudged; /* --no-verdict */
     bool is_no_loss;
     bool is_fail_fast, is_resumed, is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
-    struct cli_file junit_file;
+    struct atomic_file junit_file;
     struct cli_progress progress;
 };
 
@@ -564,8 +564,8 @@ static int sweep_command(void)
                                      sweep->files.count) &&
                     read_scenarios(sweep) && make_plan(sweep);
     int code = is_ready ? sweep_all(sweep) : CLI_EXIT_WRONG;
-    cli_file_drop(&sweep->junit_file);
-    cli_file_drop(&sweep->curve_file);
+    atomic_file_drop(&sweep->junit_file);
+    atomic_file_drop(&sweep->curve_file);
     return code;
 }
 

@@ -88,7 +88,7 @@ void cli_complete_limits(void)
 
 static void put_scenarios(void)
 {
-    struct cli_scenarios scenarios = {NULL, 0};
+    struct search_scenarios scenarios = {0};
     char folder[CLI_PATH_MAX];
     cli_find_folder("scenarios", folder);
     bool is_found = cli_scenarios_find(&scenarios, folder);
@@ -99,7 +99,7 @@ static void put_scenarios(void)
         }
         script_about_clear(&about);
     }
-    cli_scenarios_clear(&scenarios);
+    search_scenarios_clear(&scenarios);
 }
 
 void cli_complete_scenarios(void)
@@ -136,7 +136,7 @@ static void put_parameters(int word_count, char **words)
         const char *path = words[i - 1][0] == '-' || words[i][0] == '-'
                                ? words[i]
                                : cli_scenario_locate(words[i], located);
-        if (!cli_has_ending(path, ".lua")) {
+        if (!search_has_ending(path, ".lua")) {
             continue;
         }
         if (script_read_about(path, &about) == 0 && about.params_json != NULL) {

@@ -12,7 +12,9 @@
 
 #include "protocol/release.h"
 #include "sim/base/builder.h"
+#include "sim/base/process/atomic_file.h"
 #include "sim/result/property.h"
+#include "sim/search/scenarios.h"
 
 enum cli_exit {
     CLI_EXIT_PASS = 0,
@@ -70,39 +72,17 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
 bool cli_settings_apply(const struct live_settings *settings, struct rp_config *config);
 /* Returns true for KEY=VALUE. No key has a slash, so "./a=b.toml" is a file. */
 bool cli_is_pair(const char *value);
-/* Something before it is needed, too. */
-bool cli_has_ending(const char *path, const char *ending);
 
 /* ---- Output that appears whole or not at all ------------------------------------------------- */
 
 #define CLI_PATH_MAX 4096
 
-/* A file under a temporary name beside its own until it is committed. */
-struct cli_file {
-    char path[CLI_PATH_MAX];
-    char temporary[CLI_PATH_MAX + 16];
-    FILE *file; /* owned; NULL: not open */
-};
-/* False: told to the user. */
-bool cli_file_open(struct cli_file *output, const char *path);
-bool cli_file_commit(struct cli_file *output);
-void cli_file_drop(struct cli_file *output);
-
-/* A folder likewise: files are made in `temporary`, then moved to `path`, which may exist. */
-struct cli_folder {
-    char path[CLI_PATH_MAX];
-    char temporary[CLI_PATH_MAX + 32]; /* "": not open */
-    bool is_new;                       /* was not there */
-};
-/* Can it be written? Leaves nothing behind. False: told. */
+/* These functions wrap sim/base/process/atomic_file.h, and return false after printing an error. */
+bool cli_file_open(struct atomic_file *output, const char *path);
+bool cli_file_commit(struct atomic_file *output);
 bool cli_folder_check(const char *path);
-/* An empty folder, with those above it, for files that are to be in it early; and back, as far as nothing is in
- * them. `there`: how much of the path was there before. False: told. */
-bool cli_folder_make(const char *path, size_t *there_out);
-void cli_folder_unmake(const char *path, size_t there);
-bool cli_folder_open(struct cli_folder *folder, const char *path);
-bool cli_folder_commit(struct cli_folder *folder);
-void cli_folder_drop(struct cli_folder *folder);
+bool cli_folder_open(struct atomic_folder *folder, const char *path);
+bool cli_folder_commit(struct atomic_folder *folder);
 
 /* ---- Real time ------------------------------------------------------------------------------- */
 
@@ -132,10 +112,6 @@ bool cli_has_terminal(void);
 
 /* ---- Scenario files -------------------------------------------------------------------------- */
 
-struct cli_scenarios {
-    char **paths; /* owned; sorted bytewise */
-    size_t count;
-};
 /* Returns the path that `word` stands for: `word` if it exists, or else a file or folder of ./scenarios
  * or of the bundled scenarios, found by name or by its path in the manual and written to `path_out`.
  * Returns `word` if there is no such path, or more than one. */
@@ -152,8 +128,7 @@ bool cli_scenario_is_ambiguous(const char *word);
 bool cli_scenario_nearest(const char *word, char meant_out[CLI_PATH_MAX]);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".
  * Returns false after printing an error. */
-bool cli_scenarios_find(struct cli_scenarios *scenarios, const char *word);
-void cli_scenarios_clear(struct cli_scenarios *scenarios);
+bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word);
 /* The command that was probably meant for a folder in which no scenario is to be found. */
 const char *cli_folder_use(const char *path);
 

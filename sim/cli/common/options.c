@@ -129,12 +129,6 @@ uint32_t cli_default_jobs(uint32_t max)
     return count < 1 ? 1 : count > (long)max ? max : (uint32_t)count;
 }
 
-bool cli_has_ending(const char *path, const char *ending)
-{
-    size_t length = strlen(path), ending_length = strlen(ending);
-    return length > ending_length && strcmp(path + length - ending_length, ending) == 0;
-}
-
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
 /* Returns the spelling with two dashes, which messages use. */

@@ -61,7 +61,7 @@ int conform_report_end(const struct conform_report *report, const char *junit_pa
         json_object_set_new(document, "first_failed", json_string(report->suite->first_failed));
         cli_view(stdout, "conform.totals", json_incref(document));
     }
-    struct cli_file junit;
+    struct atomic_file junit;
     if (junit_path != NULL && !(cli_file_open(&junit, junit_path) &&
                                 cli_view(junit.file, "junit.conform", json_incref(document)) &&
                                 cli_file_commit(&junit))) {

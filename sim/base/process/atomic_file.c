@@ -1,5 +1,4 @@
-#include "sim/base/process/temporary.h"
-#include "sim/cli/common/cli.h"
+#include "sim/base/process/atomic_file.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -8,21 +7,28 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static bool tell(const char *path, const char *what)
+#include "sim/base/failure.h"
+#include "sim/base/process/temporary.h"
+
+static bool fail(const char *path, const char *what, struct sim_builder *error_out)
 {
-    cli_error("%s: %s: %s", path, what, strerror(errno));
-    return false;
+    return sim_fail(error_out, "%s: %s: %s", path, what, strerror(errno));
 }
 
-static bool copy_path(char target[CLI_PATH_MAX], const char *path)
+static size_t trimmed_length(const char *path)
 {
     size_t length = strlen(path);
     while (length > 1 && path[length - 1] == '/') {
         length -= 1;
     }
-    if (length == 0 || length >= CLI_PATH_MAX) {
-        cli_error("\"%.60s\": no usable path", path);
-        return false;
+    return length;
+}
+
+static bool copy_path(char target[ATOMIC_PATH_MAX], const char *path, struct sim_builder *error_out)
+{
+    size_t length = trimmed_length(path);
+    if (length == 0 || length >= ATOMIC_PATH_MAX) {
+        return sim_fail(error_out, "\"%.60s\": no usable path", path);
     }
     memcpy(target, path, length);
     target[length] = '\0';
@@ -38,34 +44,33 @@ static mode_t current_umask(void)
 
 /* ---- A file ---------------------------------------------------------------------------------- */
 
-bool cli_file_open(struct cli_file *output, const char *path)
+bool atomic_file_open(struct atomic_file *output, const char *path, struct sim_builder *error_out)
 {
     struct stat about;
     output->file = NULL;
-    if (!copy_path(output->path, path)) {
+    if (!copy_path(output->path, path, error_out)) {
         return false;
     }
     if (stat(path, &about) == 0 && !S_ISREG(about.st_mode)) {
-        cli_error("%s: is no regular file", path);
-        return false;
+        return sim_fail(error_out, "%s: is no regular file", path);
     }
     snprintf(output->temporary, sizeof output->temporary, "%s.XXXXXX", output->path);
     int handle = mkstemp(output->temporary);
     if (handle < 0) {
-        return tell(path, "cannot be written");
+        return fail(path, "cannot be written", error_out);
     }
     fchmod(handle, 0666 & ~current_umask());
     output->file = fdopen(handle, "w");
     if (output->file == NULL) {
         close(handle);
         unlink(output->temporary);
-        return tell(path, "cannot be written");
+        return fail(path, "cannot be written", error_out);
     }
     process_temporary_add(output->temporary);
     return true;
 }
 
-bool cli_file_commit(struct cli_file *output)
+bool atomic_file_commit(struct atomic_file *output, struct sim_builder *error_out)
 {
     process_temporary_forget(output->temporary);
     bool is_written = !ferror(output->file) && fflush(output->file) == 0;
@@ -73,12 +78,12 @@ bool cli_file_commit(struct cli_file *output)
     output->file = NULL;
     if (!is_written || rename(output->temporary, output->path) != 0) {
         unlink(output->temporary);
-        return tell(output->path, "cannot be written");
+        return fail(output->path, "cannot be written", error_out);
     }
     return true;
 }
 
-void cli_file_drop(struct cli_file *output)
+void atomic_file_drop(struct atomic_file *output)
 {
     if (output->file != NULL) {
         process_temporary_forget(output->temporary);
@@ -97,14 +102,14 @@ static bool is_folder(const char *path)
 }
 
 /* What is there of the path: itself, or the nearest name above it. Gives its length in the path. */
-static size_t find_existing(const char *path, char existing_out[CLI_PATH_MAX])
+static size_t find_existing(const char *path, char existing_out[ATOMIC_PATH_MAX])
 {
     struct stat about;
-    (void)snprintf(existing_out, CLI_PATH_MAX, "%s", path);
+    (void)snprintf(existing_out, ATOMIC_PATH_MAX, "%s", path);
     while (lstat(existing_out, &about) != 0) {
         char *slash = strrchr(existing_out, '/');
         if (slash == NULL) {
-            (void)snprintf(existing_out, CLI_PATH_MAX, ".");
+            (void)snprintf(existing_out, ATOMIC_PATH_MAX, ".");
             return 0;
         }
         slash[slash == existing_out] = '\0'; /* "/a" is in "/" */
@@ -112,25 +117,24 @@ static size_t find_existing(const char *path, char existing_out[CLI_PATH_MAX])
     return strlen(existing_out);
 }
 
-static bool make_within(const char *folder, char temporary_out[CLI_PATH_MAX + 32])
+static bool make_within(const char *folder, char temporary_out[ATOMIC_PATH_MAX + 32])
 {
-    (void)snprintf(temporary_out, CLI_PATH_MAX + 32, "%s/.replisim-XXXXXX", folder);
+    (void)snprintf(temporary_out, ATOMIC_PATH_MAX + 32, "%s/.replisim-XXXXXX", folder);
     return mkdtemp(temporary_out) != NULL;
 }
 
 /* Rights are one reason of many why nothing can be made in a folder: so it is tried. */
-bool cli_folder_check(const char *path)
+bool atomic_folder_check(const char *path, struct sim_builder *error_out)
 {
-    char copy[CLI_PATH_MAX], existing[CLI_PATH_MAX], attempt[CLI_PATH_MAX + 32];
-    if (!copy_path(copy, path)) {
+    char copy[ATOMIC_PATH_MAX], existing[ATOMIC_PATH_MAX], attempt[ATOMIC_PATH_MAX + 32];
+    if (!copy_path(copy, path, error_out)) {
         return false;
     }
     if (find_existing(copy, existing) == strlen(copy) && !is_folder(copy)) {
-        cli_error("%s: exists and is no folder", path);
-        return false;
+        return sim_fail(error_out, "%s: exists and is no folder", path);
     }
     if (!make_within(existing, attempt)) {
-        return tell(path, "cannot be written");
+        return fail(path, "cannot be written", error_out);
     }
     (void)rmdir(attempt);
     return true;
@@ -150,25 +154,23 @@ static bool make_parents(char *path)
     return true;
 }
 
-bool cli_folder_make(const char *path, size_t *there_out)
+bool atomic_folder_make(const char *path, size_t *there_out, struct sim_builder *error_out)
 {
-    char copy[CLI_PATH_MAX], existing[CLI_PATH_MAX];
-    if (!copy_path(copy, path)) {
+    char copy[ATOMIC_PATH_MAX], existing[ATOMIC_PATH_MAX];
+    if (!copy_path(copy, path, error_out)) {
         return false;
     }
     *there_out = find_existing(copy, existing);
     if (!make_parents(copy) || (mkdir(copy, 0777) != 0 && errno != EEXIST)) {
-        return tell(path, "cannot be made");
+        return fail(path, "cannot be made", error_out);
     }
     return true;
 }
 
-void cli_folder_unmake(const char *path, size_t there)
+void atomic_folder_unmake(const char *path, size_t there)
 {
-    char copy[CLI_PATH_MAX];
-    if (!copy_path(copy, path)) {
-        return;
-    }
+    char copy[ATOMIC_PATH_MAX];
+    (void)snprintf(copy, sizeof copy, "%.*s", (int)trimmed_length(path), path);
     while (strlen(copy) > there && rmdir(copy) == 0) {
         char *slash = strrchr(copy, '/');
         *(slash == NULL ? copy : slash) = '\0';
@@ -177,20 +179,21 @@ void cli_folder_unmake(const char *path, size_t there)
 
 /* Files can only be moved within one file system, and a folder that exists may be the root of one, or stand
  * in a folder where nothing can be made: so they are made in it. One that is new is made beside its name. */
-bool cli_folder_open(struct cli_folder *folder, const char *path)
+bool atomic_folder_open(struct atomic_folder *folder, const char *path,
+                        struct sim_builder *error_out)
 {
     char temporary[sizeof folder->temporary];
     folder->temporary[0] = '\0';
-    if (!copy_path(folder->path, path)) {
+    if (!copy_path(folder->path, path, error_out)) {
         return false;
     }
     if (!make_parents(folder->path)) {
-        return tell(path, "cannot be made");
+        return fail(path, "cannot be made", error_out);
     }
     folder->is_new = !is_folder(folder->path);
     (void)snprintf(temporary, sizeof temporary, "%s.XXXXXX", folder->path);
     if (folder->is_new ? mkdtemp(temporary) == NULL : !make_within(folder->path, temporary)) {
-        return tell(path, "cannot be written");
+        return fail(path, "cannot be written", error_out);
     }
     (void)chmod(temporary, 0777 & ~current_umask());
     memcpy(folder->temporary, temporary, sizeof temporary);
@@ -199,14 +202,14 @@ bool cli_folder_open(struct cli_folder *folder, const char *path)
 }
 
 /* Calls `act` with both names of each file in the temporary folder, until one fails. */
-static bool for_each_file(struct cli_folder *folder,
+static bool for_each_file(struct atomic_folder *folder,
                           bool (*act)(const char *temporary, const char *final))
 {
     DIR *listing = opendir(folder->temporary);
     bool is_good = listing != NULL;
     struct dirent *entry;
     while (is_good && (entry = readdir(listing)) != NULL) {
-        char temporary[CLI_PATH_MAX + 300], final[CLI_PATH_MAX + 300];
+        char temporary[ATOMIC_PATH_MAX + 300], final[ATOMIC_PATH_MAX + 300];
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
             snprintf(temporary, sizeof temporary, "%s/%s", folder->temporary, entry->d_name);
             snprintf(final, sizeof final, "%s/%s", folder->path, entry->d_name);
@@ -232,7 +235,7 @@ static bool remove_file(const char *temporary, const char *final)
 
 /* A new folder appears in one step; into one that exists, or came to exist meanwhile, each file is moved in
  * one step. */
-bool cli_folder_commit(struct cli_folder *folder)
+bool atomic_folder_commit(struct atomic_folder *folder, struct sim_builder *error_out)
 {
     process_temporary_forget(folder->temporary);
     if (folder->is_new && rename(folder->temporary, folder->path) == 0) {
@@ -240,8 +243,8 @@ bool cli_folder_commit(struct cli_folder *folder)
         return true;
     }
     if (!for_each_file(folder, move_file)) {
-        tell(folder->path, "cannot be written");
-        cli_folder_drop(folder);
+        fail(folder->path, "cannot be written", error_out);
+        atomic_folder_drop(folder);
         return false;
     }
     rmdir(folder->temporary);
@@ -249,7 +252,7 @@ bool cli_folder_commit(struct cli_folder *folder)
     return true;
 }
 
-void cli_folder_drop(struct cli_folder *folder)
+void atomic_folder_drop(struct atomic_folder *folder)
 {
     if (folder->temporary[0] != '\0') {
         process_temporary_forget(folder->temporary);

@@ -1,0 +1,32 @@
+/* Writes files and folders atomically, and prints the errors. */
+#include "sim/cli/common/cli.h"
+
+bool cli_file_open(struct atomic_file *output, const char *path)
+{
+    struct sim_builder error = {0};
+    return atomic_file_open(output, path, &error) || cli_fail_with(&error);
+}
+
+bool cli_file_commit(struct atomic_file *output)
+{
+    struct sim_builder error = {0};
+    return atomic_file_commit(output, &error) || cli_fail_with(&error);
+}
+
+bool cli_folder_check(const char *path)
+{
+    struct sim_builder error = {0};
+    return atomic_folder_check(path, &error) || cli_fail_with(&error);
+}
+
+bool cli_folder_open(struct atomic_folder *folder, const char *path)
+{
+    struct sim_builder error = {0};
+    return atomic_folder_open(folder, path, &error) || cli_fail_with(&error);
+}
+
+bool cli_folder_commit(struct atomic_folder *folder)
+{
+    struct sim_builder error = {0};
+    return atomic_folder_commit(folder, &error) || cli_fail_with(&error);
+}

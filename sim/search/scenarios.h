@@ -1,0 +1,32 @@
+/* Finds scenario files in a folder, or by name in a library: first in ./scenarios, then in the folder `bundled`. */
+#ifndef REPLISIM_SIM_SEARCH_SCENARIOS_H
+#define REPLISIM_SIM_SEARCH_SCENARIOS_H
+
+#include "sim/base/builder.h"
+
+#define SEARCH_PATH_MAX 4096
+
+struct search_scenarios {
+    char **paths; /* owned */
+    size_t count, capacity;
+};
+void search_scenarios_add(struct search_scenarios *scenarios, const char *path);
+void search_scenarios_clear(struct search_scenarios *scenarios);
+
+/* Adds all *.lua below a folder in bytewise order, except names that start with "_" or ".". Without `error_out`, it skips
+ * folders that cannot be read. */
+bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char *folder,
+                                 struct sim_builder *error_out);
+/* Adds the files or the folder that a name, or a path within a library, stands for. */
+void search_scenarios_match(const char *word, const char *bundled,
+                            struct search_scenarios *matches);
+/* Finds the name or path that a misspelled word resembles. Returns false if there is none. */
+bool search_scenarios_nearest(const char *word, const char *bundled,
+                              char meant_out[SEARCH_PATH_MAX]);
+
+bool search_is_folder(const char *path);
+bool search_is_missing(const char *path);
+/* Returns true if the path is longer than `ending` and ends with it. */
+bool search_has_ending(const char *path, const char *ending);
+
+#endif
