@@ -64,22 +64,25 @@ local function choose_tables(report)
   return parts
 end
 
-local function render_part(part, row_count)
-  part.row_count, part.text = row_count, grid.markdown(part.grid, row_count)
-  part.width = grid.width(part.text)
-end
-
 --- Renders the tables, and takes rows from the longest until all fit into `room` characters.
 local function fit(parts, room)
-  for _, part in ipairs(parts) do render_part(part, #part.grid.rows) end
-  while true do
-    local sum, longest = 0, parts[1]
-    for _, part in ipairs(parts) do
-      sum = sum + part.width
-      if part.width > longest.width then longest = part end
+  local widths, sum = {}, 0
+  local function render(index, row_count)
+    local part = parts[index]
+    part.row_count, part.text = row_count, grid.markdown(part.grid, row_count)
+    sum = sum - (widths[index] or 0)
+    widths[index] = grid.width(part.text)
+    sum = sum + widths[index]
+  end
+  for index, part in ipairs(parts) do render(index, #part.grid.rows) end
+  while sum > room do
+    local longest, greatest = 1, 0
+    for index = 1, #widths do
+      if widths[index] > greatest then longest, greatest = index, widths[index] end
     end
-    if sum <= room or longest.row_count == 0 then return end
-    render_part(longest, longest.row_count - longest.row_count // 8 - 1)
+    local row_count = parts[longest].row_count
+    if row_count == 0 then return end
+    render(longest, row_count - row_count // 8 - 1)
   end
 end
 

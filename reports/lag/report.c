@@ -12,6 +12,9 @@
 
 #define NAME_BYTES_MAX 255
 
+/* The bulky parts of the document are included only for the forms that show them. */
+enum bulk { NO_BULK, HISTOGRAMS, SLOW_COPIES_AND_TRANSFERS };
+
 void many_report_init(struct many_report *report, const struct many_set *set,
                       const struct many_query *query)
 {
@@ -140,14 +143,15 @@ static json_t *make_histogram(const struct many_node *node)
     return histogram;
 }
 
-static json_t *make_node(const struct many_node *node)
+static json_t *make_node(const struct many_node *node, enum bulk bulk)
 {
-    json_t *object = json_pack(
-        "{ss so so so so so so so s{so so?}}", "node", node->name, "max", number(node->max_s),
-        "stalest", number(node->stalest_s), "ready_stalest", number(node->ready_stalest_s),
-        "behind", number(node->behind_s), "down", number(node->down_s), "not_ready",
-        number(node->not_ready_s), "stages", make_stages(node->stages_s), "extra", "runs",
-        sim_json_count(node->runs), "histogram", node->lags != NULL ? make_histogram(node) : NULL);
+    json_t *histogram = bulk == HISTOGRAMS && node->lags != NULL ? make_histogram(node) : NULL;
+    json_t *object = json_pack("{ss so so so so so so so s{so so?}}", "node", node->name, "max",
+                               number(node->max_s), "stalest", number(node->stalest_s),
+                               "ready_stalest", number(node->ready_stalest_s), "behind",
+                               number(node->behind_s), "down", number(node->down_s), "not_ready",
+                               number(node->not_ready_s), "stages", make_stages(node->stages_s),
+                               "extra", "runs", sim_json_count(node->runs), "histogram", histogram);
     for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
         json_object_set_new(object, sim_lag_end_keys[i], sim_json_count(node->ends[i]));
     }
@@ -217,7 +221,8 @@ static json_t *make_scenario_extra(const struct many_report *report,
     return extra;
 }
 
-static json_t *make_scenario(const struct many_report *report, const struct many_summary *summary)
+static json_t *make_scenario(const struct many_report *report, const struct many_summary *summary,
+                             enum bulk bulk)
 {
     const struct many_group *group = summary->group;
     const struct many_run *worst = summary->worst;
@@ -237,12 +242,12 @@ static json_t *make_scenario(const struct many_report *report, const struct many
     json_t *nodes = json_array(), *slow = json_array(), *transfers = json_array();
     json_t *notes = json_array();
     for (size_t i = 0; i < group->node_count; i++) {
-        json_array_append_new(nodes, make_node(&group->nodes[i]));
+        json_array_append_new(nodes, make_node(&group->nodes[i], bulk));
     }
-    for (size_t i = 0; i < group->slow_count; i++) {
+    for (size_t i = 0; bulk == SLOW_COPIES_AND_TRANSFERS && i < group->slow_count; i++) {
         json_array_append_new(slow, make_slow_copy(&group->slow[i]));
     }
-    for (size_t i = 0; i < group->transfer_count; i++) {
+    for (size_t i = 0; bulk == SLOW_COPIES_AND_TRANSFERS && i < group->transfer_count; i++) {
         json_array_append_new(transfers, make_transfer(&group->transfers[i]));
     }
     for (size_t i = 0; i < group->note_count; i++) {
@@ -317,14 +322,14 @@ static json_t *make_limit(const struct many_report *report, const struct many_li
 
 /* ---- The document and its forms ---------------------------------------------------------------- */
 
-static json_t *make_document(const struct many_report *report)
+static json_t *make_document(const struct many_report *report, enum bulk bulk)
 {
     const struct many_set *set = report->set;
     json_t *scenarios = json_array(), *limits = json_array();
     json_t *stages = json_array(), *ends = json_array();
     RP_ASSERT(set->group_count > 0);
     for (size_t i = 0; i < set->group_count; i++) {
-        json_array_append_new(scenarios, make_scenario(report, &report->summaries[i]));
+        json_array_append_new(scenarios, make_scenario(report, &report->summaries[i], bulk));
     }
     for (size_t i = 0; report->limits != NULL && i < report->limits->count; i++) {
         json_array_append_new(limits, make_limit(report, &report->limits->list[i]));
@@ -395,11 +400,15 @@ char *many_gate_text(const struct many_gate *gate)
 void many_report_print(const struct many_report *report, enum many_form form,
                        const struct many_colours *colours, FILE *file)
 {
-    static const char *const modules[] = {[MANY_TERMINAL] = "reports.lag.terminal",
-                                          [MANY_MARKDOWN] = "reports.lag.markdown",
-                                          [MANY_CSV] = "reports.lag.csv",
-                                          [MANY_OPENMETRICS] = "reports.lag.openmetrics"};
-    json_t *document = make_document(report);
+    static const struct {
+        const char *module;
+        enum bulk bulk;
+    } forms[] = {[MANY_TERMINAL] = {"reports.lag.terminal", NO_BULK},
+                 [MANY_MARKDOWN] = {"reports.lag.markdown", NO_BULK},
+                 [MANY_CSV] = {"reports.lag.csv", NO_BULK},
+                 [MANY_OPENMETRICS] = {"reports.lag.openmetrics", HISTOGRAMS},
+                 [MANY_JSON] = {NULL, SLOW_COPIES_AND_TRANSFERS}};
+    json_t *document = make_document(report, forms[form].bulk);
     if (form == MANY_JSON) {
         json_t *shown = make_public(document);
         (void)json_dumpf(shown, file, JSON_COMPACT | JSON_REAL_PRECISION(12));
@@ -413,7 +422,7 @@ void many_report_print(const struct many_report *report, enum many_form form,
                             json_pack("{ss ss ss ss}", "plain", colours->plain, "good",
                                       colours->good, "bad", colours->bad, "warn", colours->warn));
     }
-    char *text = render(modules[form], "render", document);
+    char *text = render(forms[form].module, "render", document);
     (void)fputs(text, file);
     free(text);
 }
@@ -446,7 +455,7 @@ int many_report_write_pages(const struct many_report *report, const struct many_
                             const char *folder, const char *plots_folder,
                             char note_out[REPORT_NOTE_BYTES])
 {
-    json_t *document = make_document(report);
+    json_t *document = make_document(report, SLOW_COPIES_AND_TRANSFERS);
     for (size_t i = 0; i < report->set->group_count; i++) {
         json_object_update_new(json_array_get(json_object_get(document, "scenarios"), i),
                                json_pack("{so? so so}", "band",

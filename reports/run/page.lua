@@ -38,7 +38,7 @@ end
 
 --- Adds the command that explains a loss.
 local function put_explain_command(page, arguments)
-  if not arguments or arguments.command ~= "run"  then return end
+  if not arguments or arguments.command ~= "run" then return end
   local has_option = arguments.text:find(" --no-loss", 1, true)
   page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
 end

@@ -53,7 +53,7 @@ fault/a.c|#include "sim/cluster/world.h"|sim/cluster/world.h
 sim/cluster/a.c|#include "fault/link.h"|-
 sim/cluster/a.c|#include "sim/check/check.h"|check.h
 sim/cluster/a.c|#include "sim/cli/common/cli.h"|sim/cli/common/cli.h
-sim/run/a.c|#include "reports/lag/many.h"|reports/lag/many.h
+reports/lag/a.c|#include "sim/search/sweep/db.h"|sim/search/sweep/db.h
 sim/engine/a.c|#include <pthread.h>|pthread.h
 sim/engine/a.c|#include <lua.h>|lua.h
 sim/script/a.c|#include <lua.h>|-
