@@ -149,6 +149,8 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
         lua_pushcclosure(lua, index_object, 1);
         lua_setfield(lua, -2, "__index");
         script_set_flag(lua, "__metatable", false);
+        lua_pushboolean(lua, true);
+        lua_rawseti(lua, -2, SCRIPT_OBJECT_MARK);
         if (object == SCRIPT_OBJECT_NODE || object == SCRIPT_OBJECT_CONTROLLER ||
             object == SCRIPT_OBJECT_MACHINE) {
             lua_pushcfunction(lua, push_name);

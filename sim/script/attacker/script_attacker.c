@@ -425,7 +425,7 @@ static sim_site take_end(lua_State *lua, struct script_attacker *attacker)
     if (is_all(lua, -1)) {
         return SIM_SITE_NONE;
     }
-    struct sim_pod **pods = script_take_any_nodes(lua, -1, "c:attacker: on_path", &count);
+    struct sim_pod **pods = script_take_nodes(lua, -1, "c:attacker: on_path", true, &count);
     if (count != 1) {
         luaL_error(lua, "c:attacker: on_path: each end is one node, or \"all\"");
     }

@@ -110,39 +110,33 @@ void script_push_message(lua_State *lua, uint8_t type, struct rp_view payload)
 static void take_fields(lua_State *lua, const struct rp_json_shape *shape, int table, char *target,
                         const char *what);
 
-static void take_failed(lua_State *lua, const struct rp_json_field *field, const char *what)
+void script_check_field(lua_State *lua, bool is_right, const char *what, const char *name)
 {
-    push_key(lua, field);
-    luaL_error(lua, "%s: %s: cannot be a %s", what, lua_tostring(lua, -1), luaL_typename(lua, -2));
+    if (!is_right) {
+        luaL_error(lua, "%s: %s: cannot be a %s", what, name, luaL_typename(lua, -1));
+    }
 }
 
-static int64_t take_whole(lua_State *lua, const struct rp_json_field *field, const char *what)
+int64_t script_take_field_integer(lua_State *lua, const char *what, const char *name)
 {
     int is_whole = 0;
-    int64_t number = lua_tointegerx(lua, -1, &is_whole);
-    if (!is_whole || lua_type(lua, -1) != LUA_TNUMBER) {
-        take_failed(lua, field, what);
-    }
+    const int64_t number = lua_tointegerx(lua, -1, &is_whole);
+    script_check_field(lua, is_whole && lua_type(lua, -1) == LUA_TNUMBER, what, name);
     return number;
 }
 
-static struct rp_view take_bytes(lua_State *lua, const struct rp_json_field *field,
-                                 const char *what)
+struct rp_view script_take_field_bytes(lua_State *lua, const char *what, const char *name)
 {
-    if (lua_type(lua, -1) != LUA_TSTRING) {
-        take_failed(lua, field, what);
-    }
+    script_check_field(lua, lua_type(lua, -1) == LUA_TSTRING, what, name);
     return script_view(lua, -1);
 }
 
 static void take_list(lua_State *lua, const struct rp_json_field *field, char *target,
-                      const char *what)
+                      const char *what, const char *name)
 {
     int list = lua_gettop(lua);
     size_t count = lua_istable(lua, list) ? (size_t)luaL_len(lua, list) : 0;
-    if (!lua_istable(lua, list) || count > LIST_LENGTH_MAX) {
-        take_failed(lua, field, what);
-    }
+    script_check_field(lua, lua_istable(lua, list) && count <= LIST_LENGTH_MAX, what, name);
     size_t item_bytes = field->shape->struct_bytes;
     char *items = script_push_block(lua, count * item_bytes + 1, NULL);
     for (size_t index = 0; index < count; index += 1) {
@@ -156,63 +150,55 @@ static void take_list(lua_State *lua, const struct rp_json_field *field, char *t
 
 /* The value is on top of the stack. */
 static void take_value(lua_State *lua, const struct rp_json_field *field, char *target,
-                       const char *what)
+                       const char *what, const char *name)
 {
     void *member = target + field->offset;
     switch ((enum rp_json_kind)field->kind) {
     case RP_JSON_TEXT:
-    case RP_JSON_RAW: *(struct rp_view *)member = take_bytes(lua, field, what); break;
-    case RP_JSON_INT: *(int64_t *)member = take_whole(lua, field, what); break;
-    case RP_JSON_UINT: *(uint64_t *)member = (uint64_t)take_whole(lua, field, what); break;
-    case RP_JSON_UINT8: *(uint8_t *)member = (uint8_t)take_whole(lua, field, what); break;
+    case RP_JSON_RAW: *(struct rp_view *)member = script_take_field_bytes(lua, what, name); break;
+    case RP_JSON_INT: *(int64_t *)member = script_take_field_integer(lua, what, name); break;
+    case RP_JSON_UINT:
+        *(uint64_t *)member = (uint64_t)script_take_field_integer(lua, what, name);
+        break;
+    case RP_JSON_UINT8:
+        *(uint8_t *)member = (uint8_t)script_take_field_integer(lua, what, name);
+        break;
     case RP_JSON_BOOL:
-        if (!lua_isboolean(lua, -1)) {
-            take_failed(lua, field, what);
-        }
+        script_check_field(lua, lua_isboolean(lua, -1), what, name);
         *(bool *)member = lua_toboolean(lua, -1) != 0;
         break;
     case RP_JSON_BYTES:
-        *(struct rp_bytes *)member = (struct rp_bytes){take_bytes(lua, field, what), true};
+        *(struct rp_bytes *)member =
+            (struct rp_bytes){script_take_field_bytes(lua, what, name), true};
         break;
     case RP_JSON_TIME:
-        if (rp_wall_time_parse(take_bytes(lua, field, what), member) != 0) {
-            take_failed(lua, field, what);
-        }
+        script_check_field(
+            lua, rp_wall_time_parse(script_take_field_bytes(lua, what, name), member) == 0, what,
+            name);
         break;
     case RP_JSON_OBJECT: take_fields(lua, field->shape, lua_gettop(lua), member, what); break;
-    case RP_JSON_LIST: take_list(lua, field, target, what); break;
+    case RP_JSON_LIST: take_list(lua, field, target, what, name); break;
     }
-}
-
-static void check_fields(lua_State *lua, const struct rp_json_shape *shape, int table,
-                         const char *what)
-{
-    const char **keys = lua_newuserdatauv(lua, (shape->field_count + 1) * sizeof *keys, 0);
-    for (size_t row = 0; row < shape->field_count; row += 1) {
-        push_key(lua, &shape->fields[row]);
-        keys[row] = lua_tostring(lua, -1); /* kept by the stack */
-    }
-    keys[shape->field_count] = NULL;
-    script_check_keys(lua, table, what, keys);
 }
 
 static void take_fields(lua_State *lua, const struct rp_json_shape *shape, int table, char *target,
                         const char *what)
 {
-    luaL_checkstack(lua, (int)shape->field_count * 2 + 8, "message");
-    int top = lua_gettop(lua);
-    check_fields(lua, shape, table, what);
-    lua_settop(lua, top);
+    luaL_checkstack(lua, (int)shape->field_count * 3 + 8, "message");
+    const char **keys = script_push_block(lua, (shape->field_count + 1) * sizeof *keys, NULL);
+    for (size_t row = 0; row < shape->field_count; row += 1) {
+        push_key(lua, &shape->fields[row]);
+        keys[row] = lua_tostring(lua, -1); /* kept by the stack */
+    }
+    script_check_keys(lua, table, what, keys);
     for (size_t row = 0; row < shape->field_count; row += 1) {
         const struct rp_json_field *field = &shape->fields[row];
         if (field->kind == RP_JSON_TIME) {
             *(struct rp_wall_time *)(void *)(target + field->offset) =
                 (struct rp_wall_time){.unix_s = RP_TIME_ZERO_UNIX_S};
         }
-        push_key(lua, field);
-        lua_rawget(lua, table);
-        if (!lua_isnil(lua, -1)) {
-            take_value(lua, field, target, what);
+        if (script_get(lua, table, keys[row])) {
+            take_value(lua, field, target, what, keys[row]);
         }
     }
 }

@@ -8,6 +8,11 @@
 
 struct rp_message;
 
+/* These functions check or read the field `name` of a message, which is on top of the stack. */
+void script_check_field(lua_State *lua, bool is_right, const char *what, const char *name);
+int64_t script_take_field_integer(lua_State *lua, const char *what, const char *name);
+struct rp_view script_take_field_bytes(lua_State *lua, const char *what, const char *name);
+
 /* The type byte of that name (wire.md 2: "FetchFile"). False: there is none. */
 bool script_message_type(const char *name, uint8_t *type_out);
 /* Raises the error for such a name, with the nearest that there is (script_rule.c). */

@@ -5,6 +5,7 @@
 #include "sim/script/attacker/script_message.h"
 
 #define MAC_BYTES   RP_SHA256_HEX
+#define KEYS_MAX    64
 #define ENTRIES_MAX 10000u
 
 bool script_any_type(const char *name, uint16_t *type_out)
@@ -110,46 +111,16 @@ void script_push_raft_changed(lua_State *lua, struct rp_view bytes, int changes,
 
 /* ---- From Lua ---------------------------------------------------------------------------------- */
 
-static void refuse(lua_State *lua, const char *what, const char *name)
-{
-    luaL_error(lua, "%s: %s: cannot be a %s", what, name, luaL_typename(lua, -1));
-}
-
 /* Ids are drawn from all 64 bits, so that half of them look negative here. */
 static uint64_t take_number(lua_State *lua, const char *what, const char *name)
 {
-    int is_whole = 0;
     size_t length = strlen(name);
-    int64_t number = lua_tointegerx(lua, -1, &is_whole);
+    int64_t number = script_take_field_integer(lua, what, name);
     bool is_id = length > 3 && strcmp(name + length - 3, "_id") == 0;
-    if (!is_whole || lua_type(lua, -1) != LUA_TNUMBER) {
-        refuse(lua, what, name);
-    }
     if (number < 0 && !is_id) {
         luaL_error(lua, "%s: %s: negative", what, name);
     }
     return (uint64_t)number;
-}
-
-static void set_number(lua_State *lua, struct sim_raft_message *message, size_t field,
-                       const char *what)
-{
-    const char *name = sim_raft_field_name(message, field);
-    if (!sim_raft_field_is_flag(message, field)) {
-        sim_raft_field_set(message, field, take_number(lua, what, name));
-    } else if (lua_isboolean(lua, -1)) {
-        sim_raft_field_set(message, field, lua_toboolean(lua, -1) ? 1 : 0);
-    } else {
-        refuse(lua, what, name);
-    }
-}
-
-static struct rp_view take_bytes(lua_State *lua, const char *what, const char *name)
-{
-    if (lua_type(lua, -1) != LUA_TSTRING) {
-        refuse(lua, what, name);
-    }
-    return script_view(lua, -1);
 }
 
 /* The strings stay in their tables, which the stack holds. */
@@ -166,7 +137,7 @@ static void take_entry(lua_State *lua, const char *what, struct sim_raft_entry_v
         entry->type = take_number(lua, what, "entries: type");
     }
     if (script_get(lua, row, "bytes")) {
-        entry->bytes = take_bytes(lua, what, "entries: bytes");
+        entry->bytes = script_take_field_bytes(lua, what, "entries: bytes");
     }
     lua_settop(lua, row - 1);
 }
@@ -175,9 +146,7 @@ static void set_entries(lua_State *lua, struct sim_raft_message *message, const 
 {
     int list = lua_gettop(lua);
     size_t count = lua_istable(lua, list) ? (size_t)luaL_len(lua, list) : 0;
-    if (!lua_istable(lua, list) || count > ENTRIES_MAX) {
-        refuse(lua, what, "entries");
-    }
+    script_check_field(lua, lua_istable(lua, list) && count <= ENTRIES_MAX, what, "entries");
     struct sim_raft_entry_view *entries = lua_newuserdatauv(lua, (count + 1) * sizeof *entries, 0);
     for (size_t at = 0; at < count; at += 1) {
         lua_rawgeti(lua, list, (lua_Integer)at + 1);
@@ -186,43 +155,32 @@ static void set_entries(lua_State *lua, struct sim_raft_message *message, const 
     sim_raft_entries_set(message, entries, count);
 }
 
-/* Refuses keys that are neither fields nor among `others`. */
-static void check_names(lua_State *lua, const struct sim_raft_message *message, int table,
-                        const char *what, const char *const *others)
-{
-    size_t count = sim_raft_field_count(message);
-    size_t other_count = 0;
-    while (others != NULL && others[other_count] != NULL) {
-        other_count += 1;
-    }
-    const char **keys =
-        (const char **)lua_newuserdatauv(lua, (count + other_count + 2) * sizeof *keys, 0);
-    for (size_t field = 0; field < count; field += 1) {
-        keys[field] = sim_raft_field_name(message, field);
-    }
-    for (size_t other = 0; other < other_count; other += 1) {
-        keys[count++] = others[other];
-    }
-    if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
-        keys[count++] = "entries";
-    } else if (has_data(message)) {
-        keys[count++] = "data";
-    }
-    keys[count] = NULL;
-    script_check_keys(lua, table, what, keys);
-    lua_pop(lua, 1);
-}
-
 void script_set_raft_fields(lua_State *lua, struct sim_raft_message *message, int table,
                             const char *what, const char *const *others)
 {
     luaL_checkstack(lua, 12, "message");
     table = lua_absindex(lua, table);
     int top = lua_gettop(lua);
-    check_names(lua, message, table, what, others);
+    const char *keys[KEYS_MAX + 1] = {NULL};
+    size_t count = 0;
+    for (; count < sim_raft_field_count(message); count += 1) {
+        keys[count] = sim_raft_field_name(message, count);
+    }
+    for (; others != NULL && *others != NULL; others += 1) {
+        keys[count++] = *others;
+    }
+    RP_ASSERT(count < KEYS_MAX);
+    keys[count] = sim_raft_message_kind(message) == RP_RAFT_APPEND ? "entries"
+                  : has_data(message)                              ? "data"
+                                                                   : NULL;
+    script_check_keys(lua, table, what, keys);
     for (size_t field = 0; field < sim_raft_field_count(message); field += 1) {
-        if (script_get(lua, table, sim_raft_field_name(message, field))) {
-            set_number(lua, message, field, what);
+        const bool is_flag = sim_raft_field_is_flag(message, field);
+        if (script_get(lua, table, keys[field])) {
+            script_check_field(lua, !is_flag || lua_isboolean(lua, -1), what, keys[field]);
+            sim_raft_field_set(message, field,
+                               is_flag ? (uint64_t)lua_toboolean(lua, -1)
+                                       : take_number(lua, what, keys[field]));
         }
         lua_settop(lua, top);
     }
@@ -231,7 +189,7 @@ void script_set_raft_fields(lua_State *lua, struct sim_raft_message *message, in
     }
     lua_settop(lua, top);
     if (has_data(message) && script_get(lua, table, "data")) {
-        sim_raft_message_set_data(message, take_bytes(lua, what, "data"));
+        sim_raft_message_set_data(message, script_take_field_bytes(lua, what, "data"));
     }
     lua_settop(lua, top);
 }

@@ -296,7 +296,7 @@ static int call_rotate(lua_State *lua)
     if (!script_get(lua, options.index, "nodes")) {
         lua_pushliteral(lua, "all");
     }
-    spec.pods = script_take_nodes(lua, -1, "c:rotate: nodes", &spec.pod_count);
+    spec.pods = script_take_nodes(lua, -1, "c:rotate: nodes", false, &spec.pod_count);
     for (size_t index = 0; index < spec.pod_count; index += 1) {
         if (sim_pod_is_gone(spec.pods[index])) {
             luaL_error(lua, "c:rotate: nodes: %s was replaced by a pod with another name",

@@ -105,23 +105,15 @@ static int return_point(lua_State *lua, int status, lua_KContext context)
     return 2;
 }
 
-static int refuse(lua_State *lua, const char *call, int error)
+static const char *refusal_text(int error)
 {
-    static const struct {
-        int error;
-        const char *text;
-    } texts[] = {
-        {RP_ERR_STOPPED, "the node is down"},
-        {RP_ERR_NOT_FOUND, "the node is no member"},
-        {RP_ERR_INVALID, "the node does not vote"},
-        {RP_ERR_UNREACHABLE, "there is no other voter in reach"},
-    };
-    for (size_t row = 0; row < sizeof texts / sizeof texts[0]; row += 1) {
-        if (texts[row].error == error) {
-            return luaL_error(lua, "%s: %s", call, texts[row].text);
-        }
+    switch (error) {
+    case RP_ERR_STOPPED: return "the node is down";
+    case RP_ERR_NOT_FOUND: return "the node is no member";
+    case RP_ERR_INVALID: return "the node does not vote";
+    case RP_ERR_UNREACHABLE: return "there is no other voter in reach";
+    default: return rp_strerror(error);
     }
-    return luaL_error(lua, "%s: %s", call, rp_strerror(error));
 }
 
 /* With `wait = false` the request is made once, and the call returns whether it was admitted. */
@@ -147,7 +139,7 @@ static int call_request(lua_State *lua)
         return 1;
     }
     if (error != 0 && error != RP_ERR_NO_LEADER) { /* an election is decided within seconds */
-        return refuse(lua, call->name, error);
+        return luaL_error(lua, "%s: %s", call->name, refusal_text(error));
     }
     point.was_admitted = error == 0;
     point.asked_ns = script_now(lua);

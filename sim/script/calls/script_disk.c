@@ -105,7 +105,7 @@ static int node_snapshot_volume(lua_State *lua)
 static void read_source(const struct script_value *value)
 {
     size_t count = 0;
-    struct sim_pod **pods = script_take_any_nodes(value->lua, -1, value->what, &count);
+    struct sim_pod **pods = script_take_nodes(value->lua, -1, value->what, true, &count);
     if (count != 1) {
         luaL_error(value->lua, "%s: expected one node", value->what);
     }

@@ -22,7 +22,7 @@ static struct sim_net *net_of(lua_State *lua)
 /* A node, a list of nodes or "all", as sites in memory of the Lua state. */
 static sim_site *take_sites(lua_State *lua, int index, size_t *count_out)
 {
-    struct sim_pod **pods = script_take_nodes(lua, index, script_call_name(lua), count_out);
+    struct sim_pod **pods = script_take_nodes(lua, index, script_call_name(lua), false, count_out);
     sim_site *sites = lua_newuserdatauv(lua, (*count_out + 1) * sizeof *sites, 0);
     for (size_t at = 0; at < *count_out; at += 1) {
         sites[at] = sim_pod_site(pods[at]);

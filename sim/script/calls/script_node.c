@@ -325,14 +325,11 @@ static int node_files(lua_State *lua)
 /* Those of the walk, which the status names without their first word. */
 static void add_catchup_counters(lua_State *lua, const struct rp_catchup_status *status)
 {
-    static const char *const prefixed[] = {"started_at", "completed_at", "entries_walked",
-                                           "enqueued", "skipped_local"};
+    static const char *const prefixed[] = {"started_at", "completed_at",  "entries_walked",
+                                           "enqueued",   "skipped_local", NULL};
     for (size_t index = 0; index < RP_CATCHUP_STATUS_COUNT; index += 1) {
         const char *name = rp_catchup_status_name(index);
-        bool is_prefixed = false;
-        for (size_t row = 0; row < sizeof prefixed / sizeof prefixed[0]; row += 1) {
-            is_prefixed = is_prefixed || strcmp(name, prefixed[row]) == 0;
-        }
+        const bool is_prefixed = prefixed[script_find_word(prefixed, name)] != NULL;
         if (is_prefixed || strncmp(name, "catchup_", 8) == 0) {
             lua_pushfstring(lua, "%s%s", is_prefixed ? "catchup_" : "", name);
             lua_pushinteger(lua, rp_catchup_status_value(status, index));

@@ -127,15 +127,9 @@ static struct command_name take_type(lua_State *lua, const char *call)
  * it when there is one. */
 static bool push_inner(lua_State *lua, int fields, const struct command_name *command)
 {
-    static const char *const inner_keys[] = {[PAYLOAD_FILE] = "file", [PAYLOAD_NODE] = "node"};
-    if (command->kind != PAYLOAD_FILE && command->kind != PAYLOAD_NODE) {
-        return false;
-    }
-    if (script_get(lua, fields, inner_keys[command->kind]) && lua_istable(lua, -1)) {
-        return true;
-    }
-    lua_pop(lua, 1);
-    return false;
+    const bool is_file = command->kind == PAYLOAD_FILE;
+    return (is_file || command->kind == PAYLOAD_NODE) &&
+           script_get(lua, fields, is_file ? "file" : "node") && lua_istable(lua, -1);
 }
 
 /* ---- Payloads ------------------------------------------------------------------------------------- */
@@ -386,14 +380,14 @@ static void check_fields(lua_State *lua, int fields, int depth, const char *call
     if (!lua_istable(lua, -1) || depth >= BATCH_DEPTH_MAX) {
         luaL_error(lua, "%s: ops: expected a list of tables", call);
     }
-    lua_Integer count = (lua_Integer)lua_rawlen(lua, -1);
+    const int list = lua_gettop(lua);
+    lua_Integer count = (lua_Integer)lua_rawlen(lua, list);
     script_spend(lua, (uint64_t)count * 8);
     for (lua_Integer row = 1; row <= count; row += 1) {
-        lua_rawgeti(lua, -1, row);
+        lua_rawgeti(lua, list, row);
         check_fields(lua, -1, depth + 1, call);
-        lua_pop(lua, 1);
+        lua_settop(lua, list);
     }
-    lua_pop(lua, 1);
 }
 
 void script_push_command(lua_State *lua, struct sim_pod *pod, int fields, const char *call)

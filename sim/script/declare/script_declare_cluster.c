@@ -51,20 +51,14 @@ static void check_declared(lua_State *lua, const struct sim_cluster_spec *cluste
     static const char *const roles[] = {"writer", "compactor", "reader"};
     const uint32_t counts[] = {cluster->writer_count, cluster->compactor_count,
                                cluster->reader_count};
-    for (size_t role = 0; role < 3; role += 1) {
-        size_t length = strlen(roles[role]);
-        if (strncmp(id, roles[role], length) == 0 && id[length] == '-') {
-            char again[32];
-            long number = strtol(id + length + 1, NULL, 10);
-            (void)snprintf(again, sizeof again, "%ld", number);
-            bool is_plain = strcmp(again, id + length + 1) == 0;
-            if (is_plain && number >= 1 && (unsigned long)number <= counts[role]) {
-                return;
-            }
-        }
-    }
     struct script_node_names names = {.range_count = 0};
+    char id_role[SCRIPT_NAME_BYTES_MAX + 1];
+    uint64_t number = 0;
+    const bool is_numbered = script_split_node_name(id, id_role, &number);
     for (size_t role = 0; role < 3; role += 1) {
+        if (is_numbered && strcmp(id_role, roles[role]) == 0 && number <= counts[role]) {
+            return;
+        }
         script_node_names_add_role(&names, roles[role], 1, counts[role]);
     }
     const char *problem = lua_pushfstring(lua, "%s: there is no node '%s'", what, id);

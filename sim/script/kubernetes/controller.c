@@ -91,7 +91,7 @@ static struct adoption take_nodes(lua_State *lua, const char *call, enum sim_con
     what = lua_pushfstring(lua, "%s.nodes", call);
     adoption.is_listed = script_get(lua, 2, "nodes");
     if (adoption.is_listed) {
-        adoption.nodes = script_take_nodes(lua, -1, what, &adoption.count);
+        adoption.nodes = script_take_nodes(lua, -1, what, false, &adoption.count);
         check_listed_nodes(lua, what, &adoption);
     } else {
         adoption.role =

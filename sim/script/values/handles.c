@@ -15,9 +15,15 @@ const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
     [SCRIPT_OBJECT_MACHINE] = {"m", "m", "m"},
 };
 
+/* Scratch userdata can occupy the index of a missing argument, so the type alone proves nothing. */
 static struct script_handle *any_handle(lua_State *lua, int index)
 {
-    return lua_type(lua, index) == LUA_TUSERDATA ? lua_touserdata(lua, index) : NULL;
+    if (lua_type(lua, index) != LUA_TUSERDATA || !lua_getmetatable(lua, index)) {
+        return NULL;
+    }
+    const bool is_object = lua_rawgeti(lua, -1, SCRIPT_OBJECT_MARK) != LUA_TNIL;
+    lua_pop(lua, 2);
+    return is_object ? lua_touserdata(lua, index) : NULL;
 }
 
 struct script_handle *script_to_handle(lua_State *lua, int index, enum script_object object)
@@ -183,11 +189,11 @@ struct sim_pod *script_take_node(lua_State *lua, int index, const char *what)
     return pod;
 }
 
-typedef struct sim_pod *(*take_node_fn)(lua_State *lua, int index, const char *what);
-
-static struct sim_pod **take_nodes(lua_State *lua, int index, const char *what, size_t *count_out,
-                                   take_node_fn take_node)
+struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, bool is_any_cluster,
+                                   size_t *count_out)
 {
+    struct sim_pod *(*take_node)(lua_State *, int, const char *) =
+        is_any_cluster ? take_any_node : script_take_node;
     struct sim_world *world = script_world(lua);
     index = lua_absindex(lua, index);
     bool is_list = lua_istable(lua, index);
@@ -217,15 +223,4 @@ static struct sim_pod **take_nodes(lua_State *lua, int index, const char *what, 
     }
     *count_out = taken;
     return pods;
-}
-
-struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, size_t *count_out)
-{
-    return take_nodes(lua, index, what, count_out, script_take_node);
-}
-
-struct sim_pod **script_take_any_nodes(lua_State *lua, int index, const char *what,
-                                       size_t *count_out)
-{
-    return take_nodes(lua, index, what, count_out, take_any_node);
 }

@@ -1,5 +1,5 @@
 /* The objects that a scenario holds, such as clusters, nodes and controllers. Each is a userdata that begins with a
- * struct script_handle. No other userdata is ever passed to a scenario. */
+ * struct script_handle. */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_HANDLES_H
 #define REPLISIM_SIM_SCRIPT_VALUES_HANDLES_H
 
@@ -23,6 +23,8 @@ struct script_object_names {
     const char *type;     /* the name of its metatable */
 };
 extern const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT];
+
+#define SCRIPT_OBJECT_MARK 1 /* This key is set in the metatables of objects, and in no others. */
 
 struct script_handle {
     enum script_object object;
@@ -55,10 +57,8 @@ const char *script_push_label(lua_State *lua, const struct sim_pod *pod);
 
 /* Reads a node, given as an object, an id or a label ("other/reader-1"). Calls of a cluster accept only its own. */
 struct sim_pod *script_take_node(lua_State *lua, int index, const char *what);
-/* Reads a node, a list of nodes or "all". The array stays on the stack. */
-struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, size_t *count_out);
-/* Works like script_take_nodes, but accepts nodes of any cluster. */
-struct sim_pod **script_take_any_nodes(lua_State *lua, int index, const char *what,
-                                       size_t *count_out);
+/* Reads a node, a list of nodes or "all", in the same way unless `is_any_cluster`. The array stays on the stack. */
+struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, bool is_any_cluster,
+                                   size_t *count_out);
 
 #endif

@@ -55,9 +55,8 @@ int script_refuse_node(lua_State *lua, const char *problem, const char *name,
 
 /* ---- Nodes of a running cluster -------------------------------------------------------------- */
 
-/* Splits "reader-12" into "reader" and 12. Returns false if the name does not end with a number. */
-static bool split_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1],
-                       uint64_t *number_out)
+bool script_split_node_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1],
+                            uint64_t *number_out)
 {
     const char *dash = strrchr(name, '-');
     size_t digit_count = dash == NULL ? 0 : strspn(dash + 1, "0123456789");
@@ -81,7 +80,7 @@ static void add_sorted(struct script_node_names *names, const char *const *sorte
     char role[SCRIPT_NAME_BYTES_MAX + 1] = "", next_role[SCRIPT_NAME_BYTES_MAX + 1];
     uint64_t first = 1, last = 0, number = 0;
     for (size_t index = 0; index < count; index += 1) {
-        bool is_numbered = split_name(sorted[index], next_role, &number);
+        bool is_numbered = script_split_node_name(sorted[index], next_role, &number);
         if (is_numbered && first <= last && number == last + 1 && strcmp(role, next_role) == 0) {
             last = number;
             continue;

@@ -9,6 +9,9 @@ struct script_node_names {
     size_t range_count, omitted_count;
 };
 
+/* Splits "reader-12" into "reader" and 12. Returns false if the name does not end with a number. */
+bool script_split_node_name(const char *name, char role_out[SCRIPT_NAME_BYTES_MAX + 1],
+                            uint64_t *number_out);
 /* Adds "role-FIRST to role-LAST", or nothing if that range is empty. */
 void script_node_names_add_role(struct script_node_names *names, const char *role, uint64_t first,
                                 uint64_t last);

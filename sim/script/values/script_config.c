@@ -30,20 +30,17 @@ static void refuse_unknown(lua_State *lua, const char *prefix, const char *key)
 /* Refuses the keys that the simulator sets for each pod, and those that only a real process has. */
 static void refuse_reserved(lua_State *lua, const char *prefix, struct rp_view key)
 {
-    static const char *const derived[] = {"node_id", "seeds", "advertise_addr",
-                                          "raft_advertise_addr", "raft_bootstrap"};
+    static const char *const derived[] = {
+        "node_id", "seeds", "advertise_addr", "raft_advertise_addr", "raft_bootstrap", NULL};
     static const char *const real[] = {"control_addr", "storage.local_path", "shared_secret_file",
-                                       "second_shared_secret_file"};
-    for (size_t row = 0; row < sizeof real / sizeof real[0]; row += 1) {
-        if (rp_view_equal(key, rp_view_text(real[row]))) {
-            luaL_error(lua, "%s%s: cannot be set: only a real process has it", prefix, real[row]);
-        }
-    }
-    for (size_t row = 0; row < sizeof derived / sizeof derived[0]; row += 1) {
-        if (rp_view_equal(key, rp_view_text(derived[row]))) {
-            luaL_error(lua, "%s%s: cannot be set: it follows from the node's place in the cluster",
-                       prefix, derived[row]);
-        }
+                                       "second_shared_secret_file", NULL};
+    const char *name = (const char *)key.bytes; /* Lua's strings end with a zero byte. */
+    const char *reason = real[script_find_word(real, name)] != NULL ? "only a real process has it"
+                         : derived[script_find_word(derived, name)] != NULL
+                             ? "it follows from the node's place in the cluster"
+                             : NULL;
+    if (reason != NULL && strlen(name) == key.length_bytes) {
+        luaL_error(lua, "%s%s: cannot be set: %s", prefix, name, reason);
     }
 }
 

@@ -6,16 +6,6 @@
 
 /* ---- Tables ---------------------------------------------------------------------------------- */
 
-static bool is_listed(const char *const *keys, const char *key)
-{
-    for (; *keys != NULL; keys += 1) {
-        if (strcmp(*keys, key) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void script_check_keys(lua_State *lua, int index, const char *what, const char *const *keys)
 {
     index = lua_absindex(lua, index);
@@ -31,7 +21,8 @@ void script_check_keys(lua_State *lua, int index, const char *what, const char *
         }
         /* The key stays in the table, so its text stays valid. */
         const char *key = lua_tostring(lua, -1);
-        if (!is_listed(keys, key) && (first == NULL || strcmp(key, first) < 0)) {
+        if (keys[script_find_word(keys, key)] == NULL &&
+            (first == NULL || strcmp(key, first) < 0)) {
             first = key;
         }
     }
@@ -192,33 +183,33 @@ uint64_t script_draw_count(lua_State *lua, int index, const char *what, uint64_t
     return script_draw(lua, index, range, false);
 }
 
-uint64_t script_take_rate(lua_State *lua, int index, const char *what)
+/* Reads a whole number, or a string by `parse`. */
+static uint64_t take_whole(lua_State *lua, int index, const char *what,
+                           int (*parse)(struct rp_view, uint64_t *), uint64_t min,
+                           const char *wanted)
 {
-    uint64_t rate = 0;
+    uint64_t number = 0;
     int error = RP_ERR_SYNTAX;
     if (lua_type(lua, index) == LUA_TSTRING) {
-        error = rp_quantity_rate(script_view(lua, index), &rate);
+        error = parse(script_view(lua, index), &number);
     } else if (lua_type(lua, index) == LUA_TNUMBER) {
-        error = script_literal_count(lua_tonumber(lua, index), &rate);
+        error = script_literal_count(lua_tonumber(lua, index), &number);
     }
-    if (error != 0 || rate == 0) {
-        refuse(lua, index, what, RP_QUANTITY_RATE_FORMS);
+    if (error != 0 || number < min) {
+        refuse(lua, index, what, wanted);
     }
-    return rate;
+    return number;
+}
+
+uint64_t script_take_rate(lua_State *lua, int index, const char *what)
+{
+    return take_whole(lua, index, what, rp_quantity_rate, 1, RP_QUANTITY_RATE_FORMS);
 }
 
 uint64_t script_take_count(lua_State *lua, int index, const char *what, uint64_t max)
 {
-    uint64_t count = 0;
-    int error = RP_ERR_SYNTAX;
-    if (lua_type(lua, index) == LUA_TSTRING) {
-        error = rp_quantity_count(script_view(lua, index), &count);
-    } else if (lua_type(lua, index) == LUA_TNUMBER) {
-        error = script_literal_count(lua_tonumber(lua, index), &count);
-    }
-    if (error != 0) {
-        refuse(lua, index, what, "a whole number of 0 or more");
-    }
+    const uint64_t count =
+        take_whole(lua, index, what, rp_quantity_count, 0, "a whole number of 0 or more");
     if (count > max) {
         luaL_error(lua, "%s: %I is above the limit of %I", what, (LUAI_UACINT)count,
                    (LUAI_UACINT)max);

@@ -85,6 +85,8 @@ struct rp_view script_plain_config_key(struct rp_view key);
 const char *script_nearest_text(lua_State *lua, const struct rp_nearest *nearest);
 /* The same for a word that is none of a NULL-terminated list, which is told when nothing comes near. */
 const char *script_known_text(lua_State *lua, const char *word, const char *const *words);
+/* Returns the index of a word in a NULL-terminated list, or else that of the NULL. */
+size_t script_find_word(const char *const *words, const char *word);
 /* The place of the text at `index` in a NULL-terminated list; raises script_refuse_word's error. */
 size_t script_take_word(lua_State *lua, int index, const char *what, const char *const *words);
 /* Raises "WHAT: 'WORD' is unknown", with the nearest word and the whole list. */

@@ -51,14 +51,18 @@ int script_refuse_word(lua_State *lua, const char *what, const char *word, const
                       push_list(lua, words));
 }
 
+size_t script_find_word(const char *const *words, const char *word)
+{
+    size_t row = 0;
+    while (words[row] != NULL && strcmp(words[row], word) != 0) {
+        row += 1;
+    }
+    return row;
+}
+
 size_t script_take_word(lua_State *lua, int index, const char *what, const char *const *words)
 {
     const char *word = script_take_text(lua, index, what);
-    for (size_t row = 0; words[row] != NULL; row += 1) {
-        if (strcmp(words[row], word) == 0) {
-            return row;
-        }
-    }
-    (void)script_refuse_word(lua, what, word, words);
-    return 0; /* not reached: the error was raised */
+    const size_t row = script_find_word(words, word);
+    return words[row] != NULL ? row : (size_t)script_refuse_word(lua, what, word, words);
 }

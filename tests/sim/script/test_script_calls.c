@@ -51,6 +51,11 @@ static void run_story(const struct story_row *row, uint64_t seed, struct script_
 static const struct story_row naturals[] = {
     {"a clock's range", "w:clock{skew = '-6m..-1m'} r:clock{jump = '-10s..5s', drift_ppm = -3}",
      NULL, NULL},
+    {"an operation with an inner table before another one",
+     "c:check(w:propose{type = 'BatchFileOps', ops = {{type = 'RegisterFile', file = {path = "
+     "'db/a'}},"
+     " {type = 'DeleteFile', path = 'db/a'}}}.status == 'ok')",
+     NULL, NULL},
     {"a global named next", "next = 1 c:add{config = {replication_pull_workers = 2}}", NULL, NULL},
     {"a tick's interval is drawn each time",
      "local last, gaps = 0, {}\n"
@@ -317,6 +322,7 @@ static const struct story_row mistakes[] = {
     {"a range the wrong way", "c:sleep('5s..1s')", NULL, "c:sleep: '5s..1s' is not a duration"},
     {"half a range", "w:clock{skew = '-5s..1'}", NULL, "n:clock: skew: '-5s..1' is not a duration"},
     {"back in time", "c:sleep('-5s')", NULL, "c:sleep: '-5s' is not a duration"},
+    {"missing nodes", "c.net:refuse()", NULL, "net:refuse: expected a node or its id, got "},
     {"no interval", "c:every(0, print)", NULL, "c:every: the interval is zero"},
     {"an event that is over", "r:kill_at{event = 1}", NULL,
      "n:kill_at: event 1 is over: the node has had "},
