@@ -4,7 +4,7 @@
 
 #include "sim/import/value.h"
 
-#define LINE_KEY_BYTES 96
+#define LINE_KEY_BYTES (sizeof(uintptr_t) + 64)
 #define VALUE_BYTES    256 /* the most that a value and its line number take in memory */
 
 static bool is_message(const char *line)
@@ -233,21 +233,25 @@ size_t import_item_memory(size_t text_bytes, size_t value_count)
 }
 
 /* Jansson's values have no room for a line number, so it is looked up by address. No order depends on addresses. */
-static void line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
+static size_t line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
 {
-    (void)snprintf(key_out, LINE_KEY_BYTES, "%p %.64s", (const void *)object, key);
+    const uintptr_t address = (uintptr_t)object;
+    const size_t length = strnlen(key, LINE_KEY_BYTES - sizeof address);
+    memcpy(key_out, &address, sizeof address);
+    memcpy(key_out + sizeof address, key, length);
+    return sizeof address + length;
 }
 
 void import_note_line(json_t *lines, const json_t *object, const char *key, size_t line)
 {
     char name[LINE_KEY_BYTES];
-    line_key(object, key, name);
-    (void)json_object_set_new_nocheck(lines, name, json_integer((json_int_t)line));
+    const size_t length = line_key(object, key, name);
+    (void)json_object_setn_new_nocheck(lines, name, length, json_integer((json_int_t)line));
 }
 
 size_t import_line_of(const json_t *lines, const json_t *object, const char *key)
 {
     char name[LINE_KEY_BYTES];
-    line_key(object, key, name);
-    return (size_t)json_integer_value(json_object_get(lines, name));
+    const size_t length = line_key(object, key, name);
+    return (size_t)json_integer_value(json_object_getn(lines, name, length));
 }

@@ -120,13 +120,15 @@ static bool reach(struct reader *reader, size_t depth)
 
 /* ---- Values: the caller owns each result, which is NULL if the job has failed ---------------- */
 
-/* Each word of `words` has a blank on both sides. */
+/* Each word of `words` has a space on both sides, and at most five letters. */
 static bool is_one_of(const char *text, const char *words)
 {
     char word[8];
-    return strchr(text, ' ') == NULL &&
-           snprintf(word, sizeof word, " %s ", text) < (int)sizeof word &&
-           strstr(words, word) != NULL;
+    if (strnlen(text, sizeof word) > sizeof word - 3 || strchr(text, ' ') != NULL) {
+        return false;
+    }
+    (void)stpcpy(stpcpy(stpcpy(word, " "), text), " ");
+    return strstr(words, word) != NULL;
 }
 
 /* Returns NULL if the text is not a number. Underscores are ignored after the first character. */

@@ -8,6 +8,15 @@ function list.add(items, item)
   items[#items + 1] = item
 end
 
+--- Appends all of `more`, and returns `items`.
+---@generic T
+---@param items T[]
+---@param more T[]
+---@return T[]
+function list.extend(items, more)
+  return table.move(more, 1, #more, #items + 1, items)
+end
+
 --- Appends the item unless the list has it already or is full.
 ---@param items any[]
 ---@param item any

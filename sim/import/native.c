@@ -4,7 +4,15 @@
 #include "sim/base/lua/host.h"
 #include "sim/import/value.h"
 
+#define OBJECT_TYPE "import.Object"
 #define RECORD_TYPE "import.Record"
+
+/* Ends an __index metamethod with the value, if `key` is the name. */
+#define FIELD(name, push, value)                                                                   \
+    if (strcmp(key, name) == 0) {                                                                  \
+        (void)push(lua, value);                                                                    \
+        return 1;                                                                                  \
+    }
 
 /* ---- Errors and memory ----------------------------------------------------------------------- */
 
@@ -179,10 +187,11 @@ static int object_count(lua_State *lua)
     return 1;
 }
 
+/* Returns the object whose number is at the top of the stack. */
 static const struct import_object *check_object(lua_State *lua)
 {
     const struct import_index *index = &import_native_of(lua)->index;
-    const size_t position = (size_t)luaL_checkinteger(lua, 1) - 1;
+    const size_t position = (size_t)luaL_checkinteger(lua, -1) - 1;
     RP_ASSERT(position < index->objects.count);
     return index->objects.items[position];
 }
@@ -214,26 +223,33 @@ static void push_pod_summary(lua_State *lua, const struct import_pod *pod)
     IMPORT_SET_FLAG(lua, "is_finished", pod->is_finished);
 }
 
+/* An object is a table that holds only its number and what Lua assigns. Other fields are read from the index. */
+static int get_object_field(lua_State *lua)
+{
+    const char *key = luaL_checkstring(lua, 2);
+    (void)lua_getfield(lua, 1, "number");
+    const struct import_object *object = check_object(lua);
+    FIELD("name", lua_pushstring, object->key.name)
+    FIELD("kind", lua_pushstring, object->key.kind)
+    FIELD("namespace", lua_pushstring, object->key.namespace_name)
+    FIELD("uid", lua_pushstring, object->key.uid)
+    FIELD("host", lua_pushstring, object->host)
+    FIELD("first_s", lua_pushinteger, object->first_s)
+    FIELD("born_s", lua_pushinteger, object->born_s)
+    FIELD("event_count", lua_pushinteger, (lua_Integer)object->event_count)
+    FIELD("routine_count", lua_pushinteger, (lua_Integer)object->routine_count)
+    FIELD("images", push_images, object->images)
+    if (object->pod != NULL) {
+        FIELD("spec", push_pod_summary, object->pod)
+    }
+    return 0;
+}
+
 static int get_object(lua_State *lua)
 {
-    const struct import_object *object = check_object(lua);
-    lua_createtable(lua, 0, 16);
-    IMPORT_SET_INTEGER(lua, "number", lua_tointeger(lua, 1));
-    IMPORT_SET_TEXT(lua, "kind", object->key.kind);
-    IMPORT_SET_TEXT(lua, "namespace", object->key.namespace_name);
-    IMPORT_SET_TEXT(lua, "name", object->key.name);
-    IMPORT_SET_TEXT(lua, "uid", object->key.uid);
-    IMPORT_SET_TEXT(lua, "host", object->host);
-    IMPORT_SET_INTEGER(lua, "event_count", object->event_count);
-    IMPORT_SET_INTEGER(lua, "routine_count", object->routine_count);
-    IMPORT_SET_INTEGER(lua, "first_s", object->first_s);
-    IMPORT_SET_INTEGER(lua, "born_s", object->born_s);
-    push_images(lua, object->images);
-    lua_setfield(lua, -2, "images");
-    if (object->pod != NULL) {
-        push_pod_summary(lua, object->pod);
-        lua_setfield(lua, -2, "spec");
-    }
+    lua_createtable(lua, 0, 1);
+    IMPORT_SET_INTEGER(lua, "number", luaL_checkinteger(lua, 1));
+    luaL_setmetatable(lua, OBJECT_TYPE);
     return 1;
 }
 
@@ -257,11 +273,6 @@ static int get_record_field(lua_State *lua)
 {
     const struct import_record *record = *(const struct import_record **)lua_touserdata(lua, 1);
     const char *key = luaL_checkstring(lua, 2);
-#define FIELD(name, push, value)                                                                   \
-    if (strcmp(key, name) == 0) {                                                                  \
-        (void)push(lua, value);                                                                    \
-        return 1;                                                                                  \
-    }
     FIELD("type", lua_pushstring, record->type)
     FIELD("first_s", lua_pushinteger, record->first_s)
     FIELD("last_s", lua_pushinteger, record->last_s)
@@ -272,7 +283,6 @@ static int get_record_field(lua_State *lua)
     FIELD("reason", lua_pushstring, record->reason)
     FIELD("series", lua_pushinteger, (lua_Integer)(record->series >> 1))
     FIELD("line", lua_pushinteger, (lua_Integer)record->line)
-#undef FIELD
     return luaL_error(lua, "a record has no field %s", key);
 }
 
@@ -307,6 +317,10 @@ void import_native_open(lua_State *lua, struct import_native *native)
         {"records", get_records},
         {NULL, NULL},
     };
+    (void)luaL_newmetatable(lua, OBJECT_TYPE);
+    lua_pushlightuserdata(lua, native);
+    lua_pushcclosure(lua, get_object_field, 1);
+    lua_setfield(lua, -2, "__index");
     (void)luaL_newmetatable(lua, RECORD_TYPE);
     IMPORT_SET(lua, lua_pushcfunction, "__index", get_record_field);
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, LUA_LOADED_TABLE);
@@ -319,7 +333,7 @@ void import_native_open(lua_State *lua, struct import_native *native)
     IMPORT_SET_TEXT(lua, "HELM_ADVICE", IMPORT_HELM_ADVICE);
     IMPORT_SET_INTEGER(lua, "PODS_MAX", IMPORT_PODS_MAX);
     lua_setfield(lua, -2, "sim.import.native");
-    lua_pop(lua, 2);
+    lua_pop(lua, 3);
 }
 
 void import_native_release(struct import_native *native)

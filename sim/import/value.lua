@@ -21,9 +21,11 @@ end
 ---@param path string
 ---@return any
 function value.get(object, path)
-  for key in path:gmatch("[^.]+") do
+  local at = 1
+  while at <= #path do -- gmatch would allocate 600 bytes at each call.
     if type(object) ~= "table" then return nil end
-    object = object[key]
+    local dot = path:find(".", at, true) or #path + 1
+    object, at = object[path:sub(at, dot - 1)], dot + 1
   end
   if object ~= native.NULL then return object end
 end

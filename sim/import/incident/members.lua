@@ -41,8 +41,9 @@ local function find_workloads(job)
       groups[#groups + 1], by_key[key] = group, group
     end
     if pod.name < group.first_pod then group.first_pod = pod.name end
-    if pod.spec then group.has_spec = true end
-    if pod.spec and pod.spec.has_selected_label then group.has_selected_label = true end
+    local spec = pod.spec
+    if spec then group.has_spec = true end
+    if spec and spec.has_selected_label then group.has_selected_label = true end
     if list.find(pod.images, is_node_image) then
       group.has_node_image, has_node_image[workload.application(name)] = true, true
     end

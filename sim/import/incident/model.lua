@@ -57,7 +57,7 @@ end
 ---@field time_s integer
 ---@field line integer
 
----@class import.PodSpec: import.Place What a Pod object in the input says. members.lua adds the last five fields.
+---@class import.PodSpec: import.Place What a Pod object in the input says. pods.lua adds the last five fields.
 ---@field created_s integer
 ---@field grace_s integer
 ---@field restart_count integer
@@ -82,8 +82,8 @@ end
 ---@field routine_count integer the events that have no effect, and therefore no record
 ---@field first_s integer the earliest time at which the object is known to exist
 ---@field born_s integer
----@field images import.Image[]
----@field spec import.PodSpec?
+---@field images import.Image[] a new copy at each access, until the field is assigned
+---@field spec import.PodSpec? a new copy at each access, until the field is assigned
 ---@field records import.Record[] loaded only for the pods and Nodes of the cluster
 ---@field member import.Member? nil for a Node
 ---@field rank integer the position among the pods of its name, by age; 0 for a Node
@@ -198,7 +198,7 @@ end
 ---@return import.Object[]
 function model.pods(members)
   local pods = {}
-  for _, member in ipairs(members) do table.move(member.pods, 1, #member.pods, #pods + 1, pods) end
+  for _, member in ipairs(members) do list.extend(pods, member.pods) end
   return pods
 end
 

@@ -13,7 +13,7 @@ local function load_pod(incident, member, number)
   if spec then
     local object = native.pod(number)
     local container = pod_template.main_container(incident.job, object, member.workload.name)
-    spec.number = number
+    pod.spec, spec.number = spec, number
     spec.container = container ~= nil and value.name(container, "name") or nil
     spec.role = workload.role_by_pod(object, container)
     spec.has_pre_stop = value.has(container, "lifecycle.preStop")
@@ -45,7 +45,7 @@ local function distribute(anonymous, pods)
     -- The events may go on with a successor, which only their order reveals.
     if record.type == "stopped" then owner.uid = "" end
   end
-  table.move(anonymous.images, 1, #anonymous.images, #last.images + 1, last.images)
+  last.images = list.extend(last.images, anonymous.images)
   last.spec = last.spec or anonymous.spec
   if #anonymous.records > 0 then
     -- A later time of birth is that of a later pod.

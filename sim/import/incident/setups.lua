@@ -37,8 +37,10 @@ local function borrow_image(incident, group)
   local lender = list.find(incident.workloads, find_images)
   if not lender then return end
   local pulled = assert(find_images(lender))
-  list.add(model.pods(group.members)[1].images,
-    { name = pulled.name, container = group.container, time_s = pulled.time_s, line = pulled.line })
+  local pod = model.pods(group.members)[1]
+  pod.images = list.extend(pod.images, {
+    { name = pulled.name, container = group.container, time_s = pulled.time_s, line = pulled.line },
+  })
   incident.job:note_about("assumed", group.name,
     "the image is that of the other workloads (--pods)")
 end

@@ -20,9 +20,8 @@ end
 
 -- Returns the earliest event and the last time of the records that overlap --since and --until.
 local function find_span(incident)
-  local objects, earliest, last_s = model.pods(incident.members), nil, 0
-  table.move(incident.hosts, 1, #incident.hosts, #objects + 1, objects)
-  for _, object in ipairs(objects) do
+  local earliest, last_s = nil, 0
+  for _, object in ipairs(list.extend(model.pods(incident.members), incident.hosts)) do
     for _, record in ipairs(object.records) do
       local is_relevant = is_replayed(object, record)
       if is_relevant and record.last_s < record.first_s then
