@@ -70,9 +70,6 @@ function Job.fail(place, format, ...)
 end
 
 --- Returns "1 pod" or "2 pods".
----@param count integer
----@param noun string
----@return string
 function Job.plural(count, noun)
   return ("%d %s%s"):format(count, noun, count == 1 and "" or "s")
 end
@@ -143,7 +140,6 @@ local function render(job, margin, first_section)
 end
 
 --- Returns all notes, for the summary.
----@return string
 function Job:notes_text()
   local hides_details = not self.options.is_verbose and #self.notes.detail > 0
   return render(self, "", 1) ..
@@ -151,7 +147,6 @@ function Job:notes_text()
 end
 
 --- Returns the notes without the warnings, as a comment for the scenario.
----@return string
 function Job:notes_comment()
   return render(self, "-- ", 3)
 end

@@ -12,8 +12,6 @@ function source.literal(value)
 end
 
 --- Returns a duration such as 1h2m3.5s, without quotation marks.
----@param ms integer
----@return string
 function source.duration(ms)
   local hours, minutes = ms // 3600000, ms // 60000 % 60
   local seconds, tenths = ms // 1000 % 60, ms // 100 % 10

@@ -9,17 +9,11 @@ local native = require "sim.import.native"
 local value = { is_object = json.is_object, is_array = json.is_array }
 
 --- Returns a member, which may be native.NULL, or nil if `object` is not an object or lacks the key.
----@param object any
----@param key string
----@return any
 function value.member(object, key)
   if type(object) == "table" then return object[key] end
 end
 
 --- Returns the value at a path of keys joined by dots, or nil if it is missing or null.
----@param object any
----@param path string
----@return any
 function value.get(object, path)
   local at = 1
   while at <= #path do -- gmatch would allocate 600 bytes at each call.
@@ -30,9 +24,6 @@ function value.get(object, path)
   if object ~= native.NULL then return object end
 end
 
----@param object any
----@param path string
----@return boolean
 function value.has(object, path)
   return value.get(object, path) ~= nil
 end
@@ -47,17 +38,11 @@ function value.string(text)
 end
 
 --- Returns the string at a path, or "" if there is none.
----@param object any
----@param path string
----@return string
 function value.text(object, path)
   return value.string(value.get(object, path)) or ""
 end
 
 --- Returns the string at a path, made safe to print.
----@param object any
----@param path string
----@return string
 function value.name(object, path)
   return native.escape(value.text(object, path))
 end
@@ -72,10 +57,6 @@ function value.array(object, path)
 end
 
 --- Returns the first element with this `name` in the array at a path.
----@param object any
----@param path string
----@param name string
----@return any
 function value.named(object, path, name)
   return list.find(value.array(object, path), function(element)
     return value.text(element, "name") == name
@@ -101,9 +82,6 @@ function value.place(object, key, default)
 end
 
 --- Compares two values deeply. A missing value equals nothing.
----@param left any
----@param right any
----@return boolean
 function value.equals(left, right)
   if type(left) ~= "table" or type(right) ~= "table" then return left ~= nil and left == right end
   if json.is_object(left) ~= json.is_object(right) or #json.keys(left) ~= #json.keys(right) then
@@ -115,23 +93,15 @@ function value.equals(left, right)
   return true
 end
 
----@param text string
----@param part string
----@return boolean
 function value.contains(text, part)
   return text:find(part, 1, true) ~= nil
 end
 
----@param text string
----@param prefix string
----@return boolean
 function value.begins(text, prefix)
   return text:sub(1, #prefix) == prefix
 end
 
 --- Returns the integer with which a text begins, or 0, like C's strtol.
----@param text string
----@return number
 function value.leading_integer(text)
   return math.min(tonumber(text:match("^%s*([+-]?%d+)") or 0) or 0, math.maxinteger)
 end

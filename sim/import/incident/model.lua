@@ -57,7 +57,7 @@ end
 ---@field time_s integer
 ---@field line integer
 
----@class import.PodSpec: import.Place What a Pod object in the input says. pods.lua adds the last five fields.
+---@class import.PodSpec: import.Place What a Pod object in the input says. members.lua adds the last five fields.
 ---@field created_s integer
 ---@field grace_s integer
 ---@field restart_count integer
@@ -98,16 +98,11 @@ end
 ---@field probe_path string that of the readiness probe
 ---@field storage "claim"|"hostPath"|"ephemeral"
 
----@class import.Member The successive pods of one name.
+---@class import.Member: import.Node
 ---@field workload import.PodGroup
----@field name string
 ---@field ordinal integer -1 unless the pods belong to a StatefulSet
 ---@field pods import.Object[] by age; empty if the member has no events
 ---@field steps import.Step[]
----@field role import.Role
----@field is_initial boolean the member runs when the scenario begins
----@field is_node boolean the member runs at some time
----@field node_id string
 
 ---@alias import.Action
 ---| "omit"

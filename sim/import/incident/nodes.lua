@@ -77,34 +77,10 @@ local function stated_role(job, member)
     or spec and spec.role or group.setup.role or (workload.role_by_name(group.name))
 end
 
--- Returns the first node with the role, or without one for nil. A node that runs at the beginning is preferred.
-local function find_role(incident, role)
-  local matches = list.filter(incident.members, function(member)
-    return member.is_node and member.role == role
-  end)
-  return list.find(matches, function(member) return member.is_initial end) or matches[1]
-end
-
-local function assume_writer(job, writer)
-  -- A pod of a Deployment has no successor that could inherit its role, so all of them write.
-  local is_alone = writer.ordinal >= 0
-  for _, member in ipairs(is_alone and { writer } or writer.workload.members) do
-    member.role = member.role or "writer"
-  end
-  job:note("assumed", "%s writes (--role)",
-    is_alone and writer.name or "each pod of " .. writer.workload.name)
-end
-
 local function assign_roles(incident)
   local job = incident.job
   for _, member in ipairs(incident.members) do member.role = stated_role(job, member) end
-  local undecided = find_role(incident, nil)
-  if undecided and not find_role(incident, "writer") then assume_writer(job, undecided) end
-  if find_role(incident, nil) then
-    job:note("assumed", "pods that name no role are readers (--role)")
-  end
-  for _, member in ipairs(incident.members) do member.role = member.role or "reader" end
-  local writer = find_role(incident, "writer")
+  local writer = workload.complete_roles(job, incident.members)
   if not (writer and writer.is_initial) then
     incident.has_extra_writer = true
     job:note("assumed", "no pod is a writer when the events begin, so writer-1 is added, and \z
@@ -133,14 +109,13 @@ end
 function nodes.assign_ids(incident)
   local counts = { writer = incident.has_extra_writer and 1 or 0, reader = 0, compactor = 0 }
   local function add(member)
-    member.node_id = workload.next_node_id(counts, member.role)
+    member.id = workload.next_node_id(counts, member.role)
     list.add(incident.nodes, member)
   end
   for _, member in ipairs(incident.members) do
     if member.is_initial then
       add(member)
-      list.add(member.workload.setup.nodes,
-        { id = member.node_id, pod_name = member.name, role = member.role })
+      list.add(member.workload.setup.nodes, member)
     end
   end
   incident.cluster = cluster.combine(incident.job, list.map(incident.workloads, "setup"),

@@ -1,13 +1,12 @@
 -- Estimates the starts and exits of a container for which no record has a time.
 --
 -- A container that keeps ending leaves few times behind: the first and last start, the first and last BackOff or
--- Killing, and the last two starts in the status of its pod. In between, the waits follow the kubelet's back-off
--- (stretch.lua), and the runs share the remaining time equally.
+-- Killing, and the last two starts in the status of its pod. In between, the waits follow the kubelet's back-off:
+-- none for the first restart, and then 10 s, doubling up to 5 min. The runs share the remaining time equally.
 --
 -- The count of BackOff is how often the kubelet checked, so it only bounds the number of restarts. The first BackOff
 -- follows the second crash at once, and the last one lies anywhere in a wait. Each Killing is followed by one start.
 local History = require "sim.import.incident.history"
-local Stretch = require "sim.import.incident.stretch"
 local list = require "sim.import.list"
 local model = require "sim.import.incident.model"
 
@@ -42,6 +41,80 @@ end
 
 local function estimate(state, time_s, event)
   state.history:add_step(time_s, event, true)
+end
+
+---- Stretches, in which a container alternately runs and waits for its restart ----
+
+---@class import.Anchor One end of a stretch: a start or an exit.
+---@field time_s integer
+---@field is_start boolean?
+
+---@class import.Stretch It is immutable.
+---@field from import.Anchor
+---@field to import.Anchor
+---@field start_count integer the starts between the anchors
+---@field pause_s integer? if set, each wait takes this long instead of doubling
+local Stretch = {}
+Stretch.__index = Stretch
+
+function Stretch.new(from, to, start_count)
+  assert(start_count >= 0)
+  return setmetatable({ from = from, to = to, start_count = start_count }, Stretch)
+end
+
+-- Returns a copy in which some fields differ.
+function Stretch:with(changes)
+  local copy = Stretch.new(changes.from or self.from, changes.to or self.to,
+    changes.start_count or self.start_count)
+  copy.pause_s = changes.pause_s
+  return copy
+end
+
+-- Returns the wait before a restart. The level is -1 for the first restart, and grows with each one.
+function Stretch.back_off_s(level)
+  if level < 0 then return 0 end
+  return math.min(model.BACK_OFF_S << math.min(level, 16), model.BACK_OFF_MAX_S)
+end
+
+function Stretch:span_s()
+  return self.to.time_s - self.from.time_s
+end
+
+function Stretch:wait_count()
+  return self.start_count + (self.to.is_start and 1 or 0)
+end
+
+function Stretch:run_count()
+  return self.start_count + (self.from.is_start and 1 or 0)
+end
+
+-- Returns the sum of all waits.
+function Stretch:waits_s(level)
+  local sum_s, count = 0, self:wait_count()
+  if self.pause_s then return count * self.pause_s end
+  while count > 0 and Stretch.back_off_s(level) < model.BACK_OFF_MAX_S do
+    sum_s, level, count = sum_s + Stretch.back_off_s(level), level + 1, count - 1
+  end
+  return sum_s + count * model.BACK_OFF_MAX_S
+end
+
+-- Returns the time that is left for waits if each run takes one second.
+function Stretch:room_s()
+  return self:span_s() - self:run_count()
+end
+
+function Stretch:fits(level)
+  return self:waits_s(level) <= self:room_s()
+end
+
+-- Returns the highest number of starts, up to `count_max`, whose waits fit.
+function Stretch:most_starts(level, count_max)
+  local low, high = 0, count_max
+  while low < high do
+    local middle = (low + high + 1) // 2
+    if self:with { start_count = middle }:fits(level) then low = middle else high = middle - 1 end
+  end
+  return low
 end
 
 ---- Spreading a known number of starts ----
@@ -196,9 +269,6 @@ end
 
 ---- The time between two known starts ----
 
----@param state import.Estimator
----@param until_s integer
----@return import.Exits
 local function take_exits(state, until_s)
   local points, exits = state.history.exits, { ends = {} }
   while points[state.next_exit] and points[state.next_exit].time_s <= until_s do
@@ -238,9 +308,6 @@ local function pass_first_exit(state, stretch, exits, loop)
   return stretch
 end
 
----@param state import.Estimator
----@param from import.Point? nil for the time before the first known start
----@param to import.Point? nil for the time after the last known start
 local function fill(state, from, to)
   local history = state.history
   local stretch = Stretch.new({ time_s = from and from.time_s or 0, is_start = true },

@@ -142,7 +142,7 @@ local function declarations(incident, compares)
   local write, result = source.buffer()
   write("\n-- Which pod is which node.\nlocal nodes = {\n")
   for _, member in ipairs(incident.nodes) do
-    write('  [%s] = "%s",%s\n', literal(member.name), member.node_id,
+    write('  [%s] = "%s",%s\n', literal(member.name), member.id,
       member.is_initial and "" or " -- comes later")
   end
   write("}\n")
@@ -205,7 +205,7 @@ function writer.summary(incident)
   write("%s replayed, %s compared, %s estimated\n\nNodes:\n", Job.plural(#replayed, "step"),
     Job.plural(#compared, "probe"), Job.plural(estimated_count, "time"))
   for _, member in ipairs(incident.nodes) do
-    write("  %-12s %s%s\n", member.node_id, member.name,
+    write("  %-12s %s%s\n", member.id, member.name,
       member.is_initial and "" or ", comes later")
   end
   return result() .. incident.job:notes_text()

@@ -86,7 +86,7 @@ function declare.controller(controller)
   write('\n    c:%s{\n      name = "%s",\n', controller.kind:lower(), controller.name)
   write("      replicas = %d,\n", controller.replica_count)
   if ids then write("      nodes = %s,\n", ids) end
-  write('      role = "%s", -- of new pods\n', controller.new_pod_role)
+  write('      role = "%s", -- of new pods\n', controller.new_pod.role)
   for _, field in ipairs(optional_fields(controller)) do write("      %s,\n", field) end
   write("    }\n")
   return result()

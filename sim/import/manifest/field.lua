@@ -47,7 +47,6 @@ function Field:place()
 end
 
 --- Ends the import with an error about this field.
----@param cause string
 function Field:refuse(cause)
   if value.contains(value.string(self.value) or "", "{{") then
     native.fail(self:place(), native.HELM_ADVICE)

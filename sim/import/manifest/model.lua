@@ -27,7 +27,7 @@ local TIMEOUT_MIN_S, TIMEOUT_MAX_S = 600, 86400
 ---@field whenScaled import.Fact? only for a StatefulSet: "Retain" or "Delete"
 ---@field image import.Fact?
 ---@field setup import.Setup the program, its configuration, and the nodes with their roles
----@field new_pod_role import.Role
+---@field new_pod { role: import.Role } stands for any pod that is added later
 ---@field volume import.Volume
 ---@field terminationGracePeriodSeconds import.Fact?
 ---@field preStop import.Fact? the seconds that the hook sleeps

@@ -2,12 +2,12 @@
 local Container = require "sim.import.workload.container"
 local Job = require "sim.import.job"
 local cluster = require "sim.import.workload.cluster"
-local controllers = require "sim.import.manifest.controller"
+local controller_reader = require "sim.import.manifest.controller"
 local ignored = require "sim.import.manifest.ignored"
 local image = require "sim.import.workload.image"
 local list = require "sim.import.list"
+local model = require "sim.import.manifest.model"
 local native = require "sim.import.native"
-local nodes = require "sim.import.manifest.nodes"
 local value = require "sim.import.value"
 local workload = require "sim.import.workload.workload"
 
@@ -17,6 +17,9 @@ local CONTROLLER_KINDS = list.set "StatefulSet Deployment"
 local RELATED_KINDS = list.set "Service PodDisruptionBudget PersistentVolumeClaim"
 -- A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster.
 local NON_MEMBER_KINDS = list.set "ReplicaSet Job"
+local IDS_SHOWN_MAX = 6
+
+---- Documents ----
 
 -- Returns the document of an item. Only the kinds that can be imported keep their value.
 local function new_document(job, item)
@@ -83,6 +86,57 @@ local function find_workloads(job, documents, place)
   return workloads, document_of
 end
 
+---- Nodes ----
+
+-- Creates the nodes of each setup, with roles but without ids. Returns true if no pod is a writer.
+local function assign_roles(job, controllers, place)
+  local pods, names = {}, {}
+  for _, controller in ipairs(controllers) do
+    local setup = controller.setup
+    local role = workload.role_by_option(job, controller.name) or setup.role
+      or workload.role_by_pod(setup.container.pod, setup.container.spec)
+      or workload.role_by_name(controller.name)
+    controller.new_pod = { workload = controller, role = role }
+    list.add(pods, controller.new_pod)
+    list.add(names, controller.name)
+    for ordinal = 0, controller.replica_count - 1 do
+      local name = controller.name .. "-" .. ordinal
+      local node = {
+        name = name, workload = controller, role = role, is_node = true, is_initial = true,
+      }
+      if controller.kind == "StatefulSet" then
+        node.role = workload.role_by_option(job, name) or role
+        list.add(names, name)
+      end
+      list.add(setup.nodes, node)
+    end
+    list.extend(pods, setup.nodes)
+  end
+  local has_writer = workload.complete_roles(job, pods)
+  if not has_writer then
+    job:note("assumed", "no pod is a writer, so writer-1 is added, without a controller (--role)")
+  end
+  workload.check_role_options(job, names, place)
+  return not has_writer
+end
+
+-- Gives ids to the nodes of a controller, and adds notes about them.
+local function assign_ids(job, controller, counts)
+  local setup, count = controller.setup, controller.replica_count
+  for _, node in ipairs(setup.nodes) do node.id = workload.next_node_id(counts, node.role) end
+  job:note("simulated", "%s %s, %s%s%s", controller.kind, controller.name, Job.plural(count, "pod"),
+    count > 0 and ": " or "", list.join(list.map(setup.nodes, "id"), IDS_SHOWN_MAX))
+  if count > 0 and model.is_held(controller) then
+    setup.container:note("warning",
+      "the rollout replaces no pod, because of `partition` or `paused`.")
+  end
+  -- All pods have one template, so a node id that does not contain the pod's name is not unique.
+  if count > 1 and not setup.is_standalone and setup:text("ARC_CLUSTER_NODE_ID") then
+    setup.container:note("severe", "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster \z
+      would take them for one node. The simulation gives each its own id.")
+  end
+end
+
 local read = {}
 
 --- Reads the job's files. Fails for invalid manifests, and adds notes on what it assumed and ignored.
@@ -95,7 +149,7 @@ function read.model(job, check)
   local workloads, document_of = find_workloads(job, documents, place)
   local chosen = {}
   for _, controller in ipairs(workload.select(job, workloads, place)) do
-    controllers.read(job, controller, document_of[controller], by_kind, chosen)
+    controller_reader.read(job, controller, document_of[controller], by_kind, chosen)
     list.add(chosen, controller)
   end
   if not list.find(chosen, function(controller) return controller.replica_count > 0 end) then
@@ -103,10 +157,10 @@ function read.model(job, check)
   end
   if check then check(chosen, place) end
 
-  local has_extra_writer = nodes.assign_roles(job, chosen, place)
+  local has_extra_writer = assign_roles(job, chosen, place)
   local counts = { writer = has_extra_writer and 1 or 0, reader = 0, compactor = 0 }
   ignored.note(job, documents)
-  for _, controller in ipairs(chosen) do nodes.assign_ids(job, controller, counts) end
+  for _, controller in ipairs(chosen) do assign_ids(job, controller, counts) end
   return {
     file_names = place.file, object_count = #documents, controllers = chosen,
     has_extra_writer = has_extra_writer,

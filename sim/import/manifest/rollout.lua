@@ -92,7 +92,7 @@ end
 local function final_checks(controllers)
   local names = source.strings(list.map(list.filter(controllers, function(controller)
     return controller.setup:is_off("ARC_CLUSTER_REPLICATION_ENABLED")
-      and controller.new_pod_role ~= "compactor"
+      and controller.new_pod.role ~= "compactor"
   end), "name"))
   return names and CHECK_FILES:format(names) or '    c:settle("5m")\n'
 end

@@ -145,7 +145,7 @@ end
 -- An address names a pod, or a Service that selects it. Warns of an address that would not reach its pod.
 local function choose_addressed(job, setups, addresses)
   return choose_nodes(setups, function(node, setup)
-    local own = addresses[node.pod_name]
+    local own = addresses[node.name]
     if own and list.find(own, function(address) return is_misaddressed(address, setup) end) then
       job:note("severe", "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a pod \z
         that restarts cannot join through it. The simulation assumes that this is fixed.")
@@ -212,7 +212,7 @@ local function choose_bootstrap(job, setups)
     if founder and not is_known(setup) and is_clustered_arc(setup) and is_stateful(setup) then
       job:note("assumed", "%s (ordinal 0) is the founder and has raft_bootstrap at every start, \z
         since %s is unset, or set where it cannot be read, such as in a shell command",
-        founder.pod_name, variable)
+        founder.name, variable)
       return { founder.id }
     end
   end

@@ -67,12 +67,7 @@ local function assign_unknown(setup, setting, is_secret)
   end
 end
 
---- Returns false if the key concerns neither the simulation nor a check.
----@param setup import.Setup
----@param setting import.Setting
----@param is_secret boolean?
----@param toml_entry table? the key, text and kind in a file
----@return boolean
+-- Returns false if the key concerns neither the simulation nor a check.
 local function assign(setup, setting, is_secret, toml_entry)
   local container, variable = setup.container, setting.variable
   local key, is_unknown = KEY_OF_VARIABLE[variable], Setup.is_unknown(setting.text)

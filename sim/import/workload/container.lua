@@ -133,11 +133,6 @@ end
 ---@field mark string precedes each value
 ---@field source import.Source? nil if the input lacks the object
 
----@param container import.Container
----@param holder any has the reference under one of the two keys
----@param config_map_key string
----@param secret_key string
----@return import.Reference?
 local function follow(container, holder, config_map_key, secret_key)
   local is_secret = value.has(holder, secret_key)
   local spec = get(holder, is_secret and secret_key or config_map_key)
@@ -236,7 +231,6 @@ function Container:variables()
 end
 
 --- Returns `command` and `args`, joined into one text for searching.
----@return string
 function Container:command()
   local words = {}
   for _, key in ipairs { "command", "args" } do

@@ -33,8 +33,6 @@ function image.program(reference)
 end
 
 --- Returns true if a container of the pod or pod template runs Arc or replisim.
----@param pod any
----@return boolean
 function image.runs_node(pod)
   return nil ~= list.find(value.array(pod, "spec.containers"), function(container)
     return image.program(value.text(container, "image"))

@@ -61,8 +61,6 @@ local function by_node(cluster, code_of)
   return source.table(fields)
 end
 
----@param cluster import.Cluster
----@return string
 local function cluster_fields(cluster)
   local counts = cluster.node_counts
   local fields = { ("writers = %d, readers = %d%s"):format(counts.writer, counts.reader,

@@ -14,10 +14,13 @@ local value = require "sim.import.value"
 ---@field is_in_command boolean? a shell command sets it, so `text` is a guess
 ---@field place import.Place? the entry of `env`, the command, or the ConfigMap or Secret; nil for a default
 
----@class import.Node A node with which the run begins.
----@field id string such as "reader-2"
----@field pod_name string
+---@class import.Node The successive pods of one name.
+---@field name string
+---@field workload import.Workload
 ---@field role import.Role
+---@field id string such as "reader-2"
+---@field is_node boolean a pod of this name runs at some time
+---@field is_initial boolean a pod of this name runs when the scenario begins
 
 ---@class import.Setup
 ---@field container import.Container
@@ -26,7 +29,7 @@ local value = require "sim.import.value"
 ---@field settings table an ordered map from variable to import.Setting
 ---@field is_standalone boolean? clustering is off
 ---@field role import.Role? the role that the configuration implies
----@field nodes import.Node[] in the order of their ordinals
+---@field nodes import.Node[] the initial ones, in the order of their ordinals
 ---@field services table<string, true> the names of the Services that select the pods
 ---@field own_settings import.Setting[]? the settings that not all workloads share, if any; cluster.lua sets this
 local Setup = { ARC_DIRECTORY = "/app" } -- the working directory of Arc's image, which holds an arc.toml
@@ -39,8 +42,6 @@ function Setup.new(container)
 end
 
 --- Returns true if the text has a part that the input does not spell out.
----@param text string
----@return boolean
 function Setup.is_unknown(text)
   return value.contains(text, Container.POD) or value.contains(text, Container.UNKNOWN)
 end
@@ -62,41 +63,31 @@ function Setup:text(variable)
 end
 
 --- Returns true if the key is certainly unset.
----@param variable string
----@return boolean
 function Setup:lacks(variable)
   return not self:get(variable) and not self.container.has_unread_source
 end
 
 --- A switch that is unset or unknown is neither on nor off.
----@param variable string
----@return boolean
 function Setup:is_on(variable)
   return native.parse_flag(self:text(variable) or "") == true
 end
 
----@param variable string
----@return boolean
 function Setup:is_off(variable)
   return self:text(variable) ~= nil and not self:is_on(variable)
 end
 
 --- Returns the absolute form of a path that the configuration names.
----@param path string
----@return string
 function Setup:resolve(path)
   local directory = value.text(self.container.spec, "workingDir")
   return Container.clean_path(path, directory == "" and Setup.ARC_DIRECTORY or directory)
 end
 
 --- Returns the directory in which Arc stores its files.
----@return string
 function Setup:files_path()
   return self:resolve(self:text("ARC_STORAGE_LOCAL_PATH") or "./data/arc")
 end
 
 --- Returns false if the program is not Arc, or the input does not show the directory.
----@return boolean
 function Setup:knows_files_path()
   return self.program == "arc"
     and (self:lacks("ARC_STORAGE_LOCAL_PATH") or self:text("ARC_STORAGE_LOCAL_PATH") ~= nil)

@@ -36,8 +36,6 @@ function workload.role_by_name(name)
 end
 
 --- Returns the name without its role: "arc" for "arc-reader", and "cluster" for "reader".
----@param name string
----@return string
 function workload.application(name)
   local _, at = workload.role_by_name(name)
   if at == 1 or name == "" then return "cluster" end
@@ -77,6 +75,35 @@ function workload.role_by_pod(pod, container)
     or ROLE_OF_WORD[value.string(value.member(labels, "app.kubernetes.io/component"))]
 end
 
+-- Returns the first node with the role, or without one for nil. A node that runs at the beginning is preferred.
+local function find_role(pods, role)
+  local matches = list.filter(pods, function(pod) return pod.is_node and pod.role == role end)
+  return list.find(matches, function(pod) return pod.is_initial end) or matches[1]
+end
+
+--- Gives a role to each pod that has none, and returns the first writer if there is one.
+---@param job import.Job
+---@param pods import.Node[]
+---@return import.Node?
+function workload.complete_roles(job, pods)
+  local writer = not find_role(pods, "writer") and find_role(pods, nil)
+  if writer and writer.workload.kind == "StatefulSet" then
+    writer.role = "writer"
+    job:note("assumed", "%s writes (--role)", writer.name)
+  elseif writer then
+    -- A pod of a Deployment has no successor that could inherit its role, so all of them write.
+    for _, pod in ipairs(pods) do
+      if pod.workload == writer.workload then pod.role = pod.role or "writer" end
+    end
+    job:note("assumed", "each pod of %s writes (--role)", writer.workload.name)
+  end
+  if find_role(pods, nil) then
+    job:note("assumed", "pods that name no role are readers (--role)")
+  end
+  for _, pod in ipairs(pods) do pod.role = pod.role or "reader" end
+  return find_role(pods, "writer")
+end
+
 --- Fails if a --role matches none of the names.
 ---@param job import.Job
 ---@param names string[]
@@ -114,9 +141,6 @@ function workload.has_selected_label(job, object)
 end
 
 --- Returns true if two namespaces may be the same one.
----@param left string
----@param right string
----@return boolean
 function workload.share_namespace(left, right)
   return left == right or left == "" or right == ""
 end

@@ -1,4 +1,4 @@
-/* Tests of sim/import: what events and manifests become, and that no file gets more than an error out of it.
+/* Tests of sim/import: what events and manifests become, and that invalid input causes only an error.
  * tests/cli/test_import_k8s.sh runs the scenarios. */
 #include "sim/import/import.h"
 
@@ -26,7 +26,7 @@ static struct import_file file_of(const char *name, struct rp_view text)
     return (struct import_file){name, stream};
 }
 
-/* Of events when `pods` is not NULL; "" stands for no file of pods. */
+/* Imports manifests if `pods` is NULL, and events otherwise. "" stands for no file of pods. */
 static struct import_result import_view(struct rp_view text, const char *pods,
                                         struct import_options options)
 {
@@ -59,7 +59,7 @@ static struct sim_text sample(const char *path)
 
 static const struct {
     const char *text;
-    int64_t bytes; /* -1: refused */
+    int64_t bytes; /* -1 if the text is refused */
 } quantities[] = {
     {"10Gi", INT64_C(10) << 30},
     {"1.5Mi", 1572864},
@@ -93,7 +93,7 @@ TEST(quantities_are_those_of_kubernetes, .end = ROWS(quantities))
 
 static const struct {
     const char *text;
-    int64_t unix_s; /* -1: refused */
+    int64_t unix_s; /* -1 if the text is refused */
 } times[] = {
     {"2026-03-14T09:30:00Z", 1773480600},
     {"2026-03-14T09:30:00.999999Z", 1773480600},
@@ -141,7 +141,7 @@ TEST(times_are_those_of_rfc_3339, .end = ROWS(times))
 
 static const struct {
     const char *name, *events, *pods;
-    const char *calls; /* each with its time; "~": estimated */
+    const char *calls; /* each call with its time; "~" marks an estimate */
 } incidents[] = {
     {"starts between the first and the last wait 10 s doubling to 5 min",
      STARTS("00:00", "15:45", 8), "",
@@ -317,7 +317,7 @@ TEST(events_become_calls, .end = ROWS(incidents))
 
 static const struct {
     const char *text, *pods;
-    const char *error; /* its beginning */
+    const char *error; /* a prefix of the message */
 } errors[] = {
     {"", "", "in: the file is empty"},
     {"{\"items\": []}", "", "in: has no events of pods"},
@@ -395,7 +395,7 @@ TEST(errors_name_file_line_and_cause, .end = ROWS(errors))
     ck_assert_msg(import_begins(result.error, errors[_i].error), "%s", result.error);
 }
 
-/* Wherever a list is cut, what is left does not pass for a whole one. */
+/* A truncated list is never mistaken for a complete one. */
 TEST(every_truncation_is_refused)
 {
     struct sim_text text = sample(DATA "crash_loop.events.json");
@@ -475,7 +475,7 @@ TEST(facts_of_the_model_have_file_and_line)
 
 /* ---- Mutations ------------------------------------------------------------------------------- */
 
-/* What stands in place of a text in quotation marks, or of a word. Those that try to get out say ESCAPED. */
+/* These values replace a quoted string or a word. Those that attempt code injection contain ESCAPED. */
 static const char *const intruders[] = {"\"\\\"..ESCAPED()..\\\"-1\"",
                                         "\"x\\nESCAPED()--\"",
                                         "\"x\\rESCAPED()--\"",
@@ -507,7 +507,7 @@ static const char *const intruders[] = {"\"\\\"..ESCAPED()..\\\"-1\"",
                                         ""};
 
 static const struct {
-    const char *path, *other; /* `other`: the file of events, when `path` is that of pods */
+    const char *path, *other; /* if `path` has pods, `other` has their events */
     bool is_manifest;
 } samples[] = {
     {DATA "crash_loop.events.json", NULL, false},
@@ -518,7 +518,7 @@ static const struct {
     {DATA "arc.yaml", NULL, true},
 };
 
-/* Replaces a value, and now and then any piece. The text has room for that. */
+/* Replaces a value, or sometimes an arbitrary piece. The buffer must have room for the replacement. */
 static void mutate(struct sim_rng *rng, char *text)
 {
     char *at = text + sim_rng_next(rng) % strlen(text);
