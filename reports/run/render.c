@@ -134,7 +134,7 @@ int report_render(const char *module, const char *function, json_t *document, co
     RP_ASSERT(json_is_object(document));
     struct output output = {module, function, folder, plots_folder, document, REPORT_OK, note_out};
     struct sim_builder error = {0};
-    if (sim_lua_run(call, &output, 0, &error) != 0 && output.status == REPORT_OK) {
+    if (sim_lua_run(call, &output, &error) != 0 && output.status == REPORT_OK) {
         (void)snprintf(note_out, REPORT_NOTE_BYTES, "%s", error.bytes); /* a bug in the module */
         output.status = REPORT_ERR_WRITE;
     }

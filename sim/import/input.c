@@ -8,7 +8,7 @@
 
 struct import_input *import_input_new(struct import_job *job, const struct import_file *file)
 {
-    struct import_input *input = sim_calloc(1, sizeof *input);
+    struct import_input *input = import_allocate(job, sizeof *input);
     input->job = job;
     input->stream = file->stream;
     input->place = (struct import_place){import_name(job, file->name), 1};
@@ -42,8 +42,8 @@ static void fill(struct import_input *input)
     }
 }
 
-/* Concatenated files have byte-order marks in the middle. */
-static void skip_byte_order_marks(struct import_input *input)
+/* Files that were joined have marks in their middle. */
+static void skip_marks(struct import_input *input)
 {
     fill(input);
     while (input->bytes[input->at] == '\xEF' &&
@@ -55,14 +55,14 @@ static void skip_byte_order_marks(struct import_input *input)
 
 int import_input_peek(struct import_input *input)
 {
-    skip_byte_order_marks(input);
+    skip_marks(input);
     if (input->at == input->end) {
         return IMPORT_END;
     }
     const uint8_t *at = (const uint8_t *)input->bytes + input->at;
-    if (*at >= 0x80 && input->pending_bytes == 0) {
-        input->pending_bytes = rp_utf8_length(at, (const uint8_t *)input->bytes + input->end);
-        return input->pending_bytes == 0 ? '?' : *at;
+    if (*at >= 0x80 && input->sign_rest_bytes == 0) {
+        input->sign_rest_bytes = rp_utf8_length(at, (const uint8_t *)input->bytes + input->end);
+        return input->sign_rest_bytes == 0 ? '?' : *at;
     }
     return *at == '\r' ? '\n' : *at;
 }
@@ -77,7 +77,7 @@ static int take_byte(struct import_input *input)
         input->place.line += 1;
         input->at += strncmp(input->bytes + input->at, "\r\n", 2) == 0;
     }
-    input->pending_bytes -= input->pending_bytes > 0;
+    input->sign_rest_bytes -= input->sign_rest_bytes > 0;
     input->at += 1;
     return byte;
 }
@@ -111,7 +111,7 @@ int import_input_take(struct import_input *input)
 
 const char *import_input_ahead(struct import_input *input)
 {
-    skip_byte_order_marks(input);
+    skip_marks(input);
     return input->bytes + input->at;
 }
 
@@ -123,7 +123,7 @@ bool import_input_is_json(struct import_input *input)
     if (*first != '{') {
         return *first == '[';
     }
-    /* A YAML mapping and a Helm template can also begin with a brace. */
+    /* A mapping of YAML and a template of Helm begin with a brace, too. */
     char second = first[1 + strspn(first + 1, blanks)];
     return second == '"' || second == '}' || second == '\0';
 }

@@ -1,11 +1,10 @@
 #include "sim/import/items.h"
 
-#include <stdlib.h>
-
+#include "protocol/base/panic.h"
 #include "sim/import/value.h"
 
-#define LINE_KEY_BYTES (sizeof(uintptr_t) + 64)
-#define VALUE_BYTES    256 /* the most that a value and its line number take in memory */
+#define LINE_KEY_BYTES 96
+#define VALUE_BYTES    256 /* what Jansson takes for a value and its line, at most */
 
 static bool is_message(const char *line)
 {
@@ -18,11 +17,11 @@ static bool is_message(const char *line)
             return true;
         }
     }
-    /* A line of kubectl's log begins with the level and the day, as in "E0314 ". */
+    /* A line of its log begins with the level and the day, as in "E0314 ". */
     return strspn(line, "IWEF") == 1 && strspn(line + 1, "0123456789") == 4 && line[5] == ' ';
 }
 
-/* Returns advice if the text begins with terminal output that was saved along with the objects, or else NULL. */
+/* What a terminal shows beside the objects is easily saved with them. NULL: the text does not begin with that. */
 static const char *find_stray_line(const char *text, size_t *line_out)
 {
     for (*line_out = 1; *text == ' ' || *text == '\r' || *text == '\n'; text += 1) {
@@ -64,7 +63,7 @@ static bool is_yaml(const char *text)
     "incident"
 
 /* Recognizes the output of kubectl that is meant for people. Returns NULL for any other text. */
-static const char *find_other_format(const char *text, const struct import_consumer *consumer)
+static const char *find_other_format(const char *text, const struct import_taker *taker)
 {
     if (has_line(text, "Name:  ") &&
         (has_line(text, "Namespace:  ") || has_line(text, "Labels:  "))) {
@@ -72,7 +71,7 @@ static const char *find_other_format(const char *text, const struct import_consu
                "fields; " OBJECT_COMMANDS;
     }
     if (import_has_table_row(text)) {
-        return consumer->source != NULL ? NULL : "this is a table of events; read it with --events";
+        return taker->source != NULL ? NULL : "this is a table of events; read it with --events";
     }
     if (has_line(text, "NAME  ") || has_line(text, "NAMESPACE  ") ||
         has_line(text, "LAST SEEN  ")) {
@@ -84,7 +83,7 @@ static const char *find_other_format(const char *text, const struct import_consu
 enum format { FORMAT_YAML, FORMAT_JSON, FORMAT_TABLE, FORMAT_OTHER };
 
 /* Fails the job for FORMAT_OTHER. */
-static enum format find_format(struct import_input *input, const struct import_consumer *consumer)
+static enum format find_format(struct import_input *input, const struct import_taker *taker)
 {
     if (import_input_is_json(input)) {
         return FORMAT_JSON;
@@ -93,33 +92,31 @@ static enum format find_format(struct import_input *input, const struct import_c
     if (is_yaml(text)) {
         return FORMAT_YAML;
     }
-    const char *other = find_other_format(text, consumer);
+    const char *other = find_other_format(text, taker);
     if (other != NULL) {
         (void)import_fail(input->job, (struct import_place){input->place.file, 0}, "%s", other);
         return FORMAT_OTHER;
     }
-    bool is_log = consumer->source != NULL && (has_line(text, "{") || strstr(text, "{\"") != NULL);
+    bool is_log = taker->source != NULL && (has_line(text, "{") || strstr(text, "{\"") != NULL);
     return import_has_table_row(text) ? FORMAT_TABLE : is_log ? FORMAT_JSON : FORMAT_YAML;
 }
 
 bool import_read_items(struct import_job *job, const struct import_file *file,
-                       const struct import_consumer *consumer)
+                       const struct import_taker *taker)
 {
     struct import_input *input = import_input_new(job, file);
     struct import_place place = input->place;
     const char *stray = find_stray_line(import_input_ahead(input), &place.line);
-    const enum format format = find_format(input, consumer);
-    bool is_read = (format == FORMAT_YAML && import_read_yaml(input, consumer)) ||
-                   (format == FORMAT_JSON && import_read_json(input, consumer)) ||
-                   (format == FORMAT_TABLE && import_read_table(input, consumer));
-    const bool has_dumped_logs = input->has_dumped_logs;
-    free(input);
-    /* A stray message is reported only after an error, since it may parse as a harmless YAML key. */
+    const enum format format = find_format(input, taker);
+    bool is_read = (format == FORMAT_YAML && import_read_yaml(input, taker)) ||
+                   (format == FORMAT_JSON && import_read_json(input, taker)) ||
+                   (format == FORMAT_TABLE && import_read_table(input, taker));
+    /* A message may pass for a key of YAML, and do no harm. */
     if (stray != NULL && format == FORMAT_YAML && import_has_failed(job)) {
         job->result->error[0] = '\0';
         return import_fail(job, place, "%s", stray);
     }
-    if (has_dumped_logs && consumer->source == NULL) {
+    if (input->has_dumped_logs && taker->source == NULL) {
         job->result->error[0] = '\0';
         return import_fail(job, (struct import_place){place.file, 0},
                            "this is the output of `kubectl cluster-info dump`, which has no "
@@ -128,10 +125,10 @@ bool import_read_items(struct import_job *job, const struct import_file *file,
     return is_read && !import_has_failed(job);
 }
 
-void import_skip(const struct import_consumer *consumer, size_t line)
+void import_skip(const struct import_taker *taker, size_t line)
 {
-    if (consumer->source->skipped_count++ == 0) {
-        consumer->source->first_skipped_line = line;
+    if (taker->source->skipped_count++ == 0) {
+        taker->source->first_skipped_line = line;
     }
 }
 
@@ -156,14 +153,14 @@ static bool find_kind(json_t *item, const json_t *head)
         return import_get(item, "involvedObject") != NULL ||
                import_get(item, "regarding") != NULL || import_get(item, "spec.containers") != NULL;
     }
-    (void)json_object_set_new(item, "kind", json_stringn_nocheck(kind, length));
+    RP_ASSERT(json_object_set_new(item, "kind", json_stringn_nocheck(kind, length)) == 0);
     if (import_get(item, "apiVersion") == NULL && import_get(head, "apiVersion") != NULL) {
-        (void)json_object_set(item, "apiVersion", import_get(head, "apiVersion"));
+        RP_ASSERT(json_object_set(item, "apiVersion", import_get(head, "apiVersion")) == 0);
     }
     return true;
 }
 
-bool import_deliver(struct import_job *job, const struct import_consumer *consumer,
+bool import_deliver(struct import_job *job, const struct import_taker *taker,
                     const struct import_item *item)
 {
     if (!json_is_object(item->value)) {
@@ -173,7 +170,7 @@ bool import_deliver(struct import_job *job, const struct import_consumer *consum
     }
     const json_t *elements = json_object_get(item->value, "items");
     if (elements == NULL || !is_list_kind(import_text(item->value, "kind"))) {
-        return consumer->consume(consumer->context, item) && import_check_memory(job, item->place);
+        return taker->take(taker->context, item) && import_check_memory(job, item->place);
     }
     /* The readers take the outermost list apart. This one is empty, an alias, or inside another. */
     for (size_t index = 0; index < json_array_size(elements); index += 1) {
@@ -181,40 +178,41 @@ bool import_deliver(struct import_job *job, const struct import_consumer *consum
         element.value = json_array_get(elements, index);
         element.memory_bytes /= json_array_size(elements);
         (void)find_kind(element.value, item->value);
-        if (!import_deliver(job, consumer, &element)) {
+        if (!import_deliver(job, taker, &element)) {
             return false;
         }
     }
     return true;
 }
 
-bool import_deliver_element(struct import_job *job, const struct import_consumer *consumer,
+bool import_deliver_element(struct import_job *job, const struct import_taker *taker,
                             struct import_typed_list *list, const struct import_item *item)
 {
     if (find_kind(item->value, list->head) || list->head == NULL) {
-        return import_deliver(job, consumer, item);
+        return import_deliver(job, taker, item);
     }
-    *SIM_APPEND(list->held) = *item;
-    json_incref(item->value);
-    json_incref(item->lines);
-    job->kept_bytes += item->memory_bytes;
+    struct import_item *copy = import_allocate(job, sizeof *copy);
+    *copy = *item;
+    json_incref(copy->value);
+    json_incref(copy->lines);
+    job->kept_bytes += copy->memory_bytes;
+    import_append(job, &list->held, copy);
     return import_check_memory(job, item->place);
 }
 
-bool import_end_list(struct import_job *job, const struct import_consumer *consumer,
+bool import_end_list(struct import_job *job, const struct import_taker *taker,
                      struct import_typed_list *list)
 {
     for (size_t index = 0; index < list->held.count; index += 1) {
-        struct import_item *item = &list->held.items[index];
+        struct import_item *item = list->held.items[index];
         job->kept_bytes -= item->memory_bytes;
         if (!import_has_failed(job)) {
             (void)find_kind(item->value, list->head);
-            (void)import_deliver(job, consumer, item);
+            (void)import_deliver(job, taker, item);
         }
         json_decref(item->value);
         json_decref(item->lines);
     }
-    free(list->held.items);
     *list = (struct import_typed_list){.head = NULL};
     return !import_has_failed(job);
 }
@@ -232,26 +230,25 @@ size_t import_item_memory(size_t text_bytes, size_t value_count)
     return text_bytes + value_count * VALUE_BYTES;
 }
 
-/* Jansson's values have no room for a line number, so it is looked up by address. No order depends on addresses. */
-static size_t line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
+/* Jansson's values have no room for a line. Their addresses only find it, and decide no order. */
+static void line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
 {
-    const uintptr_t address = (uintptr_t)object;
-    const size_t length = strnlen(key, LINE_KEY_BYTES - sizeof address);
-    memcpy(key_out, &address, sizeof address);
-    memcpy(key_out + sizeof address, key, length);
-    return sizeof address + length;
+    (void)snprintf(key_out, LINE_KEY_BYTES, "%p %.64s", (const void *)object, key);
 }
 
 void import_note_line(json_t *lines, const json_t *object, const char *key, size_t line)
 {
     char name[LINE_KEY_BYTES];
-    const size_t length = line_key(object, key, name);
-    (void)json_object_setn_new_nocheck(lines, name, length, json_integer((json_int_t)line));
+    line_key(object, key, name);
+    RP_ASSERT(json_object_set_new_nocheck(lines, name, json_integer((json_int_t)line)) == 0);
 }
 
-size_t import_line_of(const json_t *lines, const json_t *object, const char *key)
+struct import_place import_item_place(const struct import_item *item, const json_t *object,
+                                      const char *key)
 {
     char name[LINE_KEY_BYTES];
-    const size_t length = line_key(object, key, name);
-    return (size_t)json_integer_value(json_object_getn(lines, name, length));
+    line_key(object, key, name);
+    const json_t *line = json_object_get(item->lines, name);
+    return line == NULL ? item->place
+                        : (struct import_place){item->place.file, (size_t)json_integer_value(line)};
 }

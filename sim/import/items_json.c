@@ -1,18 +1,19 @@
-/* Reads JSON. Jansson parses only whole values, so this file splits the outermost object and its `items`, and passes
- * their members to Jansson one at a time. */
+/* Jansson reads whole values only. So the outermost object and its `items` are taken apart here, and Jansson gets what
+ * is in them. */
 #include <stdlib.h>
 
+#include "protocol/base/panic.h"
 #include "sim/import/items.h"
 #include "sim/import/value.h"
 
 struct reader {
     struct import_input *input;
-    const struct import_consumer *consumer;
+    const struct import_taker *taker;
     struct import_typed_list list;
     struct import_place item_place;
-    size_t text_bytes, value_count; /* the size of the item so far */
+    size_t text_bytes, value_count; /* of the item so far */
     bool is_word;                   /* the value is a number, true, false or null */
-    bool is_cut;                    /* the file ended within the value */
+    bool is_cut;                    /* the file ended within it */
 };
 
 static void begin_item(struct reader *reader)
@@ -32,7 +33,7 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\n' || byte == '\t';
 }
 
-static int peek_token(struct reader *reader)
+static int next_sign(struct reader *reader)
 {
     while (is_blank(import_input_peek(reader->input))) {
         (void)import_input_take(reader->input);
@@ -40,9 +41,9 @@ static int peek_token(struct reader *reader)
     return import_input_peek(reader->input);
 }
 
-static bool accept(struct reader *reader, int token)
+static bool accept(struct reader *reader, int sign)
 {
-    return peek_token(reader) == token && import_input_take(reader->input) == token;
+    return next_sign(reader) == sign && import_input_take(reader->input) == sign;
 }
 
 static bool fail_syntax(struct reader *reader, const char *cause, int cause_length)
@@ -60,12 +61,12 @@ static bool fail_syntax(struct reader *reader, const char *cause, int cause_leng
 
 static bool fail_expected(struct reader *reader, const char *cause)
 {
-    reader->is_cut = peek_token(reader) == IMPORT_END;
+    reader->is_cut = next_sign(reader) == IMPORT_END;
     return fail_syntax(reader, cause, (int)strlen(cause));
 }
 
-/* Feeds Jansson one byte per call, because it does not return what it has read ahead. Jansson looks past a word to find
- * its end, so the text ends there. */
+/* One byte a call, since Jansson would not give back what it has read ahead. It looks behind a word for its end, so
+ * there the text ends for it. */
 static size_t feed(void *buffer, size_t room_bytes, void *context)
 {
     struct reader *reader = context;
@@ -90,23 +91,21 @@ static void restore_integers(json_t *value)
     for (size_t index = 0; index < json_array_size(value); index += 1) {
         json_t *element = json_array_get(value, index);
         restore_integers(element);
-        if (json_is_real(element)) {
-            (void)json_array_set_new(value, index, import_number(json_real_value(element)));
-        }
+        RP_ASSERT(!json_is_real(element) ||
+                  json_array_set_new(value, index, import_number(json_real_value(element))) == 0);
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
         json_t *member = json_object_iter_value(at);
         restore_integers(member);
-        if (json_is_real(member)) {
-            (void)json_object_iter_set_new(value, at, import_number(json_real_value(member)));
-        }
+        RP_ASSERT(!json_is_real(member) ||
+                  json_object_iter_set_new(value, at, import_number(json_real_value(member))) == 0);
     }
 }
 
-/* Returns a value that the caller owns, or NULL after failing the job. */
+/* The caller's. NULL: the job has failed. */
 static json_t *read_value(struct reader *reader)
 {
-    int first = peek_token(reader);
+    int first = next_sign(reader);
     reader->is_word = first != '{' && first != '[' && first != '"';
     reader->value_count += 1;
     json_error_t error;
@@ -115,7 +114,7 @@ static json_t *read_value(struct reader *reader)
                                            JSON_DECODE_INT_AS_REAL,
                                        &error);
     if (value == NULL) {
-        /* The rest of the message quotes the file, which may hold a secret. */
+        /* What follows is a piece of the file, which may be a secret. */
         const char *near = strstr(error.text, " near ");
         size_t length = near == NULL ? strlen(error.text) : (size_t)(near - error.text);
         (void)fail_syntax(reader, error.text, (int)length);
@@ -131,22 +130,22 @@ static bool deliver(struct reader *reader, json_t *value)
         .memory_bytes = import_item_memory(reader->text_bytes, reader->value_count),
     };
     restore_integers(value);
-    return import_deliver_element(reader->input->job, reader->consumer, &reader->list, &item);
+    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
 }
 
-/* Reads a list whose opening bracket has been consumed. */
+/* Behind the opening bracket. */
 static bool read_list(struct reader *reader)
 {
     if (accept(reader, ']')) {
         return true;
     }
     do {
-        (void)peek_token(reader);
+        (void)next_sign(reader);
         begin_item(reader);
         json_t *value = read_value(reader);
-        bool is_delivered = value != NULL && deliver(reader, value);
+        bool is_taken = value != NULL && deliver(reader, value);
         json_decref(value);
-        if (!is_delivered) {
+        if (!is_taken) {
             return false;
         }
     } while (accept(reader, ','));
@@ -165,22 +164,23 @@ static bool read_member_value(struct reader *reader, json_t *object, const char 
             reader->list.head = object;
             return read_list(reader);
         }
-        if (peek_token(reader) != 'n') {
+        if (next_sign(reader) != 'n') {
             return fail_expected(reader, "the list of `items` expected");
         }
     }
     json_t *value = read_value(reader);
-    return value != NULL && json_object_set_new_nocheck(object, key, value) == 0;
+    RP_ASSERT(value == NULL || json_object_set_new(object, key, value) == 0);
+    return value != NULL;
 }
 
-/* Reads an object whose opening brace has been consumed. */
+/* Behind the opening brace. */
 static bool read_members(struct reader *reader, json_t *object, bool *is_list_out)
 {
     if (accept(reader, '}')) {
         return true;
     }
     do {
-        if (peek_token(reader) != '"') {
+        if (next_sign(reader) != '"') {
             return fail_expected(reader, "a key in quotation marks expected");
         }
         json_t *key = read_value(reader);
@@ -204,9 +204,10 @@ static bool read_outermost(struct reader *reader)
         return fail_expected(reader, "'{' or the end of the file expected");
     }
     json_t *object = json_object();
+    RP_ASSERT(object != NULL);
     bool is_list = false;
     bool is_read = read_members(reader, object, &is_list) && (is_list || deliver(reader, object));
-    is_read = import_end_list(reader->input->job, reader->consumer, &reader->list) && is_read;
+    is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
     json_decref(object);
     return is_read;
 }
@@ -223,7 +224,8 @@ static bool skip_log_text(struct reader *reader)
             return false;
         }
     }
-    char *line = sim_copy_view(rp_view_make(text, strcspn(text, "\r\n")));
+    char *line = strndup(text, strcspn(text, "\r\n"));
+    RP_ASSERT(line != NULL);
     const bool has_event =
         strstr(line, "\"involvedObject\"") != NULL || strstr(line, "\"regarding\"") != NULL;
     const char *brace = strstr(line, "{\"");
@@ -236,7 +238,7 @@ static bool skip_log_text(struct reader *reader)
         return false;
     }
     if (!has_event) {
-        import_skip(reader->consumer, input->place.line);
+        import_skip(reader->taker, input->place.line);
     }
     for (size_t count = 0; !has_event || count < prefix_bytes; count += 1) {
         int byte = import_input_take(input);
@@ -247,11 +249,11 @@ static bool skip_log_text(struct reader *reader)
     return true;
 }
 
-bool import_read_json(struct import_input *input, const struct import_consumer *consumer)
+bool import_read_json(struct import_input *input, const struct import_taker *taker)
 {
-    struct reader reader = {.input = input, .consumer = consumer};
-    while (peek_token(&reader) != IMPORT_END) {
-        if ((consumer->source == NULL || !skip_log_text(&reader)) && !read_outermost(&reader)) {
+    struct reader reader = {.input = input, .taker = taker};
+    while (next_sign(&reader) != IMPORT_END) {
+        if ((taker->source == NULL || !skip_log_text(&reader)) && !read_outermost(&reader)) {
             return false;
         }
     }

@@ -1,5 +1,5 @@
-/* Converts the tables of `kubectl get events` and `kubectl events` to events. A row is recognized by its words, since
- * the header may be missing and kubectl does not keep the columns aligned:
+/* The tables of `kubectl get events` and `kubectl events` become events. A row is recognized by its words, since the
+ * header may be missing and kubectl does not keep the columns aligned:
  *
  *   [NAMESPACE] AGE [(xCOUNT over AGE)] TYPE REASON KIND/NAME [SUBOBJECT SOURCE] MESSAGE [AGE COUNT NAME]
  *
@@ -14,10 +14,10 @@
 #define KIND_BYTES    64
 #define BLANKS        " \t"
 #define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
-#define LATENCY_S     2 /* the most that naming an event, or printing a table, may take */
+#define LATENCY_S     2 /* from an event to its name, and from the first row to the last */
 
 struct age {
-    int64_t rounded_s; /* -1 if unknown */
+    int64_t rounded_s; /* -1: unknown */
     int64_t unit_s;
 };
 
@@ -26,11 +26,9 @@ struct row {
     const char *namespace_name, *reason, *object, *rest;
     struct age first, last;
     int64_t count;
-    int64_t created_s;            /* from the event's name in `-o wide`; 0 if unknown */
-    int64_t tie_index, tie_count; /* the position among the rows that have the same age */
+    int64_t created_s;            /* from the event's name in `-o wide`; 0: unknown */
+    int64_t tie_index, tie_count; /* among the rows that have the same age */
 };
-
-typedef SIM_ARRAY(struct row) row_array;
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
@@ -49,7 +47,7 @@ static bool parse_age(const char *text, struct age *age_out)
     static const int64_t units_s[] = {1, 60, 3600, 86400, INT64_C(365) * 86400};
     bool is_unknown = strcmp(text, "<unknown>") == 0;
     *age_out = (struct age){is_unknown ? -1 : 0, 1};
-    if (is_unknown || strcmp(text, "<invalid>") == 0) { /* "<invalid>" is a time in the future. */
+    if (is_unknown || strcmp(text, "<invalid>") == 0) { /* the latter lies in the future */
         return true;
     }
     do {
@@ -163,8 +161,8 @@ static void read_line(struct import_input *input, char line[LINE_BYTES])
     line[length] = '\0';
 }
 
-static bool read_rows(struct import_input *input, const struct import_consumer *consumer,
-                      row_array *rows)
+static bool read_rows(struct import_input *input, const struct import_taker *taker,
+                      struct import_list *rows)
 {
     struct import_job *job = input->job;
     while (import_input_peek(input) != IMPORT_END) {
@@ -179,10 +177,9 @@ static bool read_rows(struct import_input *input, const struct import_consumer *
             row.reason = import_name(job, row.reason);
             row.object = import_name(job, row.object);
             row.rest = import_format(job, "%s", row.rest);
-            *SIM_APPEND(*rows) = row;
-            job->kept_bytes += sizeof row;
+            import_append(job, rows, memcpy(import_allocate(job, sizeof row), &row, sizeof row));
         } else if (is_data) {
-            import_skip(consumer, place.line);
+            import_skip(taker, place.line);
         }
         if (!import_check_memory(job, place)) {
             return false;
@@ -194,11 +191,11 @@ static bool read_rows(struct import_input *input, const struct import_consumer *
 /* ---- Times ----------------------------------------------------------------------------------- */
 
 /* --watch prints each new event with the age 0s, so a whole restart seems to take no time. */
-static bool check_not_watched(struct import_input *input, const row_array *rows)
+static bool check_not_watched(struct import_input *input, const struct import_list *rows)
 {
     bool has_end = false;
     for (size_t index = 0; index < rows->count; index += 1) {
-        const struct row *row = &rows->items[index];
+        const struct row *row = rows->items[index];
         if (row->last.rounded_s == 0 && has_end && strcmp(row->reason, "Started") == 0) {
             return import_fail(input->job, (struct import_place){input->place.file, row->line},
                                "this table was printed with --watch, which gives each new event "
@@ -211,11 +208,11 @@ static bool check_not_watched(struct import_input *input, const row_array *rows)
 }
 
 /* Returns when the table was printed, if the names of the events agree on that with their ages. Returns 0 otherwise. */
-static int64_t now_by_names(const row_array *rows)
+static int64_t now_by_names(const struct import_list *rows)
 {
     int64_t earliest_s = 0, latest_s = INT64_MAX;
     for (size_t index = 0; index < rows->count; index += 1) {
-        const struct row *row = &rows->items[index];
+        const struct row *row = rows->items[index];
         int64_t now_s = row->created_s + row->first.rounded_s;
         int64_t end_s = now_s + row->first.unit_s + LATENCY_S;
         earliest_s = row->created_s != 0 && now_s > earliest_s ? now_s : earliest_s;
@@ -226,26 +223,26 @@ static int64_t now_by_names(const row_array *rows)
 
 /* Numbers the rows that have the same age. A table that is sorted by time orders all of them; any other table orders
  * only those of one object. */
-static void number_ties(struct import_job *job, const row_array *rows)
+static void number_ties(struct import_job *job, const struct import_list *rows)
 {
     bool is_sorted = true, is_grouped = true;
     struct rp_table counts;
     rp_table_init(&counts, job->names.alloc);
     for (size_t index = 1; index < rows->count; index += 1) {
-        const struct row *before = &rows->items[index - 1], *row = &rows->items[index];
+        const struct row *before = rows->items[index - 1], *row = rows->items[index];
         is_sorted = is_sorted && row->last.rounded_s <= before->last.rounded_s;
         is_grouped = is_grouped && strcmp(before->object, row->object) <= 0;
     }
     for (size_t pass = 0; pass < 2; pass += 1) {
         for (size_t index = 0; index < rows->count; index += 1) {
-            struct row *row = &rows->items[index];
+            struct row *row = rows->items[index];
             struct rp_view key =
                 rp_view_text(import_format(job, "%lld %s", (long long)row->last.rounded_s,
                                            is_sorted && !is_grouped ? "" : row->object));
             int64_t *count = rp_table_get(&counts, key);
             if (count == NULL) {
-                count = import_copy(job, &(int64_t){0}, sizeof *count);
-                sim_table_put(&counts, key, count);
+                count = import_allocate(job, sizeof *count);
+                import_put(&counts, key, count);
             }
             row->tie_index = pass == 0 ? (*count)++ : row->tie_index;
             row->tie_count = *count;
@@ -276,7 +273,6 @@ static json_t *event_of(struct import_job *job, const struct row *row, int64_t n
         first_s = row->created_s;
         last_s = row->count <= 1 || last_s < first_s ? first_s : last_s;
     }
-    char first[IMPORT_TIME_BYTES], last[IMPORT_TIME_BYTES];
     const char *kubelet = strstr(row->rest, "kubelet, ");
     const char *host = kubelet == NULL ? "" : kubelet + strlen("kubelet, ");
     size_t field_length = import_begins(row->rest, "spec.") ? strcspn(row->rest, BLANKS) : 0;
@@ -287,34 +283,32 @@ static json_t *event_of(struct import_job *job, const struct row *row, int64_t n
         strchr(row->object, '/') + 1, "fieldPath", row->rest, field_length, "source", "component",
         "kubelet", "host", host, strcspn(host, BLANKS), "reason", row->reason, "message",
         json_string_nocheck(row->rest), "count", (json_int_t)row->count, "firstTimestamp",
-        import_format_time(first_s, first), "lastTimestamp", import_format_time(last_s, last));
+        import_time_text(job, first_s), "lastTimestamp", import_time_text(job, last_s));
 }
 
-bool import_read_table(struct import_input *input, const struct import_consumer *consumer)
+bool import_read_table(struct import_input *input, const struct import_taker *taker)
 {
     struct import_job *job = input->job;
-    row_array rows = {NULL, 0, 0};
-    if (!read_rows(input, consumer, &rows) || !check_not_watched(input, &rows)) {
-        free(rows.items);
+    struct import_list rows = {NULL, 0, 0};
+    if (!read_rows(input, taker, &rows) || !check_not_watched(input, &rows)) {
         return false;
     }
     const int64_t named_s = now_by_names(&rows), given_s = job->options->now_unix_s;
     const int64_t now_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
-    consumer->source->table =
+    taker->source->table =
         (struct import_table){.now_s = now_s, .is_dated = named_s != 0 || given_s != 0};
     number_ties(job, &rows);
     for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
-        const struct row *row = &rows.items[index];
+        const struct row *row = rows.items[index];
         const struct import_item item = {.value = event_of(job, row, now_s, named_s != 0),
                                          .place = {input->place.file, row->line}};
-        consumer->source->table.has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
+        taker->source->table.has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
         if (item.value == NULL) {
             (void)import_fail(job, item.place, "the row is not UTF-8");
         } else {
-            (void)import_deliver(job, consumer, &item);
+            (void)import_deliver(job, taker, &item);
         }
         json_decref(item.value);
     }
-    free(rows.items);
     return !import_has_failed(job);
 }

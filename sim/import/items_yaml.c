@@ -1,8 +1,9 @@
-/* Converts YAML to JSON values as Kubernetes does. An alias shares the value of its anchor, but counts against the
- * limits as if it were expanded. If a key occurs twice, the later one wins. */
+/* The events of libyaml become Jansson's values, as Kubernetes makes JSON of YAML. An alias shares the value of its
+ * anchor, but counts against the limits as if it were written out. Of two equal keys the later one counts. */
 #include <stdlib.h>
 #include <yaml.h>
 
+#include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "sim/import/items.h"
 
@@ -14,18 +15,18 @@ struct size {
 
 struct reader {
     struct import_input *input;
-    const struct import_consumer *consumer;
+    const struct import_taker *taker;
     yaml_parser_t parser;
-    yaml_event_t event;         /* owned; the current event */
-    json_t *anchors;            /* owned; maps a name to [value, bytes, values, height] */
-    json_t *lines;              /* owned; the line numbers of the current item */
-    struct size item, anchored; /* the sizes of the current item and of all anchored values */
+    yaml_event_t event; /* owned; the one that is being read */
+    json_t *anchors;    /* owned; of the document, by name: [value, bytes, values, height] */
+    json_t *lines;      /* owned; of the item */
+    struct size item, anchored; /* of the item so far; of the values that anchors keep */
     struct import_typed_list list;
     struct import_place item_place;
-    size_t fed_line;    /* the line that the parser gets next */
-    size_t fed_bytes;   /* the bytes fed since the item began */
-    size_t deepest;     /* the deepest level within the current value */
-    size_t braces_line; /* the last line with "{{", or 0 */
+    size_t fed_line;    /* that the parser gets next */
+    size_t fed_bytes;   /* since the item began */
+    size_t deepest;     /* level that was reached within the value that is being read */
+    size_t braces_line; /* the last one with "{{"; 0: none */
     int last_byte;
     bool is_list, has_content, has_comment;
 };
@@ -35,7 +36,7 @@ static struct import_place here(const struct reader *reader)
     return (struct import_place){reader->input->place.file, reader->event.start_mark.line + 1};
 }
 
-/* Feeds one line per call, so that `braces_line` is not far ahead of the parser. */
+/* A line a call, so that `braces_line` is not far ahead of the parser. */
 static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t *length_out)
 {
     struct reader *reader = context;
@@ -79,9 +80,7 @@ static bool advance(struct reader *reader)
     if (yaml_parser_parse(&reader->parser, &reader->event)) {
         return true;
     }
-    if (reader->parser.error == YAML_MEMORY_ERROR) {
-        sim_out_of_memory();
-    }
+    RP_ASSERT(reader->parser.error != YAML_MEMORY_ERROR);
     struct import_place place = reader->input->place;
     if (reader->parser.error == YAML_READER_ERROR) {
         place.line -= reader->last_byte == '\n';
@@ -96,6 +95,7 @@ static void begin_item(struct reader *reader)
 {
     json_decref(reader->lines);
     reader->lines = json_object();
+    RP_ASSERT(reader->lines != NULL);
     reader->item = (struct size){0, 0};
     reader->fed_bytes = 0;
     reader->item_place = here(reader);
@@ -118,17 +118,15 @@ static bool reach(struct reader *reader, size_t depth)
                                              "nested more than %d levels deep", DEPTH_MAX);
 }
 
-/* ---- Values: the caller owns each result, which is NULL if the job has failed ---------------- */
+/* ---- Values: each is the caller's, and NULL when the job has failed -------------------------- */
 
-/* Each word of `words` has a space on both sides, and at most five letters. */
+/* Each word of `words` has a blank on both sides. */
 static bool is_one_of(const char *text, const char *words)
 {
     char word[8];
-    if (strnlen(text, sizeof word) > sizeof word - 3 || strchr(text, ' ') != NULL) {
-        return false;
-    }
-    (void)stpcpy(stpcpy(stpcpy(word, " "), text), " ");
-    return strstr(words, word) != NULL;
+    return strchr(text, ' ') == NULL &&
+           snprintf(word, sizeof word, " %s ", text) < (int)sizeof word &&
+           strstr(words, word) != NULL;
 }
 
 /* Returns NULL if the text is not a number. Underscores are ignored after the first character. */
@@ -150,7 +148,7 @@ static json_t *plain_number(const char *text)
     }
     double number = strtod(digits, &end);
     bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
-    return is_decimal ? import_number(number) : NULL; /* Infinity gives NULL too. */
+    return is_decimal ? import_number(number) : NULL; /* which is NULL for infinity */
 }
 
 /* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */
@@ -184,10 +182,12 @@ static json_t *read_scalar(struct reader *reader)
     }
     bool is_plain = tag == NULL ? reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
                                 : is_resolved_tag(tag);
-    return is_plain ? plain_scalar(text) : json_string_nocheck(text);
+    json_t *value = is_plain ? plain_scalar(text) : json_string_nocheck(text);
+    RP_ASSERT(value != NULL);
+    return value;
 }
 
-static size_t anchor_number(const json_t *anchor, size_t index)
+static size_t anchor_figure(const json_t *anchor, size_t index)
 {
     return (size_t)json_integer_value(json_array_get(anchor, index));
 }
@@ -200,9 +200,9 @@ static json_t *read_alias(struct reader *reader, size_t depth)
         (void)fail_syntax(reader, here(reader), "an alias without a finished anchor before it");
         return NULL;
     }
-    struct size size = {anchor_number(anchor, 1), anchor_number(anchor, 2)};
+    struct size size = {anchor_figure(anchor, 1), anchor_figure(anchor, 2)};
     bool fits =
-        grow(reader, &reader->item, size) && reach(reader, depth + anchor_number(anchor, 3));
+        grow(reader, &reader->item, size) && reach(reader, depth + anchor_figure(anchor, 3));
     return fits ? json_incref(json_array_get(anchor, 0)) : NULL;
 }
 
@@ -215,7 +215,7 @@ static bool read_elements(struct reader *reader, json_t *array, size_t depth)
         if (element == NULL) {
             return false;
         }
-        (void)json_array_append_new(array, element);
+        RP_ASSERT(json_array_append_new(array, element) == 0);
     }
     return reader->event.type == YAML_SEQUENCE_END_EVENT;
 }
@@ -228,18 +228,18 @@ static bool deliver(struct reader *reader, json_t *value)
         .place = reader->item_place,
         .memory_bytes = import_item_memory(reader->item.text_bytes, reader->item.value_count),
     };
-    return import_deliver_element(reader->input->job, reader->consumer, &reader->list, &item);
+    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
 }
 
-/* Reads a sequence and delivers each element as an item. */
+/* A sequence whose elements are items. */
 static bool read_list(struct reader *reader)
 {
     while (advance(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
         begin_item(reader);
         json_t *value = read_value(reader, 1);
-        bool is_delivered = value != NULL && deliver(reader, value);
+        bool is_taken = value != NULL && deliver(reader, value);
         json_decref(value);
-        if (!is_delivered) {
+        if (!is_taken) {
             return false;
         }
     }
@@ -257,7 +257,7 @@ static bool merge(struct reader *reader, json_t *object, json_t *source)
         if (!json_is_object(mapping)) {
             return fail_syntax(reader, here(reader), "`<<` merges mappings only");
         }
-        (void)json_object_update(object, mapping);
+        RP_ASSERT(json_object_update(object, mapping) == 0);
     }
     return true;
 }
@@ -280,7 +280,7 @@ static bool read_member(struct reader *reader, json_t *object, const char *key, 
     if (is_read && is_merge) {
         is_read = merge(reader, object, value);
     } else if (is_read) {
-        (void)json_object_set_nocheck(object, key, value);
+        RP_ASSERT(json_object_set_nocheck(object, key, value) == 0);
     }
     json_decref(value);
     return is_read;
@@ -309,7 +309,8 @@ static bool read_members(struct reader *reader, json_t *object, size_t depth)
         if (text == NULL) {
             return fail_syntax(reader, here(reader), "a key that is no text");
         }
-        char *key = sim_copy_text(text);
+        char *key = strdup(text);
+        RP_ASSERT(key != NULL);
         bool is_read = read_member(reader, object, key, depth);
         free(key);
         if (!is_read) {
@@ -329,10 +330,11 @@ static json_t *read_content(struct reader *reader, size_t depth)
     }
     bool is_mapping = reader->event.type == YAML_MAPPING_START_EVENT;
     json_t *value = is_mapping ? json_object() : json_array();
+    RP_ASSERT(value != NULL);
     bool is_read =
         is_mapping ? read_members(reader, value, depth) : read_elements(reader, value, depth);
     if (depth == 0) {
-        is_read = import_end_list(reader->input->job, reader->consumer, &reader->list) && is_read;
+        is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
     }
     if (is_read) {
         return value;
@@ -353,7 +355,8 @@ static const char *anchor_name(const yaml_event_t *event)
 
 static json_t *read_anchored(struct reader *reader, size_t depth)
 {
-    char *name = sim_copy_text(anchor_name(&reader->event));
+    char *name = strdup(anchor_name(&reader->event));
+    RP_ASSERT(name != NULL);
     const struct size before = reader->item;
     size_t deepest = reader->deepest;
     reader->deepest = depth;
@@ -364,7 +367,7 @@ static json_t *read_anchored(struct reader *reader, size_t depth)
         json_t *anchor =
             json_pack("[OIII]", value, (json_int_t)size.text_bytes, (json_int_t)size.value_count,
                       (json_int_t)(reader->deepest - depth));
-        (void)json_object_set_new_nocheck(reader->anchors, name, anchor);
+        RP_ASSERT(json_object_set_new_nocheck(reader->anchors, name, anchor) == 0);
     } else {
         json_decref(value);
         value = NULL;
@@ -379,7 +382,7 @@ static json_t *read_value(struct reader *reader, size_t depth)
     if (!reach(reader, depth) || !grow(reader, &reader->item, (struct size){0, 1})) {
         return NULL;
     }
-    /* No alias can refer to the outermost value, so its anchor is ignored. */
+    /* Nothing follows the outermost value that could name it. */
     bool is_anchored = depth > 0 && anchor_name(&reader->event) != NULL;
     return is_anchored ? read_anchored(reader, depth) : read_content(reader, depth);
 }
@@ -416,23 +419,22 @@ static bool read_documents(struct reader *reader)
     }
     const struct import_place file = {reader->input->place.file, 0};
     /* kubectl accepts a manifest that is commented out. */
-    const bool is_commented_out = reader->consumer->source == NULL && reader->has_comment;
+    const bool is_commented_out = reader->taker->source == NULL && reader->has_comment;
     return reader->has_content || is_commented_out ||
            import_fail(reader->input->job, file, "the file is empty");
 }
 
-bool import_read_yaml(struct import_input *input, const struct import_consumer *consumer)
+bool import_read_yaml(struct import_input *input, const struct import_taker *taker)
 {
     struct reader reader = {
         .input = input,
-        .consumer = consumer,
+        .taker = taker,
         .anchors = json_object(),
         .item_place = input->place,
         .fed_line = input->place.line,
     };
-    if (!yaml_parser_initialize(&reader.parser)) {
-        sim_out_of_memory();
-    }
+    RP_ASSERT(reader.anchors != NULL);
+    RP_ASSERT(yaml_parser_initialize(&reader.parser));
     yaml_parser_set_input(&reader.parser, feed, &reader);
     yaml_parser_set_encoding(&reader.parser, YAML_UTF8_ENCODING);
     bool is_read = read_documents(&reader);

@@ -43,7 +43,7 @@ bool import_begins(const char *text, const char *beginning)
 
 /* ---- Times ----------------------------------------------------------------------------------- */
 
-/* In a shape, "0" stands for any digit, and "T" also matches a space. */
+/* In a shape, "0" stands for any digit, and "T" for a blank too. */
 static bool has_shape(const char *text, const char *shape)
 {
     for (; *shape != '\0'; shape += 1, text += 1) {
@@ -99,20 +99,19 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     return true;
 }
 
-const char *import_format_time(int64_t unix_s, char text_out[IMPORT_TIME_BYTES])
+const char *import_time_text(struct import_job *job, int64_t unix_s)
 {
     int64_t days = rp_floor_div(unix_s, RP_SECONDS_PER_DAY);
     int second = (int)(unix_s - days * RP_SECONDS_PER_DAY);
     struct rp_date date = rp_date_of_days(days);
-    (void)snprintf(text_out, IMPORT_TIME_BYTES,
-                   "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ", date.year,
-                   date.month, date.day, second / 3600, second / 60 % 60, second % 60);
-    return text_out;
+    return import_format(job, "%04" PRId64 "-%02" PRId64 "-%02" PRId64 "T%02d:%02d:%02dZ",
+                         date.year, date.month, date.day, second / 3600, second / 60 % 60,
+                         second % 60);
 }
 
 /* ---- Quantities ------------------------------------------------------------------------------ */
 
-/* The value is digits * 10^tens * 2^twos. */
+/* digits * 10^tens * 2^twos */
 struct quantity {
     uint64_t digits;
     int64_t tens, twos;

@@ -12,20 +12,14 @@
 #include "sim/base/printable.h"
 
 struct host {
-    size_t used_bytes, max_bytes;
     void (*body)(lua_State *lua, void *context);
     void *context;
 };
 
 static void *allocate(void *state, void *block, size_t old_bytes, size_t new_bytes)
 {
-    struct host *host = state;
-    /* For a new block, Lua passes the type of the object in old_bytes. */
-    const size_t used_bytes = host->used_bytes - (block == NULL ? 0 : old_bytes) + new_bytes;
-    if (host->max_bytes > 0 && used_bytes > host->max_bytes) {
-        return NULL;
-    }
-    host->used_bytes = used_bytes;
+    (void)state;
+    (void)old_bytes;
     if (new_bytes == 0) {
         free(block);
         return NULL;
@@ -36,7 +30,7 @@ static void *allocate(void *state, void *block, size_t old_bytes, size_t new_byt
 static int one_line(lua_State *lua)
 {
     char *line = sim_one_line_copy(luaL_checkstring(lua, 1));
-    lua_pushstring(lua, line); /* This raises an error only under a memory limit. */
+    lua_pushstring(lua, line);
     free(line);
     return 1;
 }
@@ -186,25 +180,21 @@ static int run_body(lua_State *lua)
     return 0;
 }
 
-int sim_lua_run(void (*body)(lua_State *lua, void *context), void *context, size_t memory_max_bytes,
+int sim_lua_run(void (*body)(lua_State *lua, void *context), void *context,
                 struct sim_builder *error_out)
 {
     RP_ASSERT(body != NULL && error_out != NULL);
-    struct host host = {.max_bytes = memory_max_bytes, .body = body, .context = context};
-    lua_State *lua = lua_newstate(allocate, &host);
-    if (lua == NULL) {
-        return RP_ERR_TOO_LARGE;
-    }
+    struct host host = {.body = body, .context = context};
+    lua_State *lua = sim_must(lua_newstate(allocate, &host));
     lua_pushcfunction(lua, run_body);
     const int status = lua_pcall(lua, 0, 0, 0);
-    if (status != LUA_OK && status != LUA_ERRMEM) {
+    if (status != LUA_OK) {
         const bool has_message = lua_type(lua, -1) == LUA_TSTRING;
         sim_builder_text(error_out,
                          has_message ? lua_tostring(lua, -1) : "error without a message");
     }
     lua_close(lua);
-    RP_ASSERT(host.used_bytes == 0);
-    return status == LUA_OK ? RP_OK : status == LUA_ERRMEM ? RP_ERR_TOO_LARGE : RP_ERR_INVALID;
+    return status == LUA_OK ? RP_OK : RP_ERR_INVALID;
 }
 
 struct rendering {
@@ -232,5 +222,5 @@ int sim_lua_render(const char *module, const char *function, json_t *document,
                    struct sim_builder *text_out)
 {
     struct rendering rendering = {module, function, document, text_out};
-    return sim_lua_run(render, &rendering, 0, text_out);
+    return sim_lua_run(render, &rendering, text_out);
 }

@@ -18,11 +18,10 @@ struct lua_State;
 RP_MUST_USE int sim_lua_render(const char *module, const char *function, json_t *document,
                                struct sim_builder *text_out);
 
-/* Calls `body` in protected mode in a new Lua state, and closes the state. `memory_max_bytes` limits the state;
- * zero means no limit.
- * Errors: RP_ERR_TOO_LARGE at the limit; RP_ERR_INVALID for any other error, whose message is appended to `error_out`. */
+/* Calls `body` in protected mode in a new Lua state, and closes the state.
+ * Errors: RP_ERR_INVALID for any Lua error, whose message is appended to `error_out`. */
 RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), void *context,
-                            size_t memory_max_bytes, struct sim_builder *error_out);
+                            struct sim_builder *error_out);
 
 /* These functions may raise a Lua error, so only a body may call them. */
 void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);

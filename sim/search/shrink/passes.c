@@ -118,7 +118,7 @@ json_t *shrink_lua_call(const char *module, const char *function, json_t *argume
 {
     struct call call = {module, function, argument, NULL, callbacks};
     struct sim_builder error = {0};
-    if (sim_lua_run(run_call, &call, 0, &error) != 0) {
+    if (sim_lua_run(run_call, &call, &error) != 0) {
         rp_panic(__FILE__, __LINE__, sim_builder_take(&error));
     }
     json_decref(argument);

@@ -33,7 +33,6 @@ static const struct chunk chunks[] = {
      "assert(text == '1 s5 min 02 s3 days 4 h64.0 KiB', text)",
      RP_OK, ""},
     {"unknown module", "0", "require 'os'", RP_ERR_INVALID, "no embedded module os"},
-    {"memory limit", "0", "local text = ('x'):rep(2 << 20)", RP_ERR_TOO_LARGE, ""},
 };
 
 struct call {
@@ -54,7 +53,7 @@ TEST(chunk_ends_as_its_row_says, .end = ROWS(chunks))
     const struct chunk *chunk = &chunks[_i];
     struct call call = {chunk->source, json_loads(chunk->json, JSON_DECODE_ANY, NULL)};
     struct sim_builder message = {0};
-    const int error = sim_lua_run(call_chunk, &call, 1 << 20, &message);
+    const int error = sim_lua_run(call_chunk, &call, &message);
     sim_builder_text(&message, "");
     ck_assert_msg(error == chunk->error && strstr(message.bytes, chunk->message) != NULL,
                   "%s: error %d: %s", chunk->name, error, message.bytes);
@@ -89,7 +88,7 @@ TEST(json_keeps_its_order_and_types_through_lua)
     static const char text[] = "{\"z\":[1,2.0,[],\"a\"],\"none\":null,\"a\":{\"b\":false}}";
     json_t *value = json_loads(text, 0, NULL);
     struct sim_builder message = {0};
-    ck_assert_int_eq(sim_lua_run(convert_both_ways, (void *)&value, 0, &message), RP_OK);
+    ck_assert_int_eq(sim_lua_run(convert_both_ways, (void *)&value, &message), RP_OK);
     char converted[sizeof text] = "";
     ck_assert_uint_eq(json_dumpb(value, converted, sizeof text - 1, JSON_COMPACT), sizeof text - 1);
     ck_assert_str_eq(converted, text);

@@ -6,9 +6,8 @@
 #include <stdlib.h>
 
 #include "sim/engine/rng.h"
+#include "sim/base/builder.h"
 #include "sim/base/text.h"
-#include "sim/base/lua/host.h"
-#include "sim/import/native.h"
 #include "sim/import/value.h"
 #include "tests/lib/rounds.h"
 #include "tests/lib/test.h"
@@ -423,54 +422,21 @@ TEST(kept_objects_are_limited)
     sim_builder_clear(&text);
 }
 
-/* ---- The model ------------------------------------------------------------------------------- */
-
-static const char MODEL_MANIFEST[] = SET("  replicas: 2\n"
-                                         "  template:\n"
-                                         "    spec:\n"
-                                         "      containers:\n"
-                                         "      - image: arc:26.09.1\n"
-                                         "        env:\n"
-                                         "        - {name: ARC_CLUSTER_ROLE, value: writer}\n"
-                                         "        readinessProbe:\n"
-                                         "          httpGet: {path: /ready}\n"
-                                         "          periodSeconds: 7\n"
-                                         "        volumeMounts: [{name: d, mountPath: /app/data}]\n"
-                                         "      volumes:\n"
-                                         "      - name: d\n"
-                                         "        emptyDir: {sizeLimit: 1Ki}\n");
-
-static void check_model(lua_State *lua, void *native)
+/* Jansson's limit of 2,048 levels holds for each member of a pod as it is read, and later for the whole pod. */
+TEST(pod_at_the_nesting_limit_is_refused)
 {
-    import_native_open(lua, native);
-    ck_assert_int_eq(
-        luaL_loadstring(
-            lua, "local job = require('sim.import.job').new{files = {'in'}, selections = {}, roles "
-                 "= {}}\n"
-                 "local set = require('sim.import.manifest.read').model(job).controllers[1]\n"
-                 "local role, text = set.setup:get('ARC_CLUSTER_ROLE'), ''\n"
-                 "for _, fact in ipairs{set.replicas, set.image, set.readinessProbe.path,\n"
-                 "                      set.readinessProbe.periodSeconds, set.volume.size} do\n"
-                 "  text = text .. ('%s:%d %s, '):format(fact.file, fact.line, fact.value)\n"
-                 "end\n"
-                 "return text .. role.place.line .. ' ' .. set.setup.nodes[2].id"),
-        LUA_OK);
-    lua_call(lua, 0, 1);
-    ck_assert_str_eq(lua_tostring(lua, -1),
-                     "in:4 2, in:8 arc:26.09.1, in:12 /ready, in:13 7, in:17 1024, 10 writer-2");
-}
-
-TEST(facts_of_the_model_have_file_and_line)
-{
-    const struct import_file file = file_of("in", rp_view_text(MODEL_MANIFEST));
-    const struct import_options options = {.container = NULL};
-    struct import_native native = {.files = &file, .file_count = 1};
-    struct import_result result;
-    struct sim_builder error = {NULL, 0, 0};
-    import_job_init(&native.job, &options, &result);
-    ck_assert_msg(sim_lua_run(check_model, &native, 0, &error) == RP_OK, "%s", error.bytes);
-    import_job_clear(&native.job);
-    ck_assert_int_eq(fclose(file.stream), 0);
+    struct sim_builder pod = {NULL, 0, 0};
+    sim_builder_text(&pod, "{\"metadata\": {\"name\": \"db-0\"}, "
+                           "\"spec\": {\"containers\": [{\"name\": \"db\"}], \"x\": ");
+    memset(sim_builder_extend(&pod, 2047), '[', 2047);
+    memset(sim_builder_extend(&pod, 2047), ']', 2047);
+    sim_builder_text(&pod, "}}");
+    struct import_result result =
+        import_plain("{\"regarding\": {\"kind\": \"Pod\", \"name\": \"db-0\"}, "
+                     "\"reason\": \"Killing\", \"eventTime\": \"2026-03-14T10:00:00Z\"}",
+                     pod.bytes);
+    ck_assert_str_eq(result.error, "pods:1: the pod is nested too deeply");
+    sim_builder_clear(&pod);
 }
 
 /* ---- Mutations ------------------------------------------------------------------------------- */

@@ -37,7 +37,7 @@ char *shrink_evaluate(const char *text, const char *chunk_format, ...)
     va_start(arguments, chunk_format);
     sim_builder_vformat(&evaluation.chunk, chunk_format, arguments);
     va_end(arguments);
-    int error = sim_lua_run(evaluate, &evaluation, 0, &evaluation.result);
+    int error = sim_lua_run(evaluate, &evaluation, &evaluation.result);
     ck_assert_msg(error == 0, "%s", evaluation.result.bytes);
     sim_builder_clear(&evaluation.chunk);
     return sim_builder_take(&evaluation.result);
