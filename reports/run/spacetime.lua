@@ -24,6 +24,7 @@ local HEAD_HEIGHT, QUIET_HEIGHT, LINE_HEIGHT = 48, 44, 16
 local ROW_HEIGHT = 21 -- between rows whose labels would overlap
 local TIME_HEIGHT = 14 -- above any other row with a label: enough for a time at the left
 local STEP_HEIGHT = 9 -- above a row without a label
+local BAND_LETTERS_MAX = 56 -- The settings of a fault continue on further rows.
 
 local BANDS = {
   { kind = "down", colour = "#8a939c", legend = "process is down" },
@@ -57,6 +58,25 @@ local STYLE = markup.raw('<style>\z
 local ARROW_HEAD = markup.raw(' marker-end="url(#st-head)"')
 local VIOLATION_DOT = '<circle cx="%.1f" cy="%.1f" r="7" fill="#b3261e"/>\n'
 
+--- Breaks text into lines, between words where possible.
+local function wrap(text, letters_max)
+  local lines = {}
+  while text ~= "" do
+    local length, letters, space_at = #text, 0, nil
+    for at, letter in text:gmatch("()([^\128-\191])") do
+      letters = letters + 1
+      if letters > letters_max then
+        length = (space_at or at) - 1
+        break
+      end
+      if letter == " " and at > 1 then space_at = at end
+    end
+    lines[#lines + 1] = text:sub(1, length)
+    text = text:sub(length + 1):gsub("^ ", "")
+  end
+  return lines
+end
+
 -- Rows of one moment: a fault comes before its effects, and the violation after its causes.
 local RANKS = { begin = 1, sent = 2, arrived = 2, point = 2, finish = 2, violation = 3 }
 
@@ -78,7 +98,11 @@ local function make_rows(diagram)
     add("point", point.time_s, index, point, point.column, point.label)
   end
   for index, band in ipairs(diagram.bands) do
-    add("begin", band.begin_s, index, band, band.column, band.label)
+    local lines = wrap(band.label, BAND_LETTERS_MAX)
+    for number = 1, math.max(#lines, 1) do
+      add("begin", band.begin_s, index, number == 1 and band or {}, band.column, lines[number])
+      rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX -- All lines go to the same side.
+    end
     if band.end_s and band.end_s <= diagram.violated_s then
       add("finish", band.end_s, index, band)
     end
@@ -90,25 +114,6 @@ local function make_rows(diagram)
     return a.number < b.number
   end)
   return rows
-end
-
---- Breaks text into lines, between words where possible.
-local function wrap(text, letters_max)
-  local lines = {}
-  while text ~= "" do
-    local length, letters, space_at = #text, 0, nil
-    for at, letter in text:gmatch("()([^\128-\191])") do
-      letters = letters + 1
-      if letters > letters_max then
-        length = (space_at or at) - 1
-        break
-      end
-      if letter == " " and at > 1 then space_at = at end
-    end
-    lines[#lines + 1] = text:sub(1, length)
-    text = text:sub(length + 1):gsub("^ ", "")
-  end
-  return lines
 end
 
 --- Returns the least length of a quiet interval: many times the median gap, and not a small part of the whole.
@@ -130,7 +135,7 @@ end
 --- on neither side ends at the margin.
 local function place_label(layout, row)
   local x = column_x(layout, row.column)
-  local width = #row.label:gsub("[\128-\191]", "") * LETTER_WIDTH + 14
+  local width = (row.letters or #row.label:gsub("[\128-\191]", "")) * LETTER_WIDTH + 14
   local fits_right, fits_left = x + width <= layout.width - MARGIN, x - width >= AXIS_WIDTH
   if not fits_right and not fits_left then
     x = math.max(layout.width - MARGIN - width, AXIS_WIDTH)

@@ -89,7 +89,15 @@ void sim_fault_set_value(struct sim_fault_record *record, struct sim_fault_setti
         while (unit->size > 1 && (amount < unit->size || amount % unit->size != 0)) {
             unit += 1;
         }
-        sim_fault_set(record, storage, key, "\"%s%" PRIu64 "%s\"", is_negative ? "-" : "",
-                      amount / unit->size, unit->name);
+        const char *sign = is_negative ? "-" : "";
+        if (type != FAULT_VALUE_SIZE && unit->size < RP_NS_PER_MS && amount > RP_NS_PER_MS) {
+            /* A duration drawn from a range is easier to read as "46.775032ms" than in nanoseconds. */
+            bool is_long = amount > RP_NS_PER_S;
+            sim_fault_set(record, storage, key, "\"%s%.15g%s\"", sign,
+                          (double)amount / (is_long ? 1e9 : 1e6), is_long ? "s" : "ms");
+        } else {
+            sim_fault_set(record, storage, key, "\"%s%" PRIu64 "%s\"", sign, amount / unit->size,
+                          unit->name);
+        }
     }
 }

@@ -171,3 +171,15 @@ TEST(nothing_is_drawn_of_nobody)
     ck_assert_str_eq(svg, "");
     free(svg);
 }
+
+/* A label that is wider than the picture would be cut off at the margin. */
+TEST(long_label_of_a_fault_is_wrapped)
+{
+    char *svg = draw(diagram_of(
+        "{\"bands\":[{\"kind\":\"disk\",\"column\":2,\"begin_s\":1,\"label\":\"its disk is bad: "
+        "full = "
+        "true, list_error = 0.1, read_error = 0.1, stat_error = 0.1, write_error = 0.1\"}]}"));
+    ck_assert_double_lt(y_of(svg, "its disk is bad: full = true, list_error = 0.1,"),
+                        y_of(svg, "read_error = 0.1, stat_error = 0.1, write_error = 0.1"));
+    free(svg);
+}

@@ -13,6 +13,7 @@ replisim_add_test(sim.event_queue SOURCES engine/test_event_queue.c LINK replisi
 replisim_add_test(sim.expect SOURCES result/test_expect.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.api SOURCES script/test_api.c LINK replisim_script LABELS unit)
 replisim_add_test(sim.drill SOURCES script/test_drill.c LINK replisim_script LABELS unit)
+replisim_add_test(sim.fault_record SOURCES engine/test_fault_record.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_script LABELS sim TIMEOUT 120)
