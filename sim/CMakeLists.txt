@@ -6,7 +6,7 @@ replisim_library(replisim_sim
         live/conform live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim PkgConfig::LUA m)
-replisim_library(replisim_import FOLDERS import DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
+replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
 
 # These libraries start processes, read clocks and write files.
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)

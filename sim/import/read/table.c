@@ -1,0 +1,314 @@
+/* The tables of `kubectl get events` and `kubectl events` become events. A row is recognized by its words, since the
+ * header may be missing and kubectl does not keep the columns aligned:
+ *
+ *   [NAMESPACE] AGE [(xCOUNT over AGE)] TYPE REASON KIND/NAME [SUBOBJECT SOURCE] MESSAGE [AGE COUNT NAME]
+ *
+ * kubectl rounds ages down: to seconds below 10 minutes, then to minutes, hours and days. */
+#include <stdlib.h>
+#include <strings.h>
+
+#include "sim/import/read/items.h"
+#include "sim/import/value.h"
+
+#define LINE_BYTES    4096
+#define KIND_BYTES    64
+#define BLANKS        " \t"
+#define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
+#define LATENCY_S     2 /* from an event to its name, and from the first row to the last */
+
+struct age {
+    int64_t rounded_s; /* -1: unknown */
+    int64_t unit_s;
+};
+
+struct row {
+    size_t line;
+    const char *namespace_name, *reason, *object, *rest;
+    struct age first, last;
+    int64_t count;
+    int64_t created_s;            /* from the event's name in `-o wide`; 0: unknown */
+    int64_t tie_index, tie_count; /* among the rows that have the same age */
+};
+
+/* ---- Rows ------------------------------------------------------------------------------------ */
+
+/* Cuts the next word off the text. */
+static char *take_word(char **text)
+{
+    char *word = *text + strspn(*text, BLANKS), *end = word + strcspn(word, BLANKS);
+    *text = end + (*end != '\0');
+    *end = '\0';
+    return word;
+}
+
+static bool parse_age(const char *text, struct age *age_out)
+{
+    static const char units[] = "smhdy";
+    static const int64_t units_s[] = {1, 60, 3600, 86400, INT64_C(365) * 86400};
+    bool is_unknown = strcmp(text, "<unknown>") == 0;
+    *age_out = (struct age){is_unknown ? -1 : 0, 1};
+    if (is_unknown || strcmp(text, "<invalid>") == 0) { /* the latter lies in the future */
+        return true;
+    }
+    do {
+        size_t digits = strspn(text, "0123456789");
+        const char *unit = text[digits] == '\0' ? NULL : strchr(units, text[digits]);
+        if (digits == 0 || digits > 4 || unit == NULL) {
+            return false;
+        }
+        age_out->rounded_s += strtol(text, NULL, 10) * units_s[unit - units];
+        text += digits + 1;
+    } while (*text != '\0');
+    const int64_t age_s = age_out->rounded_s;
+    age_out->unit_s = age_s < 600 ? 1 : age_s < 28800 ? 60 : age_s < 691200 ? 3600 : 86400;
+    return true;
+}
+
+static bool parse_count(const char *text, int64_t *count_out)
+{
+    size_t digits = strspn(text, "0123456789");
+    *count_out = strtol(text, NULL, 10);
+    return digits > 0 && digits <= 9 && text[digits] == '\0';
+}
+
+/* Takes FIRST SEEN, COUNT and NAME of `-o wide` off the end of the text, if they are there. */
+static void parse_wide_columns(char *text, struct row *row)
+{
+    char copy[LINE_BYTES], *words[3] = {NULL, NULL, NULL}, *rest = copy;
+    (void)snprintf(copy, sizeof copy, "%s", text);
+    for (char *word = take_word(&rest); *word != '\0'; word = take_word(&rest)) {
+        words[0] = words[1];
+        words[1] = words[2];
+        words[2] = word;
+    }
+    struct age first;
+    int64_t count = 0;
+    if (words[0] == NULL || !parse_age(words[0], &first) || !parse_count(words[1], &count)) {
+        return;
+    }
+    text[words[0] - copy] = '\0';
+    row->first = first.rounded_s < 0 ? row->last : first;
+    row->count = count;
+    /* The name ends with the time of the first occurrence, in hexadecimal nanoseconds. */
+    const char *stamp = strrchr(words[2], '.');
+    if (stamp != NULL && strlen(stamp + 1) == 16 && strspn(stamp + 1, "0123456789abcdef") == 16) {
+        row->created_s = (int64_t)(strtoull(stamp + 1, NULL, 16) / RP_NS_PER_S);
+    }
+}
+
+/* The row borrows its texts from `line`, which is cut into words. */
+static bool parse_row(char *line, struct row *row)
+{
+    *row = (struct row){.namespace_name = "", .count = 1};
+    char *word = take_word(&line);
+    if (!parse_age(word, &row->last)) {
+        row->namespace_name = word;
+        if (!parse_age(take_word(&line), &row->last)) {
+            return false;
+        }
+    }
+    row->first = row->last;
+    word = take_word(&line);
+    if (import_begins(word, "(x")) {
+        bool is_series =
+            parse_count(word + 2, &row->count) && strcmp(take_word(&line), "over") == 0;
+        word = take_word(&line);
+        word[strcspn(word, ")")] = '\0';
+        if (!is_series || !parse_age(word, &row->first)) {
+            return false;
+        }
+        row->first = row->first.rounded_s < 0 ? row->last : row->first;
+        word = take_word(&line);
+    }
+    if (strcmp(word, "Normal") != 0 && strcmp(word, "Warning") != 0) {
+        return false;
+    }
+    row->reason = take_word(&line);
+    row->object = take_word(&line);
+    row->rest = line + strspn(line, BLANKS);
+    parse_wide_columns(line, row);
+    const char *slash = strchr(row->object, '/');
+    return slash != NULL && slash - row->object < KIND_BYTES;
+}
+
+bool import_has_table_row(const char *text)
+{
+    for (; *text != '\0'; text += strspn(text, "\r\n")) {
+        char line[LINE_BYTES];
+        struct row row;
+        size_t length = strcspn(text, "\r\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)length, text);
+        if (parse_row(line, &row)) {
+            return true;
+        }
+        text += length;
+    }
+    return false;
+}
+
+/* Drops the middle of a line that is too long, which lies in its message. */
+static void read_line(struct import_input *input, char line[LINE_BYTES])
+{
+    const size_t half = LINE_BYTES / 2, quarter = LINE_BYTES / 4;
+    size_t length = 0;
+    for (int byte = 0; (byte = import_input_take(input)) != IMPORT_END && byte != '\n';) {
+        if (length == LINE_BYTES - 1) {
+            length -= quarter;
+            memmove(line + half, line + half + quarter, length - half);
+        }
+        line[length++] = (char)(byte == '\0' ? '?' : byte);
+    }
+    line[length] = '\0';
+}
+
+static bool read_rows(struct import_input *input, const struct import_taker *taker,
+                      struct import_list *rows)
+{
+    struct import_job *job = input->job;
+    while (import_input_peek(input) != IMPORT_END) {
+        char line[LINE_BYTES];
+        struct row row;
+        const struct import_place place = input->place;
+        read_line(input, line);
+        bool is_data = line[strspn(line, BLANKS)] != '\0' && strstr(line, "LAST SEEN") == NULL;
+        if (parse_row(line, &row) && row.last.rounded_s >= 0) {
+            row.line = place.line;
+            row.namespace_name = import_name(job, row.namespace_name);
+            row.reason = import_name(job, row.reason);
+            row.object = import_name(job, row.object);
+            row.rest = import_format(job, "%s", row.rest);
+            import_append(job, rows, memcpy(import_allocate(job, sizeof row), &row, sizeof row));
+        } else if (is_data) {
+            import_skip(taker, place.line);
+        }
+        if (!import_check_memory(job, place)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- Times ----------------------------------------------------------------------------------- */
+
+/* --watch prints each new event with the age 0s, so a whole restart seems to take no time. */
+static bool check_not_watched(struct import_input *input, const struct import_list *rows)
+{
+    bool has_end = false;
+    for (size_t index = 0; index < rows->count; index += 1) {
+        const struct row *row = rows->items[index];
+        if (row->last.rounded_s == 0 && has_end && strcmp(row->reason, "Started") == 0) {
+            return import_fail(input->job, (struct import_place){input->place.file, row->line},
+                               "this table was printed with --watch, which gives each new event "
+                               "the age 0s; use kubectl get events --watch -o json");
+        }
+        has_end |= row->last.rounded_s == 0 &&
+                   (strcmp(row->reason, "Killing") == 0 || strcmp(row->reason, "Scheduled") == 0);
+    }
+    return true;
+}
+
+/* Returns when the table was printed, if the names of the events agree on that with their ages. Returns 0 otherwise. */
+static int64_t now_by_names(const struct import_list *rows)
+{
+    int64_t earliest_s = 0, latest_s = INT64_MAX;
+    for (size_t index = 0; index < rows->count; index += 1) {
+        const struct row *row = rows->items[index];
+        int64_t now_s = row->created_s + row->first.rounded_s;
+        int64_t end_s = now_s + row->first.unit_s + LATENCY_S;
+        earliest_s = row->created_s != 0 && now_s > earliest_s ? now_s : earliest_s;
+        latest_s = row->created_s != 0 && end_s < latest_s ? end_s : latest_s;
+    }
+    return earliest_s <= latest_s ? earliest_s : 0;
+}
+
+/* Numbers the rows that have the same age. A table that is sorted by time orders all of them; any other table orders
+ * only those of one object. */
+static void number_ties(struct import_job *job, const struct import_list *rows)
+{
+    bool is_sorted = true, is_grouped = true;
+    struct rp_table counts;
+    rp_table_init(&counts, job->names.alloc);
+    for (size_t index = 1; index < rows->count; index += 1) {
+        const struct row *before = rows->items[index - 1], *row = rows->items[index];
+        is_sorted = is_sorted && row->last.rounded_s <= before->last.rounded_s;
+        is_grouped = is_grouped && strcmp(before->object, row->object) <= 0;
+    }
+    for (size_t pass = 0; pass < 2; pass += 1) {
+        for (size_t index = 0; index < rows->count; index += 1) {
+            struct row *row = rows->items[index];
+            struct rp_view key =
+                rp_view_text(import_format(job, "%lld %s", (long long)row->last.rounded_s,
+                                           is_sorted && !is_grouped ? "" : row->object));
+            int64_t *count = rp_table_get(&counts, key);
+            if (count == NULL) {
+                count = import_allocate(job, sizeof *count);
+                import_put(&counts, key, count);
+            }
+            row->tie_index = pass == 0 ? (*count)++ : row->tie_index;
+            row->tie_count = *count;
+        }
+    }
+    rp_table_clear(&counts);
+}
+
+/* ---- Events ---------------------------------------------------------------------------------- */
+
+static const char *kind_of(struct import_job *job, const char *object)
+{
+    return strncasecmp(object, "pod/", 4) == 0 ? "Pod"
+           : strncasecmp(object, "node/", 5) == 0
+               ? "Node"
+               : import_format(job, "%.*s", (int)strcspn(object, "/"), object);
+}
+
+/* Rows of one age are spread evenly over the time that it stands for. */
+static json_t *event_of(struct import_job *job, const struct row *row, int64_t now_s, bool is_named)
+{
+    int64_t last_s = now_s - row->last.rounded_s -
+                     row->last.unit_s * (row->tie_count - row->tie_index) / (row->tie_count + 1);
+    int64_t first_s = row->first.rounded_s == row->last.rounded_s
+                          ? last_s - (row->count > 1 ? row->last.unit_s / (row->tie_count + 1) : 0)
+                          : now_s - row->first.rounded_s - row->first.unit_s / 2;
+    if (is_named && row->created_s != 0) {
+        first_s = row->created_s;
+        last_s = row->count <= 1 || last_s < first_s ? first_s : last_s;
+    }
+    const char *kubelet = strstr(row->rest, "kubelet, ");
+    const char *host = kubelet == NULL ? "" : kubelet + strlen("kubelet, ");
+    size_t field_length = import_begins(row->rest, "spec.") ? strcspn(row->rest, BLANKS) : 0;
+    return json_pack(
+        "{s:s, s:{s:s}, s:{s:s, s:s, s:s, s:s%}, s:{s:s, s:s%}, s:s, s:o, s:I, s:s, s:s}", "kind",
+        "Event", "metadata", "name", import_format(job, "%zu", row->line), "involvedObject", "kind",
+        kind_of(job, row->object), "namespace", row->namespace_name, "name",
+        strchr(row->object, '/') + 1, "fieldPath", row->rest, field_length, "source", "component",
+        "kubelet", "host", host, strcspn(host, BLANKS), "reason", row->reason, "message",
+        json_string_nocheck(row->rest), "count", (json_int_t)row->count, "firstTimestamp",
+        import_time_text(job, first_s), "lastTimestamp", import_time_text(job, last_s));
+}
+
+bool import_read_table(struct import_input *input, const struct import_taker *taker)
+{
+    struct import_job *job = input->job;
+    struct import_list rows = {NULL, 0, 0};
+    if (!read_rows(input, taker, &rows) || !check_not_watched(input, &rows)) {
+        return false;
+    }
+    const int64_t named_s = now_by_names(&rows), given_s = job->options->now_unix_s;
+    const int64_t now_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
+    taker->source->table =
+        (struct import_table){.now_s = now_s, .is_dated = named_s != 0 || given_s != 0};
+    number_ties(job, &rows);
+    for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
+        const struct row *row = rows.items[index];
+        const struct import_item item = {.value = event_of(job, row, now_s, named_s != 0),
+                                         .place = {input->place.file, row->line}};
+        taker->source->table.has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
+        if (item.value == NULL) {
+            (void)import_fail(job, item.place, "the row is not UTF-8");
+        } else {
+            (void)import_deliver(job, taker, &item);
+        }
+        json_decref(item.value);
+    }
+    return !import_has_failed(job);
+}

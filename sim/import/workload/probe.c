@@ -1,0 +1,150 @@
+/* Maps the probes and the preStop hook of a container to those of a simulated pod. */
+#include <fnmatch.h>
+#include <stdlib.h>
+
+#include "sim/import/workload/setup.h"
+
+/* The routes that Arc serves without a token. */
+static const struct {
+    const char *pattern, *path, *warning;
+} ARC_ROUTES[] = {
+    {"/ready", "/ready", NULL},
+    {"/health", "/health", NULL},
+    {"/metrics", "/health", NULL},
+    {"/api/v1/metrics*", "/health", NULL},
+    {"/ready/write", "/ready", "succeeds only on the primary writer"},
+    {"/api/*", "/health",
+     "requests a route of Arc's API, which may need a token or refuse queries"},
+};
+
+static const char *word_at(struct import_job *job, const json_t *command, size_t index)
+{
+    const json_t *word = json_array_get(command, index);
+    if (json_is_integer(word)) {
+        return import_format(job, "%" JSON_INTEGER_FORMAT, json_integer_value(word));
+    }
+    return json_is_string(word) ? json_string_value(word) : "";
+}
+
+/* Returns the path of `httpGet`, or that of the first URL in `exec`, without its query. Returns NULL if there is none. */
+static const char *requested_path(struct import_job *job, const json_t *probe)
+{
+    const json_t *command = import_get(probe, "exec.command");
+    const char *path =
+        import_get(probe, "httpGet") == NULL ? NULL : import_text(probe, "httpGet.path");
+    for (size_t index = 0; path == NULL && index < json_array_size(command); index += 1) {
+        const char *word = word_at(job, command, index);
+        const char *host = strstr(word, "://");
+        host = host != NULL ? host + strlen("://") : strstr(word, "localhost:");
+        host = host != NULL ? host : strstr(word, "127.0.0.1:");
+        path = host == NULL ? NULL : host + strcspn(host, "/ ");
+    }
+    if (path == NULL) {
+        return NULL;
+    }
+    return import_clean_path(job, "",
+                             import_format(job, "%.*s", (int)strcspn(path, "? \n\"';|&)"), path));
+}
+
+/* Returns the number of the port that `httpGet` requests, or 0 if it is unknown. */
+static json_int_t requested_port(const struct import_setup *setup, const json_t *probe)
+{
+    const json_t *port = import_get(probe, "httpGet.port");
+    if (json_is_string(port)) {
+        const json_t *ports = import_get(setup->container.spec, "ports");
+        port = import_get(import_named(ports, json_string_value(port)), "containerPort");
+    }
+    return json_integer_value(port);
+}
+
+/* No answer of Arc's waits for catch-up, so no probe of Arc becomes /readyz. */
+static const char *arc_path(const struct import_setup *setup, const char *name, const json_t *probe,
+                            const char *path)
+{
+    const struct import_container *container = &setup->container;
+    if (path == NULL && import_get(probe, "grpc") == NULL) {
+        import_container_note(container, IMPORT_ASSUMED,
+                              "the %s succeeds while the process runs, like /health", name);
+        return "/health";
+    }
+    const json_int_t port = requested_port(setup, probe);
+    const bool is_port_set = import_setting(setup, "ARC_SERVER_PORT") != NULL;
+    const long own_port =
+        strtol(import_setting_text(setup, "ARC_SERVER_PORT", is_port_set ? "0" : "8000"), NULL, 10);
+    if (port != 0 && own_port != 0 && port != own_port && !container->has_unread_source) {
+        import_container_note(container, IMPORT_WARNING,
+                              "the %s does not use Arc's HTTP port. The simulation assumes that it "
+                              "reaches Arc.",
+                              name);
+    }
+    for (size_t row = 0; path != NULL && row < IMPORT_ROWS(ARC_ROUTES); row += 1) {
+        if (fnmatch(ARC_ROUTES[row].pattern, path, 0) != 0) {
+            continue;
+        }
+        if (ARC_ROUTES[row].warning != NULL) {
+            import_container_note(container, IMPORT_WARNING, "the %s %s. It is simulated as %s.",
+                                  name, ARC_ROUTES[row].warning, ARC_ROUTES[row].path);
+        }
+        return ARC_ROUTES[row].path;
+    }
+    const char *meant = strcmp(name, "readinessProbe") == 0 ? "/ready" : "/health";
+    import_container_note(
+        container, IMPORT_FIRST_WARNING,
+        "the %s would always fail, because Arc does not serve what it requests. It "
+        "is simulated as %s.",
+        name, meant);
+    return meant;
+}
+
+const char *import_probe_path(const struct import_setup *setup, const char *probe_name)
+{
+    static const char *const simulated[] = {"/readyz", "/healthz", "/ready", "/health"};
+    const json_t *probe = import_get(setup->container.spec, probe_name);
+    const char *path = requested_path(setup->container.job, probe);
+    if (setup->container.pod == NULL) {
+        return setup->release == RP_RELEASE_CURRENT ? "/readyz" : "/ready";
+    }
+    if (setup->program == IMPORT_ARC) {
+        return arc_path(setup, probe_name, probe, path);
+    }
+    const bool is_readiness = strcmp(probe_name, "readinessProbe") == 0;
+    const bool has_query = strchr(import_text(probe, "httpGet.path"), '?') != NULL;
+    for (size_t row = 0; path != NULL && !has_query && row < IMPORT_ROWS(simulated); row += 1) {
+        if (strcmp(path, simulated[row]) == 0) {
+            return !is_readiness && strcmp(path, "/health") == 0 ? "/healthz" : simulated[row];
+        }
+    }
+    const bool needs_ready = import_get(probe, "tcpSocket") == NULL &&
+                             (is_readiness || (path != NULL && strstr(path, "ready") != NULL));
+    import_container_note(&setup->container, IMPORT_ASSUMED, "the %s succeeds %s", probe_name,
+                          needs_ready ? "once the node has caught up, like /readyz"
+                                      : "while the process runs, like /healthz");
+    return needs_ready ? "/readyz" : "/healthz";
+}
+
+/* Parses "5" or "5s". Returns -1 for anything else. */
+static int64_t seconds_of(const char *text)
+{
+    const size_t length = strspn(text, "0123456789");
+    const char *rest = text + length + (text[length] == 's');
+    return length == 0 || length > 6 || rest[strspn(rest, "; \n")] != '\0' ? -1
+                                                                           : strtol(text, NULL, 10);
+}
+
+int64_t import_pre_stop_s(struct import_job *job, const json_t *container)
+{
+    const json_t *seconds = import_get(container, "lifecycle.preStop.sleep.seconds");
+    const json_t *command = import_get(container, "lifecycle.preStop.exec.command");
+    if (json_is_integer(seconds) && json_integer_value(seconds) >= 0 &&
+        json_integer_value(seconds) <= INT32_MAX) {
+        return json_integer_value(seconds);
+    }
+    const char *program = word_at(job, command, 0), *script = word_at(job, command, 2);
+    program = strrchr(program, '/') == NULL ? program : strrchr(program, '/') + 1;
+    if (json_array_size(command) == 2 && strcmp(program, "sleep") == 0) {
+        return seconds_of(word_at(job, command, 1));
+    }
+    const bool is_shell =
+        json_array_size(command) == 3 && strcmp(word_at(job, command, 1), "-c") == 0;
+    return is_shell && import_begins(script, "sleep ") ? seconds_of(script + strlen("sleep ")) : -1;
+}
