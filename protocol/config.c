@@ -266,12 +266,12 @@ uint64_t rp_config_key_max(size_t index)
 static const struct row *find_row(struct rp_view key)
 {
     for (size_t index = 0; index < ROW_TOTAL; index += 1) {
-        if (rp_view_equal(key, rp_view_text(ROWS[index].key.name))) {
+        if (rp_view_is(key, ROWS[index].key.name)) {
             return &ROWS[index];
         }
     }
     for (size_t index = 0; index < ALIAS_TOTAL; index += 1) {
-        if (rp_view_equal(key, rp_view_text(ALIASES[index].key.name))) {
+        if (rp_view_is(key, ALIASES[index].key.name)) {
             return &ALIASES[index];
         }
     }
@@ -323,7 +323,7 @@ bool rp_config_is_of_one_node(struct rp_view name)
                                        "control_addr",
                                        "storage.local_path"};
     for (size_t index = 0; index < sizeof KEYS / sizeof KEYS[0]; index += 1) {
-        if (rp_view_equal(name, rp_view_text(KEYS[index]))) {
+        if (rp_view_is(name, KEYS[index])) {
             return true;
         }
     }
@@ -360,9 +360,7 @@ static int replace_text(struct rp_config *config, const struct row *row, struct 
     if (copy == NULL) {
         return RP_ERR_NOMEM;
     }
-    if (text.length_bytes > 0) {
-        memcpy(copy, text.bytes, text.length_bytes);
-    }
+    rp_view_copy(copy, text);
     copy[text.length_bytes] = '\0';
     release_text(config->alloc, row, *field);
     *field = copy;

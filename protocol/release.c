@@ -290,7 +290,7 @@ const char *rp_release_about(enum rp_release release)
 bool rp_release_parse(struct rp_view name, enum rp_release *release_out)
 {
     for (int row = 0; row < RP_RELEASE_COUNT; row += 1) {
-        if (rp_view_equal(name, rp_view_text(TEXTS[row].name))) {
+        if (rp_view_is(name, TEXTS[row].name)) {
             *release_out = (enum rp_release)row;
             return true;
         }

@@ -67,6 +67,13 @@ RP_MUST_USE static inline int rp_buffer_append_text(struct rp_buffer *buffer, co
     return rp_buffer_append(buffer, rp_view_text(text));
 }
 
+/* Replaces the contents. The buffer is empty after an error. */
+RP_MUST_USE static inline int rp_buffer_set(struct rp_buffer *buffer, struct rp_view view)
+{
+    rp_buffer_reset(buffer);
+    return rp_buffer_append(buffer, view);
+}
+
 /* Memory for one step or one message: allocations are bumped off blocks, freed in one go. */
 struct rp_arena_block;
 struct rp_arena {

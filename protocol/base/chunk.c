@@ -55,3 +55,13 @@ int rp_block_new(const struct rp_alloc *alloc, size_t length_bytes, struct rp_bl
     *bytes_out = heap->bytes;
     return 0;
 }
+
+int rp_block_copy(const struct rp_alloc *alloc, struct rp_view bytes, struct rp_block **block_out)
+{
+    uint8_t *copy = NULL;
+    int error = rp_block_new(alloc, bytes.length_bytes, block_out, &copy);
+    if (error == 0) {
+        rp_view_copy(copy, bytes);
+    }
+    return error;
+}

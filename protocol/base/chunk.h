@@ -41,6 +41,10 @@ void rp_block_release(struct rp_block *block); /* NULL is fine */
 RP_MUST_USE int rp_block_new(const struct rp_alloc *alloc, size_t length_bytes,
                              struct rp_block **block_out, uint8_t **bytes_out);
 
+/* Makes a block with a copy of the bytes. The caller owns its one reference. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int rp_block_copy(const struct rp_alloc *alloc, struct rp_view bytes,
+                              struct rp_block **block_out);
+
 /* The whole block; takes no reference. */
 static inline struct rp_chunk rp_chunk_of(struct rp_block *block)
 {

@@ -181,7 +181,7 @@ static bool take_time_zone(struct rp_view *text)
         }
         struct rp_view zone = without_first(next_word(text), length);
         for (size_t index = 0; index < sizeof utc_names / sizeof utc_names[0]; index += 1) {
-            if (rp_view_equal(zone, rp_view_text(utc_names[index]))) {
+            if (rp_view_is(zone, utc_names[index])) {
                 return false;
             }
         }

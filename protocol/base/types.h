@@ -52,6 +52,17 @@ static inline bool rp_view_equal(struct rp_view left, struct rp_view right)
            (left.length_bytes == 0 || memcmp(left.bytes, right.bytes, left.length_bytes) == 0);
 }
 
+static inline bool rp_view_is(struct rp_view view, const char *text)
+{
+    return rp_view_equal(view, rp_view_text(text));
+}
+
+static inline bool rp_view_starts_with(struct rp_view view, struct rp_view prefix)
+{
+    return view.length_bytes >= prefix.length_bytes &&
+           rp_view_equal(rp_view_make(view.bytes, prefix.length_bytes), prefix);
+}
+
 /* Bytewise order, a shorter prefix first: the order of manifest pages and of every sorted list. */
 static inline int rp_view_compare(struct rp_view left, struct rp_view right)
 {
@@ -63,13 +74,19 @@ static inline int rp_view_compare(struct rp_view left, struct rp_view right)
     return (left.length_bytes > right.length_bytes) - (left.length_bytes < right.length_bytes);
 }
 
+/* Copies the bytes to `target`, which has room. Unlike memcpy, it accepts an empty view without a pointer. */
+static inline void rp_view_copy(void *target, struct rp_view view)
+{
+    if (view.length_bytes > 0) {
+        memcpy(target, view.bytes, view.length_bytes);
+    }
+}
+
 /* Copies the bytes to `*at`, which has room and is moved past them. The view is of the copy. */
 static inline struct rp_view rp_view_place(uint8_t **at, struct rp_view view)
 {
     struct rp_view placed = rp_view_make(*at, view.length_bytes);
-    if (view.length_bytes > 0) {
-        memcpy(*at, view.bytes, view.length_bytes);
-    }
+    rp_view_copy(*at, view);
     *at += view.length_bytes;
     return placed;
 }

@@ -239,9 +239,7 @@ int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *all
         rp_release(alloc, id);
         return RP_ERR_NOMEM;
     }
-    if (node_id.length_bytes > 0) {
-        memcpy(id, node_id.bytes, node_id.length_bytes);
-    }
+    rp_view_copy(id, node_id);
     bool is_until_seen = traits->compaction == RP_COMPACTION_UNTIL_SEEN;
     compaction->alloc = alloc;
     compaction->node_id = id;

@@ -60,7 +60,7 @@ const char *rp_completion_state_name(enum rp_completion_state state)
 static bool parse_state(struct rp_view text, enum rp_completion_state *state_out)
 {
     for (size_t i = 0; i < STATE_COUNT; i++) {
-        if (rp_view_equal(text, rp_view_text(STATE_NAMES[i]))) {
+        if (rp_view_is(text, STATE_NAMES[i])) {
             *state_out = (enum rp_completion_state)i;
             return true;
         }

@@ -81,12 +81,6 @@ static int take_entry(struct rp_reconcile *reconcile, const struct rp_file_entry
     return error;
 }
 
-static bool begins_with(struct rp_view text, struct rp_view prefix)
-{
-    return text.length_bytes >= prefix.length_bytes &&
-           memcmp(text.bytes, prefix.bytes, prefix.length_bytes) == 0;
-}
-
 /* "db/" covers "db/cpu/": no file may be listed twice. Short paths make the order of prefixes differ
  * from that of paths, hence the pass from each prefix to the ones behind it. */
 static void drop_covered(struct rp_reconcile *reconcile)
@@ -95,10 +89,10 @@ static void drop_covered(struct rp_reconcile *reconcile)
     for (size_t at = 0; at < reconcile->prefix_count; at += 1) {
         struct rp_view prefix = reconcile->prefixes[at];
         bool is_covered = false;
-        while (kept > 0 && begins_with(reconcile->prefixes[kept - 1], prefix)) {
+        while (kept > 0 && rp_view_starts_with(reconcile->prefixes[kept - 1], prefix)) {
             kept -= 1; /* equal, or longer: this one covers it */
         }
-        is_covered = kept > 0 && begins_with(prefix, reconcile->prefixes[kept - 1]);
+        is_covered = kept > 0 && rp_view_starts_with(prefix, reconcile->prefixes[kept - 1]);
         if (!is_covered) {
             reconcile->prefixes[kept] = prefix;
             kept += 1;
@@ -150,12 +144,6 @@ static int read_manifest(struct rp_reconcile *reconcile, const struct rp_file_en
 
 /* ---- What is listed next -------------------------------------------------------------------------- */
 
-static int set_buffer(struct rp_buffer *buffer, struct rp_view view)
-{
-    rp_buffer_reset(buffer);
-    return rp_buffer_append(buffer, view);
-}
-
 /* The next known prefix, or the root walk once there is none. Errors: RP_ERR_NOMEM. */
 static int next_prefix(struct rp_reconcile *reconcile)
 {
@@ -163,13 +151,13 @@ static int next_prefix(struct rp_reconcile *reconcile)
     reconcile->list_call = CALL_WANTED;
     if (reconcile->prefix_index < reconcile->prefix_count) {
         reconcile->prefix_index += 1;
-        return set_buffer(&reconcile->list_prefix,
-                          reconcile->prefixes[reconcile->prefix_index - 1]);
+        return rp_buffer_set(&reconcile->list_prefix,
+                             reconcile->prefixes[reconcile->prefix_index - 1]);
     }
     reconcile->is_root_walk = true;
     reconcile->is_in_database = false;
     rp_buffer_reset(&reconcile->list_prefix);
-    return set_buffer(&reconcile->list_cursor, rp_buffer_view(&reconcile->root_cursor));
+    return rp_buffer_set(&reconcile->list_cursor, rp_buffer_view(&reconcile->root_cursor));
 }
 
 int reconcile_list_begin(struct rp_reconcile *reconcile)
@@ -241,7 +229,7 @@ static bool is_listed_prefix(const struct rp_reconcile *reconcile, struct rp_vie
 {
     for (size_t low = 0, high = reconcile->prefix_count; low < high;) {
         size_t middle = low + (high - low) / 2;
-        if (begins_with(reconcile->prefixes[middle], database)) {
+        if (rp_view_starts_with(reconcile->prefixes[middle], database)) {
             return true;
         }
         if (rp_view_compare(reconcile->prefixes[middle], database) < 0) {
@@ -256,7 +244,7 @@ static bool is_listed_prefix(const struct rp_reconcile *reconcile, struct rp_vie
 /* Beyond "db/": '0' is the character after '/'. Errors: RP_ERR_NOMEM. */
 static int skip_folder(struct rp_reconcile *reconcile, struct rp_view top)
 {
-    int error = set_buffer(&reconcile->root_cursor, top);
+    int error = rp_buffer_set(&reconcile->root_cursor, top);
     return error == 0 ? rp_buffer_append_byte(&reconcile->root_cursor, '/' + 1) : error;
 }
 
@@ -272,7 +260,7 @@ static int look_at_root(struct rp_reconcile *reconcile, struct rp_view path, boo
     struct rp_view top = reconcile_top(path);
     *is_over_out = false;
     if (path.length_bytes == 0 || memchr(path.bytes, '/', path.length_bytes) == NULL) {
-        int error = set_buffer(&reconcile->root_cursor, path);
+        int error = rp_buffer_set(&reconcile->root_cursor, path);
         return error == 0 ? next_prefix(reconcile) : error;
     }
     int error = skip_folder(reconcile, top);
@@ -290,7 +278,7 @@ static int look_at_root(struct rp_reconcile *reconcile, struct rp_view path, boo
     reconcile->is_in_database = true;
     reconcile->list_call = CALL_WANTED;
     rp_buffer_reset(&reconcile->list_cursor);
-    return set_buffer(&reconcile->list_prefix, database);
+    return rp_buffer_set(&reconcile->list_prefix, database);
 }
 
 static int take_items(struct rp_reconcile *reconcile, const struct rp_store_list_item *items,
@@ -326,7 +314,7 @@ void rp_reconcile_listed(struct rp_reconcile *reconcile, const struct rp_store_l
     } else {
         failure = take_items(reconcile, items, item_count, now_ns);
         if (failure == 0 && has_more && item_count > 0) {
-            failure = set_buffer(&reconcile->list_cursor, items[item_count - 1].path);
+            failure = rp_buffer_set(&reconcile->list_cursor, items[item_count - 1].path);
             reconcile->list_call = CALL_WANTED;
         } else if (failure == 0) {
             failure = next_prefix(reconcile);

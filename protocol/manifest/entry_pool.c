@@ -198,9 +198,7 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     memo->applied.effects = rp_effects_retain(applied->effects);
     memo->applied.refusal = applied->refusal;
     memo->length_bytes = length_bytes;
-    if (length_bytes > 0) {
-        memcpy(memo->bytes, question->bytes.bytes, length_bytes);
-    }
+    rp_view_copy(memo->bytes, question->bytes);
     struct memo **bucket = &pool->buckets[memo->index % BUCKET_COUNT];
     memo->next_in_bucket = *bucket;
     *bucket = memo;

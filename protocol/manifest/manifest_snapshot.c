@@ -528,7 +528,7 @@ static int as_refusal(int error)
 
 static bool is_null(struct rp_view value)
 {
-    return rp_view_equal(value, rp_view_text("null"));
+    return rp_view_is(value, "null");
 }
 
 /* The map key is the path, whatever the entry says of itself. */
@@ -612,14 +612,14 @@ static int read_role(struct rp_arena *arena, struct rp_view value, struct rp_vie
 static int read_arc_key(struct restored *restored, struct rp_arena *arena, struct rp_view key,
                         struct rp_view value)
 {
-    bool is_files = rp_view_equal(key, rp_view_text("files"));
-    if (is_files || rp_view_equal(key, rp_view_text("nodes"))) {
+    bool is_files = rp_view_is(key, "files");
+    if (is_files || rp_view_is(key, "nodes")) {
         return read_map(restored, value, is_files);
     }
-    if (rp_view_equal(key, rp_view_text("primary_writer_id"))) {
+    if (rp_view_is(key, "primary_writer_id")) {
         return read_role(arena, value, &restored->primary_writer);
     }
-    if (rp_view_equal(key, rp_view_text("active_compactor_id"))) {
+    if (rp_view_is(key, "active_compactor_id")) {
         return read_role(arena, value, &restored->active_compactor);
     }
     return 0;

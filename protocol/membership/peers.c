@@ -61,7 +61,7 @@ const char *rp_peer_state_name(enum rp_peer_state state)
 enum rp_peer_state rp_peer_state_parse(struct rp_view text)
 {
     for (int state = 0; state < RP_PEER_OTHER; state += 1) {
-        if (rp_view_equal(text, rp_view_text(STATE_NAMES[state]))) {
+        if (rp_view_is(text, STATE_NAMES[state])) {
             return (enum rp_peer_state)state;
         }
     }
@@ -193,9 +193,7 @@ void rp_peers_rename_self(struct rp_peers *peers, struct rp_view self_id)
 static struct rp_view keep_text(struct slot *slot, size_t *used, struct rp_view text)
 {
     uint8_t *at = slot->texts + *used;
-    if (text.length_bytes > 0) {
-        memcpy(at, text.bytes, text.length_bytes);
-    }
+    rp_view_copy(at, text);
     *used += text.length_bytes;
     return rp_view_make(at, text.length_bytes);
 }
@@ -319,8 +317,7 @@ bool rp_peers_heartbeat(struct rp_peers *peers, struct rp_view id, struct rp_vie
     slot->peer.is_reached = true;
     slot->peer.last_heartbeat_ns = now_ns;
     slot->peer.failed_check_count = 0;
-    if (former == RP_PEER_HEALTHY &&
-        rp_view_equal(state, rp_view_text(STATE_NAMES[RP_PEER_HEALTHY]))) {
+    if (former == RP_PEER_HEALTHY && rp_view_is(state, STATE_NAMES[RP_PEER_HEALTHY])) {
         update_lists(peers, slot);
         return true; /* nearly every heartbeat: no text to keep, nothing to tell */
     }

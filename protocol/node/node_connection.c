@@ -100,15 +100,10 @@ size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk)
 int node_link_send_view(struct node_link *link, struct rp_view bytes)
 {
     struct rp_block *block = NULL;
-    uint8_t *copy = NULL;
-    int error = rp_block_new(link->node->ports.alloc, bytes.length_bytes, &block, &copy);
-    if (error != 0) {
-        return error;
+    int error = rp_block_copy(link->node->ports.alloc, bytes, &block);
+    if (error == 0) {
+        error = node_link_send(link, rp_chunk_of(block));
     }
-    if (bytes.length_bytes != 0) {
-        memcpy(copy, bytes.bytes, bytes.length_bytes);
-    }
-    error = node_link_send(link, rp_chunk_of(block));
     rp_block_release(block);
     return error;
 }
@@ -324,17 +319,6 @@ static void enlist(struct node_exchange *exchange)
     node->exchange_count += 1;
 }
 
-static int copy_frame(struct node_exchange *exchange, struct rp_view frame)
-{
-    uint8_t *bytes = NULL;
-    int error =
-        rp_block_new(exchange->node->ports.alloc, frame.length_bytes, &exchange->frame, &bytes);
-    if (error == 0) {
-        memcpy(bytes, frame.bytes, frame.length_bytes);
-    }
-    return error;
-}
-
 int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *spec)
 {
     struct node_exchange *exchange =
@@ -351,7 +335,7 @@ int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *s
     node_link_init(&exchange->link, node, &EXCHANGE_VTABLE, exchange);
     node_timer_init(&exchange->timer, on_exchange_timer, exchange);
     rp_frame_reader_init(&exchange->reader, node->ports.alloc);
-    int error = copy_frame(exchange, spec->frame);
+    int error = rp_block_copy(node->ports.alloc, spec->frame, &exchange->frame);
     if (error != 0) {
         rp_release(node->ports.alloc, exchange);
         return error;

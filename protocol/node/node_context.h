@@ -180,6 +180,11 @@ static inline struct rp_view node_cluster(const struct rp_node *node)
     return node->cluster;
 }
 
+static inline bool node_is_reader(const struct rp_node *node)
+{
+    return rp_view_is(rp_view_text(node->config.role), "reader");
+}
+
 static inline void node_see(struct rp_node *node, const struct rp_observation *observation)
 {
     rp_observe(node->observer, observation);

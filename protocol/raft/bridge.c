@@ -329,9 +329,7 @@ int rp_bridge_address_make(struct rp_view host, uint64_t raft_id,
                                    memchr(host.bytes, 0, host.length_bytes) != NULL))) {
         return RP_ERR_INVALID;
     }
-    if (host.length_bytes > 0) {
-        memcpy(text_out, host.bytes, host.length_bytes);
-    }
+    rp_view_copy(text_out, host);
     snprintf(text_out + host.length_bytes, text_bytes - host.length_bytes, "#%016llx",
              (unsigned long long)raft_id);
     return 0;

@@ -44,9 +44,7 @@ static struct proposal *proposal_new(struct rp_bridge *bridge, struct rp_view co
         raft_free(bytes);
         return NULL;
     }
-    if (command.length_bytes > 0) {
-        memcpy(bytes, command.bytes, command.length_bytes);
-    }
+    rp_view_copy(bytes, command);
     proposal->buffer = (struct raft_buffer){bytes, command.length_bytes};
     proposal->bridge = bridge;
     proposal->apply.data = proposal;

@@ -439,9 +439,7 @@ static char *copy_text(struct rp_view view)
 {
     char *text = raft_malloc(view.length_bytes + 1);
     if (text != NULL) {
-        if (view.length_bytes > 0) {
-            memcpy(text, view.bytes, view.length_bytes);
-        }
+        rp_view_copy(text, view);
         text[view.length_bytes] = 0;
     }
     return text;

@@ -6,9 +6,7 @@ char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view)
 {
     char *text = rp_allocate(alloc, view.length_bytes + 1);
     if (text != NULL) {
-        if (view.length_bytes > 0) {
-            memcpy(text, view.bytes, view.length_bytes);
-        }
+        rp_view_copy(text, view);
         text[view.length_bytes] = 0;
     }
     return text;

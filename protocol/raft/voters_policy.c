@@ -31,7 +31,7 @@ static unsigned role_order_of(struct rp_view role)
 {
     static const char *const ORDER[] = {"writer", "compactor", "reader"};
     unsigned order = 0;
-    while (order < 3 && !rp_view_equal(role, rp_view_text(ORDER[order]))) {
+    while (order < 3 && !rp_view_is(role, ORDER[order])) {
         order += 1;
     }
     return order;

@@ -73,7 +73,7 @@ const char *rp_forward_code_name(enum rp_forward_code code)
 static enum rp_forward_code parse_code(struct rp_view text)
 {
     for (int code = RP_FORWARD_CODE_NOT_LEADER; code < RP_FORWARD_CODE_UNKNOWN; code++) {
-        if (rp_view_equal(text, rp_view_text(CODES[code].name))) {
+        if (rp_view_is(text, CODES[code].name)) {
             return (enum rp_forward_code)code;
         }
     }
@@ -166,12 +166,8 @@ int rp_forward_client_new(const struct rp_forward_client_settings *settings,
     }
     client->settings = *settings;
     client->alloc = settings->alloc;
-    if (id_bytes > 0) {
-        memcpy(client->texts, settings->node_id.bytes, id_bytes);
-    }
-    if (cluster_bytes > 0) {
-        memcpy(client->texts + id_bytes, settings->cluster.bytes, cluster_bytes);
-    }
+    rp_view_copy(client->texts, settings->node_id);
+    rp_view_copy(client->texts + id_bytes, settings->cluster);
     client->settings.node_id = rp_view_make(client->texts, id_bytes);
     client->settings.cluster = rp_view_make(client->texts + id_bytes, cluster_bytes);
     rp_buffer_init(&client->address, client->alloc, RP_PATH_BYTES_MAX);
@@ -365,9 +361,7 @@ static int submit(struct rp_forward_client *client, const struct rp_forward_clie
     request->number = event->request;
     request->deadline_ns = client->now_ns + RP_FORWARD_TIMEOUT_NS;
     request->length_bytes = length_bytes;
-    if (length_bytes > 0) {
-        memcpy(request->command, event->command.bytes, length_bytes);
-    }
+    rp_view_copy(request->command, event->command);
     /* behaviour.md 3, in order: secret, leader known. */
     if (client->settings.auth == NULL) {
         finish(client, request, RP_ERR_AUTH, RP_FORWARD_CODE_NONE);
@@ -399,8 +393,7 @@ static int change_leader(struct rp_forward_client *client,
     }
     fail_link(client, RP_ERR_LEADERSHIP_LOST);
     rp_buffer_reset(&client->address);
-    rp_buffer_reset(&client->leader_id);
-    int error = rp_buffer_append(&client->leader_id, event->leader_id);
+    int error = rp_buffer_set(&client->leader_id, event->leader_id);
     if (error == 0) {
         error = rp_buffer_append(&client->address, event->address);
     }
@@ -448,7 +441,7 @@ static void take_ack(struct rp_forward_client *client, const struct rp_frame *fr
         fail_link(client, error == RP_ERR_NOMEM ? error : RP_ERR_TYPE);
     } else if (!is_ack_right(client, &message)) {
         fail_link(client, RP_ERR_AUTH); /* what came of the command is not known */
-    } else if (rp_view_equal(message.as.forward_apply_ack.status, rp_view_text("ok"))) {
+    } else if (rp_view_is(message.as.forward_apply_ack.status, "ok")) {
         finish_current(client, 0, RP_FORWARD_CODE_NONE);
     } else {
         enum rp_forward_code code = parse_code(message.as.forward_apply_ack.code);

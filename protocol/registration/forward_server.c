@@ -83,7 +83,7 @@ static bool is_overtaken(const struct rp_forward_host *host, struct rp_view send
 static bool may_propose(const struct rp_traits *traits, struct rp_view text)
 {
     struct rp_view role = rp_role_of(traits, text);
-    return role.length_bytes > 0 && !rp_view_equal(role, rp_view_text("reader"));
+    return role.length_bytes > 0 && !rp_view_is(role, "reader");
 }
 
 /* What a node queued before it took an alias has its former name. Releases without a second MAC leave a rewritten file

@@ -87,7 +87,7 @@ const char *rp_ack_code_name(enum rp_ack_code code)
 enum rp_ack_code rp_ack_code_parse(struct rp_view code)
 {
     for (int row = 0; row < RP_ACK_CODE_OTHER; row += 1) {
-        if (rp_view_equal(code, rp_view_text(CODES[row]))) {
+        if (rp_view_is(code, CODES[row])) {
             return (enum rp_ack_code)row;
         }
     }
@@ -161,8 +161,8 @@ static enum rp_fetch_class classify_refusal(const struct rp_fetch_client *client
     }
     switch (rp_ack_code_parse(ack->code)) {
     case RP_ACK_CODE_NONE:
-        return rp_view_equal(ack->error, rp_view_text("file not in manifest")) ||
-                       rp_view_equal(ack->error, rp_view_text("file not found on local backend"))
+        return rp_view_is(ack->error, "file not in manifest") ||
+                       rp_view_is(ack->error, "file not found on local backend")
                    ? RP_FETCH_CLASS_NOT_ON_PEER
                    : RP_FETCH_CLASS_REJECTED;
     case RP_ACK_CODE_MANIFEST:
@@ -319,13 +319,9 @@ static int build_frame(struct rp_fetch_client *client, int64_t timestamp)
 {
     struct rp_buffer buffer;
     rp_buffer_init(&buffer, client->alloc, RP_FRAME_LENGTH_MAX + 4);
-    uint8_t *bytes = NULL;
     int error = encode_request(client, timestamp, &buffer);
     if (error == 0) {
-        error = rp_block_new(client->alloc, buffer.length_bytes, &client->frame, &bytes);
-    }
-    if (error == 0) {
-        memcpy(bytes, buffer.bytes, buffer.length_bytes);
+        error = rp_block_copy(client->alloc, rp_buffer_view(&buffer), &client->frame);
     }
     rp_buffer_clear(&buffer);
     return error;
@@ -460,7 +456,7 @@ static enum rp_fetch_class judge_ack(const struct rp_fetch_client *client,
                                      const struct rp_fetch_file_ack *ack)
 {
     const struct rp_fetch_request *request = &client->request;
-    if (!rp_view_equal(ack->status, rp_view_text("ok"))) {
+    if (!rp_view_is(ack->status, "ok")) {
         return classify_refusal(client, ack);
     }
     if (knows_offsets(client) && ack->byte_offset != request->byte_offset) {
@@ -479,7 +475,7 @@ static enum rp_fetch_class judge_ack(const struct rp_fetch_client *client,
 static void note_ack(struct rp_fetch_client *client, const struct rp_fetch_file_ack *ack)
 {
     client->has_ack = true;
-    client->ack.is_ok = rp_view_equal(ack->status, rp_view_text("ok"));
+    client->ack.is_ok = rp_view_is(ack->status, "ok");
     client->ack.code = rp_ack_code_parse(ack->code);
     client->ack.size_bytes = ack->size_bytes;
     client->ack.byte_offset = ack->byte_offset;

@@ -183,13 +183,9 @@ static int build_ack(struct rp_fetch_server *server, const struct rp_fetch_file_
     struct rp_message message = {.type = RP_MSG_FETCH_FILE_ACK, .as.fetch_file_ack = *ack};
     struct rp_buffer buffer;
     rp_buffer_init(&buffer, server->alloc, RP_FRAME_LENGTH_MAX + 4);
-    uint8_t *bytes = NULL;
     int error = rp_message_encode(server->traits, &message, &buffer);
     if (error == 0) {
-        error = rp_block_new(server->alloc, buffer.length_bytes, &server->ack, &bytes);
-    }
-    if (error == 0) {
-        memcpy(bytes, buffer.bytes, buffer.length_bytes);
+        error = rp_block_copy(server->alloc, rp_buffer_view(&buffer), &server->ack);
     }
     rp_buffer_clear(&buffer);
     return error;

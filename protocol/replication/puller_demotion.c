@@ -22,9 +22,7 @@ static bool copy_text(const struct rp_alloc *alloc, struct rp_view source, struc
     if (bytes == NULL) {
         return false;
     }
-    if (source.length_bytes > 0) {
-        memcpy(bytes, source.bytes, source.length_bytes);
-    }
+    rp_view_copy(bytes, source);
     *copy_out = rp_view_make(bytes, source.length_bytes);
     return true;
 }

@@ -160,9 +160,7 @@ static struct mark *open_mark(struct rp_readiness *readiness, struct rp_view pat
     }
     mark->since_ns = RP_TIME_NEVER;
     mark->path_length_bytes = path.length_bytes;
-    if (path.length_bytes > 0) {
-        memcpy(mark->path, path.bytes, path.length_bytes);
-    }
+    rp_view_copy(mark->path, path);
     if (rp_table_put(&readiness->marks, rp_view_make(mark->path, path.length_bytes), mark, NULL) !=
         0) {
         rp_release(readiness->alloc, mark);

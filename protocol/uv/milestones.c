@@ -90,8 +90,8 @@ void real_milestones_begin(struct real_milestones *milestones, struct rp_node *n
 /* A seed may be this node: by its address, or by a name that leads here, and then it gets its own join. */
 static void note_own(struct real_milestones *milestones, const struct rp_observation *seen)
 {
-    bool is_own = milestones->own_address != NULL &&
-                  rp_view_equal(seen->peer_address, rp_view_text(milestones->own_address));
+    bool is_own =
+        milestones->own_address != NULL && rp_view_is(seen->peer_address, milestones->own_address);
     milestones->is_asking_own =
         is_own || (milestones->is_asking_own && seen->kind != RP_SEE_JOIN_BEGIN);
 }

@@ -95,7 +95,7 @@ static const char *cause_of_ack(struct rp_view code)
 
 static bool is_class(const struct rp_observation *seen, enum rp_fetch_class class)
 {
-    return rp_view_equal(seen->code, rp_view_text(rp_fetch_class_name(class)));
+    return rp_view_is(seen->code, rp_fetch_class_name(class));
 }
 
 static void see_fetch_end(struct real_refusals *refusals, const struct rp_observation *seen)

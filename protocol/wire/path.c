@@ -28,11 +28,6 @@ static bool next_segment(struct segment_walk *walk, struct rp_view *segment_out)
     return true;
 }
 
-static bool is_text(struct rp_view view, const char *text)
-{
-    return rp_view_equal(view, rp_view_text(text));
-}
-
 static bool has_byte(struct rp_view path, int byte)
 {
     return path.length_bytes > 0 && memchr(path.bytes, byte, path.length_bytes) != NULL;
@@ -44,12 +39,12 @@ static bool is_canonical(struct rp_view path)
     struct segment_walk walk = {.path = path};
     struct rp_view segment;
     bool is_climbing = true;
-    if (is_text(path, ".")) {
+    if (rp_view_is(path, ".")) {
         return true;
     }
     while (next_segment(&walk, &segment)) {
-        bool is_up = is_text(segment, "..");
-        if (segment.length_bytes == 0 || is_text(segment, ".") || (is_up && !is_climbing)) {
+        bool is_up = rp_view_is(segment, "..");
+        if (segment.length_bytes == 0 || rp_view_is(segment, ".") || (is_up && !is_climbing)) {
             return false;
         }
         is_climbing = is_climbing && is_up;
@@ -68,7 +63,7 @@ static bool drop_last_segment(struct rp_buffer *out, size_t start)
         last -= 1;
     }
     struct rp_view name = rp_view_make(made.bytes + last, made.length_bytes - last);
-    if (name.length_bytes == 0 || is_text(name, "..")) {
+    if (name.length_bytes == 0 || rp_view_is(name, "..")) {
         return false;
     }
     out->length_bytes = start + (last == 0 ? 0 : last - 1);
@@ -90,10 +85,10 @@ static int clean_segments(struct rp_view path, bool is_rooted, struct rp_buffer 
     struct rp_view segment;
     size_t start = out->length_bytes;
     while (next_segment(&walk, &segment)) {
-        if (segment.length_bytes == 0 || is_text(segment, ".")) {
+        if (segment.length_bytes == 0 || rp_view_is(segment, ".")) {
             continue;
         }
-        if (is_text(segment, "..") &&
+        if (rp_view_is(segment, "..") &&
             ((out->length_bytes > start && drop_last_segment(out, start)) || is_rooted)) {
             continue;
         }
@@ -139,7 +134,7 @@ enum rp_path_verdict rp_path_sanitise(struct rp_view path)
     if (!is_canonical(path)) {
         return RP_PATH_NOT_CLEAN;
     }
-    if (is_text(path, "..") || (path.length_bytes > 2 && memcmp(path.bytes, "../", 3) == 0)) {
+    if (rp_view_is(path, "..") || (path.length_bytes > 2 && memcmp(path.bytes, "../", 3) == 0)) {
         return RP_PATH_TRAVERSAL;
     }
     return RP_PATH_OK;
@@ -237,10 +232,10 @@ static enum rp_path_verdict judge_segment(struct rp_view segment)
             return segment.bytes[at] == 0 ? RP_PATH_NUL : RP_PATH_BACKSLASH;
         }
     }
-    if (segment.length_bytes == 0 || is_text(segment, ".")) {
+    if (segment.length_bytes == 0 || rp_view_is(segment, ".")) {
         return RP_PATH_NOT_CLEAN;
     }
-    if (is_text(segment, "..")) {
+    if (rp_view_is(segment, "..")) {
         return RP_PATH_TRAVERSAL;
     }
     return segment.length_bytes > STORABLE_SEGMENT_BYTES_MAX ? RP_PATH_TOO_LONG : RP_PATH_OK;

@@ -46,8 +46,7 @@ static struct rp_view without_leading_slashes(struct rp_view path)
 /* Outside the root is told by how the name begins, so a file called "..x" is outside too. */
 static bool is_outside_or_root(struct rp_view name)
 {
-    return rp_view_equal(name, rp_view_text(".")) ||
-           (name.length_bytes >= 2 && memcmp(name.bytes, "..", 2) == 0);
+    return rp_view_is(name, ".") || (name.length_bytes >= 2 && memcmp(name.bytes, "..", 2) == 0);
 }
 
 static bool fits_file_system(struct rp_view name, size_t root_length_bytes, size_t suffix_bytes)

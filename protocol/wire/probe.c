@@ -45,11 +45,11 @@ enum rp_probe_verdict rp_probe_judge(unsigned step, const struct rp_message *ans
         answer->as.join_response.is_success) {
         return RP_PROBE_FOREIGN;
     }
-    bool has_marker = rp_view_equal(answer->as.join_response.error, rp_view_text(RP_PROBE_MARKER));
+    bool has_marker = rp_view_is(answer->as.join_response.error, RP_PROBE_MARKER);
     return has_marker || step == LAST_STEP ? RP_PROBE_REPLISIM : RP_PROBE_NEXT_STEP;
 }
 
 bool rp_probe_is_request(const struct rp_join_request *request)
 {
-    return rp_view_equal(request->cluster_name, rp_view_text(PROBE_CLUSTER));
+    return rp_view_is(request->cluster_name, PROBE_CLUSTER);
 }

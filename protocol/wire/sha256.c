@@ -111,9 +111,8 @@ int rp_hmac_new(const struct rp_alloc *alloc, struct rp_view key, struct rp_hmac
         state_begin(&hmac->running);
         state_update(&hmac->running, key);
         state_end(&hmac->running, block);
-    } else if (key.length_bytes > 0) {
-        memcpy(block, key.bytes, key.length_bytes);
-    }
+    } else
+        rp_view_copy(block, key);
     begin_with_key(&hmac->inner, block, INNER_PAD);
     begin_with_key(&hmac->outer, block, OUTER_PAD);
     OPENSSL_cleanse(block, sizeof block);

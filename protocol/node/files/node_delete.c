@@ -1,7 +1,7 @@
 #include "protocol/base/list.h"
 #include "protocol/base/multimap.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
 
 /* Local copies of files that the manifest lost (behaviour.md 12.1). The current release gives
  * each a grace and then asks node_files.c whether it may go. One that stands in for a merged file waits

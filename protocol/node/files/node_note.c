@@ -126,13 +126,9 @@ int node_note_write(struct node_note *note, struct rp_view path, struct rp_view 
 {
     const struct rp_ports *ports = &note->call.node->ports;
     struct rp_block *block = NULL;
-    uint8_t *bytes = NULL;
-    int error = rp_block_new(ports->alloc, text.length_bytes, &block, &bytes);
+    int error = rp_block_copy(ports->alloc, text, &block);
     if (error != 0) {
         return error;
-    }
-    if (text.length_bytes != 0) {
-        memcpy(bytes, text.bytes, text.length_bytes);
     }
     rp_block_release(note->written.block);
     note->written = note->rest = rp_chunk_of(block);

@@ -1,7 +1,7 @@
 #include "protocol/node/files/node_presence.h"
 
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
 #include "protocol/replication/progress.h"
 
 /* ---- The progress of the check at the start ------------------------------------------------------- */

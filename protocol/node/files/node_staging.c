@@ -123,8 +123,7 @@ static int make_temp_name(struct node_sink *sink)
         drawn[at] = DIGITS[number >> (60 - 4 * at) & 15];
     }
     struct rp_view path = sink->entry->path;
-    rp_buffer_reset(&sink->name);
-    int error = rp_buffer_append(&sink->name, rp_view_make(path.bytes, folder_bytes(path)));
+    int error = rp_buffer_set(&sink->name, rp_view_make(path.bytes, folder_bytes(path)));
     const char *const parts[] = {TEMP_PREFIX, drawn, TEMP_SUFFIX};
     for (size_t part = 0; error == 0 && part < 3; part += 1) {
         error = rp_buffer_append_text(&sink->name, parts[part]);
@@ -176,8 +175,7 @@ static const struct node_sink_kind STAGING_TEMP = {
 
 static int make_part_name(struct node_sink *sink)
 {
-    rp_buffer_reset(&sink->name);
-    int error = rp_buffer_append(&sink->name, sink->entry->path);
+    int error = rp_buffer_set(&sink->name, sink->entry->path);
     return error != 0 ? error
                       : rp_buffer_append(&sink->name, rp_path_part_suffix(sink->node->traits));
 }

@@ -1,8 +1,8 @@
 #include "protocol/base/list.h"
 #include "protocol/manifest/command_decode.h"
 #include "protocol/node/files/node_files.h"
-#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/node/files/node_presence.h"
+#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/wire/path.h"
 
 /* The flush path: hash the whole body, store it, queue its registration (behaviour.md 2). */

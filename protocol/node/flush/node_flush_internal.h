@@ -2,8 +2,8 @@
 #ifndef REPLISIM_PROTOCOL_NODE_FLUSH_NODE_FLUSH_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_FLUSH_NODE_FLUSH_INTERNAL_H
 
-#include "protocol/node/node_context.h"
 #include "protocol/node/flush/node_flush.h"
+#include "protocol/node/node_context.h"
 #include "protocol/registration/flush_note.h"
 
 struct node_flushes {

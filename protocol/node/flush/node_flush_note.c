@@ -1,6 +1,6 @@
 #include "protocol/node/files/node_files.h"
-#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/node/files/node_presence.h"
+#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/path.h"
 
@@ -349,8 +349,7 @@ static void on_retry(void *context)
 /* Readers may not register, and have flushed nothing. */
 bool node_flush_is_registered_later(const struct rp_node *node)
 {
-    return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
-           !rp_view_equal(rp_view_text(node->config.role), rp_view_text("reader"));
+    return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_reader(node);
 }
 
 void node_flush_notes_start(struct rp_node *node)

@@ -1,6 +1,6 @@
 #include "protocol/node/files/node_files.h"
-#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/node/files/node_presence.h"
+#include "protocol/node/flush/node_flush_internal.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"

@@ -1,12 +1,12 @@
 #include "protocol/node/life/node_life.h"
 
-#include "protocol/node/transfer/node_catchup.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
+#include "protocol/node/node_context.h"
 #include "protocol/node/propose/node_propose.h"
+#include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 
 /* What the replicated log says, and what follows from it (behaviour.md 1.3).
@@ -105,7 +105,7 @@ static bool is_state_change(const struct rp_node_record *record,
 {
     return record->joined_unix_s != 0 && record->joined_unix_s == before->joined_unix_s &&
            rp_view_equal(record->raft_address, before->raft_address) &&
-           (rp_view_equal(record->state, rp_view_text(rp_peer_state_name(RP_PEER_LEAVING))) ||
+           (rp_view_is(record->state, rp_peer_state_name(RP_PEER_LEAVING)) ||
             !rp_view_equal(record->writer_state, before->writer_state));
 }
 
@@ -208,8 +208,7 @@ static enum rp_vote vote_of(const struct rp_node *node, struct rp_view role)
     if (node->traits->suffrage != RP_SUFFRAGE_WRITERS) {
         return rp_release_manages_votes(node->traits) ? RP_VOTE_IF_NEEDED : RP_VOTE_ALWAYS;
     }
-    bool is_writer = rp_view_equal(role, rp_view_text("writer")) ||
-                     rp_view_equal(role, rp_view_text("standalone"));
+    bool is_writer = rp_view_is(role, "writer") || rp_view_is(role, "standalone");
     return is_writer ? RP_VOTE_ALWAYS : RP_VOTE_NEVER;
 }
 

@@ -1,14 +1,14 @@
 #include "protocol/node/life/node_life.h"
 
-#include "protocol/node/transfer/node_catchup.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush.h"
-#include "protocol/node/node_inbound.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
-#include "protocol/node/files/node_presence.h"
+#include "protocol/node/node_context.h"
+#include "protocol/node/node_inbound.h"
 #include "protocol/node/propose/node_propose.h"
+#include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 
 /* An ordered stop is a row of steps, one after another; trait `stop_order` chooses the row

@@ -1,10 +1,10 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 
 #include "protocol/maintenance/compaction.h"
-#include "protocol/node/transfer/node_fetch.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
+#include "protocol/node/node_context.h"
+#include "protocol/node/transfer/node_fetch.h"
 
 /* Compaction on this node: output, completion file, and what the watcher wants done (behaviour.md 12.2).
  *
@@ -608,9 +608,8 @@ void node_compact_rename(struct rp_node *node)
 void node_compact_start(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
-    bool is_reader = rp_view_equal(rp_view_text(node->config.role), rp_view_text("reader"));
     compaction->began_ns = node_now(node);
-    if (has_watcher(node) && !is_reader) {
+    if (has_watcher(node) && !node_is_reader(node)) {
         compaction->is_scanning = true;
         node_leftovers_find_jobs(node);
     }

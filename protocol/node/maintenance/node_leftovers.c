@@ -2,8 +2,8 @@
 
 #include "protocol/maintenance/completion.h"
 #include "protocol/manifest/command_decode.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
 
 /* What earlier lives left on this disk (invariants.md, no-resurrection; trait deletion_memory).
  *
@@ -78,8 +78,7 @@ static void on_listed(void *owner, int error)
     }
     bool has_more = error == 0 && leftovers->call.request.has_more && count > 0;
     if (has_more) {
-        rp_buffer_reset(&leftovers->cursor);
-        error = rp_buffer_append(&leftovers->cursor, leftovers->call.request.items[count - 1].path);
+        error = rp_buffer_set(&leftovers->cursor, leftovers->call.request.items[count - 1].path);
     }
     if (error != 0) { /* the disk may be better soon: all of it again */
         rp_buffer_reset(&leftovers->cursor);
@@ -166,8 +165,7 @@ static void on_job_listed(void *owner, int error)
         return;
     }
     struct rp_view path = note->call.request.items[0].path;
-    rp_buffer_reset(&leftovers->job_cursor);
-    if (rp_buffer_append(&leftovers->job_cursor, path) != 0) {
+    if (rp_buffer_set(&leftovers->job_cursor, path) != 0) {
         job_failed(leftovers);
     } else if (rp_completion_parse_name(path, &job_id)) {
         node_note_read(note, rp_buffer_view(&leftovers->job_cursor), on_job_read);

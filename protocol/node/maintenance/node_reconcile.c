@@ -1,9 +1,9 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 
-#include "protocol/node/transfer/node_fetch.h"
-#include "protocol/node/transfer/node_catchup.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
+#include "protocol/node/transfer/node_catchup.h"
+#include "protocol/node/transfer/node_fetch.h"
 
 /* The ports of reconciliation: storage, proposals, questions to other nodes, and the requests for a run
  * (behaviour.md 12.3). */

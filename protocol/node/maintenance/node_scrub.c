@@ -1,9 +1,9 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 
-#include "protocol/node/transfer/node_catchup.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
+#include "protocol/node/node_context.h"
+#include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_pull.h"
 
 /* Files that are not as this node believes (behaviour.md 7.3). Other programs may remove or damage

@@ -172,7 +172,7 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
     const struct rp_auth_tuple tuple = verdict_tuple(node, nonce, info->folder_verdict);
     enum rp_folder_verdict verdict = RP_FOLDER_VERDICT_COUNT - 1;
     while (verdict != RP_FOLDER_ACCEPTED &&
-           !rp_view_equal(info->folder_verdict, rp_view_text(rp_folder_verdict_name(verdict)))) {
+           !rp_view_is(info->folder_verdict, rp_folder_verdict_name(verdict))) {
         verdict -= 1;
     }
     if (verdict == RP_FOLDER_ACCEPTED || !node_folder_is_checked(node) ||

@@ -163,8 +163,7 @@ static bool is_misrecorded(const struct rp_node *node)
 static bool has_moved(const struct rp_node *node)
 {
     const struct rp_node_record *own = rp_manifest_node(node->manifest, node_id(node));
-    return own != NULL &&
-           !rp_view_equal(own->raft_address, rp_view_text(node->config.raft_advertise_addr));
+    return own != NULL && !rp_view_is(own->raft_address, node->config.raft_advertise_addr);
 }
 
 /* behaviour.md 13.3: do the others list this node, as far as its release looks? If not, a leader proposes its
@@ -525,9 +524,8 @@ static void ask(struct rp_node *node, struct rp_view address, struct rp_view id)
     if (node->phase != NODE_RUNNING) {
         return; /* a node that stops does not join again */
     }
-    rp_buffer_reset(&node->membership->asked_address);
     rp_buffer_reset(&node->membership->asked_id);
-    if (rp_buffer_append(&node->membership->asked_address, address) != 0 ||
+    if (rp_buffer_set(&node->membership->asked_address, address) != 0 ||
         rp_buffer_append(&node->membership->asked_id, id) != 0) {
         return;
     }

@@ -60,11 +60,6 @@ static bool is_up(const struct rp_peer *peer)
     return peer != NULL && (peer->is_self || peer->state == RP_PEER_HEALTHY);
 }
 
-static bool has_role(const struct rp_peer *peer, const char *role)
-{
-    return rp_view_equal(peer->role, rp_view_text(role));
-}
-
 static bool is_able(const struct rp_peer *peer)
 {
     return is_up(peer) && !peer->is_unwritable;
@@ -76,7 +71,7 @@ static const struct rp_peer *find_heir(const struct rp_node *node, const char *r
 {
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        if (has_role(peer, role) && is_fit(peer)) {
+        if (rp_view_is(peer->role, role) && is_fit(peer)) {
             return peer;
         }
     }
@@ -88,7 +83,7 @@ static size_t count_up(const struct rp_node *node, const char *role)
     size_t count = 0;
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        count += has_role(peer, role) && is_up(peer);
+        count += rp_view_is(peer->role, role) && is_up(peer);
     }
     return count;
 }

@@ -5,10 +5,10 @@
 #include "protocol/membership/alias.h"
 #include "protocol/membership/folder_check.h"
 #include "protocol/membership/role_watch.h"
+#include "protocol/node/files/node_files.h"
+#include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
-#include "protocol/node/membership/node_membership.h"
-#include "protocol/node/files/node_files.h"
 
 /* A proposal whose success shows in the manifest. It carries one command at a time. */
 struct membership_proposal {

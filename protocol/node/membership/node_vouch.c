@@ -1,6 +1,6 @@
 #include "protocol/node/files/node_files.h"
-#include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/files/node_presence.h"
+#include "protocol/node/membership/node_membership_internal.h"
 #include "protocol/node/transfer/node_pull.h"
 
 /* Answers a stopping peer (node_handover.c, behaviour.md 13.4): lists the files that this node lacks, and verifies

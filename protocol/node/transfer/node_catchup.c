@@ -1,7 +1,7 @@
 #include "protocol/node/transfer/node_catchup.h"
 
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/replication/query_gate.h"
 
@@ -448,8 +448,7 @@ static bool rescan_page(struct rp_node *node)
         node_pull_announce(node, node->catchup->page[taken], RP_ANNOUNCE_RESCAN);
     }
     if (taken > 0) {
-        rp_buffer_reset(&node->catchup->rescan_cursor);
-        if (rp_buffer_append(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) !=
+        if (rp_buffer_set(&node->catchup->rescan_cursor, node->catchup->page[taken - 1]->path) !=
             0) {
             taken = 0; /* out of memory: this page again, later */
         }
@@ -565,12 +564,6 @@ bool rp_node_is_query_gated(const struct rp_node *node)
            !rp_node_is_ready(node);
 }
 
-static bool starts_with(struct rp_view path, struct rp_view prefix)
-{
-    return path.length_bytes >= prefix.length_bytes &&
-           rp_view_equal(rp_view_make(path.bytes, prefix.length_bytes), prefix);
-}
-
 /* behaviour.md 12.1: what has not arrived is read in the files that it was made of, and what waits not at
  * all. `covered` is filled when it is needed first. */
 static bool is_unread(const struct rp_node *node, const struct rp_file_entry *entry,
@@ -603,9 +596,9 @@ static uint64_t count_missing(struct rp_node *node, struct rp_view prefix)
         has_more = count == RP_WALK_PAGE_MAX;
         for (size_t row = 0; row < count; row += 1) {
             const struct rp_file_entry *entry = node->catchup->page[row];
-            has_more = has_more && starts_with(entry->path, prefix);
-            missing_count +=
-                starts_with(entry->path, prefix) && is_unread(node, entry, &covered, &is_filled);
+            has_more = has_more && rp_view_starts_with(entry->path, prefix);
+            missing_count += rp_view_starts_with(entry->path, prefix) &&
+                             is_unread(node, entry, &covered, &is_filled);
             cursor = entry->path; /* the manifest keeps it through this call */
             rp_file_entry_release(entry);
         }

@@ -1,6 +1,6 @@
-#include "protocol/node/transfer/node_fetch.h"
-#include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/node_context.h"
+#include "protocol/node/transfer/node_catchup.h"
+#include "protocol/node/transfer/node_fetch.h"
 
 /* Detects files that no node has (behaviour.md 11).
  *

@@ -1,5 +1,5 @@
-#include "protocol/node/flush/node_flush.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush.h"
 #include "protocol/node/transfer/node_pull_internal.h"
 
 struct node_partial {

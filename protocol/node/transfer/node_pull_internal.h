@@ -9,11 +9,11 @@
 #ifndef REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_PULL_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_TRANSFER_NODE_PULL_INTERNAL_H
 
+#include "protocol/node/files/node_presence.h"
+#include "protocol/node/files/node_staging.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_fetch.h"
-#include "protocol/node/files/node_presence.h"
 #include "protocol/node/transfer/node_pull.h"
-#include "protocol/node/files/node_staging.h"
 
 enum node_worker_state {
     NODE_WORKER_IDLE,

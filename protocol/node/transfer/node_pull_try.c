@@ -380,9 +380,7 @@ static void remember_peer(struct node_worker *worker, struct rp_view peer_id)
 {
     worker->peer_id_bytes = peer_id.length_bytes < sizeof worker->peer_id ? peer_id.length_bytes
                                                                           : sizeof worker->peer_id;
-    if (worker->peer_id_bytes > 0) {
-        memcpy(worker->peer_id, peer_id.bytes, worker->peer_id_bytes);
-    }
+    rp_view_copy(worker->peer_id, rp_view_make(peer_id.bytes, worker->peer_id_bytes));
 }
 
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action)
@@ -556,8 +554,7 @@ static void look_up_address(struct node_worker *worker)
     if (!node_pull_minds_peers(node) || peer == NULL || peer->address.length_bytes == 0) {
         return;
     }
-    rp_buffer_reset(&worker->address);
-    if (rp_buffer_append(&worker->address, peer->address) == 0) {
+    if (rp_buffer_set(&worker->address, peer->address) == 0) {
         worker->candidate.address = rp_buffer_view(&worker->address);
     }
 }

@@ -1,8 +1,8 @@
 #include "protocol/node/transfer/node_serve.h"
 
 #include "protocol/base/list.h"
-#include "protocol/node/node_context.h"
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/replication/fetch_server.h"

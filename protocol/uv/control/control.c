@@ -100,9 +100,8 @@ static bool begins_with(struct rp_view text, const char *beginning)
 /* HAProxy's health checks use OPTIONS by default. */
 static bool is_read_only(const struct real_http_head *head)
 {
-    return rp_view_equal(head->method, rp_view_text("GET")) ||
-           rp_view_equal(head->method, rp_view_text("HEAD")) ||
-           rp_view_equal(head->method, rp_view_text("OPTIONS"));
+    return rp_view_is(head->method, "GET") || rp_view_is(head->method, "HEAD") ||
+           rp_view_is(head->method, "OPTIONS");
 }
 
 static void send_more(struct control_conn *conn)
@@ -119,24 +118,20 @@ static void send_more(struct control_conn *conn)
 void control_answer(struct control_conn *conn, unsigned status, const char *type,
                     struct rp_view body)
 {
-    uint8_t *bytes = NULL;
     struct rp_buffer text;
     rp_buffer_init(&text, conn->control->alloc, ANSWER_BYTES_MAX + 256);
     int error = real_http_answer(&text, status, type, body);
     if (error == 0) {
         text.length_bytes -=
             begins_with(rp_buffer_view(&conn->head), "HEAD ") ? body.length_bytes : 0;
-        error = rp_block_new(conn->control->alloc, text.length_bytes, &conn->answer.block, &bytes);
-    }
-    if (error == 0) {
-        memcpy(bytes, text.bytes, text.length_bytes);
-        conn->answer = rp_chunk_of(conn->answer.block);
+        error = rp_block_copy(conn->control->alloc, rp_buffer_view(&text), &conn->answer.block);
     }
     rp_buffer_clear(&text);
     if (error != 0) {
         cut(conn);
         return;
     }
+    conn->answer = rp_chunk_of(conn->answer.block);
     send_more(conn);
 }
 
@@ -182,16 +177,15 @@ static void answer_readiness(struct control_conn *conn, bool is_ready)
 static void answer_get(struct control_conn *conn, struct rp_view target)
 {
     const struct real_control_host *host = &conn->control->spec.host;
-    if (rp_view_equal(target, rp_view_text("/healthz")) ||
-        rp_view_equal(target, rp_view_text("/health"))) {
+    if (rp_view_is(target, "/healthz") || rp_view_is(target, "/health")) {
         control_answer(conn, 200, "text/plain", rp_view_text("ok\n"));
-    } else if (rp_view_equal(target, rp_view_text("/readyz"))) {
+    } else if (rp_view_is(target, "/readyz")) {
         answer_readiness(conn, host->is_ready(host->context));
-    } else if (rp_view_equal(target, rp_view_text("/ready"))) {
+    } else if (rp_view_is(target, "/ready")) {
         answer_readiness(conn, !host->is_stopping(host->context));
-    } else if (rp_view_equal(target, rp_view_text("/metrics"))) {
+    } else if (rp_view_is(target, "/metrics")) {
         tell(conn, host->write_metrics, "text/plain; version=0.0.4");
-    } else if (rp_view_equal(target, rp_view_text("/status"))) {
+    } else if (rp_view_is(target, "/status")) {
         tell(conn, host->write_status, "application/json");
     } else {
         control_refuse(conn, 404,
@@ -241,9 +235,7 @@ static void ask_for_body(struct control_conn *conn)
 {
     struct rp_net_port *port = &conn->control->port;
     struct rp_block *block = NULL;
-    uint8_t *bytes = NULL;
-    if (rp_block_new(conn->control->alloc, sizeof REAL_HTTP_CONTINUE - 1, &block, &bytes) == 0) {
-        memcpy(bytes, REAL_HTTP_CONTINUE, sizeof REAL_HTTP_CONTINUE - 1);
+    if (rp_block_copy(conn->control->alloc, rp_view_text(REAL_HTTP_CONTINUE), &block) == 0) {
         (void)port->send(port->state, conn->id,
                          rp_chunk_of(block)); /* the first bytes always fit */
         rp_block_release(block);
@@ -291,7 +283,7 @@ static void answer(struct control_conn *conn, const struct real_http_head *head)
         answer_get(conn, head->path);
     } else if (is_full_of_uploads(conn->control)) {
         control_refuse(conn, 503, "too many concurrent uploads");
-    } else if (rp_view_equal(head->method, rp_view_text("POST")) &&
+    } else if (rp_view_is(head->method, "POST") &&
                (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
         answer_signed(conn, head);
     } else {
@@ -386,8 +378,7 @@ static char *copy(const struct rp_alloc *alloc, struct rp_view *text)
 {
     char *bytes = rp_allocate(alloc, text->length_bytes + 1);
     if (bytes != NULL) {
-        memcpy(bytes, text->length_bytes == 0 ? (const uint8_t *)"" : text->bytes,
-               text->length_bytes);
+        rp_view_copy(bytes, *text);
         bytes[text->length_bytes] = '\0';
         *text = rp_view_make(bytes, text->length_bytes);
     }

@@ -256,7 +256,7 @@ int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
     const struct real_lag_figures *lag = real_lag_figures(subject->lag);
     rp_node_inspect(subject->node, &seen);
     write_string(&writer, "{\"node_id\":", rp_view_text(config->node_id));
-    if (!rp_view_equal(rp_node_name(subject->node), rp_view_text(config->node_id))) {
+    if (!rp_view_is(rp_node_name(subject->node), config->node_id)) {
         write_string(&writer, ",\"alias\":", rp_node_name(subject->node));
     }
     write_string(&writer, ",\"cluster_name\":", rp_view_text(config->cluster_name));

@@ -11,9 +11,7 @@ static bool copy_text(struct rp_view text, char *target, size_t target_bytes)
         (text.length_bytes > 0 && memchr(text.bytes, 0, text.length_bytes) != NULL)) {
         return false;
     }
-    if (text.length_bytes > 0) {
-        memcpy(target, text.bytes, text.length_bytes);
-    }
+    rp_view_copy(target, text);
     target[text.length_bytes] = 0;
     return true;
 }

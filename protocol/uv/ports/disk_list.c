@@ -16,22 +16,16 @@ struct page {
     size_t item_capacity;
 };
 
-static bool begins_with(struct rp_view text, struct rp_view beginning)
-{
-    return text.length_bytes >= beginning.length_bytes &&
-           (beginning.length_bytes == 0 ||
-            memcmp(text.bytes, beginning.bytes, beginning.length_bytes) == 0);
-}
-
 /* Returns true if `path`, or for a folder (with a final slash) any name below it, may belong on this page. */
 static bool is_wanted(const struct disk_list *list, struct rp_view path)
 {
     bool is_folder = path.bytes[path.length_bytes - 1] == '/';
     if (is_folder) {
-        return (begins_with(path, list->prefix) || begins_with(list->prefix, path)) &&
-               (rp_view_compare(path, list->cursor) > 0 || begins_with(list->cursor, path));
+        return (rp_view_starts_with(path, list->prefix) ||
+                rp_view_starts_with(list->prefix, path)) &&
+               (rp_view_compare(path, list->cursor) > 0 || rp_view_starts_with(list->cursor, path));
     }
-    return begins_with(path, list->prefix) && rp_view_compare(path, list->cursor) > 0;
+    return rp_view_starts_with(path, list->prefix) && rp_view_compare(path, list->cursor) > 0;
 }
 
 static int compare_paths(const void *left, const void *right)
@@ -73,9 +67,7 @@ static int take_entry(const struct page *page, struct rp_view folder, int folder
     if (bytes == NULL) {
         return ENOMEM;
     }
-    if (folder.length_bytes > 0) {
-        memcpy(bytes, folder.bytes, folder.length_bytes);
-    }
+    rp_view_copy(bytes, folder);
     memcpy(bytes + folder.length_bytes, entry->d_name, name_bytes);
     bytes[length_bytes - 1] = kind == DT_DIR ? '/' : bytes[length_bytes - 1];
     struct rp_view path = rp_view_make(bytes, length_bytes);
@@ -153,9 +145,7 @@ static int open_listed(const struct page *page, struct rp_view folder, int *fd_o
     if (folder.length_bytes >= sizeof name) {
         return ENAMETOOLONG; /* nothing below it can be opened */
     }
-    if (folder.length_bytes > 0) {
-        memcpy(name, folder.bytes, folder.length_bytes);
-    }
+    rp_view_copy(name, folder);
     name[folder.length_bytes] = 0;
     return disk_open_folder_of(page->disk, name, false, fd_out, &base);
 }

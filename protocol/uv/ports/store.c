@@ -183,9 +183,7 @@ static bool hold(struct store_file *file, struct rp_chunk chunk)
     if (file->held == NULL) {
         return false;
     }
-    if (chunk.length_bytes > 0) {
-        memcpy(file->held + file->held_bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
-    }
+    rp_view_copy(file->held + file->held_bytes, rp_chunk_view(chunk));
     file->held_bytes += chunk.length_bytes;
     return true;
 }
@@ -434,12 +432,8 @@ static struct store_job *job_new(struct real_store *store, enum store_job_kind k
     job->name = job->text;
     job->second = job->text + name.length_bytes + 1;
     job->second_bytes = second.length_bytes;
-    if (name.length_bytes > 0) {
-        memcpy(job->text, name.bytes, name.length_bytes);
-    }
-    if (second.length_bytes > 0) {
-        memcpy(job->text + name.length_bytes + 1, second.bytes, second.length_bytes);
-    }
+    rp_view_copy(job->text, name);
+    rp_view_copy(job->text + name.length_bytes + 1, second);
     rp_arena_init(&job->list.arena, store->alloc);
     if (request != NULL) {
         request->port_handle = (uint64_t)(uintptr_t)job;

@@ -23,8 +23,8 @@ bool store_name_is_usable(struct rp_view name)
         }
         if (at == name.length_bytes || name.bytes[at] == '/') {
             struct rp_view part = rp_view_make(name.bytes + begin, at - begin);
-            if (part.length_bytes == 0 || part.length_bytes > 255 ||
-                rp_view_equal(part, rp_view_text(".")) || rp_view_equal(part, rp_view_text(".."))) {
+            if (part.length_bytes == 0 || part.length_bytes > 255 || rp_view_is(part, ".") ||
+                rp_view_is(part, "..")) {
                 return false;
             }
             begin = at + 1;

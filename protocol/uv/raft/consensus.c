@@ -8,9 +8,9 @@
 #include "protocol/uv/ports/clock.h"
 #include "protocol/uv/ports/log.h"
 #include "protocol/uv/ports/net.h"
+#include "protocol/uv/ports/random.h"
 #include "protocol/uv/raft/raft_disk.h"
 #include "protocol/uv/raft/raft_transport.h"
-#include "protocol/uv/ports/random.h"
 
 /* This allows for a large snapshot on a slow link. A lost one is resent at once, because its target refuses what
  * follows. */

@@ -206,11 +206,9 @@ static bool send_all(struct real_raft_transport *transport, rp_conn conn, const 
                      size_t length_bytes)
 {
     struct rp_block *block = NULL;
-    uint8_t *copy;
-    if (rp_block_new(transport->alloc, length_bytes, &block, &copy) != 0) {
+    if (rp_block_copy(transport->alloc, rp_view_make(bytes, length_bytes), &block) != 0) {
         return false;
     }
-    memcpy(copy, bytes, length_bytes);
     size_t taken = transport->net.send(transport->net.state, conn, rp_chunk_of(block));
     rp_block_release(block);
     return taken == length_bytes;
