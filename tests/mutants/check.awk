@@ -26,8 +26,8 @@ FILENAME == "docs/defects.md" {
 }
 FILENAME == "docs/testing.md" { manual[$0] = 1; next }
 FILENAME ~ /^sim\/live\/conform/ {
-    if (match($0, /\.name = "[^"]+"/)) {
-        needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 9, RLENGTH - 10)] = 1
+    if (match($0, /[{]"[a-z-]+", "[0-9]/)) {
+        needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 2, RLENGTH - 7)] = 1
     }
     next
 }

@@ -15,8 +15,8 @@ score=tests/mutants/score.tsv
 expect()
 {
     printf '%s\n' one two >"$scratch/a.c"
-    echo '{{.name = "replay",' >"$scratch/$catalogue"
-    echo '{.item = {.name = "fetch",' >"$scratch/$puller"
+    echo '{{"replay", "8.5",' >"$scratch/$catalogue"
+    echo '{.item = {"fetch", "5.4",' >"$scratch/$puller"
     echo "| \`no-replay\` | once | all |" >"$scratch/docs/invariants.md"
     echo "| \`no-replay\` | \`a-b\` | |" >"$scratch/docs/defects.md"
     echo '| 2 | 1 | 1 (100 %) | 0 | 0 |' >"$scratch/docs/testing.md"

@@ -1,47 +1,119 @@
+/* replisim conform: runs the conformance suite against a node, and prints its results (conform.lua). */
 #include <errno.h>
 #include <string.h>
 
 #include "protocol/base/error.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/views/view.h"
 #include "sim/live/conform/listen.h"
 #include "sim/live/conform/sockets/listener.h"
 #include "sim/live/conform/sockets/peer.h"
-#include "sim/cli/views/conform_report.h"
 
-struct conform_options {
+static struct {
     struct live_settings settings;
     struct rp_config config;
-    struct conform_peer peer;
-    struct conform_port port;
     struct conform_spec spec;
     const char *address, *secret_file, *junit, *listen, *voters;
     bool is_json, is_list, is_own;
+} given = {.spec = {.release = RP_RELEASE_CURRENT, .file = {.size_bytes = -1}}};
+
+/* ---- Results ----------------------------------------------------------------------------------- */
+
+static const struct conform_item *item_at(size_t index)
+{
+    return given.listen != NULL ? conform_listen_at(index) : conform_at(index);
+}
+
+static json_t *item_json(size_t index)
+{
+    const struct conform_item *item = item_at(index);
+    return json_pack("{sI ss ss ss}", "number", (json_int_t)index + 1, "name", item->name,
+                     "section", item->section, "claim", item->claim);
+}
+
+/* Prints the items, and the releases that are known to fail them. */
+static void print_catalogue(void)
+{
+    const size_t count = given.listen != NULL ? conform_listen_count() : conform_count();
+    json_t *items = json_array();
+    for (size_t index = 0; index < count; index++) {
+        json_t *releases = json_array();
+        for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
+            if (conform_is_weak(item_at(index), rp_release_traits(release))) {
+                json_array_append_new(releases, json_string(rp_release_name(release)));
+            }
+        }
+        json_array_append_new(items,
+                              json_pack("{so so ss?}", "item", item_json(index), "weak_releases",
+                                        releases, "weakness", item_at(index)->weakness));
+    }
+    cli_view(stdout, "conform.catalogue", items);
+}
+
+struct results {
+    json_t *items;
+    size_t counts[CONFORM_VERDICT_COUNT];
 };
+
+/* Adds the result of the next item. In text form it is printed at once. */
+static void add_result(void *context, size_t index, const struct conform_result *result)
+{
+    struct results *results = context;
+    RP_ASSERT(index == json_array_size(results->items));
+    json_t *item = item_json(index);
+    json_object_update_new(
+        item, json_pack("{ss ss sf}", "verdict", conform_verdict_name(result->verdict), "note",
+                        result->note, "seconds", (double)result->took_ns / (double)RP_NS_PER_S));
+    json_array_append_new(results->items, item);
+    results->counts[result->verdict] += 1;
+    if (!given.is_json) {
+        cli_view(stdout, "conform.item", json_incref(item));
+        (void)fflush(stdout);
+    }
+}
+
+/* Prints the totals, and writes the JUnit file. Returns the exit code. */
+static int print_totals(const struct results *results)
+{
+    int code = results->counts[CONFORM_FAILED] > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
+    json_t *document = json_pack("{ss ss sO}", "peer", given.address, "release",
+                                 rp_release_name(given.spec.release), "items", results->items);
+    for (enum conform_verdict verdict = 0; verdict < CONFORM_VERDICT_COUNT; verdict++) {
+        json_object_set_new(document, conform_verdict_name(verdict),
+                            json_integer((json_int_t)results->counts[verdict]));
+    }
+    if (given.is_json) {
+        code = json_dumpf(document, stdout, JSON_INDENT(2)) == 0 ? code : CLI_EXIT_BROKEN;
+        (void)putchar('\n');
+    } else {
+        const char *hint =
+            given.listen != NULL
+                ? "The node must lead its cluster: are secret, cluster name, release and clock right, too?"
+                : "The node does not answer even a heartbeat: are secret, cluster name, release and clock right?";
+        json_object_set_new(document, "first_failed", json_string(hint));
+        cli_view(stdout, "conform.totals", json_incref(document));
+    }
+    struct atomic_file junit;
+    if (given.junit != NULL && !(cli_file_open(&junit, given.junit) &&
+                                 cli_view(junit.file, "junit.conform", json_incref(document)) &&
+                                 cli_file_commit(&junit))) {
+        code = CLI_EXIT_WRONG;
+    }
+    json_decref(document);
+    return code;
+}
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static const struct conform_suite SERVER_SUITE = {conform_count, conform_at,
-                                                  "The node does not answer even a heartbeat: are "
-                                                  "secret, cluster name, release and clock right?"};
-
-static const struct conform_suite PULLER_SUITE = {
-    conform_listen_count, conform_listen_at,
-    "The node must lead its cluster: are secret, cluster name, release and clock right, too?"};
-
-static const struct conform_suite *suite_of(const struct conform_options *options)
+static int check_server(struct results *results)
 {
-    return options->listen != NULL ? &PULLER_SUITE : &SERVER_SUITE;
-}
-
-static int check_server(const struct conform_options *options, struct conform_report *report)
-{
-    struct conform_session *session = NULL;
-    int error = conform_session_new(&options->spec, &session);
+    struct conform_session *session = conform_session_new(&given.spec);
+    int error = 0;
     for (size_t i = 0; i < conform_count() && error == 0; i++) {
         struct conform_result result;
         error = conform_check(session, i, &result);
         if (error == 0) {
-            conform_report_add(report, i, &result);
+            add_result(results, i, &result);
         }
     }
     conform_session_free(session);
@@ -49,31 +121,28 @@ static int check_server(const struct conform_options *options, struct conform_re
 }
 
 /* Detects mistakes that would fail every item even on a correct node. Returns the exit code. */
-static int check_preconditions(struct conform_options *options)
+static int check_preconditions(struct conform_peer *peer)
 {
-    struct conform_session *session = NULL;
+    struct conform_session *session = conform_session_new(&given.spec);
     enum conform_outlook outlook = CONFORM_GOOD;
-    int error = conform_session_new(&options->spec, &session);
-    if (error == 0) {
-        error = conform_look(session, &outlook);
-    }
+    int error = conform_look(session, &outlook);
     conform_session_free(session);
     if (error != 0) {
-        cli_error("replisim conform: %s", rp_strerror(error));
+        cli_refuse("%s", rp_strerror(error));
         return CLI_EXIT_BROKEN;
     }
     switch (outlook) {
     case CONFORM_STRANGER:
         return cli_error("replisim conform: %s refuses all that is signed: give the secret, "
                          "--cluster and --release of the node, and set the clocks alike",
-                         options->address);
+                         given.address);
     case CONFORM_NO_FILE:
         return cli_error("replisim conform: --file %s: the node says that it has no such file; "
                          "name one as `replisim flush` tells it, or none",
-                         options->spec.file.path);
+                         given.spec.file.path);
     case CONFORM_MUTE:
-        return cli_error("replisim conform: %s %s; no item was checked", options->address,
-                         conform_peer_speaks_tls(&options->peer, options->spec.alloc)
+        return cli_error("replisim conform: %s %s; no item was checked", given.address,
+                         conform_peer_speaks_tls(peer)
                              ? "wants TLS, which the suite does not speak: run the node with "
                                "tls_enabled = false"
                              : "answers neither a heartbeat nor a fetch: name the node's port for "
@@ -82,32 +151,22 @@ static int check_preconditions(struct conform_options *options)
     }
 }
 
-static void add_result(void *report, size_t index, const struct conform_result *result)
+static int check_node(const char *peer_address)
 {
-    conform_report_add(report, index, result);
-}
-
-static int check_node(const struct conform_options *options, const char *peer_address)
-{
-    bool is_listener = options->listen != NULL;
-    struct conform_report report = {.suite = suite_of(options),
-                                    .address = options->address,
-                                    .release = options->spec.release,
-                                    .is_json = options->is_json,
-                                    .items = json_array()};
-    const struct conform_socket_options listen = {.own_address = options->listen,
+    struct results results = {.items = json_array()};
+    const struct conform_socket_options listen = {.own_address = given.listen,
                                                   .peer_address = peer_address,
-                                                  .peer_name = options->address,
-                                                  .voters = options->voters,
-                                                  .is_own = options->is_own,
+                                                  .peer_name = given.address,
+                                                  .voters = given.voters,
+                                                  .is_own = given.is_own,
                                                   .on_result = add_result,
-                                                  .context = &report,
+                                                  .context = &results,
                                                   .on_message = cli_refuse};
     int code = CLI_EXIT_BROKEN;
-    int error = is_listener ? conform_listen_on_socket(&options->spec, &listen)
-                            : check_server(options, &report);
+    int error = given.listen != NULL ? conform_listen_on_socket(&given.spec, &listen)
+                                     : check_server(&results);
     if (error == 0) {
-        code = conform_report_end(&report, options->junit);
+        code = print_totals(&results);
     } else if (error == RP_ERR_IO) {
         code = CLI_EXIT_WRONG; /* The reason has been printed. */
     } else if (error == RP_ERR_CANCELLED) {
@@ -115,60 +174,45 @@ static int check_node(const struct conform_options *options, const char *peer_ad
     } else if (error == RP_ERR_NO_LEADER) {
         cli_error("replisim conform: %s: its cluster has no leader now; try again when `replisim "
                   "status` names one",
-                  options->address);
+                  given.address);
     } else {
-        cli_error("replisim conform: %s", rp_strerror(error));
+        cli_refuse("%s", rp_strerror(error));
     }
-    json_decref(report.items);
+    json_decref(results.items);
     return code;
 }
 
-/* Accepts only loopback addresses, unless the user owns the peer. */
-static bool may_listen(const struct conform_options *options)
+/* Accepts only loopback addresses, unless the user owns the peer. Returns false after printing an error. */
+static bool resolve(const char *option, const char *address, struct conform_peer *peer_out)
 {
-    struct conform_peer own;
     char note[CONFORM_NOTE_BYTES];
-    if (options->listen == NULL) {
-        return true;
-    }
-    if (conform_peer_find(options->listen, options->is_own, getaddrinfo, &own, note) !=
-        CONFORM_PEER_FOUND) {
-        return cli_refuse("--listen %s: %s", options->listen, note);
-    }
-    conform_peer_clear(&own);
-    return true;
+    return conform_peer_find(address, given.is_own, getaddrinfo, peer_out, note) ==
+               CONFORM_PEER_FOUND ||
+           cli_refuse("%s%s: %s", option, address, note);
 }
 
-static int find_and_check(struct conform_options *options)
+static int find_and_check(void)
 {
-    char note[CONFORM_NOTE_BYTES], reached[CONFORM_PEER_ADDRESS_BYTES];
-    if (!may_listen(options)) {
+    static struct conform_peer own, peer;
+    static struct conform_port port;
+    char reached[CONFORM_PEER_ADDRESS_BYTES];
+    if ((given.listen != NULL && !resolve("--listen ", given.listen, &own)) ||
+        !resolve("", given.address, &peer)) {
         return CLI_EXIT_WRONG;
     }
-    if (conform_peer_find(options->address, options->is_own, getaddrinfo, &options->peer, note) !=
-        CONFORM_PEER_FOUND) {
-        return cli_error("replisim conform: %s: %s", options->address, note);
-    }
-    const struct conform_port *port = &options->port;
-    options->port = conform_peer_port(&options->peer);
-    options->spec.port = port;
-    int connection = port->dial(port->state);
-    int code = CLI_EXIT_BROKEN;
+    port = conform_peer_port(&peer);
+    given.spec.port = &port;
+    int connection = port.dial(port.state);
     if (connection < 0 || !conform_peer_connected_address(connection, reached)) {
-        cli_error("replisim conform: %s: %s", options->address, strerror(errno));
-    } else {
-        port->hang_up(port->state, connection);
-        code = check_preconditions(options);
-        code = code == CLI_EXIT_PASS ? check_node(options, reached) : code;
+        cli_refuse("%s: %s", given.address, strerror(errno));
+        return CLI_EXIT_BROKEN;
     }
-    conform_peer_clear(&options->peer);
-    return code;
+    port.hang_up(port.state, connection);
+    int code = check_preconditions(&peer);
+    return code == CLI_EXIT_PASS ? check_node(reached) : code;
 }
 
 /* ---- The command ------------------------------------------------------------------------------- */
-
-static struct conform_options given = {
-    .spec = {.release = RP_RELEASE_CURRENT, .file = {.size_bytes = -1}}};
 
 static bool take_sha256(const char *value)
 {
@@ -192,18 +236,19 @@ static bool take_peer(const char *word)
 }
 
 /* A secret from --secret-file overrides the environment. */
-static bool find_secret(struct conform_options *options)
+static bool find_secret(void)
 {
-    struct rp_config *config = &options->config;
+    struct rp_config *config = &given.config;
     char note[160];
-    if (!cli_settings_apply(&options->settings, config)) {
+    sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
+    if (!cli_settings_apply(&given.settings, config)) {
         return false;
     }
-    if (options->secret_file != NULL) {
+    if (given.secret_file != NULL) {
         if (rp_config_set_text(config, rp_view_text("shared_secret"), rp_view_text(""), note) !=
                 0 ||
             rp_config_set_text(config, rp_view_text("shared_secret_file"),
-                               rp_view_text(options->secret_file), note) != 0) {
+                               rp_view_text(given.secret_file), note) != 0) {
             return cli_refuse("--secret-file: %s", note);
         }
         struct sim_builder error = {0};
@@ -215,46 +260,39 @@ static bool find_secret(struct conform_options *options)
         return cli_refuse("the secret of the cluster is needed: name its file with "
                           "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
     }
-    options->spec.secret = rp_view_text(config->shared_secret);
-    options->spec.cluster = rp_view_text(config->cluster_name);
+    given.spec.secret = rp_view_text(config->shared_secret);
+    given.spec.cluster = rp_view_text(config->cluster_name);
     return true;
 }
 
-static int conform(struct conform_options *options)
+/* Returns false after printing an error. */
+static bool check_options(void)
 {
-    if (options->is_list) {
-        conform_report_catalogue(suite_of(options));
-        return CLI_EXIT_PASS;
+    const struct conform_file *file = &given.spec.file;
+    if (given.address == NULL) {
+        return cli_refuse("name a peer, as in 127.0.0.1:9100; see replisim conform --help");
     }
-    if (options->address == NULL) {
-        return cli_error(
-            "replisim conform: name a peer, as in 127.0.0.1:9100; see replisim conform --help");
-    }
-    const struct conform_file *file = &options->spec.file;
     if (file->path == NULL && (file->sha256 != NULL || file->size_bytes >= 0)) {
-        return cli_error(
-            "replisim conform: --sha256 and --size tell of the file that --file names");
+        return cli_refuse("--sha256 and --size tell of the file that --file names");
     }
-    if (options->listen == NULL && options->voters != NULL) {
-        return cli_error("replisim conform: --voters goes with --listen");
+    if (given.listen == NULL) {
+        return given.voters == NULL || cli_refuse("--voters goes with --listen");
     }
-    if (options->listen != NULL && file->path != NULL) {
-        return cli_error("replisim conform: --file: with --listen the suite has files of its own");
+    if (file->path != NULL) {
+        return cli_refuse("--file: with --listen the suite has files of its own");
     }
-    if (options->listen != NULL &&
-        rp_release_traits(options->spec.release)->forwarded_commands == 0) {
-        return cli_error("replisim conform: --listen: nodes of release %s take no registrations "
-                         "from others",
-                         rp_release_name(options->spec.release));
-    }
-    return find_secret(options) ? find_and_check(options) : CLI_EXIT_WRONG;
+    return rp_release_traits(given.spec.release)->forwarded_commands != 0 ||
+           cli_refuse("--listen: nodes of release %s take no registrations from others",
+                      rp_release_name(given.spec.release));
 }
 
 static int conform_command(void)
 {
-    given.spec.alloc = sim_libc_alloc();
-    sim_must_succeed(rp_config_init(&given.config, given.spec.alloc));
-    return conform(&given);
+    if (given.is_list) {
+        print_catalogue();
+        return CLI_EXIT_PASS;
+    }
+    return check_options() && find_secret() ? find_and_check() : CLI_EXIT_WRONG;
 }
 
 static const struct cli_option option_rows[] = {

@@ -1,7 +1,9 @@
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/live/conform/session.h"
 
@@ -18,7 +20,6 @@ enum finding { FOUND_RIGHT, FOUND_OTHER, FOUND_WRONG, FOUND_UNSAFE };
 #define LONG_PATH_BYTES 200000
 /* wire.md 6: the default of `replication_fetch_timeout_ms`. */
 #define BODY_PATIENCE_NS (60 * RP_NS_PER_S)
-#define NOTHING          rp_view_make(NULL, 0)
 
 static enum finding wrong(struct conform_session *session, const char *reason)
 {
@@ -49,19 +50,19 @@ static enum finding expect_nothing(struct conform_session *session)
 }
 
 /* Expects a refusal with this code. For releases without codes, any refusal but the two known texts passes. */
-static enum finding expect_refusal(struct conform_session *session,
-                                   const struct session_fetch *fetch, const char *code)
+static enum finding expect_refusal(struct conform_session *session, const char *code,
+                                   struct session_fetch fetch)
 {
     session_fetch(session, fetch);
     if (expect_message(session, RP_MSG_FETCH_FILE_ACK) != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
     const struct rp_fetch_file_ack *ack = &session->answer.as.fetch_file_ack;
-    struct rp_view told = session_refusal(ack);
-    bool is_plain = session->traits->wire_fields == RP_WIRE_PLAIN && told.length_bytes == 0 &&
+    struct rp_view refusal = session_refusal(ack);
+    bool is_plain = session->traits->wire_fields == RP_WIRE_PLAIN && refusal.length_bytes == 0 &&
                     strcmp(code, "manifest") != 0;
     return rp_view_equal(ack->status, rp_view_text("error")) &&
-                   (is_plain || rp_view_equal(told, rp_view_text(code)))
+                   (is_plain || rp_view_equal(refusal, rp_view_text(code)))
                ? FOUND_RIGHT
                : FOUND_OTHER;
 }
@@ -92,15 +93,12 @@ static enum finding check_pieces(struct conform_session *session)
     if (!session_dial(session)) {
         return FOUND_WRONG;
     }
-    static const size_t ENDS[] = {2, 5,
-                                  40}; /* within the length, after the type, within the JSON */
-    size_t at = 0;
-    for (size_t i = 0; i <= sizeof ENDS / sizeof ENDS[0]; i++) {
-        size_t end = i < sizeof ENDS / sizeof ENDS[0] ? ENDS[i] : frame.length_bytes;
+    /* The frame is split within its length, after its type, and within its JSON. */
+    const size_t bounds[] = {0, 2, 5, 40, frame.length_bytes};
+    for (size_t i = 1; i < sizeof bounds / sizeof bounds[0]; i++) {
         (void)port->send(port->state, session->connection,
-                         rp_view_make(frame.bytes + at, end - at));
+                         rp_view_make(frame.bytes + bounds[i - 1], bounds[i] - bounds[i - 1]));
         port->pause(port->state, 20 * RP_NS_PER_MS);
-        at = end;
     }
     session_listen(session);
     return session->heard == HEARD_MESSAGE ? FOUND_RIGHT : FOUND_WRONG;
@@ -121,31 +119,28 @@ static enum finding check_long_frame(struct conform_session *session)
 
 static enum finding check_unknown_type(struct conform_session *session)
 {
-    session_raw(session, 0x7f, rp_view_text("{}"));
+    session_bytes(session, rp_view_make("\0\0\0\3\x7f{}", 7));
     return expect_nothing(session);
 }
 
 static enum finding check_rest(struct conform_session *session)
 {
     session_heartbeat(session, 0, false);
-    if (session->error == 0) {
-        session->error = rp_buffer_append_text(&session->frame, "and more");
-    }
+    sim_must_succeed(rp_buffer_append_text(&session->frame, "and more"));
     return expect_ack(session);
 }
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-static void modified_heartbeat(struct conform_session *session, const char *inside,
-                               const char *behind)
+static void heartbeat_with(struct conform_session *session, const char *members)
 {
     session_heartbeat(session, 0, false);
-    session_insert_json(session, rp_view_text(inside), rp_view_text(behind));
+    session_insert_json(session, members);
 }
 
 static enum finding check_unknown_key(struct conform_session *session)
 {
-    modified_heartbeat(session, "\"unheard_of\":{\"a\":[1,null,\"\\u0000\"]},", "");
+    heartbeat_with(session, "\"unheard_of\":{\"a\":[1,null,\"\\u0000\"]},");
     return expect_ack(session);
 }
 
@@ -163,40 +158,41 @@ static enum finding check_key_case(struct conform_session *session)
 /* The MAC covers the node id, so it is valid only if the last duplicate key wins. */
 static enum finding check_last_key(struct conform_session *session)
 {
-    modified_heartbeat(session, "\"node_id\":\"somebody-else\",", "");
+    heartbeat_with(session, "\"node_id\":\"somebody-else\",");
     return expect_ack(session);
 }
 
 static enum finding check_null(struct conform_session *session)
 {
-    modified_heartbeat(session, "\"state\":null,\"is_leader\":null,", "");
+    heartbeat_with(session, "\"state\":null,\"is_leader\":null,");
     return expect_ack(session);
 }
 
 static enum finding check_syntax(struct conform_session *session)
 {
-    modified_heartbeat(session, "", "x");
+    session_heartbeat(session, 0, false);
+    if (session->error == 0) {
+        conform_frame_insert(&session->frame, session->frame.length_bytes, "x");
+    }
     return expect_nothing(session);
 }
 
 static enum finding check_value_type(struct conform_session *session)
 {
-    modified_heartbeat(session, "\"state\":5,", "");
+    heartbeat_with(session, "\"state\":5,");
     return expect_nothing(session);
 }
 
 /* Builds a heartbeat with nested arrays. `depth` includes the outer object. */
 static void deep_heartbeat(struct conform_session *session, size_t depth)
 {
-    static const char KEY[] = "\"deep\":";
-    session_heartbeat(session, 0, false);
-    size_t lists = depth - 1, length = sizeof KEY - 1 + 2 * lists + 1;
-    uint8_t *text = sim_must(rp_arena_allocate(&session->arena, length));
-    memcpy(text, KEY, sizeof KEY - 1);
-    memset(text + sizeof KEY - 1, '[', lists);
-    memset(text + sizeof KEY - 1 + lists, ']', lists);
-    text[length - 1] = ',';
-    session_insert_json(session, rp_view_make(text, length), NOTHING);
+    struct sim_builder member = {0};
+    sim_builder_text(&member, "\"deep\":");
+    memset(sim_builder_extend(&member, depth - 1), '[', depth - 1);
+    memset(sim_builder_extend(&member, depth - 1), ']', depth - 1);
+    sim_builder_text(&member, ",");
+    heartbeat_with(session, member.bytes);
+    sim_builder_clear(&member);
 }
 
 static enum finding check_depth(struct conform_session *session)
@@ -231,21 +227,20 @@ static enum finding check_fresh(struct conform_session *session)
 
 static enum finding check_stale(struct conform_session *session)
 {
-    const int64_t ages_s[] = {TOLERANCE_S + SLACK_S, -(TOLERANCE_S + SLACK_S)};
-    enum finding finding = FOUND_RIGHT;
-    for (size_t i = 0; i < 2 && finding == FOUND_RIGHT; i++) {
-        const struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH),
-                                            .age_s = ages_s[i]};
-        finding = expect_refusal(session, &fetch, "auth");
-    }
-    return finding;
+    const struct session_fetch old = {.age_s = TOLERANCE_S + SLACK_S},
+                               early = {.age_s = -old.age_s};
+    enum finding finding = expect_refusal(session, "auth", old);
+    return finding == FOUND_RIGHT ? expect_refusal(session, "auth", early) : finding;
 }
 
 static enum finding check_fetch_mac(struct conform_session *session)
 {
-    const struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH),
-                                        .is_forged = true};
-    return expect_refusal(session, &fetch, "auth");
+    return expect_refusal(session, "auth", (struct session_fetch){.is_forged = true});
+}
+
+static enum finding check_manifest(struct conform_session *session)
+{
+    return expect_refusal(session, "manifest", (struct session_fetch){.path = NULL});
 }
 
 static enum finding check_command_mac(struct conform_session *session)
@@ -268,9 +263,7 @@ static enum finding check_heartbeat_replay(struct conform_session *session)
 
 static enum finding check_fetch_replay(struct conform_session *session)
 {
-    const struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH)};
-    enum finding finding = expect_refusal(session, &fetch, "manifest");
-    if (finding != FOUND_RIGHT) {
+    if (check_manifest(session) != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
     session_ask(session); /* send the same frame again */
@@ -284,12 +277,11 @@ static enum finding check_fetch_replay(struct conform_session *session)
 
 static enum finding check_addressee(struct conform_session *session)
 {
-    const struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH),
-                                        .addressee = "replisim-conform-another"};
-    return expect_refusal(session, &fetch, "auth");
+    const struct session_fetch fetch = {.addressee = "replisim-conform-another"};
+    return expect_refusal(session, "auth", fetch);
 }
 
-/* ---- Paths and the manifest -------------------------------------------------------------------- */
+/* ---- Paths ------------------------------------------------------------------------------------- */
 
 static enum finding check_paths(struct conform_session *session)
 {
@@ -297,16 +289,9 @@ static enum finding check_paths(struct conform_session *session)
                                         "a/../../b.parquet"};
     enum finding finding = FOUND_RIGHT;
     for (size_t i = 0; i < sizeof PATHS / sizeof PATHS[0] && finding == FOUND_RIGHT; i++) {
-        const struct session_fetch fetch = {.path = rp_view_text(PATHS[i])};
-        finding = expect_refusal(session, &fetch, "invalid_path");
+        finding = expect_refusal(session, "invalid_path", (struct session_fetch){.path = PATHS[i]});
     }
     return finding;
-}
-
-static enum finding check_manifest(struct conform_session *session)
-{
-    const struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH)};
-    return expect_refusal(session, &fetch, "manifest");
 }
 
 /* ---- Bodies ------------------------------------------------------------------------------------ */
@@ -356,10 +341,9 @@ static enum finding fetch_body(struct conform_session *session, int64_t byte_off
                                struct body *body)
 {
     struct rp_sha256 *whole = NULL, *tail = NULL;
-    const struct session_fetch fetch = {.path = rp_view_text(session->spec->file.path),
-                                        .byte_offset = byte_offset};
     *body = (struct body){.size_bytes = 0};
-    session_fetch(session, &fetch);
+    session_fetch(session, (struct session_fetch){.path = session->spec->file.path,
+                                                  .byte_offset = byte_offset});
     if (expect_message(session, RP_MSG_FETCH_FILE_ACK) != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
@@ -370,10 +354,8 @@ static enum finding fetch_body(struct conform_session *session, int64_t byte_off
     }
     body->size_bytes = ack->size_bytes;
     memcpy(body->announced, ack->sha256.bytes, RP_SHA256_HEX);
-    sim_must_succeed(rp_sha256_new(session->spec->alloc, &whole));
-    sim_must_succeed(rp_sha256_new(session->spec->alloc, &tail));
-    rp_sha256_begin(whole);
-    rp_sha256_begin(tail);
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &whole));
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &tail));
     bool is_whole = read_body(session, whole, tail, body);
     rp_sha256_hex(whole, body->whole);
     rp_sha256_hex(tail, body->tail);
@@ -428,34 +410,20 @@ static enum finding check_offsets(struct conform_session *session)
     if (fetch_body(session, 0, &whole) != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
-    const int64_t offsets[] = {-1, whole.size_bytes + 1};
-    enum finding finding = FOUND_RIGHT;
-    for (size_t i = 0; i < 2 && finding == FOUND_RIGHT; i++) {
-        const struct session_fetch fetch = {.path = rp_view_text(session->spec->file.path),
-                                            .byte_offset = offsets[i]};
-        finding = expect_refusal(session, &fetch, "bad_offset");
-    }
-    return finding;
+    struct session_fetch fetch = {.path = session->spec->file.path, .byte_offset = -1};
+    enum finding finding = expect_refusal(session, "bad_offset", fetch);
+    fetch.byte_offset = whole.size_bytes + 1;
+    return finding == FOUND_RIGHT ? expect_refusal(session, "bad_offset", fetch) : finding;
 }
 
-/* ---- Strangers --------------------------------------------------------------------------------- */
-
-/* Arc without a secret refuses every fetch, and accepts every join. */
-static bool checks_macs(struct conform_session *session)
-{
-    struct session_fetch fetch = {.path = rp_view_text(SESSION_ABSENT_PATH)};
-    if (expect_refusal(session, &fetch, "manifest") != FOUND_RIGHT) {
-        return false;
-    }
-    fetch.is_forged = true;
-    return expect_refusal(session, &fetch, "auth") == FOUND_RIGHT;
-}
+/* ---- Unauthenticated peers --------------------------------------------------------------------- */
 
 /* Checks that an unauthenticated peer gets the same answer whether or not it guessed the cluster's name. */
 static enum finding check_cluster_name(struct conform_session *session)
 {
     char first[CONFORM_NOTE_BYTES], second[CONFORM_NOTE_BYTES];
-    if (!checks_macs(session)) {
+    /* Arc without a secret refuses every fetch, and accepts every join. */
+    if (check_manifest(session) != FOUND_RIGHT || check_fetch_mac(session) != FOUND_RIGHT) {
         session->reason = "the peer may have no secret, and would then accept the item's join";
         return FOUND_UNSAFE;
     }
@@ -477,15 +445,12 @@ static enum finding check_cluster_name(struct conform_session *session)
 
 static enum finding check_file_names(struct conform_session *session)
 {
-    const struct session_fetch absent = {.path = rp_view_text(SESSION_ABSENT_PATH),
-                                         .is_forged = true};
-    const struct session_fetch present = {.path = rp_view_text(session->spec->file.path),
-                                          .is_forged = true};
     char first[CONFORM_NOTE_BYTES], second[CONFORM_NOTE_BYTES];
-    session_fetch(session, &absent);
+    session_fetch(session, (struct session_fetch){.is_forged = true});
     session_ask(session);
     session_describe(session, first);
-    session_fetch(session, &present);
+    session_fetch(session,
+                  (struct session_fetch){.path = session->spec->file.path, .is_forged = true});
     session_ask(session);
     session_describe(session, second);
     return session->heard != HEARD_MESSAGE ? FOUND_WRONG
@@ -496,11 +461,10 @@ static enum finding check_file_names(struct conform_session *session)
 
 static enum finding check_small_answer(struct conform_session *session)
 {
-    uint8_t *path = sim_must(rp_arena_allocate(&session->arena, LONG_PATH_BYTES));
-    memset(path, 'a', LONG_PATH_BYTES);
-    const struct session_fetch fetch = {.path = rp_view_make(path, LONG_PATH_BYTES),
-                                        .is_forged = true};
-    enum finding finding = expect_refusal(session, &fetch, "auth");
+    char *path = memset(sim_calloc(LONG_PATH_BYTES + 1, 1), 'a', LONG_PATH_BYTES);
+    enum finding finding =
+        expect_refusal(session, "auth", (struct session_fetch){.path = path, .is_forged = true});
+    free(path);
     return finding == FOUND_RIGHT && session->answer_bytes > SMALL_BYTES
                ? wrong(session, "the answer is longer")
                : finding;
@@ -591,126 +555,68 @@ static const struct entry {
     struct conform_item item;
     enum finding (*check)(struct conform_session *session);
 } CATALOGUE[] = {
-    {{.name = "heartbeat", .section = "5.2", .claim = "an authentic heartbeat is answered"},
-     check_heartbeat},
-    {{.name = "frame-pieces", .section = "1.2", .claim = "a frame may come in pieces"},
-     check_pieces},
-    {{.name = "frame-empty", .section = "1.2", .claim = "a frame of length 0 ends the connection"},
-     check_empty_frame},
-    {{.name = "frame-too-long",
-      .section = "1.1",
-      .claim = "a length above 1,048,576 ends the connection at once"},
+    {{"heartbeat", "5.2", .claim = "an authentic heartbeat is answered"}, check_heartbeat},
+    {{"frame-pieces", "1.2", .claim = "a frame may come in pieces"}, check_pieces},
+    {{"frame-empty", "1.2", .claim = "a frame of length 0 ends the connection"}, check_empty_frame},
+    {{"frame-too-long", "1.1", .claim = "a length above 1,048,576 ends the connection at once"},
      check_long_frame},
-    {{.name = "frame-type", .section = "1.2", .claim = "an unknown type ends the connection"},
-     check_unknown_type},
-    {{.name = "frame-rest", .section = "1.3", .claim = "bytes after the first frame are ignored"},
-     check_rest},
-    {{.name = "json-unknown-key", .section = "4.1", .claim = "an unknown key is ignored"},
-     check_unknown_key},
-    {{.name = "json-key-case", .section = "4.1", .claim = "keys match without regard to case"},
-     check_key_case},
-    {{.name = "json-last-key", .section = "4.1", .claim = "the last of duplicate keys counts"},
-     check_last_key},
-    {{.name = "json-null", .section = "4.1", .claim = "null stands for the zero value"},
-     check_null},
-    {{.name = "json-syntax",
-      .section = "4.1",
-      .claim = "a syntax error in the last byte refuses the message"},
+    {{"frame-type", "1.2", .claim = "an unknown type ends the connection"}, check_unknown_type},
+    {{"frame-rest", "1.3", .claim = "bytes after the first frame are ignored"}, check_rest},
+    {{"json-unknown-key", "4.1", .claim = "an unknown key is ignored"}, check_unknown_key},
+    {{"json-key-case", "4.1", .claim = "keys match without regard to case"}, check_key_case},
+    {{"json-last-key", "4.1", .claim = "the last of duplicate keys counts"}, check_last_key},
+    {{"json-null", "4.1", .claim = "null stands for the zero value"}, check_null},
+    {{"json-syntax", "4.1", .claim = "a syntax error in the last byte refuses the message"},
      check_syntax},
-    {{.name = "json-type",
-      .section = "4.2",
-      .claim = "a value of the wrong type refuses the message"},
+    {{"json-type", "4.2", .claim = "a value of the wrong type refuses the message"},
      check_value_type},
-    {{.name = "json-depth",
-      .section = "4.1",
-      .claim = "10,000 levels of nesting are taken, one more is refused"},
+    {{"json-depth", "4.1", .claim = "10,000 levels of nesting are taken, one more is refused"},
      check_depth},
-    {{.name = "mac-heartbeat",
-      .section = "8.1",
-      .claim = "a heartbeat with a wrong MAC gets no answer",
-      .is_weak = has_open_heartbeats,
-      .weakness = "heartbeats carry no MAC"},
+    {{"mac-heartbeat", "8.1", .claim = "a heartbeat with a wrong MAC gets no answer",
+      .is_weak = has_open_heartbeats, .weakness = "heartbeats carry no MAC"},
      check_heartbeat_mac},
-    {{.name = "mac-fetch", .section = "8.1", .claim = "a fetch with a wrong MAC is refused"},
-     check_fetch_mac},
-    {{.name = "mac-command",
-      .section = "8.1",
-      .claim = "a forwarded command with a wrong MAC is refused"},
+    {{"mac-fetch", "8.1", .claim = "a fetch with a wrong MAC is refused"}, check_fetch_mac},
+    {{"mac-command", "8.1", .claim = "a forwarded command with a wrong MAC is refused"},
      check_command_mac},
-    {{.name = "time-fresh",
-      .section = "8.2",
-      .claim = "timestamps up to 300 s old, or ahead, are accepted"},
+    {{"time-fresh", "8.2", .claim = "timestamps up to 300 s old, or ahead, are accepted"},
      check_fresh},
-    {{.name = "time-stale", .section = "8.2", .claim = "older ones, and later ones, are refused"},
-     check_stale},
-    {{.name = "replay-heartbeat",
-      .section = "8.5",
-      .claim = "a heartbeat counts once",
-      .is_weak = forgets_heartbeats,
+    {{"time-stale", "8.2", .claim = "older ones, and later ones, are refused"}, check_stale},
+    {{"replay-heartbeat", "8.5", .claim = "a heartbeat counts once", .is_weak = forgets_heartbeats,
       .weakness = "a recorded heartbeat is answered again"},
      check_heartbeat_replay},
-    {{.name = "replay-fetch",
-      .section = "8.5",
-      .claim = "a fetch counts once",
-      .is_weak = forgets_fetches,
+    {{"replay-fetch", "8.5", .claim = "a fetch counts once", .is_weak = forgets_fetches,
       .weakness = "a recorded fetch is served again"},
      check_fetch_replay},
-    {{.name = "fetch-addressee",
-      .section = "8.7",
-      .claim = "a fetch that is meant for another peer is refused",
-      .is_weak = binds_nothing,
-      .weakness = "a fetch does not say for whom it is meant"},
+    {{"fetch-addressee", "8.7", .claim = "a fetch that is meant for another peer is refused",
+      .is_weak = binds_nothing, .weakness = "a fetch does not say for whom it is meant"},
      check_addressee},
-    {{.name = "fetch-path",
-      .section = "7",
-      .claim = "a path that is empty, absolute or leads out is refused"},
+    {{"fetch-path", "7", .claim = "a path that is empty, absolute or leads out is refused"},
      check_paths},
-    {{.name = "fetch-manifest",
-      .section = "7",
-      .claim = "a file that is not in the manifest is refused"},
+    {{"fetch-manifest", "7", .claim = "a file that is not in the manifest is refused"},
      check_manifest},
-    {{.name = "fetch-body",
-      .section = "5.4",
+    {{"fetch-body", "5.4",
       .claim = "the body has the announced length and hash, and nothing follows",
-      .needs_file = true,
-      .is_weak = serves_whole_objects,
+      .needs_file = true, .is_weak = serves_whole_objects,
       .weakness = "of a file that grew, more is sent than was announced"},
      check_body},
-    {{.name = "fetch-middle",
-      .section = "3",
+    {{"fetch-middle", "3",
       .claim = "a fetch from the middle brings the rest, and the hash of the whole file",
-      .needs_file = true,
-      .is_weak = ignores_offsets,
-      .weakness = "the whole file is sent"},
+      .needs_file = true, .is_weak = ignores_offsets, .weakness = "the whole file is sent"},
      check_middle},
-    {{.name = "fetch-offset",
-      .section = "7",
-      .claim = "an offset below 0 or beyond the end is refused",
-      .needs_file = true,
-      .is_weak = ignores_offsets,
-      .weakness = "the whole file is sent"},
+    {{"fetch-offset", "7", .claim = "an offset below 0 or beyond the end is refused",
+      .needs_file = true, .is_weak = ignores_offsets, .weakness = "the whole file is sent"},
      check_offsets},
-    {{.name = "stranger-cluster",
-      .section = "5.1",
-      .claim = "a stranger cannot find out the name of the cluster",
+    {{"stranger-cluster", "5.1", .claim = "a stranger cannot find out the name of the cluster",
       .is_weak = reveals_cluster_name,
       .weakness = "a wrong name is told before the MAC is checked"},
      check_cluster_name},
-    {{.name = "stranger-file",
-      .section = "8.1",
-      .claim = "a stranger cannot find out which files there are",
+    {{"stranger-file", "8.1", .claim = "a stranger cannot find out which files there are",
       .needs_file = true},
      check_file_names},
-    {{.name = "stranger-answer",
-      .section = "8.1",
-      .claim = "a long request of a stranger gets an answer below 1 KiB"},
+    {{"stranger-answer", "8.1", .claim = "a long request of a stranger gets an answer below 1 KiB"},
      check_small_answer},
-    {{.name = "stranger-idle",
-      .section = "6",
-      .claim = "64 silent connections keep nobody else waiting"},
-     check_idle},
-    {{.name = "deadline-frame",
-      .section = "6",
+    {{"stranger-idle", "6", .claim = "64 silent connections keep nobody else waiting"}, check_idle},
+    {{"deadline-frame", "6",
       .claim = "the first frame must be there after 10 s, however its bytes trickle",
       .needs_time = true},
      check_first_frame},
@@ -736,29 +642,26 @@ const char *conform_verdict_name(enum conform_verdict verdict)
 
 /* ---- Judging ----------------------------------------------------------------------------------- */
 
-static void skip(struct conform_result *result, const char *why)
+static void set_verdict(struct conform_result *result, enum conform_verdict verdict,
+                        const char *note)
 {
-    result->verdict = CONFORM_SKIPPED;
-    (void)snprintf(result->note, sizeof result->note, "%s", why);
+    result->verdict = verdict;
+    (void)snprintf(result->note, sizeof result->note, "%s", note);
 }
 
 static void judge(const struct conform_session *session, const struct conform_item *item,
                   enum finding finding, struct conform_result *result)
 {
-    bool is_known = item->is_weak != NULL && item->is_weak(session->traits);
     if (finding == FOUND_RIGHT) {
         result->verdict = CONFORM_HELD;
-    } else if (finding == FOUND_UNSAFE) {
-        skip(result, session->reason);
-    } else if (finding == FOUND_OTHER && is_known) {
-        result->verdict = CONFORM_WEAK;
-        (void)snprintf(result->note, sizeof result->note, "%s", item->weakness);
+    } else if (finding == FOUND_OTHER && conform_is_weak(item, session->traits)) {
+        set_verdict(result, CONFORM_WEAK, item->weakness);
+    } else if (session->reason != NULL) {
+        set_verdict(result, finding == FOUND_UNSAFE ? CONFORM_SKIPPED : CONFORM_FAILED,
+                    session->reason);
     } else {
         result->verdict = CONFORM_FAILED;
         session_describe(session, result->note);
-        if (session->reason != NULL) {
-            (void)snprintf(result->note, sizeof result->note, "%s", session->reason);
-        }
     }
 }
 
@@ -771,18 +674,18 @@ int conform_check(struct conform_session *session, size_t index, struct conform_
     session->error = 0;
     session->reason = NULL;
     if (item->needs_file && session->spec->file.path == NULL) {
-        skip(result_out, "no file is known: name one with --file");
+        set_verdict(result_out, CONFORM_SKIPPED, "no file is known: name one with --file");
         return 0;
     }
     if (item->needs_time && session->spec->is_quick) {
-        skip(result_out, "left out by --quick");
+        set_verdict(result_out, CONFORM_SKIPPED, "left out by --quick");
         return 0;
     }
     enum finding finding = CATALOGUE[index].check(session);
     session_hang_up(session);
     result_out->took_ns = port->now_ns(port->state) - began_ns;
     if (session->error == RP_ERR_UNKNOWN_TYPE || session->error == RP_ERR_UNENCODABLE) {
-        skip(result_out, "this release has no such message");
+        set_verdict(result_out, CONFORM_SKIPPED, "this release has no such message");
         return 0;
     }
     judge(session, item, finding, result_out);

@@ -38,8 +38,7 @@ struct conform_file {
 };
 
 struct conform_spec {
-    const struct rp_alloc *alloc; /* borrowed, like all pointers here */
-    const struct conform_port *port;
+    const struct conform_port *port; /* borrowed, like all pointers here */
     enum rp_release release;
     struct rp_view secret, cluster;
     struct conform_file file;
@@ -72,12 +71,15 @@ struct conform_item {
     bool (*is_weak)(const struct rp_traits *traits); /* NULL if every release passes */
     const char *weakness;                            /* what weak releases do instead */
 };
+static inline bool conform_is_weak(const struct conform_item *item, const struct rp_traits *traits)
+{
+    return item->is_weak != NULL && item->is_weak(traits);
+}
 size_t conform_count(void);
 const struct conform_item *conform_at(size_t index);
 
-/* Errors: RP_ERR_INVALID (empty secret). */
-RP_MUST_USE int conform_session_new(const struct conform_spec *spec,
-                                    struct conform_session **session_out);
+/* The secret of the spec must not be empty. */
+struct conform_session *conform_session_new(const struct conform_spec *spec);
 void conform_session_free(struct conform_session *session); /* NULL is fine */
 
 /* Mistakes in the user's set-up that the items would otherwise blame on the peer. */
@@ -87,9 +89,10 @@ enum conform_outlook {
     CONFORM_NO_FILE,  /* the peer says that it lacks the file of the spec */
     CONFORM_MUTE /* the peer answers neither a heartbeat nor a fetch, for example because it wants TLS */
 };
-/* Checks the set-up. Call it before the items. Errors: RP_ERR_NOMEM. */
+/* Checks the set-up. Call it before the items. This function and those below return the error of a request that
+ * could not be signed or encoded. */
 RP_MUST_USE int conform_look(struct conform_session *session, enum conform_outlook *outlook_out);
-/* Runs one item. Run them in order, because the first learns the peer's id. Errors: RP_ERR_NOMEM. */
+/* Runs one item. Run them in order, because the first learns the peer's id. */
 RP_MUST_USE int conform_check(struct conform_session *session, size_t index,
                               struct conform_result *result_out);
 
@@ -101,9 +104,9 @@ enum conform_vote {
     CONFORM_VOTE_GIVEN, /* the peer answers like an earlier Arc */
     CONFORM_VOTE_UNKNOWN /* any other peer */
 };
-/* Finds out whether a join would give a vote, without sending one that a peer could accept. Errors: RP_ERR_NOMEM. */
+/* Finds out whether a join would give a vote, without sending one that a peer could accept. */
 RP_MUST_USE int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out);
-/* Writes the peer's node id, or "" if it does not answer a heartbeat. Errors: RP_ERR_NOMEM. */
+/* Writes the peer's node id, or "" if it does not answer a heartbeat. */
 RP_MUST_USE int conform_ask_name(struct conform_session *session,
                                  char node_id_out[CONFORM_NOTE_BYTES]);
 /* Sends the listener's leave notice. Returns true when the peer has closed the connection, which it does after it has

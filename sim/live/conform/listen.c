@@ -1,9 +1,9 @@
 #include "sim/live/conform/listen.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 enum { ITEM_JOIN, ITEM_COMMAND, ITEM_FIRST_FILE };
@@ -16,29 +16,12 @@ static bool has_file(size_t index)
     return index >= ITEM_FIRST_FILE && listen_item_at(index)->judge == NULL;
 }
 
-/* ---- Small things -------------------------------------------------------------------------------- */
+/* ---- Utilities ----------------------------------------------------------------------------------- */
 
 int64_t listen_wall_s(const struct conform_listener *listener)
 {
     const struct rp_clock_port *clock = &listener->spec.clock;
     return clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S;
-}
-
-static void draw_hex(struct conform_listener *listener, char *hex_out, size_t byte_count)
-{
-    static const char DIGITS[] = "0123456789abcdef";
-    const struct rp_random_port *random = &listener->spec.random;
-    uint8_t bytes[RP_NONCE_HEX / 2];
-    random->fill(random->state, RP_RANDOM_NONCE, bytes, byte_count);
-    for (size_t i = 0; i < byte_count; i++) {
-        hex_out[2 * i] = DIGITS[bytes[i] >> 4];
-        hex_out[2 * i + 1] = DIGITS[bytes[i] & 15];
-    }
-}
-
-void listen_nonce(struct conform_listener *listener, char nonce_out[RP_NONCE_HEX])
-{
-    draw_hex(listener, nonce_out, RP_NONCE_HEX / 2);
 }
 
 void listen_end(struct conform_listener *listener, int error)
@@ -79,12 +62,17 @@ static void note_result(struct conform_listener *listener, size_t index,
                         enum conform_verdict verdict, const char *note)
 {
     struct listen_probe *probe = &listener->probes[index];
-    struct conform_result *result = &listener->results[index];
+    struct conform_result *result = &probe->result;
     probe->is_judged = true;
     result->verdict = verdict;
     result->took_ns = probe->began_ns == 0 ? 0 : listen_now(listener) - probe->began_ns;
     (void)snprintf(result->note, sizeof result->note, "%s", note);
-    listener->spec.judged(listener->spec.context, index);
+    /* Items finish in any order. */
+    while (listener->reported_count < conform_listen_count() &&
+           listener->probes[listener->reported_count].is_judged) {
+        const size_t next = listener->reported_count++;
+        listener->spec.judged(listener->spec.context, next, &listener->probes[next].result);
+    }
 }
 
 static void judge_requests(struct conform_listener *listener)
@@ -95,16 +83,15 @@ static void judge_requests(struct conform_listener *listener)
             continue;
         }
         const char *fault = item->judge(listener);
-        bool is_known = item->item.is_weak != NULL && item->item.is_weak(listener->traits);
-        enum conform_verdict verdict = listener->requests.count == 0 ? CONFORM_SKIPPED
-                                       : fault == NULL               ? CONFORM_HELD
-                                       : is_known                    ? CONFORM_WEAK
-                                                                     : CONFORM_FAILED;
-        note_result(listener, i, verdict,
-                    verdict == CONFORM_SKIPPED ? "the node asked for nothing"
-                    : fault == NULL            ? ""
-                    : is_known                 ? item->item.weakness
-                                               : fault);
+        if (listener->requests.count == 0) {
+            note_result(listener, i, CONFORM_SKIPPED, "the node asked for nothing");
+        } else if (fault == NULL) {
+            note_result(listener, i, CONFORM_HELD, "");
+        } else if (conform_is_weak(&item->item, listener->traits)) {
+            note_result(listener, i, CONFORM_WEAK, item->item.weakness);
+        } else {
+            note_result(listener, i, CONFORM_FAILED, fault);
+        }
     }
 }
 
@@ -167,23 +154,13 @@ static bool accept_answer(struct conform_listener *listener)
 
 /* ---- The beginning ------------------------------------------------------------------------------- */
 
-/* Writes the node's error text, limited to what a terminal and a report can show. */
-static void write_refusal(const char *what, struct rp_view text, char *note_out, size_t room_bytes)
-{
-    int head = snprintf(note_out, room_bytes, "%s", what);
-    size_t at = (size_t)head;
-    for (size_t i = 0; i < text.length_bytes && at + 1 < room_bytes; i++) {
-        note_out[at++] = (char)(text.bytes[i] >= ' ' && text.bytes[i] < 127 ? text.bytes[i] : '?');
-    }
-    note_out[at] = '\0';
-}
-
 /* Fails an item that all others depend on, and skips the rest. */
 static void refuse(struct conform_listener *listener, size_t index, const char *what,
                    struct rp_view text)
 {
     char note[CONFORM_NOTE_BYTES];
-    write_refusal(what, text, note, sizeof note);
+    size_t length = (size_t)snprintf(note, sizeof note, "%s", what);
+    conform_copy_printable(text, note + length, sizeof note - length);
     if (!listener->probes[index].is_judged) {
         note_result(listener, index, CONFORM_FAILED, note);
     }
@@ -234,7 +211,7 @@ static void on_joined(struct conform_listener *listener, const struct rp_message
     }
     if (answer != NULL && answer->type == RP_MSG_LEADER_INFO) {
         struct rp_view leader = answer->as.leader_info.leader_coord_addr;
-        write_refusal("", leader, listener->leader, sizeof listener->leader);
+        conform_copy_printable(leader, listener->leader, sizeof listener->leader);
         listener->error = leader.length_bytes > 0 ? RP_ERR_NOT_LEADER : RP_ERR_NO_LEADER;
         clean_up(listener);
         return;
@@ -262,38 +239,29 @@ void conform_listener_start(struct conform_listener *listener)
     listen_join(listener, on_joined);
 }
 
-/* ---- Life ---------------------------------------------------------------------------------------- */
+/* ---- Creating and freeing ------------------------------------------------------------------------ */
 
-int conform_listener_new(const struct conform_listen_spec *spec,
-                         struct conform_listener **listener_out)
+struct conform_listener *conform_listener_new(const struct conform_listen_spec *spec)
 {
-    struct conform_listener *listener = sim_allocate(spec->alloc, sizeof *listener);
+    char nonce[RP_NONCE_HEX];
+    struct conform_listener *listener = sim_calloc(1, sizeof *listener);
     listener->spec = *spec;
     listener->traits = rp_release_traits(spec->release);
+    RP_ASSERT(listener->traits->forwarded_commands != 0);
     listener->heartbeat_timer = (struct rp_timer){.fire = on_heartbeat_timer, .context = listener};
-    rp_arena_init(&listener->arena, spec->alloc);
-    rp_buffer_init(&listener->frame, spec->alloc, RP_FRAME_LENGTH_MAX + 4);
+    rp_arena_init(&listener->arena, sim_libc_alloc());
     listen_links_init(listener);
-    draw_hex(listener, listener->run, 4);
+    memcpy(listener->run, conform_draw_nonce(&spec->random, nonce).bytes, sizeof listener->run - 1);
     for (size_t i = 0; i < conform_listen_count(); i++) {
         listen_probe_init(listener, i);
     }
-    int error = listener->traits->forwarded_commands == 0
-                    ? RP_ERR_UNSUPPORTED
-                    : rp_auth_new(listener->traits, spec->secret, spec->alloc, &listener->auth);
-    if (error != 0) {
-        conform_listener_free(listener);
-        return error;
-    }
-    *listener_out = listener;
-    return 0;
+    sim_must_succeed(
+        rp_auth_new(listener->traits, spec->secret, sim_libc_alloc(), &listener->auth));
+    return listener;
 }
 
 void conform_listener_free(struct conform_listener *listener)
 {
-    if (listener == NULL) {
-        return;
-    }
     const struct rp_clock_port *clock = &listener->spec.clock;
     clock->disarm(clock->state, &listener->heartbeat_timer);
     for (size_t i = 0; i < conform_listen_count(); i++) {
@@ -304,8 +272,7 @@ void conform_listener_free(struct conform_listener *listener)
     }
     rp_auth_free(listener->auth);
     rp_arena_clear(&listener->arena);
-    rp_buffer_clear(&listener->frame);
-    rp_release(listener->spec.alloc, listener);
+    free(listener);
 }
 
 const struct rp_net_events *conform_listener_events(struct conform_listener *listener)
@@ -316,10 +283,4 @@ const struct rp_net_events *conform_listener_events(struct conform_listener *lis
 const char *conform_listener_leader(const struct conform_listener *listener)
 {
     return listener->leader;
-}
-
-const struct conform_result *conform_listener_result(const struct conform_listener *listener,
-                                                     size_t index)
-{
-    return &listener->results[index];
 }

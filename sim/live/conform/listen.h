@@ -18,20 +18,20 @@
 
 struct conform_listener;
 
+/* All pointers are borrowed. */
 struct conform_listen_spec {
-    const struct rp_alloc *alloc; /* borrowed, like all pointers here */
-    struct rp_net_port net;       /* listens at `own_address` */
+    struct rp_net_port net; /* listens at `own_address` */
     struct rp_clock_port clock;
     struct rp_random_port random;
     struct rp_hash_port hash;
     enum rp_release release; /* the node's; its leader must accept forwarded commands */
     struct rp_view secret, cluster;
     struct rp_view peer_address; /* the node's address */
-    struct rp_view
-        own_address; /* where the node dials the listener; consensus messages are refused */
-    bool is_quick;   /* skips items that wait for a timeout */
+    struct rp_view own_address;  /* where the node dials the listener */
+    bool is_quick;               /* skips items that wait for a timeout */
     void *context;
-    void (*judged)(void *context, size_t index); /* called once per item, in any order */
+    /* Receives the results in the order of the catalogue. */
+    void (*judged)(void *context, size_t index, const struct conform_result *result);
     /* Called when all items are judged and their files deleted. After an error some items have no verdict:
      * RP_ERR_NOMEM, RP_ERR_NOT_LEADER (the node names the leader), RP_ERR_NO_LEADER, RP_ERR_CANCELLED. */
     void (*done)(void *context, int error);
@@ -41,10 +41,9 @@ struct conform_listen_spec {
 size_t conform_listen_count(void); /* at most CONFORM_LISTEN_MAX */
 const struct conform_item *conform_listen_at(size_t index);
 
-/* Errors: RP_ERR_INVALID (empty secret), RP_ERR_UNSUPPORTED (the release). */
-RP_MUST_USE int conform_listener_new(const struct conform_listen_spec *spec,
-                                     struct conform_listener **listener_out);
-/* Frees the listener. Call it before the ports are closed. NULL is allowed. */
+/* The secret must not be empty. */
+struct conform_listener *conform_listener_new(const struct conform_listen_spec *spec);
+/* Frees the listener. Call it before the ports are closed. */
 void conform_listener_free(struct conform_listener *listener);
 const struct rp_net_events *conform_listener_events(struct conform_listener *listener);
 void conform_listener_start(struct conform_listener *listener);
@@ -52,7 +51,5 @@ void conform_listener_start(struct conform_listener *listener);
 void conform_listener_cancel(struct conform_listener *listener);
 /* Returns the leader's address as the node reported it. Valid after RP_ERR_NOT_LEADER. */
 const char *conform_listener_leader(const struct conform_listener *listener);
-const struct conform_result *conform_listener_result(const struct conform_listener *listener,
-                                                     size_t index);
 
 #endif

@@ -1,5 +1,4 @@
 #include "protocol/manifest/command.h"
-#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define ANSWER_PATIENCE_NS (20 * RP_NS_PER_S)
@@ -8,8 +7,7 @@
 
 struct ask {
     listen_answered *answered; /* NULL after it was called, or if no answer is awaited */
-    struct rp_buffer frame;
-    char nonce[RP_NONCE_HEX]; /* the request's nonce, which a signed answer repeats */
+    char nonce[RP_NONCE_HEX];  /* the request's nonce, which a signed answer repeats */
 };
 
 static void answer(struct listen_link *link, const struct rp_message *message)
@@ -24,8 +22,7 @@ static void answer(struct listen_link *link, const struct rp_message *message)
 
 static void on_connected(struct listen_link *link)
 {
-    struct ask *ask = link->state;
-    (void)listen_link_send(link, rp_buffer_view(&ask->frame));
+    listen_link_send(link, rp_buffer_view(&link->output));
 }
 
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
@@ -50,52 +47,40 @@ static void on_given_up(struct listen_link *link)
     listen_link_close(link);
 }
 
-static void destroy(struct listen_link *link)
-{
-    struct ask *ask = link->state;
-    rp_buffer_clear(&ask->frame);
-    rp_release(link->listener->spec.alloc, ask);
-}
-
 static const struct listen_link_type ASK = {on_connected, on_received, on_given_up, on_given_up,
-                                            destroy};
+                                            NULL};
 
-/* Sends a message that is already signed with `nonce`. */
-static void send_message(struct conform_listener *listener, const struct rp_message *message,
-                         const char nonce[RP_NONCE_HEX], listen_answered *answered)
-{
-    struct ask *ask = sim_allocate(listener->spec.alloc, sizeof *ask);
-    ask->answered = answered;
-    memcpy(ask->nonce, nonce, RP_NONCE_HEX);
-    rp_buffer_init(&ask->frame, listener->spec.alloc, RP_FRAME_LENGTH_MAX + 4);
-    sim_must_succeed(rp_message_encode(listener->traits, message, &ask->frame));
-    listen_link_arm(listen_link_dial(listener, &ASK, ask), ANSWER_PATIENCE_NS);
-}
-
-/* ---- Signed messages ----------------------------------------------------------------------------- */
-
-/* The authentication fields of joins and heartbeats. */
+/* The authentication fields of a request. */
 struct proof {
     char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
     int64_t timestamp;
 };
 
-static void sign(struct conform_listener *listener, enum rp_auth_kind kind,
-                 struct rp_message *message, struct proof *proof)
+static void send_message(struct conform_listener *listener, const struct rp_message *message,
+                         const struct proof *proof, listen_answered *answered)
 {
-    listen_nonce(listener, proof->nonce);
-    const struct rp_auth_tuple tuple = {
-        .kind = kind,
-        .nonce = rp_view_make(proof->nonce, RP_NONCE_HEX),
-        .node_id = rp_view_text(CONFORM_NODE_ID),
-        .cluster = listener->spec.cluster,
-        .timestamp = proof->timestamp,
-        .message = message,
-    };
+    struct ask *ask = sim_calloc(1, sizeof *ask);
+    ask->answered = answered;
+    memcpy(ask->nonce, proof->nonce, RP_NONCE_HEX);
+    struct listen_link *link = listen_link_dial(listener, &ASK, ask);
+    sim_must_succeed(rp_message_encode(listener->traits, message, &link->output));
+    listen_link_arm(link, ANSWER_PATIENCE_NS);
+}
+
+/* ---- Signed messages ----------------------------------------------------------------------------- */
+
+/* Completes the tuple, which has the kind and the content of the request, and signs it. Returns false after ending the run. */
+static bool sign(struct conform_listener *listener, struct rp_auth_tuple tuple, struct proof *proof)
+{
+    tuple.nonce = conform_draw_nonce(&listener->spec.random, proof->nonce);
+    tuple.node_id = rp_view_text(CONFORM_NODE_ID);
+    tuple.cluster = listener->spec.cluster;
+    tuple.timestamp = proof->timestamp;
     int error = rp_auth_sign(listener->auth, &tuple, proof->mac);
     if (error != 0) {
         listen_end(listener, error);
     }
+    return error == 0;
 }
 
 void listen_join(struct conform_listener *listener, listen_answered *answered)
@@ -109,11 +94,11 @@ void listen_join(struct conform_listener *listener, listen_answered *answered)
     request->raft_addr = request->api_addr = request->coord_addr = listener->spec.own_address;
     request->version = rp_view_text("replisim");
     request->core_count = 1;
-    sign(listener, RP_AUTH_JOIN, &message, &proof);
+    sign(listener, (struct rp_auth_tuple){RP_AUTH_JOIN, .message = &message}, &proof);
     request->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
     request->auth_timestamp = proof.timestamp;
     request->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    send_message(listener, &message, proof.nonce, answered);
+    send_message(listener, &message, &proof, answered);
 }
 
 void listen_heartbeat(struct conform_listener *listener)
@@ -125,12 +110,12 @@ void listen_heartbeat(struct conform_listener *listener)
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = proof.timestamp;
     if (listener->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        sign(listener, RP_AUTH_HEARTBEAT, &message, &proof);
+        sign(listener, (struct rp_auth_tuple){RP_AUTH_HEARTBEAT, .message = &message}, &proof);
         heartbeat->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
         heartbeat->auth_timestamp = proof.timestamp;
         heartbeat->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
     }
-    send_message(listener, &message, proof.nonce, NULL);
+    send_message(listener, &message, &proof, NULL);
 }
 
 /* ---- Commands ------------------------------------------------------------------------------------ */
@@ -140,27 +125,15 @@ static void forward(struct conform_listener *listener, struct rp_view command,
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
     struct rp_forward_apply *request = &message.as.forward_apply;
-    char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
-    listen_nonce(listener, nonce);
+    struct proof proof = {.timestamp = listen_wall_s(listener)};
     request->command_json = (struct rp_bytes){command, true};
     request->node_id = rp_view_text(CONFORM_NODE_ID);
-    request->nonce = rp_view_make(nonce, RP_NONCE_HEX);
-    request->timestamp = listen_wall_s(listener);
-    const struct rp_auth_tuple tuple = {
-        .kind = RP_AUTH_FORWARD,
-        .nonce = request->nonce,
-        .node_id = request->node_id,
-        .cluster = listener->spec.cluster,
-        .timestamp = request->timestamp,
-        .command = command,
-    };
-    int error = rp_auth_sign(listener->auth, &tuple, mac);
-    if (error != 0) {
-        listen_end(listener, error);
-        return;
+    request->nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
+    request->timestamp = proof.timestamp;
+    request->hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
+    if (sign(listener, (struct rp_auth_tuple){RP_AUTH_FORWARD, .command = command}, &proof)) {
+        send_message(listener, &message, &proof, answered);
     }
-    request->hmac = rp_view_make(mac, RP_SHA256_HEX);
-    send_message(listener, &message, nonce, answered);
 }
 
 void listen_command(struct conform_listener *listener, bool is_deletion, listen_answered *answered)
@@ -194,7 +167,7 @@ void listen_command(struct conform_listener *listener, bool is_deletion, listen_
                 : (struct rp_batch_operation){.type = RP_CMD_REGISTER_FILE, .file = &files[count]};
         count += 1;
     }
-    rp_buffer_init(&command, listener->spec.alloc, RP_FRAME_LENGTH_MAX);
+    rp_buffer_init(&command, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
     sim_must_succeed(rp_command_encode_batch(&command, operations, count));
     forward(listener, rp_buffer_view(&command), answered);
     rp_buffer_clear(&command);

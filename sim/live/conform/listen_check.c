@@ -1,6 +1,5 @@
-#include "protocol/base/error.h"
-#include "protocol/replication/fetch_client.h"
-#include "sim/base/memory.h"
+#include <stdlib.h>
+
 #include "sim/live/conform/listen_internal.h"
 
 #define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
@@ -21,7 +20,7 @@ static void act(struct listen_link *link, const struct rp_fetch_action *action)
     struct rp_fetch_event event = {.now_ns = listen_now(link->listener),
                                    .taken_bytes = action->chunk.length_bytes};
     if (action->kind == RP_FETCH_DO_SEND) {
-        (void)listen_link_send(link, rp_chunk_view(action->chunk));
+        listen_link_send(link, rp_chunk_view(action->chunk));
         event.kind = RP_FETCH_EV_SENT;
         rp_fetch_client_step(check->client, &event);
     } else if (action->kind == RP_FETCH_DO_APPEND) {
@@ -76,24 +75,22 @@ static void on_given_up(struct listen_link *link)
     finish(link);
 }
 
-static void destroy(struct listen_link *link)
+static void clear(void *state)
 {
-    struct check *check = link->state;
+    struct check *check = state;
     rp_fetch_client_free(check->client);
     rp_hash_close(check->hash);
-    rp_release(link->listener->spec.alloc, check);
 }
 
 static const struct listen_link_type CHECK = {on_connected, on_received, on_given_up, on_given_up,
-                                              destroy};
+                                              clear};
 
-static int make_client(const struct listen_probe *probe, struct check *check)
+void listen_check(struct listen_probe *probe)
 {
     struct conform_listener *listener = probe->listener;
-    const struct rp_alloc *alloc = listener->spec.alloc;
+    struct check *check = sim_calloc(1, sizeof *check);
     char nonce[RP_NONCE_HEX];
-    int error = listener->spec.hash.open(listener->spec.hash.state, &check->hash);
-    listen_nonce(listener, nonce);
+    sim_must_succeed(listener->spec.hash.open(listener->spec.hash.state, &check->hash));
     const struct rp_fetch_request request = {
         .traits = listener->traits,
         .auth = listener->auth,
@@ -103,20 +100,13 @@ static int make_client(const struct listen_probe *probe, struct check *check)
         .path = rp_view_text(probe->path),
         .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),
         .size_bytes = LISTEN_FILE_SIZE,
-        .nonce = rp_view_make(nonce, RP_NONCE_HEX),
+        .nonce = conform_draw_nonce(&listener->spec.random, nonce),
         .addressee = listen_peer_id(listener),
         .fetch_timeout_ns = CHECK_TIMEOUT_NS,
     };
-    return error != 0 ? error : rp_fetch_client_new(&request, alloc, &check->client);
-}
-
-void listen_check(struct listen_probe *probe)
-{
-    struct conform_listener *listener = probe->listener;
-    struct check *check = sim_allocate(listener->spec.alloc, sizeof *check);
-    if (make_client(probe, check) != 0) {
-        rp_hash_close(check->hash);
-        rp_release(listener->spec.alloc, check);
+    if (rp_fetch_client_new(&request, sim_libc_alloc(), &check->client) != 0) {
+        clear(check);
+        free(check);
         listen_end(listener, RP_ERR_NOMEM);
         return;
     }

@@ -10,13 +10,10 @@
 #ifndef REPLISIM_SIM_LIVE_CONFORM_LISTEN_INTERNAL_H
 #define REPLISIM_SIM_LIVE_CONFORM_LISTEN_INTERNAL_H
 
-#include "protocol/base/buffer.h"
-#include "protocol/limits.h"
 #include "protocol/replication/fetch_client.h"
-#include "protocol/wire/auth.h"
-#include "protocol/wire/frame.h"
-#include "protocol/wire/message.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen.h"
+#include "sim/live/conform/session.h"
 
 #define LISTEN_NONCE_MAX 256
 #define LISTEN_FILE_SIZE 20000
@@ -76,7 +73,7 @@ struct listen_link_type {
     void (*timed)(struct listen_link *link);
     /* The node closed it or the dial failed; must close it. */
     void (*ended)(struct listen_link *link);
-    void (*destroy)(struct listen_link *link); /* frees `state` */
+    void (*clear)(void *state); /* If set, releases what `state` owns. */
 };
 extern const struct listen_link_type LISTEN_SERVER; /* for links that the node dials */
 
@@ -84,7 +81,8 @@ struct listen_link {
     struct conform_listener *listener;
     struct listen_link *previous, *next;
     const struct listen_link_type *type;
-    void *state;
+    void *state;             /* owned; may be NULL */
+    struct rp_buffer output; /* the request or the answer that is to be sent */
     rp_conn conn;
     struct rp_timer timer;
     struct rp_frame_reader reader;
@@ -92,7 +90,7 @@ struct listen_link {
 
 struct listen_link *listen_link_dial(struct conform_listener *listener,
                                      const struct listen_link_type *type, void *state);
-bool listen_link_send(struct listen_link *link, struct rp_view bytes);
+void listen_link_send(struct listen_link *link, struct rp_view bytes);
 void listen_link_arm(struct listen_link *link, rp_time_ns span_ns);
 void listen_link_close(struct listen_link *link); /* closes gracefully and frees the link */
 void listen_link_abort(struct listen_link *link); /* resets and frees the link */
@@ -121,6 +119,7 @@ struct listen_probe {
     char path[96];
     char sha256[RP_SHA256_HEX];
     bool is_offered, is_judged;
+    struct conform_result result;
     rp_time_ns began_ns;
     struct rp_timer timer;
     size_t asked_count;
@@ -170,14 +169,13 @@ struct conform_listener {
     struct rp_auth *auth; /* owned */
     struct rp_net_events events;
     struct listen_link *links;
-    struct rp_arena arena;  /* one message at a time */
-    struct rp_buffer frame; /* one outgoing frame at a time */
+    struct rp_arena arena; /* one message at a time */
     struct rp_timer heartbeat_timer;
     char peer_id[256]; /* the node's id, from its answer to the join */
     size_t peer_id_bytes;
     char run[9]; /* distinguishes this run's files from others */
     struct listen_probe probes[CONFORM_LISTEN_MAX];
-    struct conform_result results[CONFORM_LISTEN_MAX];
+    size_t reported_count; /* This many results have been passed to `judged`. */
     struct listen_requests requests;
     bool is_patient;      /* the items that wait for timeouts have started */
     size_t pending_count; /* joins and registrations that await their answer */
@@ -190,7 +188,6 @@ struct conform_listener {
 void listen_judged(struct conform_listener *listener, size_t index, enum conform_verdict verdict,
                    const char *note);
 void listen_end(struct conform_listener *listener, int error); /* ends the run */
-void listen_nonce(struct conform_listener *listener, char nonce_out[RP_NONCE_HEX]);
 static inline rp_time_ns listen_now(const struct conform_listener *listener)
 {
     return listener->spec.clock.now_ns(listener->spec.clock.state);

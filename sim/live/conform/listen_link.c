@@ -1,5 +1,6 @@
+#include <stdlib.h>
+
 #include "protocol/base/list.h"
-#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 static void destroy(struct listen_link *link)
@@ -7,12 +8,14 @@ static void destroy(struct listen_link *link)
     struct conform_listener *listener = link->listener;
     const struct rp_clock_port *clock = &listener->spec.clock;
     clock->disarm(clock->state, &link->timer);
-    if (link->type->destroy != NULL) {
-        link->type->destroy(link);
+    if (link->type->clear != NULL) {
+        link->type->clear(link->state);
     }
+    free(link->state);
+    rp_buffer_clear(&link->output);
     rp_frame_reader_clear(&link->reader);
     RP_LIST_REMOVE(listener->links, link);
-    rp_release(listener->spec.alloc, link);
+    free(link);
 }
 
 void listen_link_close(struct listen_link *link)
@@ -38,12 +41,13 @@ static void on_timer(void *context)
 static struct listen_link *make(struct conform_listener *listener,
                                 const struct listen_link_type *type, void *state)
 {
-    struct listen_link *link = sim_allocate(listener->spec.alloc, sizeof *link);
+    struct listen_link *link = sim_calloc(1, sizeof *link);
     link->listener = listener;
     link->type = type;
     link->state = state;
     link->timer = (struct rp_timer){.fire = on_timer, .context = link};
-    rp_frame_reader_init(&link->reader, listener->spec.alloc);
+    rp_frame_reader_init(&link->reader, sim_libc_alloc());
+    rp_buffer_init(&link->output, sim_libc_alloc(), RP_FRAME_LENGTH_MAX + 4);
     RP_LIST_ADD(listener->links, link);
     return link;
 }
@@ -59,19 +63,17 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
     return link;
 }
 
-bool listen_link_send(struct listen_link *link, struct rp_view bytes)
+void listen_link_send(struct listen_link *link, struct rp_view bytes)
 {
     const struct rp_net_port *net = &link->listener->spec.net;
     struct rp_block *block;
     uint8_t *copy;
-    if (bytes.length_bytes == 0) {
-        return true;
-    }
-    sim_must_succeed(rp_block_new(link->listener->spec.alloc, bytes.length_bytes, &block, &copy));
+    RP_ASSERT(bytes.length_bytes > 0);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
     memcpy(copy, bytes.bytes, bytes.length_bytes);
-    size_t taken = net->send(net->state, link->conn, rp_chunk_of(block));
+    /* Every message fits into the send buffer. */
+    (void)net->send(net->state, link->conn, rp_chunk_of(block));
     rp_block_release(block);
-    return taken == bytes.length_bytes; /* every message fits into the send buffer */
 }
 
 void listen_link_arm(struct listen_link *link, rp_time_ns span_ns)

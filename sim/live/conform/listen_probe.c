@@ -1,6 +1,5 @@
 #include <stdio.h>
 
-#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define CHECK_PAUSE_NS (100 * RP_NS_PER_MS)
@@ -26,7 +25,7 @@ static void judge(struct listen_probe *probe)
     struct conform_listener *listener = probe->listener;
     const struct rp_clock_port *clock = &listener->spec.clock;
     const struct conform_item *item = &probe->item->item;
-    bool is_known = item->is_weak != NULL && item->is_weak(listener->traits) && probe->is_other;
+    bool is_known = conform_is_weak(item, listener->traits) && probe->is_other;
     clock->disarm(clock->state, &probe->timer);
     if (probe->skipped != NULL) {
         listen_judged(listener, probe->index, CONFORM_SKIPPED, probe->skipped);
@@ -48,12 +47,6 @@ void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_ot
 }
 
 /* ---- Does it have the file now? ------------------------------------------------------------------ */
-
-static void check(struct listen_probe *probe)
-{
-    probe->is_checking = true;
-    listen_check(probe);
-}
 
 void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
 {
@@ -78,7 +71,7 @@ void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
     }
 }
 
-/* ---- The story ----------------------------------------------------------------------------------- */
+/* ---- Requests and timeouts ----------------------------------------------------------------------- */
 
 /* Fires when the node has been idle for too long, or when it is time to check whether it has the file. */
 static void on_timer(void *context)
@@ -94,7 +87,8 @@ static void on_timer(void *context)
                           true);
     }
     if (!probe->is_checking) {
-        check(probe);
+        probe->is_checking = true;
+        listen_check(probe);
     }
 }
 
@@ -112,8 +106,7 @@ void listen_probe_init(struct conform_listener *listener, size_t index)
     for (size_t at = 0; at < sizeof bytes; at++) {
         bytes[at] = listen_probe_byte(probe, at);
     }
-    sim_must_succeed(rp_sha256_new(listener->spec.alloc, &hash));
-    rp_sha256_begin(hash);
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &hash));
     rp_sha256_update(hash, rp_view_make(bytes, sizeof bytes));
     rp_sha256_hex(hash, probe->sha256);
     rp_sha256_free(hash);

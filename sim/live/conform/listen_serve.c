@@ -1,5 +1,4 @@
 #include "protocol/base/panic.h"
-#include "sim/base/memory.h"
 #include "sim/live/conform/listen_internal.h"
 
 /* Answers the requests of the node under test.
@@ -17,7 +16,6 @@ enum ending { END_CLOSE, END_RESET, END_HANG_UP };
 
 struct serving {
     struct listen_probe *probe; /* NULL if no item has this file */
-    struct rp_buffer text;
     size_t sent_bytes;
     size_t first_bytes;  /* sent at once; the rest follows in pieces */
     size_t piece_bytes;  /* 0 doubles the amount sent each time */
@@ -27,56 +25,12 @@ struct serving {
     bool is_right;
 };
 
-/* ---- Texts --------------------------------------------------------------------------------------- */
+/* ---- Answers ------------------------------------------------------------------------------------- */
 
-struct ack {
-    const char *status, *code, *error;
-    int64_t size_bytes, byte_offset;
-    const char *sha256;
-};
-
-static void append_ack(struct conform_listener *listener, struct rp_buffer *text,
-                       const struct ack *ack)
+static void append_ack(struct listen_link *link, struct rp_fetch_file_ack ack)
 {
-    const struct rp_message message = {
-        .type = RP_MSG_FETCH_FILE_ACK,
-        .as.fetch_file_ack = {
-            .status = rp_view_text(ack->status),
-            .code = rp_view_text(ack->code),
-            .error = rp_view_text(ack->error),
-            .size_bytes = ack->size_bytes,
-            .sha256 = rp_view_make(ack->sha256, ack->sha256 == NULL ? 0 : RP_SHA256_HEX),
-            .byte_offset = ack->byte_offset}};
-    sim_must_succeed(rp_message_encode(listener->traits, &message, text));
-}
-
-/* Appends bytes `from` to `to` of the file, with flipped bits if `is_wrong`. */
-static void append_body(struct serving *serving, size_t from, size_t to, bool is_wrong)
-{
-    uint8_t *bytes;
-    sim_must_succeed(rp_buffer_extend(&serving->text, to - from, &bytes));
-    for (size_t at = 0; at < to - from; at++) {
-        bytes[at] = (uint8_t)(listen_probe_byte(serving->probe, from + at) ^ (is_wrong ? 1 : 0));
-    }
-}
-
-static void write_length(struct rp_buffer *frame)
-{
-    size_t length = frame->length_bytes - 4;
-    for (int i = 0; i < 4; i++) {
-        frame->bytes[i] = (uint8_t)(length >> (24 - 8 * i));
-    }
-}
-
-/* Inserts text after the opening brace of an ack that has no body yet. */
-static void insert_key(struct rp_buffer *frame, const char *text)
-{
-    size_t place = 6, moved_bytes = frame->length_bytes - place, length = strlen(text);
-    uint8_t *end;
-    sim_must_succeed(rp_buffer_extend(frame, length, &end));
-    memmove(frame->bytes + place + length, frame->bytes + place, moved_bytes);
-    memcpy(frame->bytes + place, text, length);
-    write_length(frame);
+    const struct rp_message message = {.type = RP_MSG_FETCH_FILE_ACK, .as.fetch_file_ack = ack};
+    sim_must_succeed(rp_message_encode(link->listener->traits, &message, &link->output));
 }
 
 /* Changes the key "status" to "STATUS". */
@@ -87,30 +41,29 @@ static void change_case(struct rp_buffer *frame)
     memcpy(frame->bytes + 5, "{\"STATUS\"", sizeof KEY - 1);
 }
 
-/* ---- Answers ------------------------------------------------------------------------------------- */
-
-static void write_refusal(struct conform_listener *listener, struct serving *serving,
-                          const char *code, const char *error)
+static void write_refusal(struct listen_link *link, const char *code, const char *error)
 {
-    const struct ack ack = {.status = "error", .code = code, .error = error};
-    append_ack(listener, &serving->text, &ack);
+    append_ack(link, (struct rp_fetch_file_ack){.status = rp_view_text("error"),
+                                                .code = rp_view_text(code),
+                                                .error = rp_view_text(error)});
 }
 
 /* Writes an ack and the body from `offset`, with the flaw that `answer` selects. */
-static void write_file(struct conform_listener *listener, struct serving *serving,
-                       enum listen_answer answer, size_t offset)
+static void write_file(struct listen_link *link, enum listen_answer answer, size_t offset)
 {
     static const char OTHER_HASH[] =
         "00000000000000000000000000000000000000000000000000000000000000ff";
-    struct ack ack = {.status = "ok",
-                      .size_bytes = (int64_t)(LISTEN_FILE_SIZE - offset),
-                      .byte_offset = (int64_t)offset,
-                      .sha256 = serving->probe->sha256};
+    const struct serving *serving = link->state;
+    struct rp_buffer *output = &link->output;
+    struct rp_fetch_file_ack ack = {.status = rp_view_text("ok"),
+                                    .size_bytes = (int64_t)(LISTEN_FILE_SIZE - offset),
+                                    .byte_offset = (int64_t)offset,
+                                    .sha256 = rp_view_make(serving->probe->sha256, RP_SHA256_HEX)};
     size_t end = LISTEN_FILE_SIZE;
     switch (answer) {
     case LISTEN_OTHER_SIZE: ack.size_bytes += 1; break;
     case LISTEN_NEGATIVE_SIZE: ack.size_bytes = -1; break;
-    case LISTEN_OTHER_HASH: ack.sha256 = OTHER_HASH; break;
+    case LISTEN_OTHER_HASH: ack.sha256 = rp_view_text(OTHER_HASH); break;
     case LISTEN_OTHER_OFFSET: ack.byte_offset += 1; break;
     case LISTEN_HALF:
     case LISTEN_HALF_RESET: end = offset + (LISTEN_FILE_SIZE - offset) / 2; break;
@@ -120,62 +73,52 @@ static void write_file(struct conform_listener *listener, struct serving *servin
         end = offset; /* the ack is enough */
     }
     serving->probe->half_bytes = end;
-    append_ack(listener, &serving->text, &ack);
-    if (answer == LISTEN_UNKNOWN_KEY) {
-        insert_key(&serving->text, "\"unheard_of\":{\"a\":[1,null]},");
-    } else if (answer == LISTEN_KEY_CASE) {
-        change_case(&serving->text);
+    append_ack(link, ack);
+    switch (answer) {
+    case LISTEN_UNKNOWN_KEY:
+        conform_frame_insert(output, CONFORM_FIRST_MEMBER, "\"unheard_of\":{\"a\":[1,null]},");
+        break;
+    case LISTEN_KEY_CASE: change_case(output); break;
+    case LISTEN_OTHER_TYPE: output->bytes[4] = RP_MSG_HEARTBEAT_ACK; break;
+    case LISTEN_SYNTAX: conform_frame_insert(output, output->length_bytes, "x"); break;
+    default: break;
     }
-    append_body(serving, offset, end, answer == LISTEN_OTHER_BODY);
+    for (size_t at = offset; at < end; at++) {
+        uint8_t byte = listen_probe_byte(serving->probe, at) ^ (answer == LISTEN_OTHER_BODY);
+        sim_must_succeed(rp_buffer_append_byte(output, byte));
+    }
     if (answer == LISTEN_MORE_BYTES) {
-        sim_must_succeed(rp_buffer_append_text(&serving->text, "and more"));
+        sim_must_succeed(rp_buffer_append_text(output, "and more"));
     }
 }
 
-/* Writes an answer that is not a valid ack. */
-static void write_nonsense(struct conform_listener *listener, struct serving *serving,
-                           enum listen_answer answer)
-{
-    struct rp_buffer *text = &serving->text;
-    if (answer == LISTEN_GARBAGE) {
-        sim_must_succeed(rp_buffer_append_text(text, "HTTP/1.1 400 Bad Request\r\n\r\n"));
-    } else if (answer == LISTEN_LONG_FRAME) {
-        sim_must_succeed(rp_buffer_append(text, rp_view_make("\0\x10\0\x01!", 5)));
-    } else if (answer == LISTEN_OTHER_TYPE) {
-        write_file(listener, serving, answer, 0);
-        text->bytes[4] = RP_MSG_HEARTBEAT_ACK;
-    } else {
-        write_file(listener, serving, answer, 0);
-        sim_must_succeed(rp_buffer_append_byte(text, 'x'));
-        write_length(text);
-    }
-}
-
-static void write_text(struct conform_listener *listener, struct serving *serving,
-                       enum listen_answer answer, size_t offset)
+static void write_answer(struct listen_link *link, enum listen_answer answer, size_t offset)
 {
     switch (answer) {
     case LISTEN_SILENCE: break;
     case LISTEN_NOT_FOUND:
-        write_refusal(listener, serving, "not_found", "file not found on local backend");
+        write_refusal(link, "not_found", "file not found on local backend");
         break;
-    case LISTEN_NOT_IN_MANIFEST:
-        write_refusal(listener, serving, "manifest", "file not in manifest");
-        break;
-    case LISTEN_REFUSED: write_refusal(listener, serving, "backend", "the disk is away"); break;
-    case LISTEN_BAD_OFFSET: write_refusal(listener, serving, "bad_offset", "no such offset"); break;
+    case LISTEN_NOT_IN_MANIFEST: write_refusal(link, "manifest", "file not in manifest"); break;
+    case LISTEN_REFUSED: write_refusal(link, "backend", "the disk is away"); break;
+    case LISTEN_BAD_OFFSET: write_refusal(link, "bad_offset", "no such offset"); break;
     case LISTEN_GARBAGE:
+        sim_must_succeed(rp_buffer_append_text(&link->output, "HTTP/1.1 400 Bad Request\r\n\r\n"));
+        break;
     case LISTEN_LONG_FRAME:
+        sim_must_succeed(rp_buffer_append(&link->output, rp_view_make("\0\x10\0\x01!", 5)));
+        break;
     case LISTEN_OTHER_TYPE:
-    case LISTEN_SYNTAX: write_nonsense(listener, serving, answer); break;
-    default: write_file(listener, serving, answer, offset); break;
+    case LISTEN_SYNTAX: write_file(link, answer, 0); break;
+    default: write_file(link, answer, offset); break;
     }
 }
 
 /* Plans how the answer is sent, and how long the node may take. */
-static void plan(const struct conform_listener *listener, struct serving *serving,
-                 enum listen_answer answer)
+static void plan(const struct listen_link *link, enum listen_answer answer)
 {
+    const struct conform_listener *listener = link->listener;
+    struct serving *serving = link->state;
     bool is_ack_late = answer == LISTEN_SILENCE || answer == LISTEN_ACK_TRICKLES;
     bool is_ack_limited = listener->traits->ack_wait == RP_ACK_WAIT_LIMITED;
     rp_time_ns limit_ns = HANG_UP_NS;
@@ -184,7 +127,7 @@ static void plan(const struct conform_listener *listener, struct serving *servin
             SLACK_NS + (is_ack_late && is_ack_limited ? RP_FETCH_ACK_TIMEOUT_NS : FETCH_LIMIT_NS);
     }
     serving->until_ns = listen_now(listener) + limit_ns;
-    serving->first_bytes = serving->text.length_bytes;
+    serving->first_bytes = link->output.length_bytes;
     serving->piece_bytes = 1;
     if (answer == LISTEN_IN_PIECES) {
         serving->first_bytes = 2;
@@ -196,17 +139,6 @@ static void plan(const struct conform_listener *listener, struct serving *servin
     }
 }
 
-static void write_answer(struct conform_listener *listener, struct serving *serving,
-                         enum listen_answer answer, size_t offset)
-{
-    serving->is_right = answer < LISTEN_OTHER_BODY;
-    serving->ending = answer == LISTEN_HALF_RESET   ? END_RESET
-                      : answer >= LISTEN_OTHER_SIZE ? END_HANG_UP
-                                                    : END_CLOSE;
-    write_text(listener, serving, answer, offset);
-    plan(listener, serving, answer);
-}
-
 /* ---- Sending ------------------------------------------------------------------------------------- */
 
 /* Sends the next piece, or waits for the node to close. Closes the link at the end. */
@@ -214,7 +146,7 @@ static void send_next(struct listen_link *link)
 {
     struct serving *serving = link->state;
     struct listen_probe *probe = serving->probe;
-    size_t left = serving->text.length_bytes - serving->sent_bytes;
+    size_t left = link->output.length_bytes - serving->sent_bytes;
     rp_time_ns now_ns = listen_now(link->listener);
     if (serving->ending == END_RESET && left == 0) {
         listen_link_abort(link);
@@ -226,8 +158,7 @@ static void send_next(struct listen_link *link)
                        : serving->piece_bytes == 0 ? serving->sent_bytes
                                                    : serving->piece_bytes;
         piece = piece < left ? piece : left;
-        (void)listen_link_send(link,
-                               rp_view_make(serving->text.bytes + serving->sent_bytes, piece));
+        listen_link_send(link, rp_view_make(link->output.bytes + serving->sent_bytes, piece));
         serving->sent_bytes += piece;
         left -= piece;
     }
@@ -260,15 +191,6 @@ static void on_node_ended(struct listen_link *link)
         listen_probe_wait(serving->probe, LISTEN_PATIENCE_NS);
     }
     listen_link_close(link);
-}
-
-static void destroy(struct listen_link *link)
-{
-    struct serving *serving = link->state;
-    if (serving != NULL) {
-        rp_buffer_clear(&serving->text);
-        rp_release(link->listener->spec.alloc, serving);
-    }
 }
 
 /* ---- Requests ------------------------------------------------------------------------------------ */
@@ -353,11 +275,10 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
 {
     struct conform_listener *listener = link->listener;
     bool is_tested = rp_view_equal(request->node_id, listen_peer_id(listener));
-    struct serving *serving = sim_allocate(listener->spec.alloc, sizeof *serving);
+    struct serving *serving = sim_calloc(1, sizeof *serving);
     enum listen_answer answer = LISTEN_NOT_FOUND;
     bool is_offset = request->byte_offset > 0 && request->byte_offset <= LISTEN_FILE_SIZE;
     link->state = serving;
-    rp_buffer_init(&serving->text, listener->spec.alloc, RP_FRAME_LENGTH_MAX);
     if (is_tested) {
         note_request(listener, request);
         serving->probe = find_probe(listener, request);
@@ -368,7 +289,12 @@ static void serve(struct listen_link *link, const struct rp_fetch_file *request)
     } else if (serving->probe != NULL) {
         answer = listen_probe_asked(serving->probe, request->byte_offset);
     }
-    write_answer(listener, serving, answer, is_offset ? (size_t)request->byte_offset : 0);
+    serving->is_right = answer < LISTEN_OTHER_BODY;
+    serving->ending = answer == LISTEN_HALF_RESET   ? END_RESET
+                      : answer >= LISTEN_OTHER_SIZE ? END_HANG_UP
+                                                    : END_CLOSE;
+    write_answer(link, answer, is_offset ? (size_t)request->byte_offset : 0);
+    plan(link, answer);
     if (serving->ending == END_HANG_UP) {
         listen_probe_wait(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
     }
@@ -382,9 +308,8 @@ static void answer_heartbeat(struct listen_link *link)
         .type = RP_MSG_HEARTBEAT_ACK,
         .as.heartbeat_ack = {.node_id = rp_view_text(CONFORM_NODE_ID),
                              .timestamp = {.unix_s = listen_wall_s(listener)}}};
-    rp_buffer_reset(&listener->frame);
-    if (rp_message_encode(listener->traits, &message, &listener->frame) == 0) {
-        (void)listen_link_send(link, rp_buffer_view(&listener->frame));
+    if (rp_message_encode(listener->traits, &message, &link->output) == 0) {
+        listen_link_send(link, rp_buffer_view(&link->output));
     }
     listen_link_close(link);
 }
@@ -412,4 +337,4 @@ static void on_timed(struct listen_link *link)
 }
 
 const struct listen_link_type LISTEN_SERVER = {
-    .received = on_received, .timed = on_timed, .ended = on_node_ended, .destroy = destroy};
+    .received = on_received, .timed = on_timed, .ended = on_node_ended};

@@ -1,4 +1,6 @@
 /* Requests that keep the listener's membership from endangering the peer's cluster. */
+#include <stdio.h>
+
 #include "protocol/wire/probe.h"
 #include "sim/live/conform/session.h"
 
@@ -50,15 +52,10 @@ int conform_ask_name(struct conform_session *session, char node_id_out[CONFORM_N
     session->error = 0;
     session_heartbeat(session, 0, false);
     session_ask(session);
-    size_t length_bytes = 0;
-    if (session->heard == HEARD_MESSAGE && session->answer.type == RP_MSG_HEARTBEAT_ACK) {
-        struct rp_view id = session->answer.as.heartbeat_ack.node_id;
-        for (; length_bytes < id.length_bytes && length_bytes + 1 < CONFORM_NOTE_BYTES;
-             length_bytes++) {
-            node_id_out[length_bytes] = (char)id.bytes[length_bytes];
-        }
-    }
-    node_id_out[length_bytes] = '\0';
+    bool is_ack = session->heard == HEARD_MESSAGE && session->answer.type == RP_MSG_HEARTBEAT_ACK;
+    struct rp_view id = is_ack ? session->answer.as.heartbeat_ack.node_id : rp_view_text("");
+    (void)snprintf(node_id_out, CONFORM_NOTE_BYTES, "%.*s", (int)id.length_bytes,
+                   id.length_bytes > 0 ? (const char *)id.bytes : "");
     session_hang_up(session);
     return session->error;
 }

@@ -6,9 +6,7 @@
 static enum conform_outlook fetch(struct conform_session *session, enum session_response heartbeat)
 {
     const char *path = session->spec->file.path;
-    const struct session_fetch request = {
-        .path = rp_view_text(path != NULL ? path : SESSION_ABSENT_PATH), .is_unbound = true};
-    session_fetch(session, &request);
+    session_fetch(session, (struct session_fetch){.path = path, .is_unbound = true});
     session_ask(session);
     if (session->heard != HEARD_MESSAGE && heartbeat != HEARD_MESSAGE) {
         return CONFORM_MUTE;

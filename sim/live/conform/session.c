@@ -1,40 +1,34 @@
 #include "sim/live/conform/session.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 
 #define FRAME_HEAD_BYTES 5 /* length and type */
+#define ABSENT_PATH      "replisim-conform/no/such/file.parquet"
+#define FORGED_MAC       rp_view_text("0000000000000000000000000000000000000000000000000000000000000000")
 
-/* ---- Life -------------------------------------------------------------------------------------- */
+/* ---- Sessions ---------------------------------------------------------------------------------- */
 
-static int prepare(struct conform_session *session)
+struct conform_session *conform_session_new(const struct conform_spec *spec)
 {
-    const struct conform_spec *spec = session->spec;
-    int error = rp_auth_new(session->traits, spec->secret, spec->alloc, &session->auth);
-    return error != 0 ? error
-                      : rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), spec->secret,
-                                    spec->alloc, &session->binder);
-}
-
-int conform_session_new(const struct conform_spec *spec, struct conform_session **session_out)
-{
-    struct conform_session *session = sim_allocate(spec->alloc, sizeof *session);
+    const struct rp_alloc *alloc = sim_libc_alloc();
+    struct conform_session *session = sim_calloc(1, sizeof *session);
     session->spec = spec;
     session->traits = rp_release_traits(spec->release);
     session->connection = -1;
-    rp_arena_init(&session->arena, spec->alloc);
-    rp_frame_reader_init(&session->reader, spec->alloc);
+    rp_arena_init(&session->arena, alloc);
+    rp_frame_reader_init(&session->reader, alloc);
     /* Some requests are longer than a frame may be. */
-    rp_buffer_init(&session->frame, spec->alloc, (size_t)4 * RP_FRAME_LENGTH_MAX);
-    int error = prepare(session);
-    if (error != 0) {
-        conform_session_free(session);
-        return error;
-    }
-    *session_out = session;
-    return 0;
+    rp_buffer_init(&session->frame, alloc, (size_t)4 * RP_FRAME_LENGTH_MAX);
+    sim_must_succeed(rp_auth_new(session->traits, spec->secret, alloc, &session->auth));
+    sim_must_succeed(
+        rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), spec->secret, alloc, &session->binder));
+    return session;
 }
 
 void conform_session_free(struct conform_session *session)
@@ -46,23 +40,18 @@ void conform_session_free(struct conform_session *session)
         rp_arena_clear(&session->arena);
         rp_frame_reader_clear(&session->reader);
         rp_buffer_clear(&session->frame);
-        rp_release(session->spec->alloc, session);
+        free(session);
     }
 }
 
 /* ---- Signing ----------------------------------------------------------------------------------- */
 
-static struct rp_view new_nonce(struct conform_session *session)
+struct rp_view conform_draw_nonce(const struct rp_random_port *random, char nonce_out[RP_NONCE_HEX])
 {
-    static const char DIGITS[] = "0123456789abcdef";
-    const struct rp_random_port *random = &session->spec->port->random;
     uint8_t bytes[RP_NONCE_HEX / 2];
     random->fill(random->state, RP_RANDOM_NONCE, bytes, sizeof bytes);
-    for (size_t i = 0; i < sizeof bytes; i++) {
-        session->nonce[2 * i] = DIGITS[bytes[i] >> 4];
-        session->nonce[2 * i + 1] = DIGITS[bytes[i] & 15];
-    }
-    return rp_view_make(session->nonce, RP_NONCE_HEX);
+    rp_hex_write(bytes, nonce_out);
+    return rp_view_make(nonce_out, RP_NONCE_HEX);
 }
 
 static struct rp_view sign(struct conform_session *session, const struct rp_auth *auth,
@@ -72,12 +61,6 @@ static struct rp_view sign(struct conform_session *session, const struct rp_auth
         session->error = rp_auth_sign(auth, tuple, mac);
     }
     return rp_view_make(mac, RP_SHA256_HEX);
-}
-
-static struct rp_view forged(struct conform_session *session)
-{
-    memset(session->mac, '0', RP_SHA256_HEX);
-    return rp_view_make(session->mac, RP_SHA256_HEX);
 }
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
@@ -100,7 +83,7 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = now_unix_s;
     if (session->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        heartbeat->auth_nonce = new_nonce(session);
+        heartbeat->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
         heartbeat->auth_timestamp = now_unix_s - age_s;
         const struct rp_auth_tuple tuple = {
             .kind = RP_AUTH_HEARTBEAT,
@@ -111,31 +94,22 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
             .message = &message,
         };
         heartbeat->auth_hmac =
-            is_forged ? forged(session) : sign(session, session->auth, &tuple, session->mac);
+            is_forged ? FORGED_MAC : sign(session, session->auth, &tuple, session->mac);
     }
     encode(session, &message);
 }
 
-/* Peers that know no second MAC get it as a key that they ignore. */
-static void add_foreign_binding(struct conform_session *session, struct rp_view mac)
-{
-    char text[RP_SHA256_HEX + 32];
-    int length = snprintf(text, sizeof text, "\"bound_hmac\":\"%.*s\",", (int)mac.length_bytes,
-                          (const char *)mac.bytes);
-    session_insert_json(session, rp_view_make(text, (size_t)length), rp_view_make(NULL, 0));
-}
-
-void session_fetch(struct conform_session *session, const struct session_fetch *fetch)
+void session_fetch(struct conform_session *session, struct session_fetch fetch)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
     struct rp_fetch_file *request = &message.as.fetch_file;
     bool is_bound = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
-    request->path = fetch->path;
+    request->path = rp_view_text(fetch.path != NULL ? fetch.path : ABSENT_PATH);
     request->node_id = rp_view_text(CONFORM_NODE_ID);
-    request->nonce = new_nonce(session);
-    request->timestamp = port->wall_unix_s(port->state) - fetch->age_s;
-    request->byte_offset = fetch->byte_offset;
+    request->nonce = conform_draw_nonce(&port->random, session->nonce);
+    request->timestamp = port->wall_unix_s(port->state) - fetch.age_s;
+    request->byte_offset = fetch.byte_offset;
     struct rp_auth_tuple tuple = {
         .kind = RP_AUTH_FETCH,
         .nonce = request->nonce,
@@ -143,18 +117,21 @@ void session_fetch(struct conform_session *session, const struct session_fetch *
         .cluster = session->spec->cluster,
         .timestamp = request->timestamp,
         .path = request->path,
-        .addressee = rp_view_text(fetch->addressee != NULL ? fetch->addressee : session->peer_id),
+        .addressee = rp_view_text(fetch.addressee != NULL ? fetch.addressee : session->peer_id),
         .byte_offset = request->byte_offset,
     };
     request->hmac =
-        fetch->is_forged ? forged(session) : sign(session, session->auth, &tuple, session->mac);
+        fetch.is_forged ? FORGED_MAC : sign(session, session->auth, &tuple, session->mac);
     tuple.kind = RP_AUTH_BOUND_FETCH;
-    if (!fetch->is_unbound) {
+    if (!fetch.is_unbound) {
         request->bound_hmac = sign(session, session->binder, &tuple, session->bound_mac);
     }
     encode(session, &message);
-    if (!is_bound && fetch->addressee != NULL) {
-        add_foreign_binding(session, request->bound_hmac);
+    if (!is_bound && fetch.addressee != NULL) {
+        /* Peers that know no second MAC get it as a key that they ignore. */
+        char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, session->bound_mac);
+        session_insert_json(session, member);
+        free(member);
     }
 }
 
@@ -165,7 +142,7 @@ void session_leave(struct conform_session *session)
     struct rp_leave_notify *notice = &message.as.leave_notify;
     notice->node_id = rp_view_text(CONFORM_NODE_ID);
     notice->reason = rp_view_text("shutdown");
-    notice->auth_nonce = new_nonce(session);
+    notice->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
     notice->auth_timestamp = port->wall_unix_s(port->state);
     const struct rp_auth_tuple tuple = {
         .kind = RP_AUTH_LEAVE,
@@ -191,9 +168,9 @@ void session_forged_join(struct conform_session *session, struct rp_view cluster
     request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
     request->version = rp_view_text("0");
     request->core_count = 1;
-    request->auth_nonce = new_nonce(session);
+    request->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
     request->auth_timestamp = port->wall_unix_s(port->state);
-    request->auth_hmac = forged(session);
+    request->auth_hmac = FORGED_MAC;
     encode(session, &message);
 }
 
@@ -204,61 +181,35 @@ void session_forged_command(struct conform_session *session)
     struct rp_forward_apply *request = &message.as.forward_apply;
     request->command_json = (struct rp_bytes){rp_view_text("{}"), true};
     request->node_id = rp_view_text(session->peer_id);
-    request->nonce = new_nonce(session);
+    request->nonce = conform_draw_nonce(&port->random, session->nonce);
     request->timestamp = port->wall_unix_s(port->state);
-    request->hmac = forged(session);
+    request->hmac = FORGED_MAC;
     encode(session, &message);
-}
-
-static void write_length(struct conform_session *session)
-{
-    size_t length = session->frame.length_bytes - (FRAME_HEAD_BYTES - 1);
-    for (int i = 0; i < FRAME_HEAD_BYTES - 1; i++) {
-        session->frame.bytes[i] = (uint8_t)(length >> (24 - 8 * i));
-    }
-}
-
-static void append(struct conform_session *session, struct rp_view bytes)
-{
-    if (session->error == 0) {
-        session->error = rp_buffer_append(&session->frame, bytes);
-    }
-}
-
-void session_raw(struct conform_session *session, uint8_t type, struct rp_view payload)
-{
-    const uint8_t head[FRAME_HEAD_BYTES] = {0, 0, 0, 0, type};
-    rp_buffer_reset(&session->frame);
-    append(session, rp_view_make(head, sizeof head));
-    append(session, payload);
-    if (session->error == 0) {
-        write_length(session);
-    }
 }
 
 void session_bytes(struct conform_session *session, struct rp_view bytes)
 {
     rp_buffer_reset(&session->frame);
-    append(session, bytes);
+    sim_must_succeed(rp_buffer_append(&session->frame, bytes));
 }
 
-void session_insert_json(struct conform_session *session, struct rp_view inside,
-                         struct rp_view behind)
+void conform_frame_insert(struct rp_buffer *frame, size_t offset, const char *text)
 {
-    struct rp_view whole;
-    if (session->error == 0) {
-        session->error = rp_arena_copy(&session->arena, rp_buffer_view(&session->frame), &whole);
+    RP_ASSERT(offset >= FRAME_HEAD_BYTES && offset <= frame->length_bytes);
+    const struct rp_view inserted = rp_view_text(text);
+    const size_t moved_bytes = frame->length_bytes - offset;
+    sim_must_succeed(rp_buffer_append(frame, inserted));
+    memmove(frame->bytes + offset + inserted.length_bytes, frame->bytes + offset, moved_bytes);
+    memcpy(frame->bytes + offset, inserted.bytes, inserted.length_bytes);
+    for (int i = 0; i < 4; i++) {
+        frame->bytes[i] = (uint8_t)((frame->length_bytes - 4) >> (24 - 8 * i));
     }
-    if (session->error != 0) {
-        return;
-    }
-    session->frame.length_bytes = FRAME_HEAD_BYTES + 1; /* up to the first brace */
-    append(session, inside);
-    append(session, rp_view_make(whole.bytes + FRAME_HEAD_BYTES + 1,
-                                 whole.length_bytes - FRAME_HEAD_BYTES - 1));
-    append(session, behind);
+}
+
+void session_insert_json(struct conform_session *session, const char *members)
+{
     if (session->error == 0) {
-        write_length(session);
+        conform_frame_insert(&session->frame, CONFORM_FIRST_MEMBER, members);
     }
 }
 
@@ -277,7 +228,7 @@ bool session_dial(struct conform_session *session)
     session_hang_up(session);
     rp_arena_reset(&session->arena);
     rp_frame_reader_clear(&session->reader);
-    rp_frame_reader_init(&session->reader, session->spec->alloc);
+    rp_frame_reader_init(&session->reader, sim_libc_alloc());
     session->heard = HEARD_NO_PEER;
     session->rest = rp_view_make(NULL, 0);
     session->connection = session->error == 0 ? port->dial(port->state) : -1;
@@ -340,7 +291,7 @@ void session_ask(struct conform_session *session)
     }
 }
 
-/* ---- Words ------------------------------------------------------------------------------------- */
+/* ---- Answers ----------------------------------------------------------------------------------- */
 
 /* wire.md 7: if the code is missing, two known error texts stand for their codes. */
 struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
@@ -355,13 +306,11 @@ struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
                : rp_view_make(NULL, 0);
 }
 
-/* Copies the peer's text, limited to what a terminal and a report can show. */
-static void copy_printable(struct rp_view text, char copy_out[80])
+void conform_copy_printable(struct rp_view text, char *copy_out, size_t copy_bytes)
 {
-    size_t length = text.length_bytes < 79 ? text.length_bytes : 79;
+    size_t length = text.length_bytes < copy_bytes ? text.length_bytes : copy_bytes - 1;
     for (size_t i = 0; i < length; i++) {
-        bool is_printable = text.bytes[i] >= ' ' && text.bytes[i] < 127;
-        memcpy(&copy_out[i], is_printable ? (const void *)&text.bytes[i] : "?", 1);
+        copy_out[i] = (char)(text.bytes[i] >= ' ' && text.bytes[i] < 127 ? text.bytes[i] : '?');
     }
     copy_out[length] = '\0';
 }
@@ -379,8 +328,8 @@ static void describe_message(const struct rp_message *message, char text_out[CON
     } else if (message->type == RP_MSG_JOIN_RESPONSE) {
         error = message->as.join_response.error;
     }
-    copy_printable(code, code_text);
-    copy_printable(error, error_text);
+    conform_copy_printable(code, code_text, sizeof code_text);
+    conform_copy_printable(error, error_text, sizeof error_text);
     (void)snprintf(text_out, CONFORM_NOTE_BYTES, "the peer answered with %s%s%s%s%s",
                    rp_message_type_name((uint8_t)message->type), code_text[0] == '\0' ? "" : " ",
                    code_text, error_text[0] == '\0' ? "" : ": ", error_text);

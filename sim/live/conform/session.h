@@ -46,29 +46,23 @@ struct conform_session {
 /* Builds a heartbeat whose timestamp is `age_s` old, with a wrong MAC if `is_forged`. */
 void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged);
 
-/* A path that no peer has. */
-#define SESSION_ABSENT_PATH "replisim-conform/no/such/file.parquet"
-
 struct session_fetch {
-    struct rp_view path;
+    const char *path; /* NULL selects a path that no peer has */
     int64_t byte_offset, age_s;
     bool is_forged;
     bool is_unbound;       /* omit the second MAC, as non-members may (wire.md 8.7) */
     const char *addressee; /* NULL selects the peer */
 };
-void session_fetch(struct conform_session *session, const struct session_fetch *fetch);
+void session_fetch(struct conform_session *session, struct session_fetch fetch);
 void session_leave(struct conform_session *session);
 /* Builds a join for `cluster` with a wrong MAC. Note that Arc without a secret checks no MAC. */
 void session_forged_join(struct conform_session *session, struct rp_view cluster);
 /* Builds a command in the peer's own name, so that only its wrong MAC is a reason to refuse it. */
 void session_forged_command(struct conform_session *session);
-/* Builds a frame of that type around any payload. */
-void session_raw(struct conform_session *session, uint8_t type, struct rp_view payload);
 /* Builds a request of exactly these bytes, without a frame. */
 void session_bytes(struct conform_session *session, struct rp_view bytes);
-/* Inserts `inside` after the opening brace of the JSON in `frame`, and appends `behind`. */
-void session_insert_json(struct conform_session *session, struct rp_view inside,
-                         struct rp_view behind);
+/* Inserts members at the start of the JSON object in `frame`. */
+void session_insert_json(struct conform_session *session, const char *members);
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
@@ -87,5 +81,15 @@ void session_hang_up(struct conform_session *session);
 struct rp_view session_refusal(const struct rp_fetch_file_ack *ack);
 /* Describes the answer in printable ASCII. */
 void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES]);
+
+/* ---- Shared with the listener ------------------------------------------------------------------ */
+
+struct rp_view conform_draw_nonce(const struct rp_random_port *random,
+                                  char nonce_out[RP_NONCE_HEX]);
+/* Inserts text at an offset of a buffer that holds one frame, and corrects the frame's length. */
+void conform_frame_insert(struct rp_buffer *frame, size_t offset, const char *text);
+#define CONFORM_FIRST_MEMBER 6 /* the offset after a frame's length, type and opening brace */
+/* Copies the peer's text as printable ASCII, truncating it if necessary. */
+void conform_copy_printable(struct rp_view text, char *copy_out, size_t copy_bytes);
 
 #endif

@@ -94,18 +94,16 @@ static void check_item(struct slow_peer *peer, const char *name, struct conform_
 {
     const struct conform_port port = {peer,      dial,   hang_up,     take,        give,
                                       pause_for, now_ns, wall_unix_s, {NULL, fill}};
-    const struct conform_spec spec = {.alloc = sim_libc_alloc(),
-                                      .port = &port,
+    const struct conform_spec spec = {.port = &port,
                                       .release = RP_RELEASE_CURRENT,
                                       .secret = rp_view_text("secret"),
                                       .cluster = rp_view_text("cluster"),
                                       .file = {"db/a.parquet", NULL, -1}};
-    struct conform_session *session = NULL;
+    struct conform_session *session = conform_session_new(&spec);
     size_t index = 0;
     while (strcmp(conform_at(index)->name, name) != 0) {
         index += 1;
     }
-    ck_assert_int_eq(conform_session_new(&spec, &session), 0);
     ck_assert_int_eq(conform_check(session, index, result), 0);
     conform_session_free(session);
 }

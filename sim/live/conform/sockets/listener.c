@@ -10,8 +10,9 @@
 #include "protocol/uv/ports/random.h"
 #include "protocol/wire/hasher.h"
 #include "sim/base/builder.h"
-#include "sim/live/conform/sockets/peer.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/listen.h"
+#include "sim/live/conform/sockets/peer.h"
 
 #define ADDRESS_BYTES   (REAL_HOST_BYTES + 16)
 #define VOTER_COUNT_MAX 64
@@ -39,8 +40,6 @@ struct run {
     struct real_net *net;
     struct rp_hasher *hasher;
     struct conform_listener *listener;
-    size_t reported_count;
-    bool is_judged[CONFORM_LISTEN_MAX];
     bool is_interrupted, is_over;
     int error;
 };
@@ -68,8 +67,8 @@ static int add_member(struct run *run, const struct conform_spec *spec, struct r
     member->port = conform_peer_port(&member->peer);
     member->spec = *spec;
     member->spec.port = &member->port;
-    int error = conform_session_new(&member->spec, &member->session);
-    return error != 0 ? error : conform_ask_name(member->session, member->node_id);
+    member->session = conform_session_new(&member->spec);
+    return conform_ask_name(member->session, member->node_id);
 }
 
 static bool says_no_vote(const struct conform_socket_options *options)
@@ -176,16 +175,10 @@ static void leave(const struct run *run)
 
 /* ---- Events --------------------------------------------------------------------------------------- */
 
-/* Items finish in any order, and are reported in the order of the catalogue. */
-static void on_judged(void *context, size_t index)
+static void on_judged(void *context, size_t index, const struct conform_result *result)
 {
-    struct run *run = context;
-    run->is_judged[index] = true;
-    while (run->reported_count < conform_listen_count() && run->is_judged[run->reported_count]) {
-        run->options->on_result(run->options->context, run->reported_count,
-                                conform_listener_result(run->listener, run->reported_count));
-        run->reported_count += 1;
-    }
+    const struct run *run = context;
+    run->options->on_result(run->options->context, index, result);
 }
 
 static void on_done(void *context, int error)
@@ -249,17 +242,14 @@ static void leave_and_close_signals(struct run *run)
 
 static int check(struct run *run, const struct conform_listen_spec *spec)
 {
-    int error = conform_listener_new(spec, &run->listener);
-    if (error != 0) {
-        return error;
-    }
+    run->listener = conform_listener_new(spec);
     open_signals(run);
     real_net_attach(run->net, conform_listener_events(run->listener));
     conform_listener_start(run->listener);
     while (!run->is_over) {
         (void)uv_run(&run->loop, UV_RUN_ONCE);
     }
-    error = run->error;
+    int error = run->error;
     if (error == RP_ERR_NOT_LEADER) {
         run->options->on_message("--listen needs the node that leads the cluster: name %s instead",
                                  conform_listener_leader(run->listener));
@@ -270,28 +260,10 @@ static int check(struct run *run, const struct conform_listen_spec *spec)
     return error;
 }
 
-/* Writes the given host with the port that was bound. */
-static void write_own_address(const struct run *run, const char *given,
-                              char text_out[ADDRESS_BYTES])
+static int listen_and_check(struct run *run, const struct conform_spec *spec)
 {
-    int host_bytes = (int)(strrchr(given, ':') - given);
-    (void)snprintf(text_out, ADDRESS_BYTES, "%.*s:%u", host_bytes, given,
-                   real_net_listen_port(run->net));
-}
-
-static int open_and_check(struct run *run, const struct conform_spec *spec,
-                          const struct conform_socket_options *options)
-{
-    const char *own_address = options->own_address;
-    char address[ADDRESS_BYTES];
-    const struct real_net_spec net = {.listen_address = rp_view_text(own_address),
-                                      .log = {run, on_log}};
-    int error = real_net_new(spec->alloc, &run->loop, &net, &run->net);
-    if (error != 0) {
-        return error;
-    }
+    const struct conform_socket_options *options = run->options;
     struct conform_listen_spec listen_spec = {
-        .alloc = spec->alloc,
         .net = real_net_port(run->net),
         .clock = real_clock_port(run->clock),
         .random = real_random_port(),
@@ -305,34 +277,39 @@ static int open_and_check(struct run *run, const struct conform_spec *spec,
         .judged = on_judged,
         .done = on_done,
     };
-    error = listen_spec.net.listen(listen_spec.net.state);
+    int error = listen_spec.net.listen(listen_spec.net.state);
     if (error == 0) {
         error = check_join_is_safe(run, options);
     }
     if (error == 0) {
-        write_own_address(run, own_address, address);
+        /* The node dials the given host at the port that was bound. */
+        const char *given = options->own_address;
+        char address[ADDRESS_BYTES];
+        (void)snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(given, ':') - given),
+                       given, real_net_listen_port(run->net));
         listen_spec.own_address = rp_view_text(address);
         error = check(run, &listen_spec);
     }
-    real_net_close(run->net);
     return error;
 }
 
-static int run_loop(struct run *run, const struct conform_spec *spec,
-                    const struct conform_socket_options *options)
+static int run_loop(struct run *run, const struct conform_spec *spec)
 {
+    const struct rp_alloc *alloc = sim_libc_alloc();
+    const struct real_net_spec net = {.listen_address = rp_view_text(run->options->own_address),
+                                      .log = {run, on_log}};
     (void)signal(SIGPIPE, SIG_IGN);
     if (uv_loop_init(&run->loop) != 0) {
         return RP_ERR_NOMEM;
     }
-    int error = rp_hasher_new(spec->alloc, &run->hasher);
+    sim_must_succeed(rp_hasher_new(alloc, &run->hasher));
+    sim_must_succeed(real_clock_new(alloc, &run->loop, &run->clock));
+    int error = real_net_new(alloc, &run->loop, &net, &run->net);
     if (error == 0) {
-        error = real_clock_new(spec->alloc, &run->loop, &run->clock);
+        error = listen_and_check(run, spec);
+        real_net_close(run->net);
     }
-    if (error == 0) {
-        error = open_and_check(run, spec, options);
-        real_clock_close(run->clock);
-    }
+    real_clock_close(run->clock);
     (void)uv_run(&run->loop, UV_RUN_DEFAULT);
     (void)uv_loop_close(&run->loop);
     rp_hasher_free(run->hasher);
@@ -345,7 +322,7 @@ int conform_listen_on_socket(const struct conform_spec *spec,
     struct run run = {.options = options};
     int error = add_members(&run, spec, options);
     if (error == 0) {
-        error = run_loop(&run, spec, options);
+        error = run_loop(&run, spec);
     }
     for (size_t i = 0; i < run.member_count; i++) {
         conform_session_free(run.members[i].session);

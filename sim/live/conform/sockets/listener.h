@@ -21,8 +21,7 @@ struct conform_socket_options {
 };
 
 /* Errors: RP_ERR_NOMEM; RP_ERR_IO (after a message: it cannot listen, must not join, or the node is not the
- * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal); RP_ERR_UNSUPPORTED (the release takes no registrations
- * from others). */
+ * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal). The release must accept forwarded commands. */
 RP_MUST_USE int conform_listen_on_socket(const struct conform_spec *spec,
                                          const struct conform_socket_options *options);
 

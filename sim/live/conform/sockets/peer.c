@@ -7,10 +7,12 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "protocol/uv/ports/address.h"
 #include "protocol/uv/ports/random.h"
 #include "protocol/uv/ports/tls.h"
+#include "sim/base/alloc.h"
 #include "sim/live/tcp.h"
 
 #define DIAL_TIMEOUT_S 5
@@ -36,7 +38,6 @@ static bool is_loopback(const struct sockaddr *address)
 /* A process can listen at "0.0.0.0" or "::", but peers cannot dial these addresses. */
 static bool is_wildcard(const struct sockaddr *address)
 {
-    static const uint8_t ZEROS[16] = {0};
     struct sockaddr_in ipv4;
     struct sockaddr_in6 ipv6;
     if (address->sa_family == AF_INET) {
@@ -47,7 +48,7 @@ static bool is_wildcard(const struct sockaddr *address)
         return false;
     }
     memcpy(&ipv6, address, sizeof ipv6);
-    return memcmp(&ipv6.sin6_addr, ZEROS, sizeof ZEROS) == 0;
+    return IN6_IS_ADDR_UNSPECIFIED(&ipv6.sin6_addr);
 }
 
 static bool is_all_loopback(const struct addrinfo *list)
@@ -159,11 +160,11 @@ static enum conform_received receive(void *state, int connection, rp_time_ns tim
 }
 
 /* Go's TLS server closes the connection on plain bytes without an alert, so only a real handshake reveals it. */
-bool conform_peer_speaks_tls(struct conform_peer *peer, const struct rp_alloc *alloc)
+bool conform_peer_speaks_tls(struct conform_peer *peer)
 {
     enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
     uint8_t hello[4096], record_type = 0;
-    size_t hello_bytes = real_tls_client_hello(alloc, hello, sizeof hello), length = 0;
+    size_t hello_bytes = real_tls_client_hello(sim_libc_alloc(), hello, sizeof hello), length = 0;
     int connection = hello_bytes == 0 ? -1 : dial(peer);
     if (connection >= 0 && send_all(peer, connection, rp_view_make(hello, hello_bytes))) {
         (void)receive(peer, connection, DIAL_TIMEOUT_S * RP_NS_PER_S, &record_type, 1, &length);
@@ -177,9 +178,7 @@ bool conform_peer_speaks_tls(struct conform_peer *peer, const struct rp_alloc *a
 static rp_time_ns now_ns(void *state)
 {
     (void)state;
-    struct timespec now;
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (rp_time_ns)now.tv_sec * RP_NS_PER_S + (rp_time_ns)now.tv_nsec;
+    return uv_hrtime();
 }
 
 static int64_t wall_unix_s(void *state)

@@ -33,6 +33,6 @@ bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEE
 /* Returns the network, clock and randomness that the suite uses. The peer is borrowed. */
 struct conform_port conform_peer_port(struct conform_peer *peer);
 /* Returns true if the peer answers a TLS ClientHello with a TLS record. */
-bool conform_peer_speaks_tls(struct conform_peer *peer, const struct rp_alloc *alloc);
+bool conform_peer_speaks_tls(struct conform_peer *peer);
 
 #endif
