@@ -4,19 +4,14 @@
 #include "protocol/base/panic.h"
 #include "protocol/node/node_context.h"
 
-static void unlink_call(struct node_call *call)
-{
-    struct rp_node *node = call->node;
-    RP_LIST_REMOVE(node->calls, call);
-    call->is_in_flight = false;
-    node->call_count -= 1;
-}
-
 static void on_done(struct rp_store_request *request, int error)
 {
     struct node_call *call = request->context;
     struct rp_node *node = call->node;
-    unlink_call(call);
+    RP_ASSERT(call->is_in_flight && node->call_count > 0);
+    RP_LIST_REMOVE(node->calls, call);
+    call->is_in_flight = false;
+    node->call_count -= 1;
     node->is_store_silent = false;
     if (error == RP_ERR_IO || error == RP_ERR_NO_SPACE) {
         node->has_store_error = true;
@@ -26,23 +21,16 @@ static void on_done(struct rp_store_request *request, int error)
     node_stop_advance(node);
 }
 
-void node_call_init(struct node_call *call, struct rp_node *node,
-                    void (*done)(void *owner, int error), void *owner)
+void node_call_init(struct node_call *call, struct rp_node *node, void *owner)
 {
-    memset(call, 0, sizeof *call);
-    call->node = node;
-    call->done = done;
-    call->owner = owner;
+    *call = (struct node_call){.node = node, .owner = owner};
 }
 
-struct rp_store_request *node_call_begin(struct node_call *call,
-                                         void (*done)(void *owner, int error))
+struct rp_store_request *node_call_begin(struct node_call *call, node_done_fn *done)
 {
     struct rp_node *node = call->node;
     RP_ASSERT(!call->is_in_flight);
-    memset(&call->request, 0, sizeof call->request);
-    call->request.done = on_done;
-    call->request.context = call;
+    call->request = (struct rp_store_request){.done = on_done, .context = call};
     call->done = done;
     call->is_in_flight = true;
     RP_LIST_ADD(node->calls, call);
@@ -61,6 +49,7 @@ static void on_consensus_done(struct rp_consensus_request *request, int error)
 {
     struct node_consensus_call *call = request->context;
     struct rp_node *node = call->node;
+    RP_ASSERT(call->is_in_flight && node->call_count > 0);
     RP_LIST_REMOVE(node->consensus_calls, call);
     call->is_in_flight = false;
     node->call_count -= 1;
@@ -69,20 +58,15 @@ static void on_consensus_done(struct rp_consensus_request *request, int error)
 }
 
 void node_consensus_call_init(struct node_consensus_call *call, struct rp_node *node,
-                              void (*done)(void *owner, int error), void *owner)
+                              node_done_fn *done, void *owner)
 {
-    memset(call, 0, sizeof *call);
-    call->node = node;
-    call->done = done;
-    call->owner = owner;
+    *call = (struct node_consensus_call){.node = node, .done = done, .owner = owner};
 }
 
 struct rp_consensus_request *node_consensus_call_begin(struct node_consensus_call *call)
 {
     RP_ASSERT(!call->is_in_flight);
-    memset(&call->request, 0, sizeof call->request);
-    call->request.done = on_consensus_done;
-    call->request.context = call;
+    call->request = (struct rp_consensus_request){.done = on_consensus_done, .context = call};
     call->is_in_flight = true;
     call->node->call_count += 1;
     RP_LIST_ADD(call->node->consensus_calls, call);

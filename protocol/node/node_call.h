@@ -7,34 +7,46 @@
 
 struct rp_node;
 
+/* Receives the result of an asynchronous operation. */
+typedef void node_done_fn(void *owner, int error);
+
 /* Embedded in its owner; one call at a time. */
 struct node_call {
     struct rp_store_request request; /* results are read from here in `done` */
     struct rp_node *node;
-    void (*done)(void *owner, int error);
+    node_done_fn *done;
     void *owner;
     bool is_in_flight;
     struct node_call *previous, *next;
 };
 
-void node_call_init(struct node_call *call, struct rp_node *node,
-                    void (*done)(void *owner, int error), void *owner);
+void node_call_init(struct node_call *call, struct rp_node *node, void *owner);
 /* Marks it in flight with `done` as the completion and gives the request for the port's call. */
-struct rp_store_request *node_call_begin(struct node_call *call,
-                                         void (*done)(void *owner, int error));
+struct rp_store_request *node_call_begin(struct node_call *call, node_done_fn *done);
 void node_call_cancel(struct node_call *call); /* not in flight: nothing */
+
+/* Begins an `operation` of the store port. The last arguments are those that follow its request in ports.h. */
+#define NODE_STORE(operation, call, done, ...)                                                     \
+    (call)->node->ports.store.operation((call)->node->ports.store.state,                           \
+                                        node_call_begin(call, done), __VA_ARGS__)
 
 struct node_consensus_call {
     struct rp_consensus_request request;
     struct rp_node *node;
-    void (*done)(void *owner, int error);
+    node_done_fn *done;
     void *owner;
     bool is_in_flight;
     struct node_consensus_call *previous, *next;
 };
 void node_consensus_call_init(struct node_consensus_call *call, struct rp_node *node,
-                              void (*done)(void *owner, int error), void *owner);
+                              node_done_fn *done, void *owner);
 struct rp_consensus_request *node_consensus_call_begin(struct node_consensus_call *call);
+
+/* Begins an `operation` of the consensus port, like NODE_STORE. */
+#define NODE_CONSENSUS(operation, call, ...)                                                       \
+    (call)->node->ports.consensus.operation((call)->node->ports.consensus.state,                   \
+                                            node_consensus_call_begin(call), __VA_ARGS__)
+
 /* Not in flight any more, as cancelled: for the end of a life without a stop. */
 void node_call_abort_all(struct rp_node *node);
 

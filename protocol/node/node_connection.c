@@ -8,10 +8,7 @@
 void node_link_init(struct node_link *link, struct rp_node *node,
                     const struct node_link_owner *vtable, void *owner)
 {
-    memset(link, 0, sizeof *link);
-    link->node = node;
-    link->vtable = vtable;
-    link->owner = owner;
+    *link = (struct node_link){.node = node, .vtable = vtable, .owner = owner};
 }
 
 int node_link_adopt(struct node_link *link, rp_conn conn)
@@ -34,23 +31,25 @@ int node_link_dial(struct node_link *link, struct rp_view address)
     return error != 0 ? error : node_link_adopt(link, conn);
 }
 
-static void drop_pieces(struct node_link *link)
+static void drop_first_piece(struct node_link *link)
 {
-    while (link->first != NULL) {
-        struct node_link_piece *piece = link->first;
-        link->first = piece->next;
-        rp_block_release(piece->chunk.block);
-        rp_release(link->node->ports.alloc, piece);
+    struct node_link_piece *piece = link->first;
+    link->first = piece->next;
+    if (link->first == NULL) {
+        link->last = NULL;
     }
-    link->last = NULL;
+    rp_block_release(piece->chunk.block);
+    rp_release(link->node->ports.alloc, piece);
 }
 
 /* Forgets the handle. The caller closes the connection at the port, if it is still open. */
 static void detach(struct node_link *link)
 {
-    struct rp_node *node = link->node;
-    drop_pieces(link);
-    rp_handles_remove(&node->links, &link->conn);
+    RP_ASSERT(node_link_is_open(link));
+    while (link->first != NULL) {
+        drop_first_piece(link);
+    }
+    rp_handles_remove(&link->node->links, &link->conn);
     link->conn.number = 0;
 }
 
@@ -72,7 +71,8 @@ static int keep_piece(struct node_link *link, struct rp_chunk chunk)
     return 0;
 }
 
-int node_link_send(struct node_link *link, struct rp_chunk chunk)
+/* Keeps a reference to the bytes that the port does not take at once. Errors: RP_ERR_NOMEM. */
+static int send_chunk(struct node_link *link, struct rp_chunk chunk)
 {
     if (!node_link_is_open(link) || chunk.length_bytes == 0) {
         return 0;
@@ -102,7 +102,7 @@ int node_link_send_view(struct node_link *link, struct rp_view bytes)
     struct rp_block *block = NULL;
     int error = rp_block_copy(link->node->ports.alloc, bytes, &block);
     if (error == 0) {
-        error = node_link_send(link, rp_chunk_of(block));
+        error = send_chunk(link, rp_chunk_of(block));
     }
     rp_block_release(block);
     return error;
@@ -182,12 +182,7 @@ static bool push_pieces(struct node_link *link)
             piece->chunk = rp_chunk_slice(piece->chunk, taken, piece->chunk.length_bytes - taken);
             return false;
         }
-        link->first = piece->next;
-        if (link->first == NULL) {
-            link->last = NULL;
-        }
-        rp_block_release(piece->chunk.block);
-        rp_release(link->node->ports.alloc, piece);
+        drop_first_piece(link);
     }
     return true;
 }
@@ -252,6 +247,7 @@ static void destroy(struct node_exchange *exchange)
     node_link_close(&exchange->link);
     rp_frame_reader_clear(&exchange->reader);
     rp_block_release(exchange->frame);
+    RP_ASSERT(node->exchange_count > 0);
     node->exchange_count -= 1;
     rp_release(node->ports.alloc, exchange);
 }
@@ -278,7 +274,7 @@ static void on_exchange_connected(void *owner, int error)
 {
     struct node_exchange *exchange = owner;
     if (error == 0) {
-        error = node_link_send(&exchange->link, rp_chunk_of(exchange->frame));
+        error = send_chunk(&exchange->link, rp_chunk_of(exchange->frame));
         rp_block_release(exchange->frame);
         exchange->frame = NULL;
     }
@@ -312,13 +308,6 @@ static void on_exchange_ended(void *owner, int error)
 static const struct node_link_owner EXCHANGE_VTABLE = {on_exchange_connected, on_exchange_received,
                                                        NULL, on_exchange_ended};
 
-static void enlist(struct node_exchange *exchange)
-{
-    struct rp_node *node = exchange->node;
-    RP_LIST_ADD(node->exchanges, exchange);
-    node->exchange_count += 1;
-}
-
 int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *spec)
 {
     struct node_exchange *exchange =
@@ -343,7 +332,8 @@ int node_exchange_begin(struct rp_node *node, const struct node_exchange_spec *s
     if (spec->owner_bytes != 0) {
         exchange->owner = *spec->owner_out = exchange->owner_memory;
     }
-    enlist(exchange);
+    RP_LIST_ADD(node->exchanges, exchange);
+    node->exchange_count += 1;
     exchange->dial_error = node_link_dial(&exchange->link, spec->address);
     /* When the dial fails at once, the timer reports it: `done` never runs inside this call. */
     node_arm_after(node, &exchange->timer, exchange->dial_error != 0 ? 0 : spec->dial_timeout_ns);

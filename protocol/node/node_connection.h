@@ -36,8 +36,6 @@ void node_link_init(struct node_link *link, struct rp_node *node,
 /* Errors: as rp_net_port.dial, RP_ERR_NOMEM. */
 RP_MUST_USE int node_link_dial(struct node_link *link, struct rp_view address);
 RP_MUST_USE int node_link_adopt(struct node_link *link, rp_conn conn);
-/* Takes a reference of its own on the chunk. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_link_send(struct node_link *link, struct rp_chunk chunk);
 /* As the port's send, for owners that keep the rest themselves; nothing may be kept here. `drained`
  * follows when less than all was taken. A closed link takes everything. */
 size_t node_link_send_some(struct node_link *link, struct rp_chunk chunk);

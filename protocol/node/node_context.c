@@ -11,11 +11,10 @@ int64_t node_wall_s(const struct rp_node *node)
 struct rp_wall_time node_wall_time_of(int64_t unix_ns)
 {
     int64_t seconds = rp_floor_div(unix_ns, (int64_t)RP_NS_PER_S);
-    struct rp_wall_time time = {
+    return (struct rp_wall_time){
         .unix_s = seconds,
         .nsec = (int32_t)(unix_ns - seconds * (int64_t)RP_NS_PER_S),
     };
-    return time;
 }
 
 struct rp_wall_time node_wall_time(const struct rp_node *node)
@@ -25,9 +24,7 @@ struct rp_wall_time node_wall_time(const struct rp_node *node)
 
 void node_timer_init(struct rp_timer *timer, void (*fire)(void *context), void *context)
 {
-    timer->fire = fire;
-    timer->context = context;
-    timer->port_handle = 0;
+    *timer = (struct rp_timer){.fire = fire, .context = context};
 }
 
 void node_disarm(struct rp_node *node, struct rp_timer *timer)
@@ -131,13 +128,6 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
     return is_authentic;
 }
 
-void node_see_signed(struct rp_node *node, const char *kind, const char nonce[RP_NONCE_HEX],
-                     int64_t timestamp)
-{
-    NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(kind),
-             .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)timestamp);
-}
-
 int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_message *message,
               char nonce[RP_NONCE_HEX], int64_t *timestamp, char mac[RP_SHA256_HEX])
 {
@@ -147,7 +137,8 @@ int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_mess
     }
     node_nonce(node, nonce);
     *timestamp = node_wall_s(node);
-    node_see_signed(node, kind_text(kind), nonce, *timestamp);
+    NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(kind_text(kind)),
+             .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)*timestamp);
     struct rp_auth_tuple tuple = {
         .kind = kind,
         .nonce = rp_view_make(nonce, RP_NONCE_HEX),
@@ -172,11 +163,26 @@ int node_encode(struct rp_node *node, const struct rp_message *message, struct r
     return error;
 }
 
-void node_read_close(struct rp_node *node, rp_store_handle reader)
+int node_decode(struct rp_node *node, const struct rp_frame *frame, struct rp_message *message_out)
 {
-    if (reader != 0 && !node->is_dead) {
-        node->ports.store.read_close(node->ports.store.state, reader);
+    rp_arena_reset(&node->scratch);
+    return rp_message_decode(node->traits, frame->type, frame->payload, &node->scratch,
+                             message_out);
+}
+
+bool node_is_bound_sender(void *context, struct rp_view sender)
+{
+    const struct rp_node *node = context;
+    const struct rp_peer *peer = rp_peers_get(node->peers, sender);
+    return peer != NULL && peer->is_bound_fetch;
+}
+
+void node_read_close(struct rp_node *node, rp_store_handle *reader)
+{
+    if (*reader != 0 && !node->is_dead) {
+        node->ports.store.read_close(node->ports.store.state, *reader);
     }
+    *reader = 0;
 }
 
 /* ---- Work ---------------------------------------------------------------------------------------- */

@@ -38,9 +38,17 @@ enum node_file_fact {
 };
 typedef bool node_file_fact_fn(const struct rp_node *node, struct rp_view path);
 
+/* Describes a part of the node. Parts are made one after another, and freed in the opposite order. */
+struct node_part {
+    size_t state_bytes;
+    /* Sets up `state`, which is zeroed and lives until `clear` has returned. Errors: RP_ERR_NOMEM. */
+    int (*init)(struct rp_node *node, void *state);
+    /* Frees what the part holds, also after `init` has failed. No port is called any more. May be NULL. */
+    void (*clear)(struct rp_node *node);
+};
+
 struct rp_node {
     struct rp_config config; /* owned copy */
-    enum rp_release release;
     const struct rp_traits *traits;
     struct rp_ports ports;
     const struct rp_observer *observer;
@@ -106,6 +114,8 @@ struct rp_node {
     /* Set by the node's life. */
     void (*work)(struct rp_node *node);         /* everything that machines want done */
     void (*advance_stop)(struct rp_node *node); /* to the step that is not over yet */
+
+    struct made_part *last_part; /* owned: the parts' memory, newest first */
 
     /* The parts, each with a struct that only its own files know. */
     struct node_deletes *deletes;
@@ -203,20 +213,22 @@ void node_log(struct rp_node *node, enum rp_log_level level, const char *text);
 bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, struct rp_view mac,
                        bool is_proven_besides);
 
-/* For observers: a MAC is made for a message of this kind (constant text), of our own name. */
-void node_see_signed(struct rp_node *node, const char *kind, const char nonce[RP_NONCE_HEX],
-                     int64_t timestamp);
-
 /* A fresh nonce, the time, and the MAC of a message of the join family, which says all else that it is to
  * say; without a secret none of them, and node_mac_view gives the message empty texts. Errors: as
  * rp_auth_sign. */
-struct rp_view node_mac_view(const struct rp_node *node, const char *text, size_t length_bytes);
 RP_MUST_USE int node_sign(struct rp_node *node, enum rp_auth_kind kind,
                           const struct rp_message *message, char nonce[RP_NONCE_HEX],
                           int64_t *timestamp, char mac[RP_SHA256_HEX]);
+struct rp_view node_mac_view(const struct rp_node *node, const char *text, size_t length_bytes);
 /* Encodes into node->frame and lends the bytes. Errors: as rp_message_encode. */
 RP_MUST_USE int node_encode(struct rp_node *node, const struct rp_message *message,
                             struct rp_view *frame_out);
+
+/* Decodes into node->scratch, which is reset first. Errors: as rp_message_decode. */
+RP_MUST_USE int node_decode(struct rp_node *node, const struct rp_frame *frame,
+                            struct rp_message *message_out);
+/* Returns true if the sender is known to sign second MACs. `context` is the node. */
+bool node_is_bound_sender(void *context, struct rp_view sender);
 
 /* behaviour.md 6.2, 5.1: does a transfer in progress, at either end, hear that it is cancelled? If
  * not, it runs until it is done or its own deadline passes. `is_stop`: it is a pull of a node that stops. */
@@ -230,7 +242,8 @@ void node_kick(struct rp_node *node);   /* node_work from an event of its own, d
 /* What ends a process of the reference ends this node: it does nothing any more, and whoever runs it
  * hears RP_SEE_CRASHED. `why` is constant. */
 void node_crash(struct rp_node *node, const char *why);
-void node_read_close(struct rp_node *node, rp_store_handle reader); /* 0: nothing */
+/* Closes the reader, unless it is 0, and sets it to 0. */
+void node_read_close(struct rp_node *node, rp_store_handle *reader);
 
 /* Something has ended that a stop may wait for. */
 static inline void node_stop_advance(struct rp_node *node)

@@ -35,6 +35,7 @@ static void destroy(struct node_inbound *inbound)
     node_disarm(node, &inbound->timer);
     rp_frame_reader_clear(&inbound->reader);
     RP_LIST_REMOVE(node->inbound, inbound);
+    RP_ASSERT(node->inbound_count > 0);
     node->inbound_count -= 1;
     rp_release(node->ports.alloc, inbound);
 }
@@ -73,9 +74,7 @@ static void take_frame(struct node_inbound *inbound, const struct rp_frame *fram
 {
     struct rp_node *node = inbound->node;
     struct rp_message message;
-    rp_arena_reset(&node->scratch);
-    if (rp_message_decode(node->traits, frame->type, frame->payload, &node->scratch, &message) !=
-        0) {
+    if (node_decode(node, frame, &message) != 0) {
         node_inbound_end(inbound); /* wire.md 1.2: silently */
         return;
     }

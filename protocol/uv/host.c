@@ -317,7 +317,7 @@ static int open_control(struct host *host)
                  real_control_new(host->spec->alloc, &host->loop, &spec, &host->control));
 }
 
-/* ---- Birth ------------------------------------------------------------------------------------- */
+/* ---- Start ------------------------------------------------------------------------------------- */
 
 /* Call this before the loop runs, so that no signal is missed. */
 static void open_signals(struct host *host)

@@ -211,6 +211,7 @@ static void destroy(struct node_delete *deletion)
     struct rp_node *node = deletion->node;
     rp_multimap_remove(&node->deletes->by_path, &deletion->by_path);
     stand_down(deletion);
+    RP_ASSERT(!deletion->call.is_in_flight);
     node->deletes->count -= 1;
     node_disarm(node, &deletion->timer);
     RP_LIST_REMOVE(node->deletes->first, deletion);
@@ -265,7 +266,7 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
     }
     deletion->node = node;
     deletion->entry = rp_file_entry_retain(entry);
-    node_call_init(&deletion->call, node, on_removed, deletion);
+    node_call_init(&deletion->call, node, deletion);
     node_timer_init(&deletion->timer, on_grace, deletion);
     RP_LIST_ADD(node->deletes->first, deletion);
     node->deletes->count += 1;
@@ -369,7 +370,7 @@ static bool remove_part(struct delete_worker *worker)
     worker->is_file_gone = !worker->is_file_gone && is_listed(node) && !node->is_dead;
     if (worker->is_file_gone) {
         node_file_remove(&worker->call, on_queued_removed,
-                         node_part_name(node, worker->batch->entry->path), NULL);
+                         node_part_file_name(node, worker->batch->entry->path), NULL);
     }
     return worker->is_file_gone;
 }
@@ -513,12 +514,9 @@ bool node_delete_is_idle(const struct rp_node *node)
     return is_idle;
 }
 
-int node_delete_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    node->deletes = rp_allocate_zeroed(node->ports.alloc, sizeof *node->deletes);
-    if (node->deletes == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    node->deletes = state;
     node->deletes->queue_end = &node->deletes->queue;
     rp_multimap_init(&node->deletes->by_path, node->ports.alloc);
     rp_table_init(&node->deletes->stand_ins, node->ports.alloc);
@@ -526,17 +524,14 @@ int node_delete_init(struct rp_node *node)
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         struct delete_worker *worker = &node->deletes->workers[index];
         worker->node = node;
-        node_call_init(&worker->call, node, on_queued_removed, worker);
+        node_call_init(&worker->call, node, worker);
         node_timer_init(&worker->grace, on_queue_grace, worker);
     }
     return 0;
 }
 
-void node_delete_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    if (node->deletes == NULL) {
-        return;
-    }
     while (node->deletes->first != NULL) {
         destroy(node->deletes->first);
     }
@@ -548,5 +543,6 @@ void node_delete_clear(struct rp_node *node)
         rp_file_entry_release(entry);
     }
     rp_table_clear(&node->deletes->outdated);
-    rp_release(node->ports.alloc, node->deletes);
 }
+
+const struct node_part NODE_DELETE_PART = {sizeof(struct node_deletes), init_part, clear_part};

@@ -127,31 +127,21 @@ static bool is_uncertain(const struct rp_node *node, struct rp_view path)
 void node_see_entry(struct rp_node *node, enum rp_observation_kind kind,
                     const struct rp_file_entry *entry, uint64_t value, uint64_t value2, int error)
 {
-    struct rp_observation seen = {
-        .kind = kind,
-        .error = error,
-        .path = entry->path,
-        .sha256 = entry->sha256,
-        .size_bytes = entry->size_bytes,
-        .lsn = entry->lsn,
-        .value = value,
-        .value2 = value2,
-    };
-    node_see(node, &seen);
+    NODE_SEE(node, .kind = kind, .error = error, .path = entry->path, .sha256 = entry->sha256,
+             .size_bytes = entry->size_bytes, .lsn = entry->lsn, .value = value, .value2 = value2);
 }
 
-void node_file_remove(struct node_call *call, void (*done)(void *owner, int error),
-                      struct rp_view path, const char *why)
+void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
+                      const char *why)
 {
     struct rp_node *node = call->node;
-    const struct rp_store_port *store = &node->ports.store;
     struct rp_observation seen = {.kind = RP_SEE_REMOVED, .path = path};
     if (why != NULL) {
         seen.code = rp_view_text(why);
         node_see(node, &seen);
     }
     rp_presence_forget(node->presence, path);
-    store->remove(store->state, node_call_begin(call, done), path);
+    NODE_STORE(remove, call, done, path);
 }
 
 bool node_file_make_room(struct rp_node *node, int error)
@@ -163,7 +153,7 @@ bool node_file_make_room(struct rp_node *node, int error)
     return node->freeing_count > 0;
 }
 
-struct rp_view node_part_name(struct rp_node *node, struct rp_view path)
+struct rp_view node_part_file_name(struct rp_node *node, struct rp_view path)
 {
     struct rp_view suffix = rp_path_part_suffix(node->traits);
     rp_buffer_reset(&node->part_name);
@@ -172,24 +162,23 @@ struct rp_view node_part_name(struct rp_node *node, struct rp_view path)
     return is_made ? rp_buffer_view(&node->part_name) : rp_view_make(NULL, 0);
 }
 
-int node_files_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
+    (void)state;
     node->file_facts[NODE_FILE_IS_REGISTERED] = is_registered;
     node->file_facts[NODE_FILE_IS_UNHEARD_OF] = is_unheard_of;
     node->file_facts[NODE_FILE_STANDS_IN] = stands_in;
     node->file_facts[NODE_FILE_IS_UNCERTAIN] = is_uncertain;
     rp_buffer_init(&node->part_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    int error = node_delete_init(node);
-    if (error == 0) {
-        error = rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
-    }
+    int error = rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
     return error != 0 ? error : rp_presence_new(node->traits, node->ports.alloc, &node->presence);
 }
 
-void node_files_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    node_delete_clear(node);
     rp_presence_free(node->presence);
     rp_readiness_free(node->readiness);
     rp_buffer_clear(&node->part_name);
 }
+
+const struct node_part NODE_FILES_PART = {0, init_part, clear_part};

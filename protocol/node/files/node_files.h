@@ -50,8 +50,8 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
                                                     const struct rp_file_entry *source);
 
 /* Removes a file. Observers get `why`, a constant text, unless it is NULL. */
-void node_file_remove(struct node_call *call, void (*done)(void *owner, int error),
-                      struct rp_view path, const char *why);
+void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
+                      const char *why);
 
 /* Handles a failed store call: if space ran out, removes all partial downloads. Returns true if a retry is
  * worthwhile once they are gone; node_flush_room_made then notifies the flushes. */
@@ -62,15 +62,13 @@ bool node_is_manifest_current(const struct rp_node *node);
 
 /* Returns `<path>.part`, valid until the next call. The view is empty if memory is short or the release has no part
  * files. */
-struct rp_view node_part_name(struct rp_node *node, struct rp_view path);
+struct rp_view node_part_file_name(struct rp_node *node, struct rp_view path);
 
-RP_MUST_USE int node_files_init(struct rp_node *node);
-void node_files_clear(struct rp_node *node);
+extern const struct node_part NODE_FILES_PART;
 
 /* ---- Local copies of deleted files (node_delete.c) ------------------------------------------- */
 
-RP_MUST_USE int node_delete_init(struct rp_node *node);
-void node_delete_clear(struct rp_node *node);
+extern const struct node_part NODE_DELETE_PART;
 /* Handles the deletion of a file from the manifest. Called from within apply. */
 void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry);
 /* Handles a new manifest entry in place of `replaced`, which may be NULL. Called from within apply. */
@@ -107,9 +105,9 @@ struct node_note {
     struct rp_chunk rest;
     rp_store_handle handle;
     bool is_one_piece; /* set by the owner: write it in one call, however long */
-    void (*done)(void *owner, int error);
+    node_done_fn *done;
     /* Called when a piece cannot be written, before the staged file is discarded. May be NULL. */
-    void (*refused)(void *owner, int error);
+    node_done_fn *refused;
     void *owner;
 };
 
@@ -118,11 +116,10 @@ void node_note_clear(struct node_note *note);
 
 /* `done` is called once, from an event, and gets RP_ERR_STOPPED once the node has stopped. Errors: those of the
  * store, RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
-void node_note_read(struct node_note *note, struct rp_view path,
-                    void (*done)(void *owner, int error));
+void node_note_read(struct node_note *note, struct rp_view path, node_done_fn *done);
 /* Replaces the note atomically with a copy of the text. If the store refuses a piece, `done` gets RP_ERR_IO. Errors:
  * RP_ERR_NOMEM, in which case `done` is not called. */
 RP_MUST_USE int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,
-                                void (*done)(void *owner, int error));
+                                node_done_fn *done);
 
 #endif

@@ -2,8 +2,10 @@
 
 #include "protocol/node/node_context.h"
 
-static void finish(struct node_note *note, int error)
+static void finish(void *owner, int error)
 {
+    struct node_note *note = owner;
+    RP_ASSERT(!note->call.is_in_flight);
     note->handle = 0;
     note->done(note->owner, error);
 }
@@ -13,7 +15,7 @@ static void finish(struct node_note *note, int error)
 static void end_reading(struct node_note *note, int error)
 {
     struct rp_node *node = note->call.node;
-    node_read_close(node, note->handle);
+    node_read_close(node, &note->handle);
     finish(note, error == 0 && node_is_ended(node) ? RP_ERR_STOPPED : error);
 }
 
@@ -36,9 +38,8 @@ static void on_read(void *owner, int error)
 
 static void read_more(struct node_note *note)
 {
-    const struct rp_store_port *store = &note->call.node->ports.store;
-    store->read(store->state, node_call_begin(&note->call, on_read), note->handle,
-                note->text.length_bytes, RP_BODY_CHUNK_BYTES);
+    NODE_STORE(read, &note->call, on_read, note->handle, note->text.length_bytes,
+               RP_BODY_CHUNK_BYTES);
 }
 
 static void on_read_opened(void *owner, int error)
@@ -52,21 +53,14 @@ static void on_read_opened(void *owner, int error)
     }
 }
 
-void node_note_read(struct node_note *note, struct rp_view path,
-                    void (*done)(void *owner, int error))
+void node_note_read(struct node_note *note, struct rp_view path, node_done_fn *done)
 {
-    const struct rp_store_port *store = &note->call.node->ports.store;
     note->done = done;
     rp_buffer_reset(&note->text);
-    store->read_open(store->state, node_call_begin(&note->call, on_read_opened), path);
+    NODE_STORE(read_open, &note->call, on_read_opened, path);
 }
 
 /* ---- Writing ------------------------------------------------------------------------------------ */
-
-static void on_published(void *owner, int error)
-{
-    finish(owner, error);
-}
 
 static void on_discarded(void *owner, int error)
 {
@@ -78,7 +72,6 @@ static void write_more(struct node_note *note);
 static void on_written(void *owner, int error)
 {
     struct node_note *note = owner;
-    const struct rp_store_port *store = &note->call.node->ports.store;
     if (node_is_ended(note->call.node)) {
         finish(note, RP_ERR_STOPPED);
         return;
@@ -87,8 +80,7 @@ static void on_written(void *owner, int error)
         if (note->refused != NULL) {
             note->refused(note->owner, error);
         }
-        store->stage_discard(store->state, node_call_begin(&note->call, on_discarded),
-                             note->handle);
+        NODE_STORE(stage_discard, &note->call, on_discarded, note->handle);
         return;
     }
     size_t taken = note->call.request.taken_bytes;
@@ -98,16 +90,14 @@ static void on_written(void *owner, int error)
 
 static void write_more(struct node_note *note)
 {
-    const struct rp_store_port *store = &note->call.node->ports.store;
     size_t length = note->rest.length_bytes;
     if (length == 0) {
-        store->stage_publish(store->state, node_call_begin(&note->call, on_published),
-                             note->handle);
+        NODE_STORE(stage_publish, &note->call, finish, note->handle);
         return;
     }
     length = length < RP_BODY_CHUNK_BYTES || note->is_one_piece ? length : RP_BODY_CHUNK_BYTES;
-    store->stage_write(store->state, node_call_begin(&note->call, on_written), note->handle,
-                       rp_chunk_slice(note->rest, 0, length));
+    NODE_STORE(stage_write, &note->call, on_written, note->handle,
+               rp_chunk_slice(note->rest, 0, length));
 }
 
 static void on_staged(void *owner, int error)
@@ -122,29 +112,26 @@ static void on_staged(void *owner, int error)
 }
 
 int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,
-                    void (*done)(void *owner, int error))
+                    node_done_fn *done)
 {
-    const struct rp_ports *ports = &note->call.node->ports;
     struct rp_block *block = NULL;
-    int error = rp_block_copy(ports->alloc, text, &block);
+    int error = rp_block_copy(note->call.node->ports.alloc, text, &block);
     if (error != 0) {
         return error;
     }
     rp_block_release(note->written.block);
     note->written = note->rest = rp_chunk_of(block);
     note->done = done;
-    ports->store.stage_open(ports->store.state, node_call_begin(&note->call, on_staged), path,
-                            rp_view_make(NULL, 0), RP_STAGE_TRUNCATE);
+    NODE_STORE(stage_open, &note->call, on_staged, path, rp_view_make(NULL, 0), RP_STAGE_TRUNCATE);
     return 0;
 }
 
-/* ---- Life --------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown ---------------------------------------------------------------------- */
 
 void node_note_init(struct node_note *note, struct rp_node *node, size_t bytes_max, void *owner)
 {
-    memset(note, 0, sizeof *note);
-    note->owner = owner;
-    node_call_init(&note->call, node, on_staged, note);
+    *note = (struct node_note){.owner = owner};
+    node_call_init(&note->call, node, note);
     rp_buffer_init(&note->text, node->ports.alloc, bytes_max);
 }
 

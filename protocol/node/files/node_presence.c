@@ -120,10 +120,8 @@ static void on_progress_removed(void *owner, int error)
 
 static void remove_progress(struct node_progress *progress)
 {
-    const struct rp_store_port *store = &progress->node->ports.store;
     progress->is_busy = true;
-    store->remove(store->state, node_call_begin(&progress->note.call, on_progress_removed),
-                  rp_view_text(RP_PROGRESS_NAME));
+    NODE_STORE(remove, &progress->note.call, on_progress_removed, rp_view_text(RP_PROGRESS_NAME));
 }
 
 void node_progress_run(struct rp_node *node)
@@ -181,28 +179,22 @@ bool node_progress_is_idle(const struct rp_node *node)
     return !node->progress->is_busy;
 }
 
-int node_progress_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_progress *progress = rp_allocate_zeroed(node->ports.alloc, sizeof *progress);
-    if (progress == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_progress *progress = state;
+    node->progress = progress;
     progress->node = node;
     progress->phase = PROGRESS_OVER;
     node_note_init(&progress->note, node, RP_PROGRESS_BYTES_MAX, progress);
     node_timer_init(&progress->timer, on_progress_timer, progress);
-    node->progress = progress;
     return 0;
 }
 
-void node_progress_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_progress *progress = node->progress;
-    if (progress != NULL) {
-        rp_progress_free(progress->files);
-        node_note_clear(&progress->note);
-        rp_release(node->ports.alloc, progress);
-    }
+    rp_progress_free(progress->files);
+    node_note_clear(&progress->note);
 }
 
 /* ---- Calls ---------------------------------------------------------------------------------------- */
@@ -228,8 +220,7 @@ static void on_timer(void *context)
     }
 }
 
-static struct rp_store_request *begin_call(struct node_check *check,
-                                           void (*done)(void *owner, int error))
+static struct rp_store_request *begin_call(struct node_check *check, node_done_fn *done)
 {
     check->called_ns = node_now(check->node);
     if (!rp_timer_is_armed(&check->timer)) {
@@ -239,12 +230,6 @@ static struct rp_store_request *begin_call(struct node_check *check,
 }
 
 /* ---- Verdicts ------------------------------------------------------------------------------------- */
-
-static void close_reader(struct node_check *check)
-{
-    node_read_close(check->node, check->reader);
-    check->reader = 0;
-}
 
 static void see(struct node_check *check, bool is_present, bool is_damaged)
 {
@@ -278,7 +263,7 @@ static void conclude(struct node_check *check, enum rp_presence_verdict verdict)
     if (is_present && check->offset_bytes > 0) {
         note_checked(check->node, check->entry, &check->stat);
     }
-    close_reader(check);
+    node_read_close(check->node, &check->reader);
     rp_hash_close(check->hash);
     check->hash = NULL;
     node_disarm(check->node, &check->timer);
@@ -446,18 +431,15 @@ static void stat_name(struct node_check *check)
         return;
     }
     struct rp_view name =
-        check->is_part ? node_part_name(check->node, check->entry->path) : check->entry->path;
+        check->is_part ? node_part_file_name(check->node, check->entry->path) : check->entry->path;
     store->stat(store->state, begin_call(check, on_stated), name);
 }
 
 void node_check_init(struct node_check *check, struct rp_node *node,
                      void (*done)(void *owner, bool is_present), void *owner)
 {
-    memset(check, 0, sizeof *check);
-    check->node = node;
-    check->done = done;
-    check->owner = owner;
-    node_call_init(&check->call, node, on_stated, check);
+    *check = (struct node_check){.node = node, .done = done, .owner = owner};
+    node_call_init(&check->call, node, check);
     node_timer_init(&check->timer, on_timer, check);
 }
 
@@ -532,14 +514,13 @@ void rp_node_has_stored(struct rp_node *node, const struct rp_file_entry *entry,
 
 static void end_prefix(struct node_prefix *prefix, enum node_prefix_verdict verdict)
 {
-    node_read_close(prefix->node, prefix->reader);
-    prefix->reader = 0;
+    node_read_close(prefix->node, &prefix->reader);
     prefix->done(prefix->owner, prefix->is_cancelled ? NODE_PREFIX_NONE : verdict);
 }
 
 static struct rp_view prefix_name(struct node_prefix *prefix)
 {
-    return prefix->is_part ? node_part_name(prefix->node, prefix->entry->path)
+    return prefix->is_part ? node_part_file_name(prefix->node, prefix->entry->path)
                            : prefix->entry->path;
 }
 
@@ -565,12 +546,11 @@ static void on_prefix_read(void *owner, int error)
 
 static void read_prefix(struct node_prefix *prefix)
 {
-    const struct rp_store_port *store = &prefix->node->ports.store;
     uint64_t left_bytes = prefix->size_bytes - prefix->hashed_bytes;
     size_t length_bytes =
         left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES;
-    store->read(store->state, node_call_begin(&prefix->call, on_prefix_read), prefix->reader,
-                prefix->hashed_bytes, length_bytes);
+    NODE_STORE(read, &prefix->call, on_prefix_read, prefix->reader, prefix->hashed_bytes,
+               length_bytes);
 }
 
 static void on_prefix_opened(void *owner, int error)
@@ -607,27 +587,19 @@ static void on_prefix_stated(void *owner, int error)
         end_prefix(prefix, NODE_PREFIX_NONE);
         return;
     }
-    const struct rp_store_port *store = &prefix->node->ports.store;
-    store->read_open(store->state, node_call_begin(&prefix->call, on_prefix_opened),
-                     prefix_name(prefix));
+    NODE_STORE(read_open, &prefix->call, on_prefix_opened, prefix_name(prefix));
 }
 
 static void stat_prefix(struct node_prefix *prefix)
 {
-    const struct rp_store_port *store = &prefix->node->ports.store;
-    store->stat(store->state, node_call_begin(&prefix->call, on_prefix_stated),
-                prefix_name(prefix));
+    NODE_STORE(stat, &prefix->call, on_prefix_stated, prefix_name(prefix));
 }
 
 void node_prefix_init(struct node_prefix *prefix, struct rp_node *node, struct rp_hash *hash,
                       void (*done)(void *owner, enum node_prefix_verdict verdict), void *owner)
 {
-    memset(prefix, 0, sizeof *prefix);
-    prefix->node = node;
-    prefix->hash = hash;
-    prefix->done = done;
-    prefix->owner = owner;
-    node_call_init(&prefix->call, node, on_prefix_stated, prefix);
+    *prefix = (struct node_prefix){.node = node, .hash = hash, .done = done, .owner = owner};
+    node_call_init(&prefix->call, node, prefix);
 }
 
 void node_prefix_begin(struct node_prefix *prefix, const struct rp_file_entry *entry,
@@ -647,3 +619,5 @@ void node_prefix_cancel(struct node_prefix *prefix)
     prefix->is_cancelled = true;
     node_call_cancel(&prefix->call);
 }
+
+const struct node_part NODE_PROGRESS_PART = {sizeof(struct node_progress), init_part, clear_part};

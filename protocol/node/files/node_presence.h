@@ -8,8 +8,7 @@
 #include "protocol/ports.h"
 
 /* How far the check of all files has got that each start makes. */
-RP_MUST_USE int node_progress_init(struct rp_node *node);
-void node_progress_clear(struct rp_node *node);
+extern const struct node_part NODE_PROGRESS_PART;
 void node_progress_start(struct rp_node *node); /* reads what the last life left */
 void node_progress_run(struct rp_node *node);   /* ends it when the node is ready */
 void node_progress_stop(struct rp_node *node);

@@ -1,5 +1,8 @@
 #include "protocol/node/files/node_staging.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "protocol/node/node_context.h"
 #include "protocol/wire/path.h"
 
@@ -16,7 +19,7 @@ struct node_sink_kind {
 /* Ends the outstanding operation. */
 static void answer(struct node_sink *sink, int error)
 {
-    void (*done)(void *owner, int error) = sink->done;
+    node_done_fn *done = sink->done;
     struct rp_chunk written = sink->pending;
     sink->done = NULL;
     sink->pending = (struct rp_chunk){0};
@@ -39,9 +42,7 @@ static void on_written(void *owner, int error)
 /* Writes the given chunk into the open writer; its completion answers. */
 static void write_pending(struct node_sink *sink)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
-    store->stage_write(store->state, node_call_begin(&sink->call, on_written), sink->writer,
-                       sink->pending);
+    NODE_STORE(stage_write, &sink->call, on_written, sink->writer, sink->pending);
 }
 
 /* behaviour.md 8: the older releases stage in plain files. */
@@ -66,11 +67,9 @@ static void on_file_opened(void *owner, int error)
 /* What goes wrong is kept in open_error, and the answer is 0. */
 static bool open_file(struct node_sink *sink, int name_error, enum rp_stage_mode mode)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
     sink->open_error = name_error;
     if (name_error == 0) {
-        store->file_open(store->state, node_call_begin(&sink->call, on_file_opened),
-                         rp_buffer_view(&sink->name), mode);
+        NODE_STORE(file_open, &sink->call, on_file_opened, rp_buffer_view(&sink->name), mode);
     }
     return name_error == 0;
 }
@@ -95,10 +94,9 @@ static void on_renamed(void *owner, int error)
 
 static int rename_file(struct node_sink *sink)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
     close_file(sink);
-    store->file_rename(store->state, node_call_begin(&sink->call, on_renamed),
-                       rp_buffer_view(&sink->name), sink->entry->path);
+    NODE_STORE(file_rename, &sink->call, on_renamed, rp_buffer_view(&sink->name),
+               sink->entry->path);
     return 0;
 }
 
@@ -116,19 +114,12 @@ static size_t folder_bytes(struct rp_view path)
 /* Drawn anew for each try, since two pulls of one path may run at once. */
 static int make_temp_name(struct node_sink *sink)
 {
-    static const char DIGITS[] = "0123456789abcdef";
-    char drawn[17] = {0};
-    uint64_t number = node_random_u64(sink->node, RP_RANDOM_STAGING);
-    for (size_t at = 0; at < 16; at += 1) {
-        drawn[at] = DIGITS[number >> (60 - 4 * at) & 15];
-    }
+    char name[sizeof TEMP_PREFIX TEMP_SUFFIX + 16];
+    (void)snprintf(name, sizeof name, TEMP_PREFIX "%016" PRIx64 TEMP_SUFFIX,
+                   node_random_u64(sink->node, RP_RANDOM_STAGING));
     struct rp_view path = sink->entry->path;
     int error = rp_buffer_set(&sink->name, rp_view_make(path.bytes, folder_bytes(path)));
-    const char *const parts[] = {TEMP_PREFIX, drawn, TEMP_SUFFIX};
-    for (size_t part = 0; error == 0 && part < 3; part += 1) {
-        error = rp_buffer_append_text(&sink->name, parts[part]);
-    }
-    return error;
+    return error != 0 ? error : rp_buffer_append_text(&sink->name, name);
 }
 
 static bool begin_temp(struct node_sink *sink)
@@ -157,19 +148,10 @@ static bool drop_temp(struct node_sink *sink)
         return false;
     }
     sink->has_file = false;
-    const struct rp_store_port *store = &sink->node->ports.store;
     sink->is_removing = true;
-    store->remove(store->state, node_call_begin(&sink->call, on_removed),
-                  rp_buffer_view(&sink->name));
+    NODE_STORE(remove, &sink->call, on_removed, rp_buffer_view(&sink->name));
     return true;
 }
-
-static const struct node_sink_kind STAGING_TEMP = {
-    .begin = begin_temp,
-    .write = write_pending,
-    .publish = publish_temp,
-    .drop = drop_temp,
-};
 
 /* ---- PART_FILE: `<path>.part` ------------------------------------------------------------------- */
 
@@ -197,13 +179,6 @@ static bool drop_part(struct node_sink *sink)
     close_file(sink);
     return false;
 }
-
-static const struct node_sink_kind STAGING_PART = {
-    .begin = begin_part,
-    .write = write_pending,
-    .publish = publish_part,
-    .drop = drop_part,
-};
 
 /* ---- A private staging object ---------------------------------------------------------------- */
 
@@ -240,30 +215,27 @@ static void on_stale_gone(void *owner, int error)
     advance(sink);
 }
 
-static void discard(struct node_sink *sink, void (*done)(void *owner, int error))
+static void discard(struct node_sink *sink, node_done_fn *done)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
     rp_store_handle writer = sink->writer;
     sink->writer = 0;
     sink->size_bytes = 0;
     sink->is_removing = true;
-    store->stage_discard(store->state, node_call_begin(&sink->call, done), writer);
+    NODE_STORE(stage_discard, &sink->call, done, writer);
 }
 
 static void open_writer(struct node_sink *sink)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
-    store->stage_open(store->state, node_call_begin(&sink->call, on_opened), sink->entry->path,
-                      sink->entry->sha256, RP_STAGE_TRUNCATE);
+    NODE_STORE(stage_open, &sink->call, on_opened, sink->entry->path, sink->entry->sha256,
+               RP_STAGE_TRUNCATE);
 }
 
 static void publish_now(struct node_sink *sink)
 {
-    const struct rp_store_port *store = &sink->node->ports.store;
     rp_store_handle writer = sink->writer;
     sink->writer = 0; /* gone afterwards, whatever the result */
     sink->size_bytes = 0;
-    store->stage_publish(store->state, node_call_begin(&sink->call, on_published), writer);
+    NODE_STORE(stage_publish, &sink->call, on_published, writer);
 }
 
 /* The next call of an operation that needs a fresh writer. */
@@ -298,55 +270,29 @@ static int publish(struct node_sink *sink, bool is_whole)
     return 0;
 }
 
-static void on_dropped(void *owner, int error)
-{
-    struct node_sink *sink = owner;
-    sink->is_removing = false;
-    answer(sink, error);
-}
-
 static bool drop(struct node_sink *sink)
 {
     sink->is_publishing = false;
     if (sink->writer == 0 || sink->node->is_dead) {
         return false;
     }
-    discard(sink, on_dropped);
+    discard(sink, on_removed);
     return true;
 }
 
-static const struct node_sink_kind STAGING_PRIVATE = {
-    .begin = begin,
-    .write = advance,
-    .publish = publish,
-    .drop = drop,
-};
-
 /* ---- Any kind -------------------------------------------------------------------------------- */
 
-static const struct node_sink_kind *kind_of(const struct rp_traits *traits)
-{
-    switch (traits->staging) {
-    case RP_STAGING_TEMP: return &STAGING_TEMP;
-    case RP_STAGING_PART_FILE: return &STAGING_PART;
-    case RP_STAGING_PRIVATE: break;
-    }
-    return &STAGING_PRIVATE;
-}
-
-static void on_done(void *owner, int error)
-{
-    struct node_sink *sink = owner;
-    answer(sink, error);
-}
+static const struct node_sink_kind KINDS[] = {
+    [RP_STAGING_TEMP] = {begin_temp, write_pending, publish_temp, drop_temp},
+    [RP_STAGING_PART_FILE] = {begin_part, write_pending, publish_part, drop_part},
+    [RP_STAGING_PRIVATE] = {begin, advance, publish, drop},
+};
 
 void node_sink_init(struct node_sink *sink, struct rp_node *node, void *owner)
 {
-    memset(sink, 0, sizeof *sink);
-    sink->kind = kind_of(node->traits);
-    sink->node = node;
-    sink->owner = owner;
-    node_call_init(&sink->call, node, on_done, sink);
+    RP_ASSERT(node->traits->staging < sizeof KINDS / sizeof KINDS[0]);
+    *sink = (struct node_sink){.kind = &KINDS[node->traits->staging], .node = node, .owner = owner};
+    node_call_init(&sink->call, node, sink);
     rp_buffer_init(&sink->name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
 }
 
@@ -358,7 +304,7 @@ void node_sink_clear(struct node_sink *sink)
 }
 
 bool node_sink_begin(struct node_sink *sink, const struct rp_file_entry *entry,
-                     uint64_t offset_bytes, void (*done)(void *owner, int error))
+                     uint64_t offset_bytes, node_done_fn *done)
 {
     sink->entry = entry;
     sink->offset_bytes = offset_bytes;
@@ -378,8 +324,7 @@ int node_sink_error(const struct node_sink *sink)
     return sink->open_error;
 }
 
-int node_sink_write(struct node_sink *sink, struct rp_chunk chunk,
-                    void (*done)(void *owner, int error))
+int node_sink_write(struct node_sink *sink, struct rp_chunk chunk, node_done_fn *done)
 {
     if (sink->open_error != 0) {
         return sink->open_error;
@@ -394,7 +339,7 @@ int node_sink_write(struct node_sink *sink, struct rp_chunk chunk,
     return 0;
 }
 
-int node_sink_publish(struct node_sink *sink, bool is_whole, void (*done)(void *owner, int error))
+int node_sink_publish(struct node_sink *sink, bool is_whole, node_done_fn *done)
 {
     if (sink->open_error != 0) {
         return sink->open_error;
@@ -408,7 +353,7 @@ int node_sink_publish(struct node_sink *sink, bool is_whole, void (*done)(void *
     return error;
 }
 
-bool node_sink_drop(struct node_sink *sink, void (*done)(void *owner, int error))
+bool node_sink_drop(struct node_sink *sink, node_done_fn *done)
 {
     RP_ASSERT(!node_sink_is_busy(sink));
     sink->is_cancelled = false;

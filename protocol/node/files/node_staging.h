@@ -29,7 +29,7 @@ struct node_sink {
     const struct node_sink_kind *kind;
     struct rp_node *node;
     struct node_call call;
-    void (*done)(void *owner, int error); /* of the outstanding operation */
+    node_done_fn *done; /* of the outstanding operation */
     void *owner;
     const struct rp_file_entry *entry; /* borrowed from the try */
     rp_store_handle writer;
@@ -55,19 +55,17 @@ void node_sink_clear(struct node_sink *sink);
 /* A try begins at `offset_bytes` of the entry, which outlives the try. True: `done` comes, always
  * with 0; false: ready. That the opening failed shows in node_sink_error and by every write. */
 bool node_sink_begin(struct node_sink *sink, const struct rp_file_entry *entry,
-                     uint64_t offset_bytes, void (*done)(void *owner, int error));
+                     uint64_t offset_bytes, node_done_fn *done);
 /* 0, or why there is nothing to write into; RP_ERR_UNSUPPORTED: the store cannot append. */
 int node_sink_error(const struct node_sink *sink);
 /* 0: `done` comes, and taken_bytes tells how much was taken (maybe less than all). Else refused. */
-RP_MUST_USE int node_sink_write(struct node_sink *sink, struct rp_chunk chunk,
-                                void (*done)(void *owner, int error));
+RP_MUST_USE int node_sink_write(struct node_sink *sink, struct rp_chunk chunk, node_done_fn *done);
 /* Under the final name; `is_whole`: the bytes that came are those that were asked for. 0: `done`
  * comes, and `published` tells of the object; else refused. On failure PRIVATE leaves nothing. */
-RP_MUST_USE int node_sink_publish(struct node_sink *sink, bool is_whole,
-                                  void (*done)(void *owner, int error));
+RP_MUST_USE int node_sink_publish(struct node_sink *sink, bool is_whole, node_done_fn *done);
 /* The try failed: leaves what the kind leaves. True: `done` comes (its error only says that
  * something stayed behind); false: nothing had to be done. Not while busy. */
-bool node_sink_drop(struct node_sink *sink, void (*done)(void *owner, int error));
+bool node_sink_drop(struct node_sink *sink, node_done_fn *done);
 bool node_sink_is_busy(const struct node_sink *sink); /* an answer of this try is outstanding */
 bool node_sink_holds(const struct node_sink *sink);   /* something is open */
 void node_sink_cancel(struct node_sink *sink);

@@ -33,6 +33,7 @@ static void finish(struct node_flush *flush, int error)
 {
     struct rp_flush_request *request = flush->request;
     struct rp_node *node = flush->node;
+    RP_ASSERT(!flush->call.is_in_flight && !flush->note.call.is_in_flight);
     RP_LIST_REMOVE(node->flushes->first, flush);
     if (error == 0 || error == RP_ERR_NO_SPACE) {
         node->refused_bytes = error == 0 ? 0 : request->size_bytes;
@@ -60,7 +61,7 @@ static struct rp_view origin_of(const struct node_flush *flush)
 static struct rp_file_record record_of(const struct node_flush *flush)
 {
     const struct rp_flush_request *request = flush->request;
-    struct rp_file_record record = {
+    return (struct rp_file_record){
         .path = request->path,
         .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
         .size_bytes = (int64_t)request->size_bytes,
@@ -72,7 +73,6 @@ static struct rp_file_record record_of(const struct node_flush *flush)
         .lineage = flush->lineage,
         .request_id = request->request_id,
     };
-    return record;
 }
 
 /* ---- Storing ---------------------------------------------------------------------------------- */
@@ -96,9 +96,8 @@ static void store_body(struct node_flush *flush)
         write_more(flush);
         return;
     }
-    const struct rp_store_port *store = &flush->node->ports.store;
-    store->stage_open(store->state, node_call_begin(&flush->call, on_staged), request->path,
-                      rp_view_make(request->sha256, RP_SHA256_HEX), RP_STAGE_TRUNCATE);
+    NODE_STORE(stage_open, &flush->call, on_staged, request->path,
+               rp_view_make(request->sha256, RP_SHA256_HEX), RP_STAGE_TRUNCATE);
 }
 
 static void end_try(struct node_flush *flush)
@@ -154,14 +153,13 @@ static void give_up(struct node_flush *flush, int error)
         end_try(flush);
         return;
     }
-    node->ports.store.stage_discard(node->ports.store.state,
-                                    node_call_begin(&flush->call, on_discarded), writer);
+    NODE_STORE(stage_discard, &flush->call, on_discarded, writer);
 }
 
 static struct rp_flush_note note_of(const struct node_flush *flush)
 {
     const struct rp_flush_request *request = flush->request;
-    struct rp_flush_note note = {
+    return (struct rp_flush_note){
         .path = request->path,
         .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
         .size_bytes = (int64_t)request->size_bytes,
@@ -172,7 +170,6 @@ static struct rp_flush_note note_of(const struct node_flush *flush)
         .lineage = flush->lineage,
         .request_id = request->request_id,
     };
-    return note;
 }
 
 static void on_noted(void *owner, int error)
@@ -271,12 +268,10 @@ static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_flush_request *request = flush->request;
-    const struct rp_store_port *store = &node->ports.store;
     if (flush->chunk.length_bytes == 0) {
         if (flush->offset_bytes == request->size_bytes) {
             node_delete_cancel(node, request->path);
-            store->stage_publish(store->state, node_call_begin(&flush->call, on_published),
-                                 flush->writer);
+            NODE_STORE(stage_publish, &flush->call, on_published, flush->writer);
             return;
         }
         if (!request->read(request->context, flush->offset_bytes, RP_BODY_CHUNK_BYTES,
@@ -285,8 +280,7 @@ static void write_more(struct node_flush *flush)
             return;
         }
     }
-    store->stage_write(store->state, node_call_begin(&flush->call, on_written), flush->writer,
-                       flush->chunk);
+    NODE_STORE(stage_write, &flush->call, on_written, flush->writer, flush->chunk);
 }
 
 static void on_staged(void *owner, int error)
@@ -433,7 +427,7 @@ static void begin_flush(struct rp_node *node, struct rp_flush_request *request,
     flush->is_unregistered = is_unregistered;
     flush->needs_note = !is_unregistered && node_flush_needs_note(node, request);
     RP_LIST_ADD(node->flushes->first, flush);
-    node_call_init(&flush->call, node, on_staged, flush);
+    node_call_init(&flush->call, node, flush);
     node_note_init(&flush->note, node, 0, flush);
     flush->note.refused = ask_for_room;
     store_body(flush);
@@ -547,33 +541,21 @@ static bool is_newer(const struct rp_node *node, struct rp_view path)
 
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
-int node_flush_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    node->flushes = rp_allocate_zeroed(node->ports.alloc, sizeof *node->flushes);
-    if (node->flushes == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    node->flushes = state;
     node->flushes->left_ns = node_now(node);
     node->file_facts[NODE_FILE_IS_STORED] = is_stored;
     node->file_facts[NODE_FILE_IS_FLUSHED] = is_pending;
     node->file_facts[NODE_FILE_IS_NEWER] = is_newer;
     int error = node_hash_open(node, &node->flushes->hash);
-    if (error == 0) {
-        error = node_registrar_init(node);
-    }
-    if (error == 0) {
-        error = node_flush_notes_init(node);
-    }
-    return error != 0 ? error : node_recovery_init(node);
+    return error != 0 ? error : node_registrar_init(node);
 }
 
-void node_flush_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    if (node->flushes != NULL) {
-        node_recovery_clear(node);
-        node_flush_notes_clear(node);
-        node_registrar_clear(node);
-        rp_hash_close(node->flushes->hash);
-        rp_release(node->ports.alloc, node->flushes);
-    }
+    rp_registrar_free(node->flushes->registrar);
+    rp_hash_close(node->flushes->hash);
 }
+
+const struct node_part NODE_FLUSH_PART = {sizeof(struct node_flushes), init_part, clear_part};

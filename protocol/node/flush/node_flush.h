@@ -6,9 +6,8 @@
 #include "protocol/node/node.h"
 #include "protocol/registration/registrar.h"
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_flush_init(struct rp_node *node);
-void node_flush_clear(struct rp_node *node);
+/* NODE_FLUSH_PART must be made before the other two, which it points to. */
+extern const struct node_part NODE_FLUSH_PART, NODE_FLUSH_NOTES_PART, NODE_RECOVERY_PART;
 bool node_flush_is_idle(const struct rp_node *node);
 
 /* ---- Storing ---- */
@@ -41,7 +40,7 @@ bool node_flush_is_registered(const struct rp_node *node);
 bool node_registrar_is_stopped(const struct rp_node *node);
 struct rp_registrar_counters node_registrar_counters(const struct rp_node *node);
 
-/* ---- Files that an earlier life flushed and did not get registered ---- */
+/* ---- Files that an earlier process flushed and did not get registered ---- */
 
 /* Starts to read the notes of earlier flushes. Their files are registered once the manifest is current. */
 void node_flush_notes_start(struct rp_node *node);

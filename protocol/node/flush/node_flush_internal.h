@@ -20,7 +20,6 @@ struct node_flushes {
 /* ---- node_registrar.c ---- */
 
 RP_MUST_USE int node_registrar_init(struct rp_node *node);
-void node_registrar_clear(struct rp_node *node);
 /* A flush can be refused only before it is stored, because a stored file must be registered. */
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
 /* Queues a stored file. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
@@ -32,8 +31,6 @@ RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_fil
 
 /* ---- node_flush_note.c ---- */
 
-RP_MUST_USE int node_flush_notes_init(struct rp_node *node);
-void node_flush_notes_clear(struct rp_node *node);
 void node_flush_notes_stop(struct rp_node *node);
 bool node_flush_notes_are_idle(const struct rp_node *node);
 /* Returns true if this node registers files that an earlier process left. */
@@ -48,8 +45,6 @@ void node_flush_note_over(struct rp_node *node, const struct rp_file_record *rec
 
 /* ---- node_recovery.c ---- */
 
-RP_MUST_USE int node_recovery_init(struct rp_node *node);
-void node_recovery_clear(struct rp_node *node);
 void node_recovery_run(struct rp_node *node);      /* starts as soon as its inputs are known */
 void node_recovery_restored(struct rp_node *node); /* from within restore */
 void node_recovery_stop(struct rp_node *node);

@@ -1,3 +1,4 @@
+#include "protocol/base/list.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
@@ -20,7 +21,7 @@
 
 /* A note that is on the disk. */
 struct noted_flush {
-    struct noted_flush *next;
+    struct noted_flush *previous, *next;
     bool is_over; /* it is no longer needed */
     bool is_own;  /* this process wrote it, and its file may not exist yet */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
@@ -47,7 +48,7 @@ struct node_flush_notes {
     struct node_check check;
 };
 
-/* ---- Notes of this life --------------------------------------------------------------------------- */
+/* ---- Notes of this process ------------------------------------------------------------------------ */
 
 /* A note is needed if the manifest knows the path, or may still learn of it, since that does not show which version
  * is on the disk. It is also needed if the path does not reveal whose rows the file has, or if a signed request
@@ -86,8 +87,7 @@ static struct noted_flush *open_noted(struct node_flush_notes *notes,
             return NULL;
         }
         memcpy(noted->name, name, sizeof noted->name);
-        noted->next = notes->noted;
-        notes->noted = noted;
+        RP_LIST_ADD(notes->noted, noted);
     }
     return noted;
 }
@@ -103,11 +103,7 @@ void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_B
 
 static void forget_noted(struct node_flush_notes *notes, struct noted_flush *noted)
 {
-    struct noted_flush **place = &notes->noted;
-    while (*place != noted) {
-        place = &(*place)->next;
-    }
-    *place = noted->next;
+    RP_LIST_REMOVE(notes->noted, noted);
     rp_release(notes->node->ports.alloc, noted);
 }
 
@@ -136,7 +132,6 @@ static void on_tidied(void *owner, int error)
 /* Removes the notes that are no longer needed, one after another. */
 static void tidy(struct node_flush_notes *notes)
 {
-    const struct rp_store_port *store = &notes->node->ports.store;
     struct noted_flush *noted = notes->noted;
     while (noted != NULL && !noted->is_over) {
         noted = noted->next;
@@ -144,8 +139,8 @@ static void tidy(struct node_flush_notes *notes)
     if (noted != NULL && notes->tidied == NULL && !rp_timer_is_armed(&notes->tidy_timer) &&
         notes->node->phase == NODE_RUNNING) {
         notes->tidied = noted;
-        store->remove(store->state, node_call_begin(&notes->tidy_call, on_tidied),
-                      rp_view_make(noted->name, sizeof noted->name));
+        NODE_STORE(remove, &notes->tidy_call, on_tidied,
+                   rp_view_make(noted->name, sizeof noted->name));
     }
 }
 
@@ -169,7 +164,7 @@ void node_flush_note_over(struct rp_node *node, const struct rp_file_record *rec
     }
 }
 
-/* ---- Notes of an earlier life --------------------------------------------------------------------- */
+/* ---- Notes of an earlier process ------------------------------------------------------------------ */
 
 /* Until all notes are read, no file that they may name is removed or overwritten (node_files.c). After ten minutes
  * of failed reading the node goes on without them. */
@@ -328,9 +323,8 @@ static void on_note_listed(void *owner, int error)
 
 static void read_next_note(struct node_flush_notes *notes)
 {
-    const struct rp_store_port *store = &notes->node->ports.store;
-    store->list(store->state, node_call_begin(&notes->call, on_note_listed),
-                rp_view_text(RP_FLUSH_NOTE_PREFIX), rp_buffer_view(&notes->cursor), 1);
+    NODE_STORE(list, &notes->call, on_note_listed, rp_view_text(RP_FLUSH_NOTE_PREFIX),
+               rp_buffer_view(&notes->cursor), 1);
 }
 
 static bool is_unlisted(const struct rp_node *node, struct rp_view path)
@@ -344,7 +338,7 @@ static void on_retry(void *context)
     read_next_note(context);
 }
 
-/* ---- Life ----------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
 /* Readers may not register, and have flushed nothing. */
 bool node_flush_is_registered_later(const struct rp_node *node)
@@ -378,32 +372,26 @@ bool node_flush_notes_are_idle(const struct rp_node *node)
     return !notes->is_unread && notes->tidied == NULL && !rp_timer_is_armed(&notes->tidy_timer);
 }
 
-int node_flush_notes_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_flush_notes *notes = rp_allocate_zeroed(node->ports.alloc, sizeof *notes);
-    if (notes == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_flush_notes *notes = state;
+    node->flushes->notes = notes;
     notes->node = node;
-    node_call_init(&notes->tidy_call, node, on_tidied, notes);
+    node_call_init(&notes->tidy_call, node, notes);
     node_timer_init(&notes->tidy_timer, on_tidy_timer, notes);
-    node_call_init(&notes->call, node, on_note_listed, notes);
+    node_call_init(&notes->call, node, notes);
     node_timer_init(&notes->retry_timer, on_retry, notes);
     node_note_init(&notes->note, node, RP_FRAME_LENGTH_MAX, notes);
     rp_buffer_init(&notes->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_arena_init(&notes->arena, node->ports.alloc);
     node_check_init(&notes->check, node, on_checked, notes);
     node->file_facts[NODE_FILE_IS_UNLISTED] = is_unlisted;
-    node->flushes->notes = notes;
     return 0;
 }
 
-void node_flush_notes_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_flush_notes *notes = node->flushes->notes;
-    if (notes == NULL) {
-        return;
-    }
     while (notes->noted != NULL) {
         forget_noted(notes, notes->noted);
     }
@@ -412,5 +400,7 @@ void node_flush_notes_clear(struct rp_node *node)
     node_note_clear(&notes->note);
     node_check_clear(&notes->check);
     rp_file_entry_release(notes->checked);
-    rp_release(node->ports.alloc, notes);
 }
+
+const struct node_part NODE_FLUSH_NOTES_PART = {sizeof(struct node_flush_notes), init_part,
+                                                clear_part};

@@ -99,12 +99,6 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
 
 static void read_next(struct node_recovery *recovery);
 
-static void close_reader(struct node_recovery *recovery)
-{
-    node_read_close(recovery->node, recovery->reader);
-    recovery->reader = 0;
-}
-
 /* The stamp is the time of the flush, so that every process makes the same registration. */
 static int register_file(struct node_recovery *recovery)
 {
@@ -133,7 +127,7 @@ static int register_file(struct node_recovery *recovery)
 
 static void end_file(struct node_recovery *recovery, int error)
 {
-    close_reader(recovery);
+    node_read_close(recovery->node, &recovery->reader);
     if (is_over(recovery)) {
         return;
     }
@@ -163,15 +157,13 @@ static void on_read(void *owner, int error)
 
 static void read_more(struct node_recovery *recovery)
 {
-    const struct rp_store_port *store = &recovery->node->ports.store;
     uint64_t left_bytes = recovery->stat.size_bytes - recovery->offset_bytes;
     if (left_bytes == 0) {
         end_file(recovery, register_file(recovery));
         return;
     }
-    store->read(store->state, node_call_begin(&recovery->call, on_read), recovery->reader,
-                recovery->offset_bytes,
-                left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
+    NODE_STORE(read, &recovery->call, on_read, recovery->reader, recovery->offset_bytes,
+               left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
 }
 
 /* The stat follows the open, so the file that is read either has this stamp or is gone. */
@@ -191,13 +183,12 @@ static void on_stated(void *owner, int error)
 static void on_opened(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
-    const struct rp_store_port *store = &recovery->node->ports.store;
     recovery->reader = error == 0 ? recovery->call.request.handle : 0;
     if (error != 0 || is_over(recovery)) {
         end_file(recovery, error);
         return;
     }
-    store->stat(store->state, node_call_begin(&recovery->call, on_stated), recovery->first->path);
+    NODE_STORE(stat, &recovery->call, on_stated, recovery->first->path);
 }
 
 static bool is_hash_made(struct node_recovery *recovery)
@@ -208,7 +199,6 @@ static bool is_hash_made(struct node_recovery *recovery)
 static void read_next(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
-    const struct rp_store_port *store = &node->ports.store;
     while (recovery->first != NULL && (recovery->first->mtime_unix_ns <= recovery->left_unix_ns ||
                                        !is_unregistered(node, recovery->first->path))) {
         recovery->first = recovery->first->next;
@@ -218,8 +208,7 @@ static void read_next(struct node_recovery *recovery)
     } else if (!node_registrar_has_room(node, 1) || !is_hash_made(recovery)) {
         try_again(recovery);
     } else {
-        store->read_open(store->state, node_call_begin(&recovery->call, on_opened),
-                         recovery->first->path);
+        NODE_STORE(read_open, &recovery->call, on_opened, recovery->first->path);
     }
 }
 
@@ -244,12 +233,6 @@ static void on_noted(void *owner, int error)
     }
 }
 
-static int encode_note(struct node_recovery *recovery, struct rp_buffer *json)
-{
-    struct note note = {recovery->left_unix_ns};
-    return rp_json_encode_object(&NOTE_SHAPE, 0, &note, json);
-}
-
 static void leave_all(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
@@ -262,7 +245,8 @@ static void leave_all(struct node_recovery *recovery)
     node_log(node, RP_LOG_WARN,
              "files stay unregistered: the manifest no longer records whether they were deleted");
     rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
-    int error = encode_note(recovery, &json);
+    int error =
+        rp_json_encode_object(&NOTE_SHAPE, 0, &(struct note){recovery->left_unix_ns}, &json);
     if (error == 0) {
         error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
                                 on_noted);
@@ -372,9 +356,8 @@ static void on_listed(void *owner, int error)
 
 static void list_more(struct node_recovery *recovery)
 {
-    const struct rp_store_port *store = &recovery->node->ports.store;
-    store->list(store->state, node_call_begin(&recovery->call, on_listed), rp_view_make(NULL, 0),
-                rp_buffer_view(&recovery->cursor), RP_WALK_PAGE_MAX);
+    NODE_STORE(list, &recovery->call, on_listed, rp_view_make(NULL, 0),
+               rp_buffer_view(&recovery->cursor), RP_WALK_PAGE_MAX);
 }
 
 /* ---- Waiting -------------------------------------------------------------------------------------- */
@@ -398,9 +381,7 @@ static void ask_index(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
     recovery->phase = ASKING;
-    node->ports.consensus.read_index(node->ports.consensus.state,
-                                     node_consensus_call_begin(&recovery->index_call),
-                                     node_now(node) + RP_PROPOSE_TIMEOUT_NS);
+    NODE_CONSENSUS(read_index, &recovery->index_call, node_now(node) + RP_PROPOSE_TIMEOUT_NS);
 }
 
 void node_recovery_run(struct rp_node *node)
@@ -433,7 +414,7 @@ static void on_retry(void *context)
     }
 }
 
-/* ---- Life ----------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
 void node_recovery_start(struct rp_node *node)
 {
@@ -480,31 +461,27 @@ bool node_recovery_is_idle(const struct rp_node *node)
     return node->flushes->recovery->phase == DONE;
 }
 
-int node_recovery_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_recovery *recovery = rp_allocate_zeroed(node->ports.alloc, sizeof *recovery);
-    if (recovery == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_recovery *recovery = state;
+    node->flushes->recovery = recovery;
     recovery->node = node;
     recovery->phase = DONE;
-    node_call_init(&recovery->call, node, on_listed, recovery);
+    node_call_init(&recovery->call, node, recovery);
     node_consensus_call_init(&recovery->index_call, node, on_index, recovery);
     node_note_init(&recovery->note, node, NOTE_BYTES_MAX, recovery);
     node_timer_init(&recovery->retry_timer, on_retry, recovery);
     rp_buffer_init(&recovery->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_arena_init(&recovery->arena, node->ports.alloc);
-    node->flushes->recovery = recovery;
     return 0;
 }
 
-void node_recovery_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
-    if (recovery != NULL) {
-        recovery->is_again = false;
-        finish(recovery);
-        node_note_clear(&recovery->note);
-        rp_release(node->ports.alloc, recovery);
-    }
+    recovery->is_again = false;
+    finish(recovery);
+    node_note_clear(&recovery->note);
 }
+
+const struct node_part NODE_RECOVERY_PART = {sizeof(struct node_recovery), init_part, clear_part};

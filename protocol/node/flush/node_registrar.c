@@ -8,13 +8,12 @@
 static struct rp_registrar_event event_of(const struct rp_node *node,
                                           enum rp_registrar_event_kind kind)
 {
-    struct rp_registrar_event event = {
+    return (struct rp_registrar_event){
         .kind = kind,
         .now_ns = node_now(node),
         .wall_unix_ns = node_wall_ns(node),
         .applied_index = rp_manifest_applied_index(node->manifest),
     };
-    return event;
 }
 
 static void see_queued(struct rp_node *node, const struct rp_file_record *record, int error)
@@ -75,6 +74,7 @@ struct registration {
 
 static void end_registration(struct registration *registration)
 {
+    RP_ASSERT(!registration->call.is_in_flight);
     rp_file_entry_release(registration->entry);
     rp_release(registration->node->ports.alloc, registration);
 }
@@ -121,14 +121,6 @@ static void on_looked(void *owner, int error)
     }
 }
 
-static void look(struct registration *registration)
-{
-    const struct rp_store_port *store = &registration->node->ports.store;
-    node_call_init(&registration->call, registration->node, on_looked, registration);
-    store->stat(store->state, node_call_begin(&registration->call, on_looked),
-                registration->entry->path);
-}
-
 /* Only the node's own manifest makes a refusal final, because answers are not authenticated. A signed request that has
  * taken effect through another registration is dropped like a stale rewrite. */
 static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action *action)
@@ -163,7 +155,8 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
     bool is_old = is_kept_until_seen(node) && action->waited_ns >= LOOK_AFTER_NS;
     if (is_old &&
         rp_file_entry_new(node->ports.alloc, action->record, 0, &registration->entry) == 0) {
-        look(registration);
+        node_call_init(&registration->call, node, registration);
+        NODE_STORE(stat, &registration->call, on_looked, registration->entry->path);
     } else {
         propose(registration);
     }
@@ -322,9 +315,4 @@ int node_registrar_init(struct rp_node *node)
 {
     node_timer_init(&node->flushes->registrar_timer, on_timer, node);
     return rp_registrar_new(node->traits, node->ports.alloc, &node->flushes->registrar);
-}
-
-void node_registrar_clear(struct rp_node *node)
-{
-    rp_registrar_free(node->flushes->registrar);
 }

@@ -1,5 +1,7 @@
 #include "protocol/node/node.h"
 
+#include <stdio.h>
+
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush.h"
@@ -44,8 +46,9 @@ static void work_once(struct rp_node *node)
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
 /* wire.md 8.6: without a secret there are no MACs. rp_config_judge decides whether that is allowed. */
-static int init_auth(struct rp_node *node)
+static int init_auth(struct rp_node *node, void *state)
 {
+    (void)state;
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_view secret = rp_view_text(node->config.shared_secret);
     int error =
@@ -65,32 +68,51 @@ static void clear_auth(struct rp_node *node)
     rp_auth_free(node->auth);
 }
 
-/* Made in this order and freed in the opposite one. A part may be freed that was not made. Proposals are
- * freed first: those that are open are answered, and their owners must still be there. The node is dead by then
- * and calls no port, so the parts leave their timers armed. */
-static const struct {
-    int (*init)(struct rp_node *node);
-    void (*clear)(struct rp_node *node);
-} PARTS[] = {
-    {init_auth, clear_auth},
-    {node_membership_init, node_membership_clear},
-    {node_apply_init, node_apply_clear},
-    {node_files_init, node_files_clear},
-    {node_progress_init, node_progress_clear},
-    {node_flush_init, node_flush_clear},
-    {node_pull_init, node_pull_clear},
-    {node_walk_init, node_walk_clear},
-    {node_lost_init, node_lost_clear},
-    {node_serve_init, node_serve_clear},
-    {node_reconcile_init, node_reconcile_clear},
-    {node_scrub_init, node_scrub_clear},
-    {node_leftovers_init, node_leftovers_clear},
-    {node_compact_init, node_compact_clear},
-    {node_vouch_init, node_vouch_clear},
-    {node_handover_init, node_handover_clear},
-    {node_propose_init, node_propose_clear},
+static const struct node_part AUTH_PART = {0, init_auth, clear_auth};
+
+/* The parts of a node in a cluster. Proposals come last and so are freed first: those that are open are
+ * answered, and their owners must still be there. The node is dead by then and calls no port, so the parts
+ * leave their timers armed. */
+static const struct node_part *const PARTS[] = {
+    &AUTH_PART,          &NODE_MEMBERSHIP_PART, &NODE_APPLY_PART,    &NODE_FILES_PART,
+    &NODE_DELETE_PART,   &NODE_PROGRESS_PART,   &NODE_FLUSH_PART,    &NODE_FLUSH_NOTES_PART,
+    &NODE_RECOVERY_PART, &NODE_PULL_PART,       &NODE_WALK_PART,     &NODE_LOST_PART,
+    &NODE_SERVE_PART,    &NODE_RECONCILE_PART,  &NODE_SCRUB_PART,    &NODE_LEFTOVERS_PART,
+    &NODE_COMPACT_PART,  &NODE_VOUCH_PART,      &NODE_HANDOVER_PART, &NODE_PROPOSE_PART,
 };
-#define PART_COUNT (sizeof PARTS / sizeof *PARTS)
+
+struct made_part {
+    const struct node_part *part;
+    struct made_part *previous;
+    max_align_t state[];
+};
+
+static int make_part(struct rp_node *node, const struct node_part *part)
+{
+    struct made_part *made =
+        rp_allocate_zeroed(node->ports.alloc, sizeof *made + part->state_bytes);
+    if (made == NULL) {
+        return RP_ERR_NOMEM;
+    }
+    made->part = part;
+    made->previous = node->last_part;
+    node->last_part = made;
+    return part->init(node, made->state);
+}
+
+static void free_parts(struct rp_node *node)
+{
+    RP_ASSERT(node->is_dead);
+    RP_ASSERT(node->call_count == 0);
+    while (node->last_part != NULL) {
+        struct made_part *made = node->last_part;
+        node->last_part = made->previous;
+        if (made->part->clear != NULL) {
+            made->part->clear(node);
+        }
+        rp_release(node->ports.alloc, made);
+    }
+}
 
 /* behaviour.md 11: without a walk the gate would never open. */
 static void open_useless_gate(struct rp_node *node)
@@ -115,9 +137,10 @@ static int take_role(struct rp_node *node)
     return rp_config_set_text(&node->config, rp_view_text("role"), role, note);
 }
 
-static int init_node(struct rp_node *node, const struct rp_node_options *options)
+static int init_node(struct rp_node *node, const struct rp_node_options *options,
+                     enum rp_config_judgement judgement)
 {
-    node->release = options->release;
+    node->phase = judgement == RP_CONFIG_STANDALONE ? NODE_STANDALONE : NODE_NEW;
     node->traits = rp_release_traits(options->release);
     node->ports = *options->ports;
     node->observer = options->observer;
@@ -137,24 +160,16 @@ static int init_node(struct rp_node *node, const struct rp_node_options *options
         error = take_role(node);
     }
     if (error == 0) {
-        error = node_stop_init(node);
+        error = make_part(node, &NODE_STOP_PART);
     }
     if (error != 0 || node->phase == NODE_STANDALONE) {
         return error;
     }
     open_useless_gate(node);
-    for (size_t part = 0; error == 0 && part < PART_COUNT; part += 1) {
-        error = PARTS[part].init(node);
+    for (size_t part = 0; error == 0 && part < sizeof PARTS / sizeof PARTS[0]; part += 1) {
+        error = make_part(node, PARTS[part]);
     }
     return error;
-}
-
-static void write_note(char note_out[160], const char *text)
-{
-    size_t length = strlen(text);
-    length = length < 159 ? length : 159;
-    memcpy(note_out, text, length);
-    note_out[length] = '\0';
 }
 
 int rp_node_new(const struct rp_node_options *options, struct rp_node **node_out,
@@ -168,14 +183,9 @@ int rp_node_new(const struct rp_node_options *options, struct rp_node **node_out
         return RP_ERR_INVALID;
     }
     struct rp_node *node = rp_allocate_zeroed(options->ports->alloc, sizeof *node);
-    if (node == NULL) {
-        write_note(note_out, rp_strerror(RP_ERR_NOMEM));
-        return RP_ERR_NOMEM;
-    }
-    node->phase = judgement == RP_CONFIG_STANDALONE ? NODE_STANDALONE : NODE_NEW;
-    int error = init_node(node, options);
+    int error = node == NULL ? RP_ERR_NOMEM : init_node(node, options, judgement);
     if (error != 0) {
-        write_note(note_out, rp_strerror(error));
+        (void)snprintf(note_out, 160, "%s", rp_strerror(error));
         rp_node_free(node);
         return error;
     }
@@ -194,10 +204,7 @@ void rp_node_free(struct rp_node *node)
     node_exchange_cancel_all(node);
     node_inbound_end_all(node, false);
     node_call_abort_all(node);
-    for (size_t part = PART_COUNT; part > 0; part -= 1) {
-        PARTS[part - 1].clear(node);
-    }
-    node_stop_clear(node);
+    free_parts(node);
     rp_handles_clear(&node->links);
     rp_arena_clear(&node->scratch);
     rp_buffer_clear(&node->frame);
@@ -288,12 +295,6 @@ static int start_walking_first(struct rp_node *node)
     return 0;
 }
 
-static int start_parts(struct rp_node *node)
-{
-    return node->traits->start_order == RP_START_LISTENER_FIRST ? start_listening_first(node)
-                                                                : start_walking_first(node);
-}
-
 int rp_node_start(struct rp_node *node)
 {
     RP_ASSERT(node->phase == NODE_NEW || node->phase == NODE_STANDALONE);
@@ -302,7 +303,8 @@ int rp_node_start(struct rp_node *node)
     }
     node->phase = NODE_RUNNING;
     node->is_accepting = node->is_flush_open = true;
-    int error = start_parts(node);
+    int error = node->traits->start_order == RP_START_LISTENER_FIRST ? start_listening_first(node)
+                                                                     : start_walking_first(node);
     if (error != 0) {
         node->phase = NODE_STOPPED;
         return error;

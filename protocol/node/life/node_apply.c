@@ -249,8 +249,9 @@ static bool on_expects_member(void *context)
 
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
-int node_apply_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
+    (void)state;
     node->consensus_events = (struct rp_consensus_events){
         .context = node,
         .apply = on_apply,
@@ -274,7 +275,9 @@ int node_apply_init(struct rp_node *node)
     return rp_manifest_new(node->traits, node->ports.alloc, node->pool, &events, &node->manifest);
 }
 
-void node_apply_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     rp_manifest_free(node->manifest);
 }
+
+const struct node_part NODE_APPLY_PART = {0, init_part, clear_part};

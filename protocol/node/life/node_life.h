@@ -6,13 +6,11 @@
 
 struct rp_node;
 
-/* node_apply.c applies the replicated log and reacts to its changes. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_apply_init(struct rp_node *node);
-void node_apply_clear(struct rp_node *node);
+/* node_apply.c applies the replicated log and reacts to its changes. */
+extern const struct node_part NODE_APPLY_PART;
 
-/* node_stop.c carries out the graceful stop that rp_node_stop (node.h) begins. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_stop_init(struct rp_node *node);
-void node_stop_clear(struct rp_node *node);
+/* node_stop.c carries out the graceful stop that rp_node_stop (node.h) begins. */
+extern const struct node_part NODE_STOP_PART;
 /* Reports an applied deletion. In the release `arc`, a deletion during a stop makes the stop hang. */
 void node_stop_deleted(struct rp_node *node);
 

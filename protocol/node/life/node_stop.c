@@ -125,8 +125,7 @@ static void ask_to_leave(struct rp_node *node)
     rp_time_ns deadline_ns = stop->began_ns + node->config.shutdown_timeout_ns;
     rp_time_ns least_ns =
         node_now(node) + (node_consensus_status(node).has_leader ? RP_STOP_LEAVE_NS : 0);
-    node->ports.consensus.leave(node->ports.consensus.state, node_consensus_call_begin(&stop->call),
-                                deadline_ns > least_ns ? deadline_ns : least_ns);
+    NODE_CONSENSUS(leave, &stop->call, deadline_ns > least_ns ? deadline_ns : least_ns);
     node_arm_at(node, &stop->timer, deadline_ns);
 }
 
@@ -398,32 +397,27 @@ bool rp_node_is_delaying_stop(const struct rp_node *node)
 
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
-int node_stop_init(struct rp_node *node)
+static const struct {
+    const struct step *steps;
+    size_t count;
+} ORDERS[] = {
+    [RP_STOP_HOOKS_FIRST] = {HOOKS_FIRST, sizeof HOOKS_FIRST / sizeof *HOOKS_FIRST},
+    [RP_STOP_REGISTERS_LAST_FLUSH] = {REGISTERS_LAST_FLUSH,
+                                      sizeof REGISTERS_LAST_FLUSH / sizeof *REGISTERS_LAST_FLUSH},
+    [RP_STOP_DRAINS_FIRST] = {DRAINS_FIRST, sizeof DRAINS_FIRST / sizeof *DRAINS_FIRST},
+};
+
+static int init_part(struct rp_node *node, void *state)
 {
-    static const struct {
-        const struct step *steps;
-        size_t count;
-    } ORDERS[] = {
-        [RP_STOP_HOOKS_FIRST] = {HOOKS_FIRST, sizeof HOOKS_FIRST / sizeof *HOOKS_FIRST},
-        [RP_STOP_REGISTERS_LAST_FLUSH] = {REGISTERS_LAST_FLUSH, sizeof REGISTERS_LAST_FLUSH /
-                                                                    sizeof *REGISTERS_LAST_FLUSH},
-        [RP_STOP_DRAINS_FIRST] = {DRAINS_FIRST, sizeof DRAINS_FIRST / sizeof *DRAINS_FIRST},
-    };
-    struct node_stop *stop = rp_allocate_zeroed(node->ports.alloc, sizeof *stop);
-    if (stop == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_stop *stop = state;
+    node->stop = stop;
     stop->steps = ORDERS[node->traits->stop_order].steps;
     stop->step_count = ORDERS[node->traits->stop_order].count;
     node_timer_init(&stop->timer, on_timer, node);
     node_timer_init(&stop->delay_timer, begin_stop, node);
     node_consensus_call_init(&stop->call, node, on_stop_call, node);
-    node->stop = stop;
     node->advance_stop = advance;
     return 0;
 }
 
-void node_stop_clear(struct rp_node *node)
-{
-    rp_release(node->ports.alloc, node->stop);
-}
+const struct node_part NODE_STOP_PART = {sizeof(struct node_stop), init_part, NULL};

@@ -1,5 +1,6 @@
 #include "protocol/node/maintenance/node_maintenance.h"
 
+#include "protocol/base/list.h"
 #include "protocol/maintenance/compaction.h"
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
@@ -51,7 +52,7 @@ struct node_job {
     bool is_room_coming, has_asked_room; /* for the note, as for a flush */
     size_t removed_count;
     struct rp_buffer name; /* of the note */
-    struct node_job *next;
+    struct node_job *previous, *next;
 };
 
 static void note_state(struct node_job *job, enum rp_completion_state state);
@@ -72,11 +73,8 @@ static void finish(struct node_job *job, int error)
     struct node_compaction *compaction = job->compaction;
     struct rp_node *node = compaction->node;
     struct rp_compact_request *request = job->request;
-    struct node_job **place = &compaction->jobs;
-    while (*place != job) {
-        place = &(*place)->next;
-    }
-    *place = job->next;
+    RP_ASSERT(!job->note.call.is_in_flight);
+    RP_LIST_REMOVE(compaction->jobs, job);
     node_disarm(node, &job->retry_timer);
     free_job(job);
     request->done(request, error);
@@ -374,9 +372,7 @@ static void on_removed(void *owner, int error)
 
 static void remove_visible(struct removal *removal)
 {
-    const struct rp_store_port *store = &removal->compaction->node->ports.store;
-    store->remove(store->state, node_call_begin(&removal->call, on_removed),
-                  rp_buffer_view(&removal->path));
+    NODE_STORE(remove, &removal->call, on_removed, rp_buffer_view(&removal->path));
 }
 
 static void on_discarded(void *owner, int error)
@@ -393,14 +389,13 @@ static void on_discarded(void *owner, int error)
 static void on_opened_to_discard(void *owner, int error)
 {
     struct removal *removal = owner;
-    const struct rp_store_port *store = &removal->compaction->node->ports.store;
     if (error != 0 || node_is_ended(removal->compaction->node)) {
         on_discarded(removal, error);
         return;
     }
     rp_store_handle writer =
         removal->call.request.handle; /* the next call begins with an empty one */
-    store->stage_discard(store->state, node_call_begin(&removal->call, on_discarded), writer);
+    NODE_STORE(stage_discard, &removal->call, on_discarded, writer);
 }
 
 static struct removal *new_removal(struct node_compaction *compaction, struct rp_view path,
@@ -414,7 +409,7 @@ static struct removal *new_removal(struct node_compaction *compaction, struct rp
     removal->compaction = compaction;
     rp_buffer_init(&removal->path, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&removal->job_id, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    node_call_init(&removal->call, node, on_removed, removal);
+    node_call_init(&removal->call, node, removal);
     if (rp_buffer_append(&removal->path, path) != 0 ||
         rp_buffer_append(&removal->job_id, job_id) != 0) {
         rp_buffer_clear(&removal->path);
@@ -431,7 +426,6 @@ static void remove_output(struct node_compaction *compaction,
                           const struct rp_compaction_action *action)
 {
     struct rp_node *node = compaction->node;
-    const struct rp_store_port *store = &node->ports.store;
     if (node_file_ask(node, NODE_USE_REMOVE_OUTPUT, action->path) != NODE_FILE_FREE) {
         return;
     }
@@ -443,8 +437,8 @@ static void remove_output(struct node_compaction *compaction,
     compaction->output_removal_count += 1;
     NODE_SEE(node, .kind = RP_SEE_REMOVED, .path = action->path, .code = rp_view_text("given-up"));
     rp_presence_forget(node->presence, action->path);
-    store->stage_open(store->state, node_call_begin(&removal->call, on_opened_to_discard),
-                      action->path, action->sha256, RP_STAGE_TRUNCATE);
+    NODE_STORE(stage_open, &removal->call, on_opened_to_discard, action->path, action->sha256,
+               RP_STAGE_TRUNCATE);
 }
 
 static void remove_note(struct node_compaction *compaction, struct rp_view job_id)
@@ -736,8 +730,7 @@ void rp_node_compact(struct rp_node *node, struct rp_compact_request *request)
         request->done(request, error);
         return;
     }
-    job->next = node->compaction->jobs;
-    node->compaction->jobs = job;
+    RP_LIST_ADD(node->compaction->jobs, job);
     note_state(job, RP_COMPLETION_WRITING_OUTPUT);
 }
 
@@ -768,12 +761,9 @@ void node_compact_cancel(struct rp_node *node)
     }
 }
 
-int node_compact_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_compaction *compaction = rp_allocate_zeroed(node->ports.alloc, sizeof *compaction);
-    if (compaction == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_compaction *compaction = state;
     node->compaction = compaction;
     node->file_facts[NODE_FILE_IS_OUTPUT] = is_output;
     compaction->node = node;
@@ -784,16 +774,14 @@ int node_compact_init(struct rp_node *node)
     return error == RP_ERR_UNSUPPORTED ? 0 : error;
 }
 
-void node_compact_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_compaction *compaction = node->compaction;
-    if (compaction == NULL) {
-        return;
-    }
     while (compaction->jobs != NULL) {
         finish(compaction->jobs, RP_ERR_STOPPED);
     }
     node_ask_clear(&compaction->ask);
     rp_compaction_free(compaction->watcher);
-    rp_release(node->ports.alloc, compaction);
 }
+
+const struct node_part NODE_COMPACT_PART = {sizeof(struct node_compaction), init_part, clear_part};

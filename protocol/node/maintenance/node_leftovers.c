@@ -92,9 +92,8 @@ static void on_listed(void *owner, int error)
 
 static void list_more(struct node_leftovers *leftovers)
 {
-    const struct rp_store_port *store = &leftovers->node->ports.store;
-    store->list(store->state, node_call_begin(&leftovers->call, on_listed), rp_view_make(NULL, 0),
-                rp_buffer_view(&leftovers->cursor), RP_WALK_PAGE_MAX);
+    NODE_STORE(list, &leftovers->call, on_listed, rp_view_make(NULL, 0),
+               rp_buffer_view(&leftovers->cursor), RP_WALK_PAGE_MAX);
 }
 
 static void on_stages_removed(void *owner, int error)
@@ -176,9 +175,8 @@ static void on_job_listed(void *owner, int error)
 
 static void find_next_job(struct node_leftovers *leftovers)
 {
-    const struct rp_store_port *store = &leftovers->node->ports.store;
-    store->list(store->state, node_call_begin(&leftovers->job.call, on_job_listed),
-                rp_view_text(RP_COMPLETION_PREFIX), rp_buffer_view(&leftovers->job_cursor), 1);
+    NODE_STORE(list, &leftovers->job.call, on_job_listed, rp_view_text(RP_COMPLETION_PREFIX),
+               rp_buffer_view(&leftovers->job_cursor), 1);
 }
 
 static void on_job_timer(void *context)
@@ -221,29 +219,25 @@ void node_leftovers_stop(struct rp_node *node)
     node->leftovers->is_running = node->leftovers->call.is_in_flight;
 }
 
-int node_leftovers_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_leftovers *leftovers = rp_allocate_zeroed(node->ports.alloc, sizeof *leftovers);
-    if (leftovers == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_leftovers *leftovers = state;
+    node->leftovers = leftovers;
     leftovers->node = node;
-    node_call_init(&leftovers->call, node, on_listed, leftovers);
+    node_call_init(&leftovers->call, node, leftovers);
     node_timer_init(&leftovers->timer, on_timer, leftovers);
     node_timer_init(&leftovers->job_timer, on_job_timer, leftovers);
     node_note_init(&leftovers->job, node, RP_COMPLETION_BYTES_MAX, leftovers);
     rp_buffer_init(&leftovers->job_cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&leftovers->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    node->leftovers = leftovers;
     return 0;
 }
 
-void node_leftovers_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    if (node->leftovers != NULL) {
-        rp_buffer_clear(&node->leftovers->cursor);
-        rp_buffer_clear(&node->leftovers->job_cursor);
-        node_note_clear(&node->leftovers->job);
-        rp_release(node->ports.alloc, node->leftovers);
-    }
+    rp_buffer_clear(&node->leftovers->cursor);
+    rp_buffer_clear(&node->leftovers->job_cursor);
+    node_note_clear(&node->leftovers->job);
 }
+
+const struct node_part NODE_LEFTOVERS_PART = {sizeof(struct node_leftovers), init_part, clear_part};

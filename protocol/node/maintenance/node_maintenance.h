@@ -8,15 +8,13 @@
 struct rp_node;
 
 /* The scrub hashes local files again at intervals. */
-RP_MUST_USE int node_scrub_init(struct rp_node *node);
-void node_scrub_clear(struct rp_node *node);
+extern const struct node_part NODE_SCRUB_PART;
 void node_scrub_start(struct rp_node *node);
 void node_scrub_stop(struct rp_node *node);
 bool node_scrub_is_idle(const struct rp_node *node);
 
 /* Removes what earlier processes left on the disk. */
-RP_MUST_USE int node_leftovers_init(struct rp_node *node);
-void node_leftovers_clear(struct rp_node *node);
+extern const struct node_part NODE_LEFTOVERS_PART;
 void node_leftovers_begin(struct rp_node *node); /* at the start, and after a restore */
 void node_leftovers_stop(struct rp_node *node);
 bool node_leftovers_is_idle(const struct rp_node *node);
@@ -24,8 +22,7 @@ bool node_leftovers_is_idle(const struct rp_node *node);
 void node_leftovers_find_jobs(struct rp_node *node);
 
 /* Compaction and its watcher. */
-RP_MUST_USE int node_compact_init(struct rp_node *node);
-void node_compact_clear(struct rp_node *node);
+extern const struct node_part NODE_COMPACT_PART;
 void node_compact_start(struct rp_node *node);
 void node_compact_rename(struct rp_node *node);     /* the node's name has changed */
 rp_time_ns node_compact_stop(struct rp_node *node); /* returns the time for the last pass */
@@ -39,8 +36,7 @@ void node_compact_has_all(struct rp_node *node);
 void node_compact_changed(struct rp_node *node, const struct rp_file_entry *output);
 
 /* Reconciliation: compares the manifest with the disk and with the peers. */
-RP_MUST_USE int node_reconcile_init(struct rp_node *node);
-void node_reconcile_clear(struct rp_node *node);
+extern const struct node_part NODE_RECONCILE_PART;
 void node_reconcile_start(struct rp_node *node);
 void node_reconcile_run(struct rp_node *node);
 void node_reconcile_stop(struct rp_node *node);

@@ -87,23 +87,14 @@ static int64_t host_wall_unix_ns(void *context)
 static void see(struct rp_node *node, enum rp_observation_kind kind, uint64_t value,
                 uint64_t value2, const char *code)
 {
-    struct rp_observation seen = {
-        .kind = kind, .value = value, .value2 = value2, .code = rp_view_text(code)};
-    node_see(node, &seen);
+    NODE_SEE(node, .kind = kind, .value = value, .value2 = value2, .code = rp_view_text(code));
 }
 
 static void see_entry(struct rp_node *node, const struct rp_file_entry *entry, rp_time_ns age_ns)
 {
-    struct rp_observation seen = {
-        .kind = RP_SEE_RECONCILE_DELETE,
-        .path = entry->path,
-        .sha256 = entry->sha256,
-        .size_bytes = entry->size_bytes,
-        .lsn = entry->lsn,
-        .value = RP_RECONCILE_ENTRY,
-        .value2 = age_ns,
-    };
-    node_see(node, &seen);
+    NODE_SEE(node, .kind = RP_SEE_RECONCILE_DELETE, .path = entry->path, .sha256 = entry->sha256,
+             .size_bytes = entry->size_bytes, .lsn = entry->lsn, .value = RP_RECONCILE_ENTRY,
+             .value2 = age_ns);
 }
 
 static void see_file(struct rp_node *node, struct rp_view path, rp_time_ns age_ns)
@@ -125,9 +116,8 @@ static void on_listed(void *owner, int error)
 
 static void list(struct node_reconcile *reconcile, const struct rp_reconcile_action *action)
 {
-    const struct rp_store_port *store = &reconcile->node->ports.store;
-    store->list(store->state, node_call_begin(&reconcile->list_call, on_listed), action->prefix,
-                action->cursor, action->item_max);
+    NODE_STORE(list, &reconcile->list_call, on_listed, action->prefix, action->cursor,
+               action->item_max);
 }
 
 static void on_stated(void *owner, int error)
@@ -267,10 +257,11 @@ static void tell(struct node_reconcile *reconcile, const struct rp_reconcile_rep
 static void on_reply_timer(void *context)
 {
     struct node_reconcile *reconcile = context;
-    struct rp_node_reconcile *request = reconcile->waiting;
-    while (request != NULL && request->number != 0) {
-        request = request->next;
+    struct rp_node_reconcile **place = &reconcile->waiting;
+    while (*place != NULL && (*place)->number != 0) {
+        place = &(*place)->next;
     }
+    struct rp_node_reconcile *request = *place;
     if (request == NULL) {
         return;
     }
@@ -280,10 +271,6 @@ static void on_reply_timer(void *context)
                                          .end = request->refusal,
                                          .began_ns = now_ns,
                                          .ended_ns = now_ns};
-    struct rp_node_reconcile **place = &reconcile->waiting;
-    while (*place != request) {
-        place = &(*place)->next;
-    }
     *place = request->next;
     request->done(request, &report);
 }
@@ -328,7 +315,7 @@ static int make_calls(struct node_reconcile *reconcile)
         struct reconcile_call *call = &reconcile->calls[slot];
         call->owner = reconcile;
         call->slot = slot;
-        node_call_init(&call->call, reconcile->node, on_stated, call);
+        node_call_init(&call->call, reconcile->node, call);
         node_ask_init(&call->ask, reconcile->node, on_answered, call);
     }
     return 0;
@@ -375,16 +362,13 @@ static void ask(struct reconcile_call *call, const struct rp_file_entry *entry)
 
 static void begin_call(struct node_reconcile *reconcile, const struct rp_reconcile_action *action)
 {
-    const struct rp_store_port *store = &reconcile->node->ports.store;
     if (make_calls(reconcile) != 0) {
         refuse_call(reconcile, action);
         return;
     }
     struct reconcile_call *call = &reconcile->calls[action->slot];
     switch (action->kind) {
-    case RP_RECONCILE_DO_STAT:
-        store->stat(store->state, node_call_begin(&call->call, on_stated), action->path);
-        break;
+    case RP_RECONCILE_DO_STAT: NODE_STORE(stat, &call->call, on_stated, action->path); break;
     case RP_RECONCILE_DO_ASK: ask(call, action->entry); break;
     default: remove_file(call, action); break;
     }
@@ -497,19 +481,16 @@ static int make_machine(struct node_reconcile *reconcile)
     return rp_reconcile_new(&settings, node->ports.alloc, &reconcile->machine, note);
 }
 
-int node_reconcile_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_reconcile *reconcile = rp_allocate_zeroed(node->ports.alloc, sizeof *reconcile);
-    if (reconcile == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_reconcile *reconcile = state;
     node->reconcile = reconcile;
     reconcile->node = node;
     reconcile->proposal.done = on_proposed;
     reconcile->proposal.context = reconcile;
     node_timer_init(&reconcile->timer, on_timer, reconcile);
     node_timer_init(&reconcile->reply_timer, on_reply_timer, reconcile);
-    node_call_init(&reconcile->list_call, node, on_listed, reconcile);
+    node_call_init(&reconcile->list_call, node, reconcile);
     rp_buffer_init(&reconcile->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return make_machine(reconcile);
 }
@@ -524,12 +505,9 @@ static void tell_all_cancelled(struct node_reconcile *reconcile)
     }
 }
 
-void node_reconcile_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_reconcile *reconcile = node->reconcile;
-    if (reconcile == NULL) {
-        return;
-    }
     tell_all_cancelled(reconcile);
     for (uint32_t slot = 0; slot < reconcile->call_count; slot += 1) {
         rp_release(node->ports.alloc, reconcile->calls[slot].removing);
@@ -538,6 +516,7 @@ void node_reconcile_clear(struct rp_node *node)
     rp_release(node->ports.alloc, reconcile->calls);
     rp_reconcile_free(reconcile->machine);
     rp_buffer_clear(&reconcile->command);
-    rp_release(node->ports.alloc, reconcile);
     node->reconcile = NULL;
 }
+
+const struct node_part NODE_RECONCILE_PART = {sizeof(struct node_reconcile), init_part, clear_part};

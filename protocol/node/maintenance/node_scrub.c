@@ -119,9 +119,7 @@ static void on_timer(void *context)
         node_check_again(&scrub->check, entry);
         return;
     }
-    if (entry != NULL) {
-        rp_file_entry_release(entry);
-    }
+    rp_file_entry_release(entry);
     arm(scrub);
 }
 
@@ -212,9 +210,8 @@ static void on_listed(void *owner, int error)
 
 static void list_names(struct node_scrub *scrub)
 {
-    const struct rp_store_port *store = &scrub->node->ports.store;
-    store->list(store->state, node_call_begin(&scrub->names_call, on_listed), rp_view_make(NULL, 0),
-                rp_buffer_view(&scrub->names_cursor), RP_WALK_PAGE_MAX);
+    NODE_STORE(list, &scrub->names_call, on_listed, rp_view_make(NULL, 0),
+               rp_buffer_view(&scrub->names_cursor), RP_WALK_PAGE_MAX);
 }
 
 static void on_names_timer(void *context)
@@ -288,35 +285,28 @@ bool node_scrub_is_idle(const struct rp_node *node)
     return node->scrub->entry == NULL && !node->scrub->names_call.is_in_flight;
 }
 
-int node_scrub_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_scrub *scrub = rp_allocate_zeroed(node->ports.alloc, sizeof *scrub);
-    if (scrub == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    scrub->node = node;
+    struct node_scrub *scrub = state;
     node->scrub = scrub;
+    scrub->node = node;
     node->scrub_all = rp_node_scrub;
     node_timer_init(&scrub->timer, on_timer, scrub);
     rp_buffer_init(&scrub->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     node_check_init(&scrub->check, node, on_checked, scrub);
-    node_call_init(&scrub->names_call, node, on_listed, scrub);
+    node_call_init(&scrub->names_call, node, scrub);
     node_timer_init(&scrub->names_timer, on_names_timer, scrub);
     rp_buffer_init(&scrub->names_cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;
 }
 
-void node_scrub_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_scrub *scrub = node->scrub;
-    if (scrub == NULL) {
-        return;
-    }
-    if (scrub->entry != NULL) {
-        rp_file_entry_release(scrub->entry);
-    }
+    rp_file_entry_release(scrub->entry);
     node_check_clear(&scrub->check);
     rp_buffer_clear(&scrub->cursor);
     rp_buffer_clear(&scrub->names_cursor);
-    rp_release(node->ports.alloc, scrub);
 }
+
+const struct node_part NODE_SCRUB_PART = {sizeof(struct node_scrub), init_part, clear_part};

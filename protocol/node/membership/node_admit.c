@@ -125,8 +125,7 @@ static void on_recorded(struct rp_node_proposal *proposal, int error)
         .role = join->record.role,
         .raft_id = join->record.raft_id,
     };
-    node->ports.consensus.admit(node->ports.consensus.state, node_consensus_call_begin(&join->call),
-                                &member, node_now(node) + RP_JOIN_MEMBER_TIMEOUT_NS);
+    NODE_CONSENSUS(admit, &join->call, &member, node_now(node) + RP_JOIN_MEMBER_TIMEOUT_NS);
 }
 
 /* behaviour.md 15.1: a peer that sends no raft id gets one derived from its id and address. */

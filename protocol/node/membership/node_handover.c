@@ -108,15 +108,14 @@ static void on_stated(void *owner, int error);
 /* Finds the files that are not on this disk: the node cannot hand them over. */
 static void stat_next(struct node_handover *handover)
 {
-    const struct rp_store_port *store = &handover->node->ports.store;
     while (handover->stated_count < handover->file_count &&
            handover->files[handover->stated_count].is_safe) {
         handover->stated_count += 1;
     }
     if (handover->stated_count < handover->file_count) {
         handover->is_stating = true;
-        store->stat(store->state, node_call_begin(&handover->disk_call, on_stated),
-                    handover->files[handover->stated_count].entry->path);
+        NODE_STORE(stat, &handover->disk_call, on_stated,
+                   handover->files[handover->stated_count].entry->path);
     }
 }
 
@@ -251,10 +250,7 @@ static void on_answered(void *owner, int error, const struct rp_frame *reply)
     struct rp_message message;
     const struct rp_heartbeat_ack *ack = &message.as.heartbeat_ack;
     handover->open_count -= 1;
-    rp_arena_reset(&node->scratch);
-    if (error == 0 &&
-        rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
-            0 &&
+    if (error == 0 && node_decode(node, reply, &message) == 0 &&
         message.type == RP_MSG_HEARTBEAT_ACK && node_vouch_is_authentic(node, ack) &&
         ack->applied_index != 0) {
         handover->taker_count += 1;
@@ -397,11 +393,9 @@ static void on_index(void *owner, int error)
 static void pass_barrier(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
-    const struct rp_store_port *store = &node->ports.store;
     if (handover->barrier_index == 0 && !handover->index_call.is_in_flight) {
-        node->ports.consensus.read_index(node->ports.consensus.state,
-                                         node_consensus_call_begin(&handover->index_call),
-                                         node_now(node) + node->config.health_check_interval_ns);
+        NODE_CONSENSUS(read_index, &handover->index_call,
+                       node_now(node) + node->config.health_check_interval_ns);
     } else if (handover->barrier_index != 0 &&
                rp_manifest_applied_index(node->manifest) >= handover->barrier_index) {
         rp_readiness_barrier_passed(node->readiness);
@@ -410,8 +404,8 @@ static void pass_barrier(struct node_handover *handover)
     /* Without the manifest no peer would get the leave notice, so even an empty node waits a moment. */
     if (node_now(node) - handover->began_ns >= node->config.health_check_interval_ns &&
         !handover->disk_call.is_in_flight && !node_flush_is_storing(node)) {
-        store->list(store->state, node_call_begin(&handover->disk_call, on_listed),
-                    rp_view_make(NULL, 0), rp_view_make(NULL, 0), 1);
+        NODE_STORE(list, &handover->disk_call, on_listed, rp_view_make(NULL, 0),
+                   rp_view_make(NULL, 0), 1);
     }
 }
 
@@ -506,25 +500,20 @@ void node_handover_end(struct rp_node *node)
 
 /* ---- Making and freeing --------------------------------------------------------------------------- */
 
-int node_handover_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_handover *handover = rp_allocate_zeroed(node->ports.alloc, sizeof *handover);
-    if (handover == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_handover *handover = state;
+    node->handover = handover;
     handover->node = node;
     node_timer_init(&handover->timer, on_timer, handover);
-    node_call_init(&handover->disk_call, node, on_stated, handover);
+    node_call_init(&handover->disk_call, node, handover);
     node_consensus_call_init(&handover->index_call, node, on_index, handover);
-    node->handover = handover;
     return 0;
 }
 
-void node_handover_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    struct node_handover *handover = node->handover;
-    if (handover != NULL) {
-        drop_files(handover);
-        rp_release(node->ports.alloc, handover);
-    }
+    drop_files(node->handover);
 }
+
+const struct node_part NODE_HANDOVER_PART = {sizeof(struct node_handover), init_part, clear_part};

@@ -44,10 +44,7 @@ static bool is_of_own_zone(struct rp_node *node, const struct rp_frame *reply)
     if (node->zone.length_bytes == 0) {
         return false;
     }
-    rp_arena_reset(&node->scratch);
-    return rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) ==
-               0 &&
-           message.type == RP_MSG_HEARTBEAT_ACK &&
+    return node_decode(node, reply, &message) == 0 && message.type == RP_MSG_HEARTBEAT_ACK &&
            rp_view_equal(message.as.heartbeat_ack.zone, node->zone);
 }
 
@@ -176,9 +173,7 @@ static void on_probe_written(void *owner, int error)
         end_probe(node, error);
         return;
     }
-    node->ports.store.remove(node->ports.store.state,
-                             node_call_begin(&node->membership->probe_call, end_probe),
-                             rp_view_text(PROBE_NAME));
+    NODE_STORE(remove, &node->membership->probe_call, end_probe, rp_view_text(PROBE_NAME));
 }
 
 static void on_space(void *owner, int error)
@@ -267,9 +262,8 @@ static void check_leadership(struct rp_node *node)
                  "no peer reaches this leader, or all refuse it (is its clock right?): leadership "
                  "is handed over");
     }
-    node->ports.consensus.transfer(node->ports.consensus.state,
-                                   node_consensus_call_begin(&node->membership->hand_over_call),
-                                   node_now(node) + RP_TRANSFER_TIMEOUT_NS);
+    NODE_CONSENSUS(transfer, &node->membership->hand_over_call,
+                   node_now(node) + RP_TRANSFER_TIMEOUT_NS);
 }
 
 /* ---- The timer ---------------------------------------------------------------------------------- */

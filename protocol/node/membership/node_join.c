@@ -12,7 +12,7 @@
 static struct rp_node_record own_record(const struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
-    struct rp_node_record record = {
+    return (struct rp_node_record){
         .id = node_id(node),
         .name = node_id(node),
         .role = rp_view_text(node->config.role),
@@ -24,7 +24,6 @@ static struct rp_node_record own_record(const struct rp_node *node)
         .joined_unix_s = node_wall_s(node),
         .is_bound_fetch = node->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE,
     };
-    return record;
 }
 
 /* A node that joined with a fast clock, since set right, would sign leave notices that are older than
@@ -58,7 +57,7 @@ static struct rp_auth_tuple tuple_of(const struct rp_node *node,
                                      const struct rp_join_request *request,
                                      struct rp_view addressee)
 {
-    struct rp_auth_tuple tuple = {
+    return (struct rp_auth_tuple){
         .kind = RP_AUTH_BOUND_JOIN,
         .nonce = request->auth_nonce,
         .node_id = request->node_id,
@@ -78,7 +77,6 @@ static struct rp_auth_tuple tuple_of(const struct rp_node *node,
                 .is_bound_fetch = request->is_bound_fetch,
             },
     };
-    return tuple;
 }
 
 static bool is_binding(const struct rp_node *node)
@@ -228,10 +226,10 @@ void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
 
 static void ask(struct rp_node *node, struct rp_view address, struct rp_view id);
 
-static void see_join(struct rp_node *node, enum rp_observation_kind kind, struct rp_view address,
-                     int error)
+static void see_join(struct rp_node *node, enum rp_observation_kind kind, int error)
 {
-    NODE_SEE(node, .kind = kind, .peer_address = address, .error = error);
+    NODE_SEE(node, .kind = kind, .peer_address = rp_buffer_view(&node->membership->asked_address),
+             .error = error);
 }
 
 /* The n-th of a comma list, blanks around it left out; empty when there is none. */
@@ -374,9 +372,7 @@ static void on_redirect(struct rp_node *node, const struct rp_leader_info *info)
 static void on_reply(struct rp_node *node, const struct rp_frame *reply)
 {
     struct rp_message message;
-    rp_arena_reset(&node->scratch);
-    if (rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &message) !=
-        0) {
+    if (node_decode(node, reply, &message) != 0) {
         return;
     }
     struct rp_view nonce = rp_view_make(node->membership->asked_nonce, RP_NONCE_HEX);
@@ -417,7 +413,7 @@ static void on_ask_done(void *owner, int error, const struct rp_frame *reply)
 {
     struct rp_node *node = owner;
     node->membership->is_asking = false;
-    see_join(node, RP_SEE_JOIN_END, rp_buffer_view(&node->membership->asked_address), error);
+    see_join(node, RP_SEE_JOIN_END, error);
     if (error == 0) {
         on_reply(node, reply);
     } else {
@@ -458,19 +454,28 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     return error != 0 ? error : node_encode(node, &message, frame_out);
 }
 
-static void send_join(struct rp_node *node)
+/* Sends a join or a probe to the asked address. */
+static void send_frame(struct rp_node *node, struct rp_view frame, rp_time_ns reply_timeout_ns,
+                       void (*done)(void *owner, int error, const struct rp_frame *reply))
 {
     struct node_exchange_spec spec = {
         .address = rp_buffer_view(&node->membership->asked_address),
+        .frame = frame,
         .dial_timeout_ns = RP_JOIN_DIAL_TIMEOUT_NS,
-        .reply_timeout_ns = RP_JOIN_REPLY_TIMEOUT_NS,
-        .done = on_ask_done,
+        .reply_timeout_ns = reply_timeout_ns,
+        .done = done,
         .let_go = on_ask_gone,
         .owner = node,
     };
-    if (encode_request(node, &spec.frame) == 0) {
-        see_join(node, RP_SEE_JOIN_BEGIN, spec.address, 0);
-        node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+    node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+}
+
+static void send_join(struct rp_node *node)
+{
+    struct rp_view frame;
+    if (encode_request(node, &frame) == 0) {
+        see_join(node, RP_SEE_JOIN_BEGIN, 0);
+        send_frame(node, frame, RP_JOIN_REPLY_TIMEOUT_NS, on_ask_done);
     }
 }
 
@@ -486,9 +491,7 @@ static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
         return;
     }
     if (error == 0) {
-        rp_arena_reset(&node->scratch);
-        error =
-            rp_message_decode(node->traits, reply->type, reply->payload, &node->scratch, &answer);
+        error = node_decode(node, reply, &answer);
     }
     switch (rp_probe_judge(step, error == 0 ? &answer : NULL, error == RP_ERR_CLOSED)) {
     case RP_PROBE_NEXT_STEP: send_probe(node, step + 1); return;
@@ -496,25 +499,16 @@ static void on_probe_done(void *owner, int error, const struct rp_frame *reply)
     case RP_PROBE_FOREIGN: error = RP_ERR_UNSUPPORTED; break;
     case RP_PROBE_UNKNOWN: break;
     }
-    see_join(node, RP_SEE_JOIN_BEGIN, rp_buffer_view(&node->membership->asked_address), 0);
+    see_join(node, RP_SEE_JOIN_BEGIN, 0);
     on_ask_done(node, error, NULL);
 }
 
 static void send_probe(struct rp_node *node, unsigned step)
 {
-    struct node_exchange_spec spec = {
-        .address = rp_buffer_view(&node->membership->asked_address),
-        .dial_timeout_ns = RP_JOIN_DIAL_TIMEOUT_NS,
-        .reply_timeout_ns = RP_PROBE_TIMEOUT_NS,
-        .done = on_probe_done,
-        .let_go = on_ask_gone,
-        .owner = node,
-    };
     node->membership->probe_step = step;
     rp_buffer_reset(&node->frame);
     if (rp_probe_encode(step, node_wall_s(node), &node->frame) == 0) {
-        spec.frame = rp_buffer_view(&node->frame);
-        node->membership->is_asking = node_exchange_begin(node, &spec) == 0;
+        send_frame(node, rp_buffer_view(&node->frame), RP_PROBE_TIMEOUT_NS, on_probe_done);
     }
 }
 

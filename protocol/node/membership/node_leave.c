@@ -8,6 +8,7 @@
 static void on_leave_gone(void *owner)
 {
     struct rp_node *node = owner;
+    RP_ASSERT(node->membership->leave_count > 0);
     node->membership->leave_count -= 1;
 }
 
@@ -161,8 +162,7 @@ static void begin_removal(struct rp_node *node, struct rp_view id, uint64_t raft
     removal->id_bytes = id.length_bytes;
     memcpy(removal->id, id.bytes, id.length_bytes);
     node_consensus_call_init(&removal->call, node, on_expelled, removal);
-    node->ports.consensus.expel(node->ports.consensus.state,
-                                node_consensus_call_begin(&removal->call), raft_id);
+    NODE_CONSENSUS(expel, &removal->call, raft_id);
 }
 
 /* The life that left is not looked at: a replayed notice removes the present one. */

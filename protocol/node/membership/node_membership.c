@@ -162,7 +162,7 @@ void node_roles_check(struct rp_node *node)
     look(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
 }
 
-/* ---- Work and life ----------------------------------------------------------------------------- */
+/* ---- Work and set-up --------------------------------------------------------------------------- */
 
 void node_membership_run(struct rp_node *node)
 {
@@ -179,31 +179,28 @@ bool node_membership_is_idle(const struct rp_node *node)
     return !node->membership->is_asking;
 }
 
-int node_membership_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
+    struct node_membership *membership = state;
+    node->membership = membership;
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_peer_events events = {.context = node, .changed = on_peer_changed};
-    struct node_membership *membership = rp_allocate_zeroed(alloc, sizeof *membership);
-    if (membership == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    node->membership = membership;
     node->on_request = on_request;
     node_note_init(&membership->probe, node, 0, node);
-    node_call_init(&membership->probe_call, node, NULL, node);
+    node_call_init(&membership->probe_call, node, node);
     rp_buffer_init(&membership->asked_address, alloc, RP_FRAME_LENGTH_MAX);
     rp_buffer_init(&membership->asked_id, alloc, RP_FRAME_LENGTH_MAX);
     rp_role_watch_init(&membership->role_watch, RP_ROLE_WARN_INTERVAL_NS);
     return rp_peers_new(node_id(node), alloc, &events, &node->peers);
 }
 
-void node_membership_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
-    if (node->membership != NULL) {
-        rp_peers_free(node->peers);
-        node_note_clear(&node->membership->probe);
-        rp_buffer_clear(&node->membership->asked_address);
-        rp_buffer_clear(&node->membership->asked_id);
-        rp_release(node->ports.alloc, node->membership);
-    }
+    rp_peers_free(node->peers);
+    node_note_clear(&node->membership->probe);
+    rp_buffer_clear(&node->membership->asked_address);
+    rp_buffer_clear(&node->membership->asked_id);
 }
+
+const struct node_part NODE_MEMBERSHIP_PART = {sizeof(struct node_membership), init_part,
+                                               clear_part};

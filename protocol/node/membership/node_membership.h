@@ -1,8 +1,7 @@
 /* Cluster membership. The node joins, greets and checks its peers, keeps its
  * registry in step with the node table, assigns roles as a leader, and sends
  * leave notices. This module also dispatches inbound requests. Only
- * protocol/node/life calls it, and on a standalone node only its init and clear
- * functions. */
+ * protocol/node/life calls it, and never on a standalone node. */
 #ifndef REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_H
 #define REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_H
 
@@ -11,9 +10,8 @@
 
 struct rp_node;
 
-/* Also creates node->peers. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_membership_init(struct rp_node *node);
-void node_membership_clear(struct rp_node *node);
+/* Also creates node->peers. */
+extern const struct node_part NODE_MEMBERSHIP_PART;
 
 void node_health_start(struct rp_node *node);    /* heartbeats and health checks */
 void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is known */
@@ -32,18 +30,16 @@ void node_discovery_stop(struct rp_node *node);
 void node_leave_broadcast(struct rp_node *node, bool is_awaited);
 bool node_leave_is_sent(const struct rp_node *node);
 
-/* Before the leave notice, peers take over the files that only this node holds (node_handover.c). Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_handover_init(struct rp_node *node);
-void node_handover_clear(struct rp_node *node);
+/* Before the leave notice, peers take over the files that only this node holds (node_handover.c). */
+extern const struct node_part NODE_HANDOVER_PART;
 /* Begins the handover. The node keeps registering, serving and sending heartbeats. */
 void node_handover_begin(struct rp_node *node);
 bool node_handover_is_over(const struct rp_node *node);
 /* Ends the handover when it is complete or out of time, and reports the files that no peer has. */
 void node_handover_end(struct rp_node *node);
 
-/* node_vouch.c: verifies copies for peers that stop. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_vouch_init(struct rp_node *node);
-void node_vouch_clear(struct rp_node *node);
+/* node_vouch.c: verifies copies for peers that stop. */
+extern const struct node_part NODE_VOUCH_PART;
 bool node_vouch_is_idle(const struct rp_node *node);
 
 /* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */

@@ -48,14 +48,13 @@ static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat
 
 static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp_heartbeat_ack *ack)
 {
-    struct rp_auth_tuple tuple = {
+    return (struct rp_auth_tuple){
         .kind = RP_AUTH_LACKING,
         .node_id = ack->node_id,
         .cluster = node_cluster(node),
         .timestamp = ack->auth_timestamp,
         .command = rp_buffer_view(&node->command),
     };
-    return tuple;
 }
 
 bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
@@ -251,26 +250,22 @@ bool node_vouch_is_idle(const struct rp_node *node)
     return node->vouch->verifying == NULL;
 }
 
-int node_vouch_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_vouch *vouch = rp_allocate_zeroed(node->ports.alloc, sizeof *vouch);
-    if (vouch == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_vouch *vouch = state;
+    node->vouch = vouch;
     vouch->node = node;
     node_check_init(&vouch->check, node, on_verified, vouch);
-    node->vouch = vouch;
     return 0;
 }
 
-void node_vouch_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_vouch *vouch = node->vouch;
-    if (vouch != NULL) {
-        node_check_clear(&vouch->check);
-        rp_file_entry_release(vouch->verifying);
-        drop_queue(vouch);
-        rp_release(node->ports.alloc, (void *)vouch->queue);
-        rp_release(node->ports.alloc, vouch);
-    }
+    node_check_clear(&vouch->check);
+    rp_file_entry_release(vouch->verifying);
+    drop_queue(vouch);
+    rp_release(node->ports.alloc, (void *)vouch->queue);
 }
+
+const struct node_part NODE_VOUCH_PART = {sizeof(struct node_vouch), init_part, clear_part};

@@ -192,13 +192,6 @@ bool node_find_sender(void *context, struct rp_view sender, struct rp_view *role
     return record != NULL || peer != NULL;
 }
 
-static bool host_is_bound_sender(void *context, struct rp_view sender)
-{
-    const struct rp_node *node = context;
-    const struct rp_peer *peer = rp_peers_get(node->peers, sender);
-    return peer != NULL && peer->is_bound_fetch;
-}
-
 static bool host_is_leader(void *context)
 {
     const struct rp_node *node = context;
@@ -263,7 +256,7 @@ void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload, 
         .has_consensus = host_has_consensus,
         .find_sender = node_find_sender,
         .is_leader = host_is_leader,
-        .is_bound_sender = host_is_bound_sender,
+        .is_bound_sender = node_is_bound_sender,
         .is_latest_connection = host_is_latest_connection,
         .connection = node_inbound_number(inbound),
     };

@@ -5,8 +5,7 @@
 
 static void await_log(struct rp_node *node, struct node_consensus_call *call)
 {
-    node->ports.consensus.read_index(node->ports.consensus.state, node_consensus_call_begin(call),
-                                     node_now(node) + RP_PROPOSE_TIMEOUT_NS);
+    NODE_CONSENSUS(read_index, call, node_now(node) + RP_PROPOSE_TIMEOUT_NS);
 }
 
 /* A registration that the manifest already has is committed. A stale rewrite stays out of the log, because older
@@ -22,8 +21,7 @@ static void propose_once(struct node_commit *commit, struct rp_view command)
         await_log(node, &commit->call);
         return;
     }
-    node->ports.consensus.propose(node->ports.consensus.state,
-                                  node_consensus_call_begin(&commit->call), command);
+    NODE_CONSENSUS(propose, &commit->call, command);
 }
 
 static void on_call_done(void *owner, int error)
@@ -112,11 +110,6 @@ static bool is_about_files(const struct rp_node *node, struct rp_view command)
 
 /* ---- The owner's side --------------------------------------------------------------------------- */
 
-void node_commits_init(struct rp_node *node)
-{
-    node_consensus_call_init(&node->proposals->settling_call, node, on_log_applied, node);
-}
-
 static bool knows_log(const struct rp_node *node, const struct rp_consensus_status *status)
 {
     return node->traits->forward_order == RP_FORWARD_ORDER_ANY || !status->is_leader ||
@@ -131,14 +124,12 @@ void node_commits_leader_changed(struct rp_node *node)
     }
 }
 
-void node_commit_init(struct node_commit *commit, struct rp_node *node,
-                      void (*done)(void *owner, int error), void *owner)
+void node_commit_init(struct node_commit *commit, struct rp_node *node, node_done_fn *done,
+                      void *owner)
 {
-    memset(commit, 0, sizeof *commit);
+    *commit = (struct node_commit){.done = done, .owner = owner};
     node_consensus_call_init(&commit->call, node, on_call_done, commit);
     rp_buffer_init(&commit->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
-    commit->done = done;
-    commit->owner = owner;
 }
 
 int node_commit_begin(struct node_commit *commit, struct rp_view command)
@@ -155,7 +146,8 @@ int node_commit_begin(struct node_commit *commit, struct rp_view command)
     return 0;
 }
 
-bool node_commit_is_open(const struct node_commit *commit)
+/* Returns true if `done` has not been called yet. */
+static bool is_open(const struct node_commit *commit)
 {
     return commit->is_waiting || commit->call.is_in_flight;
 }
@@ -207,21 +199,14 @@ static struct node_pending_proposal *take_done(struct rp_node *node)
     struct node_pending_proposal **place = &node->proposals->pending;
     for (; *place != NULL; place = &(*place)->next) {
         struct node_pending_proposal *pending = *place;
-        if (pending->is_done &&
-            (pending->proposal != NULL || !node_commit_is_open(&pending->commit))) {
-            if (!node_commit_is_open(&pending->commit)) {
+        if (pending->is_done && (pending->proposal != NULL || !is_open(&pending->commit))) {
+            if (!is_open(&pending->commit)) {
                 *place = pending->next;
             }
             return pending;
         }
     }
     return NULL;
-}
-
-static void see_end(struct rp_node *node, const struct node_pending_proposal *pending)
-{
-    NODE_SEE(node, .kind = RP_SEE_PROPOSE_END, .error = pending->error,
-             .code = rp_view_text(pending->code), .value = pending->request);
 }
 
 static void answer(struct rp_node_proposal *proposal, int error, const char *code, const char *text)
@@ -235,20 +220,16 @@ static void on_propose_timer(void *context)
 {
     struct rp_node *node = context;
     for (struct node_pending_proposal *pending; (pending = take_done(node)) != NULL;) {
-        struct rp_node_proposal *proposal = pending->proposal;
+        const struct node_pending_proposal ended = *pending;
+        RP_ASSERT(ended.is_done);
         pending->proposal = NULL;
-        bool is_free = !node_commit_is_open(&pending->commit);
-        int error = pending->error;
-        const char *code = pending->code;
-        const char *text = pending->text;
-        if (proposal != NULL) {
-            see_end(node, pending);
-        }
-        if (is_free) {
+        if (!is_open(&pending->commit)) {
             rp_release(node->ports.alloc, pending);
         }
-        if (proposal != NULL) {
-            answer(proposal, error, code, text);
+        if (ended.proposal != NULL) {
+            NODE_SEE(node, .kind = RP_SEE_PROPOSE_END, .error = ended.error,
+                     .code = rp_view_text(ended.code), .value = ended.request);
+            answer(ended.proposal, ended.error, ended.code, ended.text);
         }
     }
 }
@@ -303,26 +284,16 @@ static void propose_locally(struct node_pending_proposal *pending, struct rp_vie
 
 /* ---- Another node is the leader ----------------------------------------------------------------- */
 
-static struct node_pending_proposal *find_request(struct rp_node *node, uint64_t request)
-{
-    for (struct node_pending_proposal *pending = node->proposals->pending; pending != NULL;
-         pending = pending->next) {
-        if (pending->request == request) {
-            return pending;
-        }
-    }
-    return NULL;
-}
-
 static void on_forward_finish(struct rp_node *node, const struct rp_forward_client_action *action)
 {
-    struct node_pending_proposal *pending = find_request(node, action->request);
+    struct node_pending_proposal *pending = node->proposals->pending;
+    while (pending != NULL && pending->request != action->request) {
+        pending = pending->next;
+    }
     if (pending != NULL) {
         conclude(pending, action->error, rp_forward_code_name(action->code), action->text);
     }
 }
-
-static void step_forward(struct rp_node *node, struct rp_forward_client_event *event);
 
 static void connect_forward(struct rp_node *node, struct rp_view address)
 {
@@ -438,13 +409,6 @@ void node_propose_leader_changed(struct rp_node *node)
 
 /* ---- Our own proposals ------------------------------------------------------------------------ */
 
-static void see_proposed(struct rp_node *node, const struct node_pending_proposal *pending,
-                         bool is_forwarded)
-{
-    NODE_SEE(node, .kind = RP_SEE_PROPOSED, .value = pending->request,
-             .value2 = is_forwarded ? 1 : 0);
-}
-
 static void forward(struct rp_node *node, struct node_pending_proposal *pending,
                     struct rp_view command)
 {
@@ -452,7 +416,7 @@ static void forward(struct rp_node *node, struct node_pending_proposal *pending,
         conclude(pending, 0, "", ""); /* behaviour.md 3: success, nothing recorded */
         return;
     }
-    see_proposed(node, pending, true);
+    NODE_SEE(node, .kind = RP_SEE_PROPOSED, .value = pending->request, .value2 = 1);
     struct rp_forward_client_event event = {
         .kind = RP_FORWARD_CLIENT_EV_SUBMIT,
         .now_ns = node_now(node),
@@ -491,18 +455,15 @@ void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
         forward(node, pending, command);
         return;
     }
-    see_proposed(node, pending, false);
+    NODE_SEE(node, .kind = RP_SEE_PROPOSED, .value = pending->request);
     propose_locally(pending, command);
 }
 
 /* ---- Making and freeing -------------------------------------------------------------------- */
 
-int node_propose_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_proposals *proposals = rp_allocate_zeroed(node->ports.alloc, sizeof *proposals);
-    if (proposals == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_proposals *proposals = state;
     node->proposals = proposals;
     struct rp_forward_client_settings settings = {
         .traits = node->traits,
@@ -514,7 +475,7 @@ int node_propose_init(struct rp_node *node)
         .stamp = stamp,
         .now_unix_s = now_unix_s,
     };
-    node_commits_init(node);
+    node_consensus_call_init(&proposals->settling_call, node, on_log_applied, node);
     node_link_init(&proposals->link, node, &FORWARD_VTABLE, node);
     node_timer_init(&proposals->forward_timer, on_forward_timer, node);
     node_timer_init(&proposals->answer_timer, on_propose_timer, node);
@@ -541,12 +502,9 @@ bool node_propose_is_idle(const struct rp_node *node)
     return node->proposals->pending == NULL && rp_forward_client_is_idle(node->proposals->forward);
 }
 
-void node_propose_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_proposals *proposals = node->proposals;
-    if (proposals == NULL) {
-        return;
-    }
     node_link_abort(&proposals->link);
     while (proposals->pending != NULL) {
         struct node_pending_proposal *pending = proposals->pending;
@@ -560,5 +518,6 @@ void node_propose_clear(struct rp_node *node)
     rp_forward_client_free(proposals->forward);
     rp_buffer_clear(&proposals->leader_address);
     rp_buffer_clear(&proposals->leader_id);
-    rp_release(node->ports.alloc, proposals);
 }
+
+const struct node_part NODE_PROPOSE_PART = {sizeof(struct node_proposals), init_part, clear_part};

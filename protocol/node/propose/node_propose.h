@@ -5,9 +5,7 @@
 
 #include "protocol/node/node_inbound.h"
 
-/* Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int node_propose_init(struct rp_node *node);
-void node_propose_clear(struct rp_node *node);
+extern const struct node_part NODE_PROPOSE_PART;
 /* Updates where commands are forwarded to, since the leader or its address may have changed. This is cheap. */
 void node_propose_leader_changed(struct rp_node *node);
 void node_propose_rename(struct rp_node *node); /* the node's name has changed */

@@ -46,20 +46,17 @@ struct node_commit {
     bool
         is_guarded; /* a rewrite in a mixed cluster: it is judged after all earlier commands are applied */
     bool is_stale; /* it was found stale then, and stays out of the log */
-    void (*done)(void *owner, int error);
+    node_done_fn *done;
     void *owner;
 };
 
 /* `done` gets 0, the error of applying the command, or an error of the consensus port. */
-void node_commit_init(struct node_commit *commit, struct rp_node *node,
-                      void (*done)(void *owner, int error), void *owner);
+void node_commit_init(struct node_commit *commit, struct rp_node *node, node_done_fn *done,
+                      void *owner);
 /* `done` is never called from within this function. Errors: RP_ERR_NOMEM, in which case nothing begins. */
 RP_MUST_USE int node_commit_begin(struct node_commit *commit, struct rp_view command);
-/* Returns true if `done` has not been called yet. */
-bool node_commit_is_open(const struct node_commit *commit);
 /* Abandons the commit: a command that still waits is not proposed. `done` is still called. */
 void node_commit_give_up(struct node_commit *commit);
-void node_commits_init(struct rp_node *node);
 
 /* node_forwarded.c: looks up the role of a node that forwards a command. `context` is this node. Returns false if
  * this release does not know the sender. */

@@ -156,10 +156,8 @@ void node_ask_init(struct node_ask *ask, struct rp_node *node,
                    void (*answered)(void *owner, enum node_ask_answer answer), void *owner)
 {
     static const struct node_fetch_owner ANSWERS = {on_answer, on_answered};
-    memset(ask, 0, sizeof *ask);
+    *ask = (struct node_ask){.answered = answered, .owner = owner};
     node_fetch_init(&ask->fetch, node, &ANSWERS, ask);
-    ask->answered = answered;
-    ask->owner = owner;
 }
 
 void node_ask_clear(struct node_ask *ask)

@@ -160,14 +160,13 @@ bool node_walk_is_wanted(const struct rp_node *node)
 static struct rp_catchup_facts facts_now(const struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
-    struct rp_catchup_facts facts = {
+    return (struct rp_catchup_facts){
         .has_leader = status.has_leader,
         .is_leader = status.is_leader,
         .applied_index = status.applied_index,
         .queue_depth = rp_puller_queue_depth(node_puller(node)),
         .wall_unix_ns = node_wall_ns(node),
     };
-    return facts;
 }
 
 static void step(struct rp_node *node, struct rp_catchup_event *event)
@@ -274,9 +273,7 @@ static void ask_barrier(struct rp_node *node, rp_time_ns deadline_ns)
         forward_barrier(node);
         return;
     }
-    node->ports.consensus.read_index(node->ports.consensus.state,
-                                     node_consensus_call_begin(&node->catchup->barrier_call),
-                                     deadline_ns);
+    NODE_CONSENSUS(read_index, &node->catchup->barrier_call, deadline_ns);
 }
 
 static void give_page(struct rp_node *node, struct rp_view cursor)
@@ -622,8 +619,10 @@ struct rp_query_answer rp_node_query(struct rp_node *node, struct rp_view prefix
 
 /* ---- Life --------------------------------------------------------------------------------------- */
 
-int node_walk_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
+    struct node_catchup *catchup = state;
+    node->catchup = catchup;
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_catchup_settings settings = {
         .traits = node->traits,
@@ -634,11 +633,6 @@ int node_walk_init(struct rp_node *node)
         .barrier_timeout_ns = rp_config_barrier_timeout(&node->config, node->traits),
         .readiness = node->readiness,
     };
-    struct node_catchup *catchup = rp_allocate_zeroed(alloc, sizeof *catchup);
-    if (catchup == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    node->catchup = catchup;
     node->rescan = begin_rescan;
     node_timer_init(&catchup->timer, on_catchup_timer, node);
     node_timer_init(&catchup->rescan_timer, on_rescan_timer, node);
@@ -681,15 +675,13 @@ bool node_walk_is_idle(const struct rp_node *node)
     return node_walk_is_done(node) && !node->catchup->is_rescanning;
 }
 
-void node_walk_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_catchup *catchup = node->catchup;
-    if (catchup == NULL) {
-        return;
-    }
     rp_buffer_clear(&catchup->barrier.command);
     rp_catchup_free(catchup->machine);
     drop_list(node);
     rp_buffer_clear(&catchup->rescan_cursor);
-    rp_release(node->ports.alloc, catchup);
 }
+
+const struct node_part NODE_WALK_PART = {sizeof(struct node_catchup), init_part, clear_part};

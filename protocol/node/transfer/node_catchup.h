@@ -7,8 +7,7 @@
 
 struct rp_node;
 
-RP_MUST_USE int node_walk_init(struct rp_node *node);
-void node_walk_clear(struct rp_node *node);
+extern const struct node_part NODE_WALK_PART;
 void node_walk_start(struct rp_node *node);
 void node_walk_run(struct rp_node *node);
 void node_walk_stop(struct rp_node *node);
@@ -29,8 +28,7 @@ void node_vote_check(struct rp_node *node);
 void node_ready_check(struct rp_node *node); /* reports a change of readiness */
 
 /* node_lost.c detects files that no node has. */
-RP_MUST_USE int node_lost_init(struct rp_node *node);
-void node_lost_clear(struct rp_node *node);
+extern const struct node_part NODE_LOST_PART;
 void node_lost_run(struct rp_node *node); /* call it before node_ready_check */
 void node_lost_stop(struct rp_node *node);
 bool node_lost_is_idle(const struct rp_node *node);

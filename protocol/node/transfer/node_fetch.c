@@ -111,10 +111,7 @@ static void on_timer(void *context)
 void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
                      const struct node_fetch_owner *vtable, void *owner)
 {
-    memset(fetch, 0, sizeof *fetch);
-    fetch->node = node;
-    fetch->vtable = vtable;
-    fetch->owner = owner;
+    *fetch = (struct node_fetch){.node = node, .vtable = vtable, .owner = owner};
     node_link_init(&fetch->link, node, &VTABLE, fetch);
     node_timer_init(&fetch->timer, on_timer, fetch);
 }

@@ -157,29 +157,24 @@ bool node_lost_is_idle(const struct rp_node *node)
     return node->lost->files == NULL;
 }
 
-int node_lost_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    struct node_lost *lost = rp_allocate_zeroed(node->ports.alloc, sizeof *lost);
-    if (lost == NULL) {
-        return RP_ERR_NOMEM;
-    }
+    struct node_lost *lost = state;
+    node->lost = lost;
     lost->node = node;
     lost->began_ns = node_now(node);
-    node->lost = lost;
     node_ask_init(&lost->ask, node, on_answered, lost);
     node_timer_init(&lost->timer, on_timer, lost);
     rp_buffer_init(&lost->text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;
 }
 
-void node_lost_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_lost *lost = node->lost;
-    if (lost == NULL) {
-        return;
-    }
     drop_files(lost);
     node_ask_clear(&lost->ask);
     rp_buffer_clear(&lost->text);
-    rp_release(node->ports.alloc, lost);
 }
+
+const struct node_part NODE_LOST_PART = {sizeof(struct node_lost), init_part, clear_part};

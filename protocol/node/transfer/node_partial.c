@@ -10,7 +10,7 @@ struct node_partial {
     struct rp_hash *hash; /* owned: fed with what is staged; with a worker, a spare one */
     rp_store_handle writer;
     bool has_place; /* it counts against the limit, also while a pull goes on with it */
-    struct node_progress progress;
+    struct node_download progress;
 };
 
 void node_partial_free(struct node_partial *partial)
@@ -57,6 +57,7 @@ static void on_discarded(void *owner, int error)
     struct node_partial *partial = owner;
     struct rp_node *node = partial->node;
     node_partial_free(partial);
+    RP_ASSERT(node->freeing_count > 0);
     node->freeing_count -= 1;
     if (node->freeing_count == 0) {
         node_flush_room_made(node);
@@ -65,14 +66,12 @@ static void on_discarded(void *owner, int error)
 
 static void discard(struct node_partial *partial)
 {
-    const struct rp_store_port *store = &partial->node->ports.store;
     if (partial->node->is_dead) {
         node_partial_free(partial);
         return;
     }
     partial->node->freeing_count += 1;
-    store->stage_discard(store->state, node_call_begin(&partial->call, on_discarded),
-                         partial->writer);
+    NODE_STORE(stage_discard, &partial->call, on_discarded, partial->writer);
 }
 
 void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry)
@@ -127,7 +126,7 @@ bool node_partial_prepare(struct node_worker *worker)
         return false;
     }
     partial->node = node;
-    node_call_init(&partial->call, node, on_discarded, partial);
+    node_call_init(&partial->call, node, partial);
     worker->partial = partial;
     return true;
 }
@@ -284,7 +283,7 @@ void node_room_consider(struct rp_node *node, const struct rp_file_entry *entry,
 
 void node_room_init(struct rp_node *node)
 {
-    node_call_init(&node->pulls->room_call, node, on_space, node);
+    node_call_init(&node->pulls->room_call, node, node);
     node_ask_init(&node->pulls->room_ask, node, on_answered, node);
     node->pulls->room_ask.may_ask = may_hold_second_copy;
 }

@@ -51,7 +51,7 @@ static bool is_responsive(const struct rp_peer *peer, rp_time_ns now_ns)
 /* The peer sent a part of the file, and is worth waiting for. */
 static bool is_promising(const struct node_worker *worker, struct rp_view peer_id)
 {
-    const struct node_progress *progress = &worker->progress;
+    const struct node_download *progress = &worker->progress;
     return progress->kept_bytes > 0 && progress->is_promising &&
            rp_view_equal(peer_id, rp_view_make(progress->peer_id, progress->peer_id_bytes));
 }
@@ -484,8 +484,10 @@ static int make_workers(struct rp_node *node, struct node_pulls *pulls)
     return error;
 }
 
-int node_pull_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
+    struct node_pulls *pulls = state;
+    node->pulls = pulls;
     const struct rp_alloc *alloc = node->ports.alloc;
     struct rp_puller_settings settings = {
         .traits = node->traits,
@@ -496,11 +498,6 @@ int node_pull_init(struct rp_node *node)
         .fetch_timeout_ns = node->config.replication_fetch_timeout_ns,
         .rescan_period_ns = node->config.replication_reconciliation_interval_ns,
     };
-    struct node_pulls *pulls = rp_allocate_zeroed(alloc, sizeof *pulls);
-    if (pulls == NULL) {
-        return RP_ERR_NOMEM;
-    }
-    node->pulls = pulls;
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
@@ -541,12 +538,9 @@ bool node_pull_is_idle(const struct rp_node *node)
     return is_idle;
 }
 
-void node_pull_clear(struct rp_node *node)
+static void clear_part(struct rp_node *node)
 {
     struct node_pulls *pulls = node->pulls;
-    if (pulls == NULL) {
-        return;
-    }
     for (uint32_t index = 0; index < pulls->worker_count; index += 1) {
         node_worker_clear(&pulls->workers[index]);
     }
@@ -556,5 +550,6 @@ void node_pull_clear(struct rp_node *node)
     rp_release(node->ports.alloc, pulls->peers);
     rp_release(node->ports.alloc, pulls->candidates);
     rp_puller_free(pulls->puller);
-    rp_release(node->ports.alloc, pulls);
 }
+
+const struct node_part NODE_PULL_PART = {sizeof(struct node_pulls), init_part, clear_part};

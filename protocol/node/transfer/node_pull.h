@@ -7,8 +7,7 @@
 
 struct rp_node;
 
-RP_MUST_USE int node_pull_init(struct rp_node *node);
-void node_pull_clear(struct rp_node *node);
+extern const struct node_part NODE_PULL_PART;
 void node_pull_run(struct rp_node *node); /* carries out the puller's actions */
 void node_pull_stop(struct rp_node *node);
 bool node_pull_is_idle(const struct rp_node *node);

@@ -30,7 +30,7 @@ struct node_partial;
 #define NODE_PEER_ID_MAX (RP_PATH_BYTES_MAX / 16)
 
 /* What came of a version so far, and whether it is worth going on with. */
-struct node_progress {
+struct node_download {
     uint64_t kept_bytes; /* staged, and in the hash; 0: nothing */
     char peer_id[NODE_PEER_ID_MAX];
     size_t peer_id_bytes; /* who sent them, and alone may go on */
@@ -70,7 +70,7 @@ struct node_worker {
     uint64_t watched_bytes;      /* that had come by then */
 
     /* What a broken try left staged, for the same peer only. */
-    struct node_progress progress;
+    struct node_download progress;
     struct node_partial
         *partial; /* owned: where it goes when the pull ends; NULL: nothing was left */
 

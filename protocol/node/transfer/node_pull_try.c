@@ -38,7 +38,7 @@ static struct rp_view doubted_name(const struct node_worker *worker)
         return rp_view_make(NULL, 0);
     }
     bool is_final = node->traits->mismatch_removes == RP_MISMATCH_REMOVES_FINAL;
-    return is_final ? worker->entry->path : node_part_name(node, worker->entry->path);
+    return is_final ? worker->entry->path : node_part_file_name(node, worker->entry->path);
 }
 
 static void after_drop(struct node_worker *worker)
@@ -75,7 +75,7 @@ static bool is_promising(const struct node_worker *worker)
 
 static void keep_for_peer(struct node_worker *worker)
 {
-    struct node_progress *progress = &worker->progress;
+    struct node_download *progress = &worker->progress;
     memcpy(progress->peer_id, worker->peer_id, worker->peer_id_bytes);
     progress->peer_id_bytes = worker->peer_id_bytes;
     progress->kept_bytes = worker->sink.size_bytes;
@@ -435,29 +435,17 @@ void node_try_cancel(struct node_worker *worker)
 
 static void see_dial(struct node_worker *worker)
 {
-    struct rp_observation seen = {
-        .kind = RP_SEE_DIAL,
-        .path = worker->entry->path,
-        .peer_id = node_try_peer(worker),
-        .peer_address = worker->candidate.address,
-        .value = worker->attempt,
-        .value2 = worker->byte_offset,
-    };
-    node_see(worker->node, &seen);
+    NODE_SEE(worker->node, .kind = RP_SEE_DIAL, .path = worker->entry->path,
+             .peer_id = node_try_peer(worker), .peer_address = worker->candidate.address,
+             .value = worker->attempt, .value2 = worker->byte_offset);
 }
 
 static void see_ack(struct node_worker *worker)
 {
     const struct rp_fetch_ack *ack = rp_fetch_client_ack(worker->fetch.client);
-    struct rp_observation seen = {
-        .kind = RP_SEE_ACK,
-        .path = worker->entry->path,
-        .peer_id = node_try_peer(worker),
-        .code = rp_view_text(rp_ack_code_name(ack->code)),
-        .value = (uint64_t)ack->size_bytes,
-        .value2 = ack->is_ok ? 1 : 0,
-    };
-    node_see(worker->node, &seen);
+    NODE_SEE(worker->node, .kind = RP_SEE_ACK, .path = worker->entry->path,
+             .peer_id = node_try_peer(worker), .code = rp_view_text(rp_ack_code_name(ack->code)),
+             .value = (uint64_t)ack->size_bytes, .value2 = ack->is_ok ? 1 : 0);
     if (ack->is_version_asked) {
         rp_readiness_offered(worker->node->readiness, worker->entry->path);
     }
@@ -615,7 +603,7 @@ int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t 
 {
     worker->node = node;
     worker->index = index;
-    node_call_init(&worker->call, node, on_removed, worker);
+    node_call_init(&worker->call, node, worker);
     node_timer_init(&worker->watch_timer, on_watch_timer, worker);
     node_sink_init(&worker->sink, node, worker);
     node_ask_init(&worker->report, node, NULL, NULL);

@@ -47,8 +47,9 @@ static void set_awaiting(struct node_serve *serve, bool is_awaiting)
 static void destroy(struct node_serve *serve)
 {
     struct rp_node *node = serve->node;
+    RP_ASSERT(!serve->call.is_in_flight && !serve->is_awaiting);
     node_disarm(node, &serve->timer);
-    node_read_close(node, serve->reader);
+    node_read_close(node, &serve->reader);
     rp_fetch_server_free(serve->server);
     rp_release(node->ports.alloc, serve);
     node->serving->count -= 1;
@@ -61,9 +62,7 @@ static void let_go(struct node_serve *serve)
     set_awaiting(serve, false);
     node_disarm(serve->node, &serve->timer);
     if (serve->call.is_in_flight) {
-        if (!serve->node->is_dead) {
-            node_call_cancel(&serve->call);
-        }
+        node_call_cancel(&serve->call);
     } else {
         destroy(serve);
     }
@@ -209,12 +208,6 @@ static void send_chunk(struct node_serve *serve, const struct rp_serve_action *a
     rp_fetch_server_step(serve->server, &event);
 }
 
-static void close_reader(struct node_serve *serve)
-{
-    node_read_close(serve->node, serve->reader);
-    serve->reader = 0;
-}
-
 /* behaviour.md 5.1: the WAL stream begins when the node has joined and there is a leader. */
 void node_serve_check_stream(struct rp_node *node)
 {
@@ -231,19 +224,17 @@ static bool has_context(const struct rp_node *node)
  * none, and the process has crashed. */
 static bool ask_existence(struct node_serve *serve, struct rp_view path)
 {
-    const struct rp_store_port *store = &serve->node->ports.store;
     if (!has_context(serve->node)) {
         node_crash(serve->node, "a fetch came before the WAL stream began: no context");
         return false;
     }
-    store->stat(store->state, node_call_begin(&serve->call, on_stated), path);
+    NODE_STORE(stat, &serve->call, on_stated, path);
     return true;
 }
 
 /* False: the session is freed, or the process has crashed. */
 static bool carry_out(struct node_serve *serve, const struct rp_serve_action *action)
 {
-    const struct rp_store_port *store = &serve->node->ports.store;
     switch (action->kind) {
     case RP_SERVE_DO_REPORT_ACCEPTED: break; /* seen where the MAC is known: node_serve_begin */
     case RP_SERVE_DO_REPORT_REFUSED:
@@ -254,15 +245,13 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
         break;
     case RP_SERVE_DO_REPORT_BEGIN: see(serve, RP_SEE_SERVE_BEGIN, action); break;
     case RP_SERVE_DO_STAT: return ask_existence(serve, action->path);
-    case RP_SERVE_DO_OPEN:
-        store->read_open(store->state, node_call_begin(&serve->call, on_opened), action->path);
-        break;
+    case RP_SERVE_DO_OPEN: NODE_STORE(read_open, &serve->call, on_opened, action->path); break;
     case RP_SERVE_DO_READ:
-        store->read(store->state, node_call_begin(&serve->call, on_read), serve->reader,
-                    action->offset_bytes, action->length_bytes);
+        NODE_STORE(read, &serve->call, on_read, serve->reader, action->offset_bytes,
+                   action->length_bytes);
         break;
     case RP_SERVE_DO_CANCEL_STORE: node_call_cancel(&serve->call); break;
-    case RP_SERVE_DO_READ_CLOSE: close_reader(serve); break;
+    case RP_SERVE_DO_READ_CLOSE: node_read_close(serve->node, &serve->reader); break;
     case RP_SERVE_DO_SEND: send_chunk(serve, action); break;
     case RP_SERVE_DO_CLOSE: node_link_close(node_inbound_link(serve->inbound)); break;
     case RP_SERVE_DO_FINISH: {
@@ -290,13 +279,6 @@ static void run(struct node_serve *serve)
 }
 
 /* ---- Facts ------------------------------------------------------------------------------------ */
-
-static bool is_bound_sender(void *context, struct rp_view sender)
-{
-    const struct rp_node *node = context;
-    const struct rp_peer *peer = rp_peers_get(node->peers, sender);
-    return peer != NULL && peer->is_bound_fetch;
-}
 
 static bool remember_nonce(void *context, struct rp_view sender, struct rp_view nonce,
                            int64_t timestamp)
@@ -354,7 +336,7 @@ static void start(struct node_serve *serve, const struct rp_fetch_file *request)
         .has_fsm = true,
         .has_backend = true,
         .context = node,
-        .is_bound_sender = is_bound_sender,
+        .is_bound_sender = node_is_bound_sender,
         .remember_nonce = remember_nonce,
         .find_entry = find_entry,
         .is_flushed = is_flushed,
@@ -429,7 +411,7 @@ void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *
     serve->number = ++node->serving->number;
     node->serving->count += 1;
     serve->timestamp = request->timestamp;
-    node_call_init(&serve->call, node, on_stated, serve);
+    node_call_init(&serve->call, node, serve);
     node_timer_init(&serve->timer, on_timer, serve);
     node_inbound_attach(inbound, &SESSION, serve);
     start(serve, request);
@@ -440,13 +422,10 @@ size_t node_serve_count(const struct rp_node *node)
     return node->serving->count;
 }
 
-int node_serve_init(struct rp_node *node)
+static int init_part(struct rp_node *node, void *state)
 {
-    node->serving = rp_allocate_zeroed(node->ports.alloc, sizeof *node->serving);
-    return node->serving == NULL ? RP_ERR_NOMEM : 0;
+    node->serving = state;
+    return 0;
 }
 
-void node_serve_clear(struct rp_node *node)
-{
-    rp_release(node->ports.alloc, node->serving);
-}
+const struct node_part NODE_SERVE_PART = {sizeof(struct node_serving), init_part, NULL};

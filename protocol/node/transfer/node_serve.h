@@ -4,8 +4,7 @@
 
 #include "protocol/node/node_inbound.h"
 
-RP_MUST_USE int node_serve_init(struct rp_node *node);
-void node_serve_clear(struct rp_node *node); /* call it after all sessions have ended */
+extern const struct node_part NODE_SERVE_PART;
 size_t node_serve_count(const struct rp_node *node);
 /* A fetch session takes over the inbound connection's events, and ends it. */
 void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *request);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/list.h"
 #include "protocol/limits.h"
 #include "protocol/uv/control/control_internal.h"
 #include "protocol/uv/ports/log.h"
@@ -29,11 +30,7 @@ static struct control_conn *find(struct real_control *control, rp_conn id)
 static void forget(struct control_conn *conn)
 {
     struct real_control *control = conn->control;
-    struct control_conn **link = &control->conns;
-    while (*link != conn) {
-        link = &(*link)->next;
-    }
-    *link = conn->next;
+    RP_LIST_REMOVE(control->conns, conn);
     if (conn->upload != NULL) {
         control_upload_leave(conn->upload);
     }
@@ -80,10 +77,9 @@ static void on_accepted(void *context, rp_conn id)
     conn->control = control;
     conn->id = id;
     conn->active_ns = clock->now_ns(clock->state);
-    conn->next = control->conns;
     rp_buffer_init(&conn->head, control->alloc, REAL_HTTP_HEAD_BYTES_MAX);
     rp_buffer_init(&conn->text, control->alloc, ANSWER_BYTES_MAX);
-    control->conns = conn;
+    RP_LIST_ADD(control->conns, conn);
     if (!rp_timer_is_armed(&control->timer)) {
         clock->arm(clock->state, &control->timer, conn->active_ns + WATCH_NS);
     }
@@ -357,7 +353,7 @@ static void on_ended(void *context, rp_conn id, int error)
     }
 }
 
-/* ---- Life -------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown --------------------------------------------------------------------- */
 
 static void free_control(struct real_control *control)
 {

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/list.h"
 #include "protocol/registration/partition.h"
 #include "protocol/uv/control/control_internal.h"
 
@@ -45,11 +46,7 @@ static void refuse(struct control_conn *conn, int error)
 void control_upload_free(struct control_upload *upload)
 {
     struct real_control *control = upload->control;
-    struct control_upload **link = &control->uploads;
-    while (*link != upload) {
-        link = &(*link)->next;
-    }
-    *link = upload->next;
+    RP_LIST_REMOVE(control->uploads, upload);
     if (upload->conn != NULL) {
         upload->conn->upload = NULL;
     }
@@ -225,8 +222,7 @@ static struct control_upload *new_upload(struct control_conn *conn, struct rp_vi
     upload->control = control;
     upload->conn = conn;
     upload->length_bytes = order->length_bytes;
-    upload->next = control->uploads;
-    control->uploads = upload;
+    RP_LIST_ADD(control->uploads, upload);
     conn->upload = upload;
     return upload;
 }

@@ -17,7 +17,7 @@ struct control_conn {
     struct rp_chunk answer;        /* the unsent part of the response */
     struct control_upload *upload; /* frees itself; NULL if there is none */
     rp_time_ns active_ns;          /* when bytes last moved */
-    struct control_conn *next;
+    struct control_conn *previous, *next;
 };
 
 struct real_control {
@@ -45,7 +45,7 @@ void control_refuse(struct control_conn *conn, unsigned status, const char *text
 struct control_upload {
     struct real_control *control;
     struct control_conn *conn; /* NULL once it has closed */
-    struct control_upload *next;
+    struct control_upload *previous, *next;
     uint64_t length_bytes, written_bytes;
     struct rp_hash *hash;
     struct rp_chunk chunk; /* being written; owned reference */

@@ -227,7 +227,7 @@ void real_log_printf(const struct rp_log_port *port, enum rp_log_level level, co
     }
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 static void log_free(struct real_log *log)
 {

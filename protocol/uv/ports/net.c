@@ -372,7 +372,7 @@ struct rp_net_port real_net_port(struct real_net *net)
     return port;
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct real_net_spec *spec,
                  struct real_net **net_out)

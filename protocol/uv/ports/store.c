@@ -671,7 +671,7 @@ struct rp_store_port real_store_port(struct real_store *store)
     return port;
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 static void find_leftover(void *context, const char *name)
 {

@@ -370,7 +370,7 @@ void real_consensus_close(struct real_consensus *consensus)
     }
 }
 
-/* ---- Birth ------------------------------------------------------------------------------------ */
+/* ---- Start ------------------------------------------------------------------------------------ */
 
 /* Returns NULL if memory is short. */
 static char *own_address(const struct real_consensus *consensus, const struct rp_config *config)

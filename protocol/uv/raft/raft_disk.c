@@ -497,7 +497,7 @@ static void transport_close(struct raft_uv_transport *transport, raft_uv_transpo
     done(transport);
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 static void take_places(struct real_raft_disk *disk)
 {

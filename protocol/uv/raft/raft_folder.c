@@ -298,7 +298,7 @@ int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_in
     return error != 0 ? error : sync_folder(folder);
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 /* Peers take nothing from a session below the last that they know. A volume that is restored brings an old one back, so
  * the clock counts too; the stored one covers a clock that was set back. */

@@ -44,7 +44,7 @@ static bool is_stranger(const struct raft_stream *stream)
     return stream->stage == STAGE_GREETING || stream->stage == STAGE_PROOF;
 }
 
-/* ---- Life ------------------------------------------------------------------------------------- */
+/* ---- Creation and shutdown -------------------------------------------------------------------- */
 
 struct raft_stream *raft_stream_find(const struct real_raft_transport *transport, rp_conn conn)
 {
