@@ -1,20 +1,75 @@
-#include "fault/disk_internal.h"
+#include "fault/disk.h"
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 
+enum op_kind {
+    OP_STAT,
+    OP_STAGE_OPEN,
+    OP_STAGE_WRITE,
+    OP_STAGE_PUBLISH,
+    OP_STAGE_DISCARD,
+    OP_STAGE_SWEEP,
+    OP_FILE_OPEN,
+    OP_FILE_RENAME,
+    OP_READ_OPEN,
+    OP_READ,
+    OP_REMOVE,
+    OP_LIST,
+    OP_SPACE,
+    OP_TURN /* of somebody beside the port */
+};
+
+enum op_stage { OP_HELD, OP_ASKED, OP_PASSED };
+
+/* A call of the store port with its arguments. Each kind uses only some of the members. */
+struct disk_call {
+    enum op_kind kind;
+    enum rp_stage_mode mode;
+    struct rp_view path;   /* or the prefix of a listing */
+    struct rp_view second; /* the hash, the cursor or the new path */
+    rp_store_handle handle;
+    struct rp_chunk chunk;
+    uint64_t offset_bytes;
+    size_t count; /* bytes to read, or items to list */
+};
+
+struct disk_op {
+    struct disk_op *next, *previous;
+    struct fault_disk *disk;
+    struct disk_call call; /* its views point into `text`, and its chunk is an owned reference */
+    enum op_stage stage;
+    bool is_cancelled, is_uninterruptible;
+    int verdict; /* what the node is told in place of a success; 0: the port's own word */
+    rp_time_ns due_ns;
+    struct rp_store_request *outer; /* the node's */
+    struct rp_store_request inner;  /* ours, to the port */
+    void (*come)(void *context);
+    void *come_context;
+    size_t promised_bytes; /* of the disk's promised_bytes */
+    uint8_t text[];
+};
+
+/* In order of calls. */
+struct op_list {
+    struct disk_op *first, *last;
+};
+
+struct fault_disk {
+    struct fault_disk_params params;
+    struct rp_store_port port;
+    struct fault_disk_spec spec;
+    bool is_sick;            /* spec is not that of a healthy disk */
+    uint64_t hidden_bytes;   /* that the medium has free and `free` denies */
+    uint64_t promised_bytes; /* of writes passed on, which the port's space may not show yet */
+    rp_time_ns stuck_until_ns;
+    struct op_list held; /* the first may be ASKED */
+    struct op_list passed;
+    struct rp_timer timer; /* of the first held one */
+};
+
 static void pump(struct fault_disk *disk);
 
-/* ---- Lists --------------------------------------------------------------------------------------- */
-
-static void list_append(struct op_list *list, struct disk_op *op)
-{
-    RP_QUEUE_APPEND(list->first, list->last, op);
-}
-
-static void list_remove(struct op_list *list, struct disk_op *op)
-{
-    RP_QUEUE_REMOVE(list->first, list->last, op);
-}
+/* ---- Operations ------------------------------------------------------------------------------ */
 
 static struct disk_op *list_find(const struct op_list *list, const struct rp_store_request *outer)
 {
@@ -25,28 +80,12 @@ static struct disk_op *list_find(const struct op_list *list, const struct rp_sto
     return op;
 }
 
-static struct op_list *list_of(struct disk_op *op)
-{
-    return op->stage == OP_PASSED ? &op->disk->passed : &op->disk->held;
-}
-
-/* ---- Operations ---------------------------------------------------------------------------------- */
-
-static struct rp_view op_first(const struct disk_op *op)
-{
-    return rp_view_make(op->text, op->first_bytes);
-}
-
-static struct rp_view op_second(const struct disk_op *op)
-{
-    return rp_view_make(op->text + op->first_bytes, op->second_bytes);
-}
-
 static void op_free(struct disk_op *op)
 {
-    list_remove(list_of(op), op);
+    struct op_list *list = op->stage == OP_PASSED ? &op->disk->passed : &op->disk->held;
+    RP_QUEUE_REMOVE(list->first, list->last, op);
     op->disk->promised_bytes -= op->promised_bytes;
-    rp_block_release(op->chunk.block);
+    rp_block_release(op->call.chunk.block);
     rp_release(op->disk->params.alloc, op);
 }
 
@@ -68,7 +107,7 @@ static void op_end(struct disk_op *op, int error)
 static void hide_result(struct disk_op *op, int error)
 {
     const struct rp_store_port *store = &op->disk->params.store;
-    if (op->kind == OP_READ_OPEN && error == 0) {
+    if (op->call.kind == OP_READ_OPEN && error == 0) {
         store->read_close(store->state, op->inner.handle);
     }
     op->inner.stat = (struct rp_store_stat){0};
@@ -88,7 +127,7 @@ static void on_passed_done(struct rp_store_request *request, int error)
     if (op->verdict != 0) {
         hide_result(op, error);
         error = error == RP_ERR_CANCELLED ? error : op->verdict;
-    } else if (op->kind == OP_SPACE && error == 0) {
+    } else if (op->call.kind == OP_SPACE && error == 0) {
         op->inner.free_bytes = fault_disk_room(disk, op->inner.free_bytes);
     }
     op_end(op, error);
@@ -126,7 +165,7 @@ static int error_of(struct fault_disk *disk, enum fault_disk_kind kind)
 
 static int verdict_of_open(struct fault_disk *disk, const struct disk_op *op)
 {
-    if (op->mode == RP_STAGE_APPEND && disk->spec.has_no_append) {
+    if (op->call.mode == RP_STAGE_APPEND && disk->spec.has_no_append) {
         acted(disk, FAULT_DISK_NO_APPEND);
         return RP_ERR_UNSUPPORTED;
     }
@@ -136,7 +175,7 @@ static int verdict_of_open(struct fault_disk *disk, const struct disk_op *op)
 static int verdict_of_write(struct fault_disk *disk, const struct disk_op *op)
 {
     int error = error_of(disk, FAULT_DISK_WRITE_ERROR);
-    if (error != 0 || !disk->spec.is_full || op->chunk.length_bytes == 0) {
+    if (error != 0 || !disk->spec.is_full || op->call.chunk.length_bytes == 0) {
         return error;
     }
     acted(disk, FAULT_DISK_FULL);
@@ -145,7 +184,7 @@ static int verdict_of_write(struct fault_disk *disk, const struct disk_op *op)
 
 static int verdict_of(struct fault_disk *disk, const struct disk_op *op)
 {
-    switch (op->kind) {
+    switch (op->call.kind) {
     case OP_STAT: return error_of(disk, FAULT_DISK_STAT_ERROR);
     case OP_LIST: return error_of(disk, FAULT_DISK_LIST_ERROR);
     case OP_READ_OPEN:
@@ -166,72 +205,71 @@ static int verdict_of(struct fault_disk *disk, const struct disk_op *op)
 
 static struct rp_chunk part_of_write(struct fault_disk *disk, const struct disk_op *op)
 {
-    size_t length = op->chunk.length_bytes;
+    size_t length = op->call.chunk.length_bytes;
     if (length > 1 && chance(disk, FAULT_DISK_SHORT_WRITE)) {
         length = 1 + (size_t)fault_random_below(&disk->params.random, length - 1);
     }
-    return rp_chunk_slice(op->chunk, 0, length);
+    return rp_chunk_slice(op->call.chunk, 0, length);
 }
 
 /* ---- Passing on ---------------------------------------------------------------------------------- */
 
-static void pass_as_it_is(struct disk_op *op)
+static void call_store(const struct rp_store_port *store, struct rp_store_request *request,
+                       const struct disk_call *call)
 {
-    const struct rp_store_port *store = &op->disk->params.store;
-    struct rp_store_request *inner = &op->inner;
-    switch (op->kind) {
-    case OP_STAT: store->stat(store->state, inner, op_first(op)); break;
+    void *state = store->state;
+    switch (call->kind) {
+    case OP_STAT: store->stat(state, request, call->path); break;
     case OP_STAGE_OPEN:
-        store->stage_open(store->state, inner, op_first(op), op_second(op), op->mode);
+        store->stage_open(state, request, call->path, call->second, call->mode);
         break;
-    case OP_STAGE_WRITE: store->stage_write(store->state, inner, op->handle, op->chunk); break;
-    case OP_STAGE_PUBLISH: store->stage_publish(store->state, inner, op->handle); break;
-    case OP_STAGE_DISCARD: store->stage_discard(store->state, inner, op->handle); break;
-    case OP_STAGE_SWEEP: store->stage_sweep(store->state, inner); break;
-    case OP_FILE_OPEN: store->file_open(store->state, inner, op_first(op), op->mode); break;
-    case OP_FILE_RENAME:
-        store->file_rename(store->state, inner, op_first(op), op_second(op));
-        break;
-    case OP_READ_OPEN: store->read_open(store->state, inner, op_first(op)); break;
-    case OP_READ:
-        store->read(store->state, inner, op->handle, op->offset_bytes, op->length_bytes);
-        break;
-    case OP_REMOVE: store->remove(store->state, inner, op_first(op)); break;
-    case OP_LIST:
-        store->list(store->state, inner, op_first(op), op_second(op), op->item_max);
-        break;
-    case OP_SPACE: store->space(store->state, inner); break;
+    case OP_STAGE_WRITE: store->stage_write(state, request, call->handle, call->chunk); break;
+    case OP_STAGE_PUBLISH: store->stage_publish(state, request, call->handle); break;
+    case OP_STAGE_DISCARD: store->stage_discard(state, request, call->handle); break;
+    case OP_STAGE_SWEEP: store->stage_sweep(state, request); break;
+    case OP_FILE_OPEN: store->file_open(state, request, call->path, call->mode); break;
+    case OP_FILE_RENAME: store->file_rename(state, request, call->path, call->second); break;
+    case OP_READ_OPEN: store->read_open(state, request, call->path); break;
+    case OP_READ: store->read(state, request, call->handle, call->offset_bytes, call->count); break;
+    case OP_REMOVE: store->remove(state, request, call->path); break;
+    case OP_LIST: store->list(state, request, call->path, call->second, call->count); break;
+    case OP_SPACE: store->space(state, request); break;
     case OP_TURN: break;
     }
+}
+
+static void pass_as_it_is(struct disk_op *op)
+{
+    call_store(&op->disk->params.store, &op->inner, &op->call);
 }
 
 /* What fails in the end: a read is done, a write must leave no trace. */
 static void pass_as_failing(struct disk_op *op)
 {
     const struct rp_store_port *store = &op->disk->params.store;
-    switch (op->kind) {
+    switch (op->call.kind) {
     case OP_STAT:
     case OP_LIST:
     case OP_READ_OPEN:
     case OP_READ: pass_as_it_is(op); break;
-    case OP_STAGE_PUBLISH: store->stage_discard(store->state, &op->inner, op->handle); break;
+    case OP_STAGE_PUBLISH: store->stage_discard(store->state, &op->inner, op->call.handle); break;
     default: store->space(store->state, &op->inner); break;
     }
 }
 
 static void become_passed(struct disk_op *op)
 {
-    list_remove(&op->disk->held, op);
+    RP_QUEUE_REMOVE(op->disk->held.first, op->disk->held.last, op);
     op->stage = OP_PASSED;
     op->inner.done = on_passed_done;
-    list_append(&op->disk->passed, op);
+    RP_QUEUE_APPEND(op->disk->passed.first, op->disk->passed.last, op);
 }
 
 static void pass_write(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
-    op->chunk = part_of_write(disk, op);
-    op->promised_bytes = op->chunk.length_bytes;
+    op->call.chunk = part_of_write(disk, op);
+    op->promised_bytes = op->call.chunk.length_bytes;
     disk->promised_bytes += op->promised_bytes;
     become_passed(op);
     pass_as_it_is(op);
@@ -254,7 +292,7 @@ static void on_asked_done(struct rp_store_request *request, int error)
     room = room > disk->promised_bytes ? room - disk->promised_bytes : 0;
     op->inner.free_bytes = op->outer->free_bytes;
     bool is_over = op->is_cancelled || error != 0 || room == 0;
-    if (error == 0 && op->chunk.length_bytes > room) {
+    if (error == 0 && op->call.chunk.length_bytes > room) {
         acted(disk, FAULT_DISK_FREE);
     }
     if (is_over) {
@@ -262,8 +300,8 @@ static void on_asked_done(struct rp_store_request *request, int error)
         hide_result(op, error);
         error = op->is_cancelled ? RP_ERR_CANCELLED : error != 0 ? error : RP_ERR_NO_SPACE;
     } else {
-        if (op->chunk.length_bytes > room) {
-            op->chunk = rp_chunk_slice(op->chunk, 0, (size_t)room);
+        if (op->call.chunk.length_bytes > room) {
+            op->call.chunk = rp_chunk_slice(op->call.chunk, 0, (size_t)room);
         }
         pass_write(op);
     }
@@ -285,7 +323,7 @@ static void ask(struct disk_op *op)
 static void pass(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
-    if (op->kind == OP_TURN) {
+    if (op->call.kind == OP_TURN) {
         give_turn(op);
         return;
     }
@@ -293,10 +331,10 @@ static void pass(struct disk_op *op)
     if (op->verdict != 0) {
         become_passed(op);
         pass_as_failing(op);
-    } else if (op->kind != OP_STAGE_WRITE) {
+    } else if (op->call.kind != OP_STAGE_WRITE) {
         become_passed(op);
         pass_as_it_is(op);
-    } else if (disk->spec.has_free_bytes && op->chunk.length_bytes > 0) {
+    } else if (disk->spec.has_free_bytes && op->call.chunk.length_bytes > 0) {
         ask(op);
     } else {
         pass_write(op);
@@ -341,40 +379,19 @@ static bool is_through(const struct fault_disk *disk)
     return !disk->is_sick && disk->held.first == NULL;
 }
 
-/* NULL: out of memory. */
-static struct disk_op *op_new(struct fault_disk *disk, enum op_kind kind, struct rp_view first,
-                              struct rp_view second)
+/* Copies the call into an operation. Returns NULL if memory runs out. */
+static struct disk_op *op_new(struct fault_disk *disk, const struct disk_call *call)
 {
-    struct disk_op *op =
-        rp_allocate(disk->params.alloc, sizeof *op + first.length_bytes + second.length_bytes);
+    struct disk_op *op = rp_allocate(disk->params.alloc, sizeof *op + call->path.length_bytes +
+                                                             call->second.length_bytes);
     if (op == NULL) {
         return NULL;
     }
-    memset(op, 0, sizeof *op);
-    op->disk = disk;
-    op->kind = kind;
-    op->first_bytes = first.length_bytes;
-    op->second_bytes = second.length_bytes;
-    if (first.length_bytes > 0) {
-        memcpy(op->text, first.bytes, first.length_bytes);
-    }
-    if (second.length_bytes > 0) {
-        memcpy(op->text + first.length_bytes, second.bytes, second.length_bytes);
-    }
-    return op;
-}
-
-struct disk_op *disk_op_of(struct fault_disk *disk, enum op_kind kind,
-                           struct rp_store_request *request, struct rp_view first,
-                           struct rp_view second)
-{
-    struct disk_op *op = is_through(disk) ? NULL : op_new(disk, kind, first, second);
-    if (op != NULL) {
-        op->outer = request;
-        op->inner = *request;
-        op->inner.context = op;
-        op->inner.port_handle = 0;
-    }
+    *op = (struct disk_op){.disk = disk, .call = *call};
+    uint8_t *text = op->text;
+    op->call.path = rp_view_place(&text, call->path);
+    op->call.second = rp_view_place(&text, call->second);
+    (void)rp_block_retain(call->chunk.block);
     return op;
 }
 
@@ -383,7 +400,7 @@ static rp_time_ns delay_of(const struct fault_disk_spec *spec)
     return spec->slow_ns + spec->uninterruptible_ns;
 }
 
-void disk_op_start(struct disk_op *op)
+static void op_start(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
     op->due_ns = now(disk) + delay_of(&disk->spec);
@@ -403,22 +420,129 @@ void disk_op_start(struct disk_op *op)
     if (op->outer != NULL) {
         op->outer->port_handle = 1; /* in flight; which one it is, the lists know */
     }
-    list_append(&disk->held, op);
+    RP_QUEUE_APPEND(disk->held.first, disk->held.last, op);
     if (disk->held.first == op) {
         pump(disk);
     }
 }
 
-bool disk_op_cancel(struct fault_disk *disk, struct rp_store_request *request)
+/* Passes the call on unchanged, or holds it back as an operation. */
+static void submit(struct fault_disk *disk, struct rp_store_request *request,
+                   const struct disk_call *call)
 {
+    struct disk_op *op = is_through(disk) ? NULL : op_new(disk, call);
+    if (op == NULL) {
+        call_store(&disk->params.store, request, call);
+        return;
+    }
+    op->outer = request;
+    op->inner = *request;
+    op->inner.context = op;
+    op->inner.port_handle = 0;
+    op_start(op);
+}
+
+static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    submit(state, request, &(struct disk_call){OP_STAT, .path = path});
+}
+
+static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
+                            struct rp_view sha256_hex, enum rp_stage_mode mode)
+{
+    submit(state, request,
+           &(struct disk_call){OP_STAGE_OPEN, .path = path, .second = sha256_hex, .mode = mode});
+}
+
+static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
+                             struct rp_chunk chunk)
+{
+    submit(state, request, &(struct disk_call){OP_STAGE_WRITE, .handle = writer, .chunk = chunk});
+}
+
+static void port_stage_publish(void *state, struct rp_store_request *request,
+                               rp_store_handle writer)
+{
+    submit(state, request, &(struct disk_call){OP_STAGE_PUBLISH, .handle = writer});
+}
+
+static void port_stage_discard(void *state, struct rp_store_request *request,
+                               rp_store_handle writer)
+{
+    submit(state, request, &(struct disk_call){OP_STAGE_DISCARD, .handle = writer});
+}
+
+static void port_stage_sweep(void *state, struct rp_store_request *request)
+{
+    submit(state, request, &(struct disk_call){.kind = OP_STAGE_SWEEP});
+}
+
+static void port_file_open(void *state, struct rp_store_request *request, struct rp_view path,
+                           enum rp_stage_mode mode)
+{
+    submit(state, request, &(struct disk_call){OP_FILE_OPEN, .path = path, .mode = mode});
+}
+
+static void port_file_close(void *state, rp_store_handle writer)
+{
+    const struct rp_store_port *store = &((struct fault_disk *)state)->params.store;
+    store->file_close(store->state, writer);
+}
+
+static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
+                             struct rp_view to)
+{
+    submit(state, request, &(struct disk_call){OP_FILE_RENAME, .path = from, .second = to});
+}
+
+static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    submit(state, request, &(struct disk_call){OP_READ_OPEN, .path = path});
+}
+
+static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
+                      uint64_t offset_bytes, size_t length_bytes)
+{
+    submit(state, request,
+           &(struct disk_call){OP_READ, .handle = reader, .offset_bytes = offset_bytes,
+                               .count = length_bytes});
+}
+
+static void port_read_close(void *state, rp_store_handle reader)
+{
+    const struct rp_store_port *store = &((struct fault_disk *)state)->params.store;
+    store->read_close(store->state, reader);
+}
+
+static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
+{
+    submit(state, request, &(struct disk_call){OP_REMOVE, .path = path});
+}
+
+static void port_list(void *state, struct rp_store_request *request, struct rp_view prefix,
+                      struct rp_view cursor, size_t item_max)
+{
+    submit(state, request,
+           &(struct disk_call){OP_LIST, .path = prefix, .second = cursor, .count = item_max});
+}
+
+static void port_space(void *state, struct rp_store_request *request)
+{
+    submit(state, request, &(struct disk_call){.kind = OP_SPACE});
+}
+
+static void port_cancel(void *state, struct rp_store_request *request)
+{
+    struct fault_disk *disk = state;
     const struct rp_store_port *store = &disk->params.store;
     struct disk_op *op = list_find(&disk->passed, request);
     op = op != NULL ? op : list_find(&disk->held, request);
     if (op == NULL) {
-        return false;
+        store->cancel(store->state, request);
+        return;
     }
     if (op->is_uninterruptible) {
-        return true;
+        return;
     }
     if (op->stage == OP_HELD) {
         become_passed(op);
@@ -427,7 +551,6 @@ bool disk_op_cancel(struct fault_disk *disk, struct rp_store_request *request)
     }
     op->is_cancelled = true;
     store->cancel(store->state, &op->inner);
-    return true;
 }
 
 /* ---- Life ---------------------------------------------------------------------------------------- */
@@ -441,7 +564,25 @@ int fault_disk_new(const struct fault_disk_params *params, struct fault_disk **d
     disk->params = *params;
     disk->timer.fire = on_timer;
     disk->timer.context = disk;
-    disk->port = disk_port_of(disk);
+    disk->port = (struct rp_store_port){
+        .state = disk,
+        .stat = port_stat,
+        .stage_open = port_stage_open,
+        .stage_write = port_stage_write,
+        .stage_publish = port_stage_publish,
+        .stage_discard = port_stage_discard,
+        .stage_sweep = port_stage_sweep,
+        .file_open = port_file_open,
+        .file_close = port_file_close,
+        .file_rename = port_file_rename,
+        .read_open = port_read_open,
+        .read = port_read,
+        .read_close = port_read_close,
+        .remove = port_remove,
+        .list = port_list,
+        .space = port_space,
+        .cancel = port_cancel,
+    };
     *disk_out = disk;
     return 0;
 }
@@ -558,13 +699,13 @@ int fault_disk_wait_turn(struct fault_disk *disk, void (*come)(void *context), v
         come(context);
         return 0;
     }
-    struct disk_op *op = op_new(disk, OP_TURN, rp_view_text(NULL), rp_view_text(NULL));
+    struct disk_op *op = op_new(disk, &(struct disk_call){.kind = OP_TURN});
     if (op == NULL) {
         return RP_ERR_NOMEM;
     }
     op->come = come;
     op->come_context = context;
-    disk_op_start(op);
+    op_start(op);
     return 0;
 }
 

@@ -1,6 +1,7 @@
 /* The answers of a hostile peer: what it says instead of the node's ack. */
 #include "fault/hostile_inner.h"
 
+#include "protocol/base/digits.h"
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "protocol/wire/auth.h"
@@ -49,13 +50,6 @@ bool fault_hostile_has_place(enum fault_hostile_kind kind)
 }
 
 /* ---- Drawn bytes ------------------------------------------------------------------------------- */
-
-static void fill(const struct fault_random *random, uint8_t *bytes, size_t length_bytes)
-{
-    for (size_t at = 0; at < length_bytes; at += 1) {
-        bytes[at] = (uint8_t)(random->next(random->state) >> 56);
-    }
-}
 
 static uint64_t mix(uint64_t word)
 {
@@ -123,8 +117,8 @@ static int append_drawn(const struct fault_random *random, size_t length_bytes,
 {
     uint8_t *bytes = NULL;
     int error = rp_buffer_extend(frame, length_bytes, &bytes);
-    if (error == 0) {
-        fill(random, bytes, length_bytes);
+    for (size_t at = 0; error == 0 && at < length_bytes; at += 1) {
+        bytes[at] = (uint8_t)(random->next(random->state) >> 56);
     }
     return error;
 }
@@ -190,28 +184,16 @@ static bool answer_by_frame(const struct fault_hostile_params *params, enum faul
 
 /* ---- Lies: error acks ------------------------------------------------------------------------------ */
 
-static int append_number(struct rp_buffer *text, int64_t number)
-{
-    uint8_t digits[20];
-    size_t at = sizeof digits;
-    uint64_t rest = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
-    do {
-        digits[--at] = (uint8_t)('0' + rest % 10);
-        rest /= 10;
-    } while (rest != 0);
-    int error = number < 0 ? rp_buffer_append_byte(text, '-') : 0;
-    return error != 0 ? error
-                      : rp_buffer_append(text, rp_view_make(digits + at, sizeof digits - at));
-}
-
 /* The text of an honest refusal, for what was asked and the size that the honest ack tells. */
 static int bad_offset_text(const struct hostile_misdeed *misdeed, struct rp_buffer *text)
 {
     int64_t size_bytes = (int64_t)(misdeed->tail_bytes + (uint64_t)misdeed->asked_offset);
+    char digits[RP_DECIMAL_MAX];
     int error = rp_buffer_append_text(text, "invalid byte offset ");
-    error = error != 0 ? error : append_number(text, misdeed->asked_offset);
+    error = error != 0 ? error
+                       : rp_buffer_append(text, rp_decimal_signed(misdeed->asked_offset, digits));
     error = error != 0 ? error : rp_buffer_append_text(text, " for file size ");
-    return error != 0 ? error : append_number(text, size_bytes);
+    return error != 0 ? error : rp_buffer_append(text, rp_decimal_signed(size_bytes, digits));
 }
 
 struct lie {
