@@ -264,7 +264,7 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     sim_must_succeed(
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
     sim_world_note_macs(world, pod);
-    pod->site = sim_net_site(world->net, sim_pod_label(pod), sim_pod_zone(pod));
+    pod->site = sim_net_site(world->net, sim_pod_label(pod));
     int64_t wall_base_ns = SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)world->run->zero_ns;
     pod->clock = sim_clock_new(&world->alloc, world->queue, wall_base_ns);
     sim_pod_new_address(pod);

@@ -1,12 +1,11 @@
 #include "sim/net/dns.h"
 
 #include "protocol/base/error.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
 #include "sim/engine/rng.h"
 
 struct entry {
-    char *text; /* owned: pod name, service, host, former host */
-    size_t name_bytes, service_bytes, host_bytes, former_bytes;
+    struct rp_view name, service, host, former_host; /* in the arena */
     bool has_host;
     rp_time_ns changed_ns;
 };
@@ -14,6 +13,7 @@ struct entry {
 struct sim_dns {
     const struct rp_alloc *alloc;
     struct sim_rng rng;
+    struct rp_arena texts;
     struct entry *entries; /* owned; in order of birth */
     size_t entry_count, entry_max;
     rp_time_ns stale_ns;
@@ -24,6 +24,7 @@ struct sim_dns *sim_dns_new(const struct rp_alloc *alloc, uint64_t seed)
 {
     struct sim_dns *dns = sim_allocate(alloc, sizeof *dns);
     dns->alloc = alloc;
+    rp_arena_init(&dns->texts, alloc);
     sim_rng_init(&dns->rng, seed, "dns", rp_view_text(NULL), 0);
     return dns;
 }
@@ -33,77 +34,34 @@ void sim_dns_free(struct sim_dns *dns)
     if (dns == NULL) {
         return;
     }
-    for (size_t index = 0; index < dns->entry_count; index += 1) {
-        rp_release(dns->alloc, dns->entries[index].text);
-    }
+    rp_arena_clear(&dns->texts);
     rp_release(dns->alloc, dns->entries);
     rp_release(dns->alloc, dns);
-}
-
-static struct rp_view name_of(const struct entry *entry)
-{
-    return rp_view_make(entry->text, entry->name_bytes);
-}
-
-static struct rp_view service_of(const struct entry *entry)
-{
-    return rp_view_make(entry->text + entry->name_bytes, entry->service_bytes);
-}
-
-static struct rp_view host_of(const struct entry *entry)
-{
-    return rp_view_make(entry->text + entry->name_bytes + entry->service_bytes, entry->host_bytes);
-}
-
-static struct rp_view former_of(const struct entry *entry)
-{
-    return rp_view_make(entry->text + entry->name_bytes + entry->service_bytes + entry->host_bytes,
-                        entry->former_bytes);
 }
 
 static struct entry *find(struct sim_dns *dns, struct rp_view name)
 {
     for (size_t index = 0; index < dns->entry_count; index += 1) {
-        if (rp_view_equal(name_of(&dns->entries[index]), name)) {
+        if (rp_view_equal(dns->entries[index].name, name)) {
             return &dns->entries[index];
         }
     }
     return NULL;
 }
 
-static char *copy(char *at, struct rp_view text)
-{
-    if (text.length_bytes > 0) {
-        memcpy(at, text.bytes, text.length_bytes);
-    }
-    return at + text.length_bytes;
-}
-
-static void entry_set(struct sim_dns *dns, struct entry *entry, struct rp_view name,
-                      struct rp_view service, struct rp_view host, struct rp_view former)
-{
-    char *text = sim_must(rp_allocate(dns->alloc, name.length_bytes + service.length_bytes +
-                                                      host.length_bytes + former.length_bytes + 1));
-    copy(copy(copy(copy(text, name), service), host), former);
-    rp_release(dns->alloc, entry->text);
-    entry->text = text;
-    entry->name_bytes = name.length_bytes;
-    entry->service_bytes = service.length_bytes;
-    entry->host_bytes = host.length_bytes;
-    entry->former_bytes = former.length_bytes;
-}
-
 void sim_dns_set(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view service,
                  struct rp_view pod_name, struct rp_view host)
 {
     struct entry *entry = find(dns, pod_name);
-    struct rp_view former = rp_view_text(NULL);
     if (entry == NULL) {
         entry = SIM_APPEND_IN(dns->alloc, dns->entries, dns->entry_count, dns->entry_max);
-    } else {
-        former = rp_view_equal(host_of(entry), host) ? former_of(entry) : host_of(entry);
+        entry->name = sim_arena_copy(&dns->texts, pod_name);
     }
-    entry_set(dns, entry, pod_name, service, host, former);
+    if (!rp_view_equal(entry->host, host)) {
+        entry->former_host = entry->host;
+        entry->host = sim_arena_copy(&dns->texts, host);
+    }
+    entry->service = sim_arena_copy(&dns->texts, service);
     entry->has_host = true;
     entry->changed_ns = now_ns;
 }
@@ -132,10 +90,10 @@ static struct rp_view seen_host(struct sim_dns *dns, rp_time_ns now_ns, const st
 {
     bool is_stale = dns->stale_ns != 0 && now_ns - entry->changed_ns < dns->stale_ns;
     dns->stale_count += is_stale;
-    if (is_stale && entry->has_host && entry->former_bytes > 0) {
-        return former_of(entry);
+    if (is_stale && entry->has_host && entry->former_host.length_bytes > 0) {
+        return entry->former_host;
     }
-    return entry->has_host || is_stale ? host_of(entry) : rp_view_text(NULL);
+    return entry->has_host || is_stale ? entry->host : rp_view_text(NULL);
 }
 
 static bool is_digits(struct rp_view host)
@@ -158,8 +116,8 @@ static struct rp_view pick_member(struct sim_dns *dns, rp_time_ns now_ns, struct
         for (size_t index = 0; index < dns->entry_count; index += 1) {
             const struct entry *entry = &dns->entries[index];
             struct rp_view host = seen_host(dns, now_ns, entry);
-            if (host.length_bytes == 0 || !rp_view_equal(service_of(entry), service) ||
-                rp_view_equal(name_of(entry), caller)) {
+            if (host.length_bytes == 0 || !rp_view_equal(entry->service, service) ||
+                rp_view_equal(entry->name, caller)) {
                 continue;
             }
             if (round == 1 && chosen == 0) {
@@ -197,7 +155,9 @@ int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view calle
     if (host.length_bytes + port.length_bytes > SIM_ADDRESS_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    copy(copy(text_out, host), port);
+    uint8_t *end = (uint8_t *)text_out;
+    (void)rp_view_place(&end, host);
+    (void)rp_view_place(&end, port);
     *length_out = host.length_bytes + port.length_bytes;
     return 0;
 }

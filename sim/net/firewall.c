@@ -18,11 +18,6 @@ struct net_firewall {
     uint8_t sides[]; /* indexed by site */
 };
 
-static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
-{
-    return left_ns > right_ns ? left_ns : right_ns;
-}
-
 static bool is_between(const struct net_firewall *firewall, sim_site left, sim_site right)
 {
     return left < firewall->site_count && right < firewall->site_count &&
@@ -45,7 +40,7 @@ static const struct net_firewall *firewall_on(const struct sim_net *net,
 /* Returns when the firewall forgets a connection that has been idle since `silent_ns`. */
 static rp_time_ns forgets_at(const struct net_firewall *firewall, rp_time_ns silent_ns)
 {
-    return later(silent_ns, firewall->since_ns) + firewall->spec.idle_ns;
+    return net_later(silent_ns, firewall->since_ns) + firewall->spec.idle_ns;
 }
 
 /* ---- Connections ------------------------------------------------------------------------------- */
@@ -69,7 +64,7 @@ void net_firewall_judge(struct net_conn *conn)
         return;
     }
     const rp_time_ns at_ns =
-        forgets_at(firewall, later(forth->last_arrive_ns, back->last_arrive_ns));
+        forgets_at(firewall, net_later(forth->last_arrive_ns, back->last_arrive_ns));
     if (at_ns <= net_now(net)) {
         conn->forgotten_ns = at_ns;
         conn->is_rejected = firewall->spec.is_reset;

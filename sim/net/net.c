@@ -1,22 +1,17 @@
 #include "sim/net/net.h"
 
-#include <xxhash.h>
-
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-rp_time_ns net_now(const struct sim_net *net)
-{
-    return sim_event_queue_now(net->spec.queue);
-}
-
 struct sim_net *sim_net_new(const struct sim_net_spec *spec)
 {
     struct sim_net *net = sim_allocate(spec->alloc, sizeof *net);
     net->spec = *spec;
+    sim_alloc_scope_init(&net->memory, spec->alloc);
+    rp_table_init(&net->hosts, &net->memory.alloc);
     net->segment_place = sim_reach_fault_place("segment");
     return net;
 }
@@ -29,26 +24,6 @@ static void datagram_free(struct net_datagram *datagram)
     net_transit_free(datagram->transit);
     rp_block_release(datagram->chunk.block);
     rp_release(net->spec.alloc, datagram);
-}
-
-static void endpoint_free(struct sim_endpoint *endpoint)
-{
-    rp_release(endpoint->net->spec.alloc, endpoint->handles);
-    rp_release(endpoint->net->spec.alloc, endpoint);
-}
-
-static void hosts_free(struct sim_net *net)
-{
-    for (size_t bucket = 0; bucket < sizeof net->hosts / sizeof net->hosts[0]; bucket += 1) {
-        while (net->hosts[bucket] != NULL) {
-            struct net_host *host = net->hosts[bucket];
-            net->hosts[bucket] = host->chained;
-            if (host->endpoint != NULL) {
-                endpoint_free(host->endpoint);
-            }
-            rp_release(net->spec.alloc, host);
-        }
-    }
 }
 
 void sim_net_free(struct sim_net *net)
@@ -64,20 +39,20 @@ void sim_net_free(struct sim_net *net)
     }
     net_partitions_free(net);
     net_firewalls_free(net);
-    hosts_free(net);
-    net_links_free(net);
+    for (struct net_trouble *trouble = net->troubles; trouble != NULL; trouble = trouble->next) {
+        net_line_free(net, trouble->line);
+    }
     for (size_t site = 0; site < net->site_count; site += 1) {
         net_line_free(net, net->sites[site].out);
         net_line_free(net, net->sites[site].in);
-        rp_release(net->spec.alloc, net->sites[site].id);
     }
-    rp_release(net->spec.alloc, net->sites);
+    sim_alloc_scope_clear(&net->memory);
     rp_release(net->spec.alloc, net);
 }
 
 /* ---- Sites and hosts --------------------------------------------------------------------------- */
 
-sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone)
+sim_site sim_net_site(struct sim_net *net, struct rp_view id)
 {
     for (size_t site = 0; site < net->site_count; site += 1) {
         if (rp_view_equal(sim_net_site_id(net, (sim_site)site), id)) {
@@ -86,12 +61,9 @@ sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zon
     }
     const sim_site number = (sim_site)net->site_count;
     struct net_site *site =
-        SIM_APPEND_IN(net->spec.alloc, net->sites, net->site_count, net->site_max);
-    uint8_t *text = sim_allocate(net->spec.alloc, id.length_bytes + zone.length_bytes + 1);
-    site->id = (char *)text;
-    site->id_bytes = rp_view_place(&text, id).length_bytes;
-    site->zone = (char *)text;
-    site->zone_bytes = rp_view_place(&text, zone).length_bytes;
+        SIM_APPEND_IN(&net->memory.alloc, net->sites, net->site_count, net->site_max);
+    uint8_t *text = sim_allocate(&net->memory.alloc, id.length_bytes);
+    site->id = rp_view_place(&text, id);
     net_site_make_lines(net, site, number);
     return number;
 }
@@ -99,7 +71,7 @@ sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zon
 struct rp_view sim_net_site_id(const struct sim_net *net, sim_site site)
 {
     RP_ASSERT(site < net->site_count);
-    return rp_view_make(net->sites[site].id, net->sites[site].id_bytes);
+    return net->sites[site].id;
 }
 
 size_t sim_net_site_count(const struct sim_net *net)
@@ -120,20 +92,10 @@ static struct rp_view host_part(struct rp_view address)
     return rp_view_make(address.bytes, length_bytes);
 }
 
-static size_t host_bucket(struct rp_view host)
-{
-    return host.length_bytes == 0 ? 0 : (size_t)(XXH3_64bits(host.bytes, host.length_bytes) % 1024);
-}
-
 /* The record of the address itself. */
 static struct net_host *host_lookup(const struct sim_net *net, struct rp_view address)
 {
-    struct rp_view name = host_part(address);
-    struct net_host *host = net->hosts[host_bucket(name)];
-    while (host != NULL && !rp_view_equal(rp_view_make(host->address, host->host_bytes), name)) {
-        host = host->chained;
-    }
-    return host;
+    return rp_table_get(&net->hosts, host_part(address));
 }
 
 static struct net_host *who_answers(struct net_host *host)
@@ -154,13 +116,11 @@ static struct net_host *host_make(struct sim_net *net, struct rp_view address)
 {
     struct net_host *host = host_lookup(net, address);
     if (host == NULL) {
-        host = sim_allocate(net->spec.alloc, sizeof *host + address.length_bytes + 8);
-        struct rp_view name = host_part(address);
-        host->host_bytes = name.length_bytes;
+        host = sim_allocate(&net->memory.alloc, sizeof *host + address.length_bytes);
         host->address_bytes = address.length_bytes;
         memcpy(host->address, address.bytes, address.length_bytes);
-        host->chained = net->hosts[host_bucket(name)];
-        net->hosts[host_bucket(name)] = host;
+        sim_table_put(&net->hosts, rp_view_make(host->address, host_part(address).length_bytes),
+                      host);
     }
     return host;
 }
@@ -173,7 +133,7 @@ int sim_net_attach(struct sim_net *net, sim_site site, struct rp_view address,
     if (host == NULL || host->endpoint != NULL || host->address_bytes != address.length_bytes) {
         return RP_ERR_INVALID;
     }
-    struct sim_endpoint *endpoint = sim_allocate(net->spec.alloc, sizeof *endpoint);
+    struct sim_endpoint *endpoint = sim_allocate(&net->memory.alloc, sizeof *endpoint);
     memcpy(host->address, address.bytes, address.length_bytes); /* the port may be another */
     endpoint->net = net;
     endpoint->host = host;
@@ -245,7 +205,8 @@ void sim_net_detach(struct sim_endpoint *endpoint, enum sim_net_end end)
     }
     endpoint->host->endpoint = NULL;
     endpoint->host->is_present = end == SIM_NET_PROCESS_ENDED;
-    endpoint_free(endpoint);
+    rp_release(&net->memory.alloc, endpoint->handles);
+    rp_release(&net->memory.alloc, endpoint);
 }
 
 void sim_net_vacate(struct sim_net *net, struct rp_view address)
@@ -267,25 +228,7 @@ void sim_net_forward(struct sim_net *net, struct rp_view host, struct rp_view ta
     }
 }
 
-void sim_net_thaw(struct sim_endpoint *endpoint)
-{
-    for (uint32_t index = 0; index < endpoint->handle_max; index += 1) {
-        struct net_conn *conn = endpoint->handles[index].conn;
-        if (conn != NULL) {
-            unsigned side = endpoint->handles[index].side;
-            conn->sides[side].is_held = false;
-            net_side_schedule(conn, side);
-        }
-    }
-    net_datagrams_thaw(endpoint);
-}
-
 /* ---- Passage over the links -------------------------------------------------------------------- */
-
-static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
-{
-    return left_ns > right_ns ? left_ns : right_ns;
-}
 
 rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
                        bool is_stream, bool *is_lost_out)
@@ -297,9 +240,10 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
     net_count_faults(net, link);
     if (from->out == NULL) {
         rp_time_ns wire_ns = sim_line_transfer_ns(wire_bytes, net->spec.bandwidth_bytes_per_s);
-        from->egress_free_ns = later(now_ns, from->egress_free_ns) + wire_ns;
+        from->egress_free_ns = net_later(now_ns, from->egress_free_ns) + wire_ns;
         /* The receiver's link is taken in the order of sending: what is late holds up nobody else. */
-        arrive_ns = later(from->egress_free_ns, later(to->ingress_free_ns, now_ns) + wire_ns);
+        arrive_ns =
+            net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
     }
     arrive_ns += net_latency(net, link) + (is_stream ? link->trouble->faults.late_ns : 0);
@@ -338,18 +282,13 @@ static void datagram_due(void *context, uint64_t argument)
         return;
     }
     struct sim_gate gate = endpoint->gate;
-    struct sim_net_arrival arrival = {
-        .from_address = rp_view_make(datagram->address, datagram->address_bytes),
-        .from = datagram->from,
-        .session = datagram->session,
-        .is_resent = datagram->is_resent,
-    };
+    struct sim_net_arrival arrival = {datagram->from, datagram->session, datagram->is_resent};
     endpoint->receive(endpoint->receive_context, &arrival, datagram->chunk);
     datagram_free(datagram);
     sim_gate_leave(&gate);
 }
 
-void net_datagrams_thaw(struct sim_endpoint *endpoint)
+static void thaw_datagrams(struct sim_endpoint *endpoint)
 {
     struct sim_net *net = endpoint->net;
     if (!endpoint->holds_datagrams) {
@@ -365,6 +304,19 @@ void net_datagrams_thaw(struct sim_endpoint *endpoint)
                                     datagram_due, datagram, endpoint->site);
         }
     }
+}
+
+void sim_net_thaw(struct sim_endpoint *endpoint)
+{
+    for (uint32_t index = 0; index < endpoint->handle_max; index += 1) {
+        struct net_conn *conn = endpoint->handles[index].conn;
+        if (conn != NULL) {
+            unsigned side = endpoint->handles[index].side;
+            conn->sides[side].is_held = false;
+            net_side_schedule(conn, side);
+        }
+    }
+    thaw_datagrams(endpoint);
 }
 
 void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns)
@@ -386,9 +338,10 @@ static uint64_t session_at(const struct net_host *host)
 static void datagram_passed(struct net_datagram *datagram, rp_time_ns rest_ns)
 {
     struct net_link *link = net_link(datagram->net, datagram->from, datagram->host->site);
-    rp_time_ns arrive_ns = later(net_now(datagram->net) + rest_ns, link->trouble->stalled_until_ns);
+    rp_time_ns arrive_ns =
+        net_later(net_now(datagram->net) + rest_ns, link->trouble->stalled_until_ns);
     struct net_channel *channel = net_link_channel(datagram->net, link);
-    channel->last_arrive_ns = later(arrive_ns, channel->last_arrive_ns);
+    channel->last_arrive_ns = net_later(arrive_ns, channel->last_arrive_ns);
     net_datagram_due_at(datagram, channel->last_arrive_ns + datagram->held_back_ns);
 }
 
@@ -406,8 +359,7 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
                             bool is_resent)
 {
     struct sim_net *net = from->net;
-    size_t address_bytes = from->host->address_bytes;
-    struct net_datagram *datagram = sim_allocate(net->spec.alloc, sizeof *datagram + address_bytes);
+    struct net_datagram *datagram = sim_allocate(net->spec.alloc, sizeof *datagram);
     datagram->net = net;
     datagram->host = host;
     datagram->chunk = chunk;
@@ -416,8 +368,6 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
     datagram->session = session_at(host);
     datagram->is_resent = is_resent;
     datagram->held_back_ns = held_back_ns;
-    datagram->address_bytes = address_bytes;
-    memcpy(datagram->address, from->host->address, address_bytes);
     RP_QUEUE_APPEND(net->datagram_first, net->datagram_last, datagram);
     struct net_link *link = net_link(net, from->site, host->site);
     struct net_transit *transit =
@@ -436,10 +386,8 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
 static bool datagram_passes_taps(struct sim_endpoint *from, const struct net_host *host,
                                  struct rp_chunk *chunk)
 {
-    struct sim_net_passage passage = {0};
-    passage.from = from->site;
-    passage.to = host->site;
-    passage.session = session_at(host);
+    struct sim_net_passage passage = {
+        .from = from->site, .to = host->site, .session = session_at(host)};
     net_run_taps(from->net, &passage, chunk);
     return chunk->block != NULL;
 }

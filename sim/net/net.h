@@ -4,7 +4,7 @@
  * faults are between sites. An endpoint is one life of a process at one address of its site; the
  * simulator itself may have endpoints (attackers, probes).
  *
- *   site (id, zone) --- attach(address) ---> endpoint --- dial/accept ---> connections
+ *   site (id) --- attach(address) ---> endpoint --- dial/accept ---> connections
  *
  * Time: a piece sent passes the sender's line, the receiver's line and the link's own, if it has a
  * bandwidth, all at once, and then takes a latency drawn from the stream of its directed link. On each line
@@ -62,8 +62,8 @@ struct sim_net_spec {
 struct sim_net *sim_net_new(const struct sim_net_spec *spec);
 void sim_net_free(struct sim_net *net); /* endpoints still attached are freed too */
 
-/* The site of that id, made when it is new. Texts are copied. */
-sim_site sim_net_site(struct sim_net *net, struct rp_view id, struct rp_view zone);
+/* The site of that id, made when it is new. The id is copied. */
+sim_site sim_net_site(struct sim_net *net, struct rp_view id);
 struct rp_view sim_net_site_id(const struct sim_net *net, sim_site site);
 size_t sim_net_site_count(const struct sim_net *net);
 
@@ -73,7 +73,6 @@ size_t sim_net_site_count(const struct sim_net *net);
  * life: `session` is the number of the endpoint that was at the address when it was sent, 0 for none.
  * `is_resent`: the transport was not sure and sent it again, under the fault `duplicate`. */
 struct sim_net_arrival {
-    struct rp_view from_address; /* borrowed */
     sim_site from;
     uint64_t session;
     bool is_resent;

@@ -4,11 +4,6 @@
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
-{
-    return left_ns > right_ns ? left_ns : right_ns;
-}
-
 static void dial_outcome(struct net_conn *conn, int outcome, rp_time_ns at_ns)
 {
     conn->sides[0].has_outcome = true;
@@ -84,7 +79,8 @@ static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
         return;
     }
     struct net_link *link = net_link(net, conn->sites[0], host->site);
-    rp_time_ns arrive_ns = later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
+    rp_time_ns arrive_ns =
+        net_later(at_ns + net_latency(net, link), link->trouble->stalled_until_ns);
     sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
     for (rp_time_ns wait_ns = RP_NS_PER_S;
          wait_ns < SIM_NET_RTO_MAX_NS && sim_rng_chance(&link->rng, loss); wait_ns *= 2) {

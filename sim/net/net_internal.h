@@ -3,6 +3,8 @@
 #define REPLISIM_SIM_NET_NET_INTERNAL_H
 
 #include "fault/piece.h"
+#include "protocol/base/table.h"
+#include "sim/base/alloc.h"
 #include "sim/engine/fault_record.h"
 #include "sim/net/line.h"
 #include "sim/net/net.h"
@@ -32,7 +34,7 @@ struct net_session {
 struct net_channel {
     struct net_channel *next; /* of the network */
     struct net_link *link;
-    struct sim_flow *flows; /* owned, as those of a stream */
+    struct sim_flow *flows; /* as those of a stream */
     rp_time_ns last_arrive_ns;
     rp_time_ns redial_ns; /* none is sent before */
     struct net_session session;
@@ -61,9 +63,8 @@ struct net_link {
 #define NET_PAGE_LINKS 16u
 
 struct net_site {
-    char *id, *zone; /* owned, one block */
-    size_t id_bytes, zone_bytes;
-    struct net_link **pages; /* owned: by the site that they lead to; NULL until needed */
+    struct rp_view id;
+    struct net_link **pages; /* by the site that they lead to; NULL until needed */
     size_t page_count;
     struct sim_line *out, *in;                  /* owned; NULL: too fast to be shared */
     rp_time_ns egress_free_ns, ingress_free_ns; /* without them */
@@ -73,12 +74,11 @@ struct net_site {
 
 /* An address that was ever attached. */
 struct net_host {
-    struct net_host *chained;
     sim_site site;
     struct sim_endpoint *endpoint; /* NULL: no process */
     bool is_present;               /* a host answers there */
     struct net_host *stand_in;     /* who answers when nobody is attached here; NULL: nobody */
-    size_t address_bytes, host_bytes;
+    size_t address_bytes;
     uint8_t address[];
 };
 
@@ -107,7 +107,7 @@ struct net_stream {
     uint32_t ack_first, ack_count, ack_max;
     size_t unacked_bytes;
     uint64_t sent_bytes;
-    struct sim_flow *flows; /* owned, one a line; NULL: it has met no shared line */
+    struct sim_flow *flows; /* one a line; NULL: it has met no shared line */
     rp_time_ns last_arrive_ns;
     rp_time_ns stalled_ns; /* since when a cut holds it up; 0: not */
     uint32_t size_next;    /* of the link's cutting sizes */
@@ -194,8 +194,6 @@ struct net_datagram {
     rp_time_ns arrive_ns;
     rp_time_ns held_back_ns; /* by faults, after its turn */
     sim_event event;
-    size_t address_bytes;
-    uint8_t address[]; /* sender's */
 };
 
 struct net_partition {
@@ -210,13 +208,14 @@ struct net_partition {
 
 struct sim_net {
     struct sim_net_spec spec;
-    struct net_site *sites; /* owned */
+    struct sim_alloc_scope memory; /* holds sites, hosts, links, flows and endpoints */
+    struct net_site *sites;
     size_t site_count, site_max;
     uint64_t last_fault_id;        /* numbers partitions, isolations and firewalls */
     struct net_trouble no_trouble; /* stays zeroed */
-    struct net_trouble *troubles;  /* owned, the latest first */
-    struct net_channel *channels;  /* owned */
-    struct net_host *hosts[1024];
+    struct net_trouble *troubles;  /* the latest first */
+    struct net_channel *channels;
+    struct rp_table hosts; /* address without its port -> struct net_host */
     struct net_conn *first, *last;
     struct net_datagram *datagram_first, *datagram_last;
     struct net_partition *partitions;
@@ -229,19 +228,23 @@ struct sim_net {
     size_t segment_place; /* of that fault in struct sim_reach */
 };
 
-/* net_stream.c */
-void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
-                  struct rp_chunk *chunk);
+static inline rp_time_ns net_now(const struct sim_net *net)
+{
+    return sim_event_queue_now(net->spec.queue);
+}
+
+static inline rp_time_ns net_later(rp_time_ns left_ns, rp_time_ns right_ns)
+{
+    return left_ns > right_ns ? left_ns : right_ns;
+}
 
 /* net.c */
-rp_time_ns net_now(const struct sim_net *net);
 /* Who answers at the address that was dialed; NULL: nobody ever did. */
 struct net_host *net_dialed_host(struct net_conn *conn);
 /* How long what leaves now takes besides the shared lines; draws latency and loss. What a stream lost is
  * sent again, and only streams can be late. */
 rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
                        bool is_stream, bool *is_lost_out);
-void net_datagrams_thaw(struct sim_endpoint *endpoint);
 void net_datagram_due_at(struct net_datagram *datagram, rp_time_ns arrive_ns);
 
 /* net/transit.c */
@@ -260,7 +263,6 @@ void net_transit_free(struct net_transit *transit);
 /* net_link.c */
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to);
 struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link);
-void net_links_free(struct sim_net *net);
 bool net_is_cut(const struct sim_net *net, const struct net_link *link);
 /* Something passes a link: those of its faults that act on all that passes. */
 void net_count_faults(const struct sim_net *net, const struct net_link *link);
@@ -289,9 +291,10 @@ void net_dial_again(struct net_conn *conn);
 /* The endpoint gets a handle of that side. */
 void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigned index);
 void net_port_init(struct sim_endpoint *endpoint);
+void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
+                  struct rp_chunk *chunk);
 void net_conn_free(struct net_conn *conn);
 void net_side_schedule(struct net_conn *conn, unsigned index);
-void net_side_reset(struct net_conn *conn, unsigned index, rp_time_ns at_ns);
 /* The process at that side is gone: an orderly close, or silence. */
 void net_side_end(struct net_conn *conn, unsigned index, bool is_silent);
 /* A kernel is no more, or the network name space of a pod: nothing is sent again from there. */

@@ -4,17 +4,11 @@
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-static void page_make(const struct sim_net *net, struct net_site *site, size_t page)
+static void page_make(struct sim_net *net, struct net_site *site, size_t page)
 {
-    if (page >= site->page_count) {
-        size_t count = net->site_max / NET_PAGE_LINKS + 1;
-        site->pages =
-            sim_must(rp_resize(net->spec.alloc, site->pages, count * sizeof(struct net_link *)));
-        while (site->page_count < count) {
-            site->pages[site->page_count++] = NULL;
-        }
-    }
-    site->pages[page] = sim_allocate(net->spec.alloc, NET_PAGE_LINKS * sizeof(struct net_link));
+    site->pages = sim_dense_reserve(&net->memory.alloc, site->pages, &site->page_count, page + 1,
+                                    sizeof(struct net_link *));
+    site->pages[page] = sim_allocate(&net->memory.alloc, NET_PAGE_LINKS * sizeof(struct net_link));
 }
 
 static void link_init(struct sim_net *net, struct net_link *link, sim_site from, sim_site to)
@@ -42,7 +36,7 @@ struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to)
 struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link)
 {
     if (link->channel == NULL) {
-        link->channel = sim_allocate(net->spec.alloc, sizeof *link->channel);
+        link->channel = sim_allocate(&net->memory.alloc, sizeof *link->channel);
         link->channel->link = link;
         link->channel->next = net->channels;
         net->channels = link->channel;
@@ -61,35 +55,12 @@ static struct net_link *troubled_link(struct sim_net *net, sim_site from, sim_si
 {
     struct net_link *link = net_link(net, from, to);
     if (!is_troubled(net, link)) {
-        link->trouble = sim_allocate(net->spec.alloc, sizeof *link->trouble);
+        link->trouble = sim_allocate(&net->memory.alloc, sizeof *link->trouble);
         link->trouble->link = link;
         link->trouble->next = net->troubles;
         net->troubles = link->trouble;
     }
     return link;
-}
-
-void net_links_free(struct sim_net *net)
-{
-    const struct rp_alloc *alloc = net->spec.alloc;
-    while (net->channels != NULL) {
-        struct net_channel *channel = net->channels;
-        net->channels = channel->next;
-        rp_release(alloc, channel->flows);
-        rp_release(alloc, channel);
-    }
-    while (net->troubles != NULL) {
-        struct net_trouble *trouble = net->troubles;
-        net->troubles = trouble->next;
-        net_line_free(net, trouble->line);
-        rp_release(alloc, trouble);
-    }
-    for (size_t site = 0; site < net->site_count; site += 1) {
-        for (size_t page = 0; page < net->sites[site].page_count; page += 1) {
-            rp_release(alloc, net->sites[site].pages[page]);
-        }
-        rp_release(alloc, net->sites[site].pages);
-    }
 }
 
 /* ---- A stall that ends early: what waits for its end goes on ------------------------------------- */

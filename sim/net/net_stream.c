@@ -9,11 +9,6 @@
 #include "sim/store/joined.h"
 #include "sim/store/lazy.h"
 
-static rp_time_ns later(rp_time_ns left_ns, rp_time_ns right_ns)
-{
-    return left_ns > right_ns ? left_ns : right_ns;
-}
-
 /* ---- Rings ------------------------------------------------------------------------------------- */
 
 static struct net_ack *ack_at(const struct net_stream *stream, uint32_t index)
@@ -29,23 +24,25 @@ static void ring_free(const struct sim_net *net, void *ring, uint32_t place_coun
     }
 }
 
-static void pieces_grow(struct sim_net *net, struct net_stream *stream)
+/* Doubles a full ring and returns the new one, whose items start at place 0. */
+static void *ring_grow(const struct sim_net *net, void *ring, size_t item_bytes, uint32_t *first,
+                       uint32_t *place_count)
 {
-    uint32_t piece_max = stream->piece_max * 2;
-    struct net_piece *pieces = sim_allocate(net->spec.alloc, piece_max * sizeof *pieces);
-    for (uint32_t index = 0; index < stream->piece_count; index += 1) {
-        pieces[index] = *net_piece_at(stream, index);
-    }
-    ring_free(net, stream->pieces, stream->piece_max);
-    stream->pieces = pieces;
-    stream->piece_first = 0;
-    stream->piece_max = piece_max;
+    const size_t size_bytes = *place_count * item_bytes, wrapped_bytes = *first * item_bytes;
+    uint8_t *larger = sim_allocate(net->spec.alloc, 2 * size_bytes);
+    memcpy(larger, (uint8_t *)ring + wrapped_bytes, size_bytes - wrapped_bytes);
+    memcpy(larger + size_bytes - wrapped_bytes, ring, wrapped_bytes);
+    ring_free(net, ring, *place_count);
+    *first = 0;
+    *place_count *= 2;
+    return larger;
 }
 
 static struct net_piece *piece_push(struct sim_net *net, struct net_stream *stream)
 {
     if (stream->piece_count == stream->piece_max) {
-        pieces_grow(net, stream);
+        stream->pieces = ring_grow(net, stream->pieces, sizeof *stream->pieces,
+                                   &stream->piece_first, &stream->piece_max);
     }
     stream->piece_count += 1;
     return net_piece_at(stream, stream->piece_count - 1);
@@ -64,23 +61,11 @@ static void piece_pop(struct net_stream *stream)
     stream->piece_count -= 1;
 }
 
-static void acks_grow(struct sim_net *net, struct net_stream *stream)
-{
-    uint32_t ack_max = stream->ack_max * 2;
-    struct net_ack *acks = sim_allocate(net->spec.alloc, ack_max * sizeof *acks);
-    for (uint32_t index = 0; index < stream->ack_count; index += 1) {
-        acks[index] = *ack_at(stream, index);
-    }
-    ring_free(net, stream->acks, stream->ack_max);
-    stream->acks = acks;
-    stream->ack_first = 0;
-    stream->ack_max = ack_max;
-}
-
 static void ack_push(struct sim_net *net, struct net_stream *stream, rp_time_ns at_ns, size_t bytes)
 {
     if (stream->ack_count == stream->ack_max) {
-        acks_grow(net, stream);
+        stream->acks = ring_grow(net, stream->acks, sizeof *stream->acks, &stream->ack_first,
+                                 &stream->ack_max);
     }
     *ack_at(stream, stream->ack_count) = (struct net_ack){at_ns, bytes};
     stream->ack_count += 1;
@@ -110,25 +95,18 @@ static void stream_clear(struct sim_net *net, struct net_stream *stream)
     }
     ring_free(net, stream->pieces, stream->piece_max);
     ring_free(net, stream->acks, stream->ack_max);
-    rp_release(net->spec.alloc, stream->flows);
+    rp_release(&net->memory.alloc, stream->flows);
 }
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
-static struct net_side *side_find(struct sim_endpoint *endpoint, rp_conn handle,
-                                  struct net_conn **conn_out, unsigned *index_out)
+/* Returns the connection and side that the handle names. The connection is NULL if the handle is stale. */
+static struct net_handle handle_find(const struct sim_endpoint *endpoint, rp_conn handle)
 {
     uint32_t place = (uint32_t)handle - 1u;
-    if (handle == 0 || place >= endpoint->handle_max) {
-        return NULL;
-    }
-    struct net_handle *found = &endpoint->handles[place];
-    if (found->conn == NULL || found->generation != (uint32_t)(handle >> 32)) {
-        return NULL;
-    }
-    *conn_out = found->conn;
-    *index_out = found->side;
-    return &found->conn->sides[found->side];
+    bool is_current = place < endpoint->handle_max &&
+                      endpoint->handles[place].generation == (uint32_t)(handle >> 32);
+    return is_current ? endpoint->handles[place] : (struct net_handle){0};
 }
 
 void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigned index)
@@ -139,8 +117,8 @@ void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigne
     }
     if (place == endpoint->handle_max) {
         uint32_t handle_max = endpoint->handle_max == 0 ? 16 : endpoint->handle_max * 2;
-        struct net_handle *handles = sim_must(
-            rp_resize(endpoint->net->spec.alloc, endpoint->handles, handle_max * sizeof *handles));
+        struct net_handle *handles = sim_must(rp_resize(
+            &endpoint->net->memory.alloc, endpoint->handles, handle_max * sizeof *handles));
         memset(handles + place, 0, (handle_max - place) * sizeof *handles);
         endpoint->handles = handles;
         endpoint->handle_max = handle_max;
@@ -254,7 +232,7 @@ void net_side_schedule(struct net_conn *conn, unsigned index)
     }
     side_unschedule(conn, index);
     if (due_ns != RP_TIME_NEVER) {
-        due_ns = later(due_ns, net_now(conn->net));
+        due_ns = net_later(due_ns, net_now(conn->net));
         side->event_ns = due_ns;
         side->event = sim_event_queue_add(conn->net->spec.queue, due_ns, SIM_EVENT_NET, side_event,
                                           conn, conn->serial << 1 | index);
@@ -270,7 +248,7 @@ static void side_reset(struct net_conn *conn, unsigned index, rp_time_ns at_ns)
     }
 }
 
-void net_side_reset(struct net_conn *conn, unsigned index, rp_time_ns at_ns)
+static void send_reset(struct net_conn *conn, unsigned index, rp_time_ns at_ns)
 {
     if (conn->forgotten_ns == 0) { /* a reset is a packet too */
         side_reset(conn, index, at_ns);
@@ -354,8 +332,8 @@ static bool is_answering(struct net_conn *conn, unsigned index)
 static rp_time_ns arrival(struct net_stream *stream, const struct net_link *link,
                           rp_time_ns rest_ns, rp_time_ns now_ns)
 {
-    rp_time_ns arrive_ns = later(now_ns + rest_ns, link->trouble->stalled_until_ns);
-    stream->last_arrive_ns = later(arrive_ns, stream->last_arrive_ns);
+    rp_time_ns arrive_ns = net_later(now_ns + rest_ns, link->trouble->stalled_until_ns);
+    stream->last_arrive_ns = net_later(arrive_ns, stream->last_arrive_ns);
     return stream->last_arrive_ns;
 }
 
@@ -363,7 +341,7 @@ static rp_time_ns arrival(struct net_stream *stream, const struct net_link *link
 static void refuse_bytes(struct net_conn *conn, unsigned sender, rp_time_ns arrive_ns)
 {
     if (is_answering(conn, 1 - sender)) {
-        net_side_reset(conn, sender, arrive_ns + net_latency(conn->net, conn->links[1 - sender]));
+        send_reset(conn, sender, arrive_ns + net_latency(conn->net, conn->links[1 - sender]));
     }
 }
 
@@ -374,8 +352,8 @@ static void piece_passed(struct net_conn *conn, unsigned sender, struct net_piec
     piece->arrive_ns =
         arrival(&conn->sides[sender].out, conn->links[sender], rest_ns, net_now(conn->net));
     if (piece->is_reset) {
-        net_side_reset(conn, sender, piece->arrive_ns);
-        net_side_reset(conn, 1 - sender, piece->arrive_ns);
+        send_reset(conn, sender, piece->arrive_ns);
+        send_reset(conn, 1 - sender, piece->arrive_ns);
     }
     net_side_schedule(conn, 1 - sender);
 }
@@ -453,12 +431,13 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
 
 static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
 {
-    struct net_conn *conn;
-    unsigned index;
-    struct net_side *side = side_find(state, handle, &conn, &index);
-    if (side == NULL || side->out.is_ended) {
+    const struct net_handle found = handle_find(state, handle);
+    struct net_conn *conn = found.conn;
+    const unsigned index = found.side;
+    if (conn == NULL || conn->sides[index].out.is_ended) {
         return chunk.length_bytes;
     }
+    struct net_side *side = &conn->sides[index];
     acks_take(conn->net, &side->out);
     size_t room = side->is_told && side->out.unacked_bytes < SIM_NET_WINDOW_BYTES
                       ? SIM_NET_WINDOW_BYTES - side->out.unacked_bytes
@@ -481,24 +460,21 @@ static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
 
 static size_t port_unsent_bytes(void *state, rp_conn handle)
 {
-    struct net_conn *conn;
-    unsigned index;
-    struct net_side *side = side_find(state, handle, &conn, &index);
-    if (side == NULL) {
+    const struct net_handle found = handle_find(state, handle);
+    if (found.conn == NULL) {
         return 0;
     }
-    acks_take(conn->net, &side->out);
-    return side->out.unacked_bytes;
+    struct net_stream *stream = &found.conn->sides[found.side].out;
+    acks_take(found.conn->net, stream);
+    return stream->unacked_bytes;
 }
 
 static void port_pause(void *state, rp_conn handle, bool is_paused)
 {
-    struct net_conn *conn;
-    unsigned index;
-    struct net_side *side = side_find(state, handle, &conn, &index);
-    if (side != NULL) {
-        side->is_paused = is_paused;
-        net_side_schedule(conn, index);
+    const struct net_handle found = handle_find(state, handle);
+    if (found.conn != NULL) {
+        found.conn->sides[found.side].is_paused = is_paused;
+        net_side_schedule(found.conn, found.side);
     }
 }
 
@@ -529,7 +505,7 @@ static void incoming_refused(struct net_conn *conn, unsigned index)
     }
     if (has_bytes && arrive_ns != RP_TIME_NEVER) { /* else when it has passed */
         rp_time_ns back_ns = net_latency(conn->net, conn->links[index]);
-        net_side_reset(conn, 1 - index, later(arrive_ns, net_now(conn->net)) + back_ns);
+        send_reset(conn, 1 - index, net_later(arrive_ns, net_now(conn->net)) + back_ns);
     }
 }
 
@@ -586,24 +562,24 @@ void net_side_end(struct net_conn *conn, unsigned index, bool is_silent)
 
 static void port_close(void *state, rp_conn handle)
 {
-    struct net_conn *conn;
-    unsigned index;
-    if (side_find(state, handle, &conn, &index) != NULL) {
-        net_side_end(conn, index, false);
+    const struct net_handle found = handle_find(state, handle);
+    if (found.conn != NULL) {
+        net_side_end(found.conn, found.side, false);
     }
 }
 
 static void port_abort(void *state, rp_conn handle)
 {
-    struct net_conn *conn;
-    unsigned index;
-    if (side_find(state, handle, &conn, &index) == NULL) {
+    const struct net_handle found = handle_find(state, handle);
+    struct net_conn *conn = found.conn;
+    const unsigned index = found.side;
+    if (conn == NULL) {
         return;
     }
     net_firewall_judge(conn);
     if (!conn->is_dialing) {
-        net_side_reset(conn, 1 - index,
-                       net_now(conn->net) + net_latency(conn->net, conn->links[index]));
+        send_reset(conn, 1 - index,
+                   net_now(conn->net) + net_latency(conn->net, conn->links[index]));
     }
     side_shut(conn, index);
     conn_settle(conn);
@@ -838,9 +814,9 @@ void net_kick(struct sim_net *net)
             stream->stalled_ns = 0;
             for (uint32_t at = 0; at < stream->piece_count; at += 1) {
                 struct net_piece *piece = net_piece_at(stream, at);
-                piece->arrive_ns = later(piece->arrive_ns, retry_ns);
+                piece->arrive_ns = net_later(piece->arrive_ns, retry_ns);
             }
-            stream->last_arrive_ns = later(stream->last_arrive_ns, retry_ns);
+            stream->last_arrive_ns = net_later(stream->last_arrive_ns, retry_ns);
             net_side_schedule(conn, 1 - index);
         }
     }

@@ -94,7 +94,7 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
         return NULL;
     }
     if (*flows == NULL) {
-        *flows = sim_allocate(net->spec.alloc, NET_LINE_COUNT * sizeof **flows);
+        *flows = sim_allocate(&net->memory.alloc, NET_LINE_COUNT * sizeof **flows);
     }
     struct net_transit *transit = sim_allocate(net->spec.alloc, sizeof *transit);
     transit->net = net;

@@ -268,10 +268,7 @@ sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes)
 {
     struct literal *literal =
         sim_must(rp_allocate(bodies->alloc, sizeof *literal + bytes.length_bytes));
-    literal->block.kind = &SIM_LITERAL_BLOCK;
-    literal->block.reference_count = 1;
-    literal->block.bytes = literal->bytes;
-    literal->block.length_bytes = bytes.length_bytes;
+    literal->block = (struct rp_block){&SIM_LITERAL_BLOCK, 1, literal->bytes, bytes.length_bytes};
     literal->alloc = bodies->alloc;
     literal->key = KEY_LITERAL | bodies->literal_count;
     if (bytes.length_bytes > 0) {

@@ -45,6 +45,17 @@ struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_
     return store;
 }
 
+struct store_stage *store_stage_find(const struct sim_store *store, struct rp_view path,
+                                     struct rp_view sha256)
+{
+    struct store_stage *stage = store->stages;
+    while (stage != NULL &&
+           !(rp_view_equal(stage->path, path) && rp_view_equal(stage->sha256, sha256))) {
+        stage = stage->next;
+    }
+    return stage;
+}
+
 void store_stage_free(struct sim_store *store, struct store_stage *stage)
 {
     struct store_stage **link = &store->stages;
@@ -127,11 +138,6 @@ uint64_t store_room_bytes(const struct sim_store *store)
     return fault_disk_room(store->fault, store_free_bytes(store));
 }
 
-void store_use(struct sim_store *store, uint64_t bytes)
-{
-    store->used_bytes += bytes;
-}
-
 void store_unuse(struct sim_store *store, uint64_t bytes)
 {
     RP_ASSERT(bytes <= store->used_bytes);
@@ -181,7 +187,7 @@ static int show_as(struct sim_store *store, struct store_record *record, struct 
     if (error != 0) {
         return error;
     }
-    store_use(store, object->content.length_bytes);
+    store->used_bytes += object->content.length_bytes;
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (watch->visible != NULL) {
         watch->visible(watch->context, store, path, sha256_hex, &object->content, is_by_node);
@@ -227,13 +233,9 @@ const struct rp_store_port *sim_store_attach(struct sim_store *store, const stru
                                              const struct rp_clock_port *clock)
 {
     RP_ASSERT(!store->is_attached);
-    memset(&store->gate, 0, sizeof store->gate);
-    if (gate != NULL) {
-        store->gate = *gate;
-    }
+    store->gate = gate != NULL ? *gate : (struct sim_gate){0};
     store->clock = clock;
     store->is_attached = true;
-    store->life += 1;
     return fault_disk_port(store->fault);
 }
 
@@ -259,24 +261,15 @@ static bool stage_torn(struct sim_store *store, struct store_stage *stage)
     return true;
 }
 
-static void stages_torn(struct sim_store *store)
-{
-    for (struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
-        (void)stage_torn(store, stage);
-    }
-}
-
 void sim_store_detach(struct sim_store *store)
 {
     if (!store->is_attached) {
         return;
     }
     store->is_attached = false;
-    store->life += 1;
     store->clock = NULL;
     fault_disk_drop(store->fault);
-    store_ops_drop(store);
-    store_handles_close(store);
+    store_port_drop(store);
 }
 
 /* Half of it is there, under its name, and stays from now on. */
@@ -327,14 +320,11 @@ void sim_store_killed(struct sim_store *store, bool is_power_lost)
     if (is_power_lost || store->faults.loses_unsynced) {
         sim_store_power_loss(store);
     } else {
-        stages_torn(store);
+        for (struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
+            (void)stage_torn(store, stage);
+        }
     }
     store->faults.loses_unsynced = false; /* it acts once */
-}
-
-void sim_store_thaw(struct sim_store *store)
-{
-    store_ops_thaw(store);
 }
 
 bool sim_store_is_healthy(const struct sim_store *store)
@@ -437,7 +427,7 @@ size_t sim_store_staged_count(const struct sim_store *store)
 bool sim_store_is_staged(const struct sim_store *store, struct rp_view path)
 {
     for (const struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
-        if (rp_view_equal(rp_view_make(stage->text, stage->path_bytes), path)) {
+        if (rp_view_equal(stage->path, path)) {
             return true;
         }
     }
@@ -448,8 +438,7 @@ bool sim_store_is_staged_up_to(const struct sim_store *store, struct rp_view pat
                                uint64_t size_bytes)
 {
     for (const struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
-        if (stage->content.length_bytes == size_bytes &&
-            rp_view_equal(rp_view_make(stage->text, stage->path_bytes), path)) {
+        if (stage->content.length_bytes == size_bytes && rp_view_equal(stage->path, path)) {
             return true;
         }
     }
@@ -459,14 +448,8 @@ bool sim_store_is_staged_up_to(const struct sim_store *store, struct rp_view pat
 const struct sim_content *sim_store_staged(const struct sim_store *store, struct rp_view path,
                                            struct rp_view sha256)
 {
-    for (const struct store_stage *stage = store->stages; stage != NULL; stage = stage->next) {
-        struct rp_view staged = rp_view_make(stage->text + stage->path_bytes, stage->sha256_bytes);
-        if (rp_view_equal(rp_view_make(stage->text, stage->path_bytes), path) &&
-            rp_view_equal(staged, sha256)) {
-            return &stage->content;
-        }
-    }
-    return NULL;
+    const struct store_stage *stage = store_stage_find(store, path, sha256);
+    return stage == NULL ? NULL : &stage->content;
 }
 
 size_t sim_store_handle_count(const struct sim_store *store)

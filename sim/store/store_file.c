@@ -21,7 +21,7 @@ static void touch(struct sim_store *store, struct store_object *object)
 void store_file_grown(struct sim_store *store, struct store_object *object, size_t bytes)
 {
     if (object->is_named) {
-        store_use(store, bytes);
+        store->used_bytes += bytes;
     }
     touch(store, object);
 }
@@ -52,7 +52,7 @@ static void file_empty(struct sim_store *store, struct store_object *object)
 int store_file_open(struct sim_store *store, struct store_op *op)
 {
     struct store_record *record;
-    int error = store_record_of(store, rp_view_make(op->text, op->path_bytes), &record);
+    int error = store_record_of(store, op->path, &record);
     if (error != 0) {
         return error;
     }
@@ -82,8 +82,8 @@ int store_file_open(struct sim_store *store, struct store_op *op)
 
 int store_file_rename(struct sim_store *store, struct store_op *op)
 {
-    struct rp_view to = rp_view_make(op->text + op->path_bytes, op->second_bytes);
-    struct store_record *record = store_find(store, rp_view_make(op->text, op->path_bytes));
+    struct rp_view to = op->second;
+    struct store_record *record = store_find(store, op->path);
     if (record == NULL || !store_name_is_storable(store, to)) {
         return record == NULL ? RP_ERR_NOT_FOUND : RP_ERR_INVALID;
     }

@@ -44,7 +44,7 @@ static void hide_newer(struct sim_store *store, const struct sim_store_image *im
 static void put_back(struct sim_store *store, struct rp_view name, const struct store_object *kept)
 {
     struct store_object *object = sim_must(store_object_copy(store_alloc(store), kept));
-    store_use(store, object->content.length_bytes);
+    store->used_bytes += object->content.length_bytes;
     store->plain_count += object->is_plain;
     int error = store_show(store, name, rp_view_text(NULL), object, false);
     RP_ASSERT(error == 0);

@@ -47,8 +47,8 @@ struct store_stage {
     struct store_stage *next;
     struct sim_content content;
     bool is_open;
-    size_t path_bytes, sha256_bytes;
-    uint8_t text[]; /* path, then hash */
+    struct rp_view path, sha256; /* in `text` */
+    uint8_t text[];
 };
 
 enum store_op_kind {
@@ -80,8 +80,10 @@ struct store_op {
     rp_store_handle handle;
     struct rp_chunk chunk; /* owned reference: bytes to write, or read */
     uint64_t offset_bytes, length_bytes;
-    size_t item_max, path_bytes, second_bytes;
-    uint8_t text[]; /* path or prefix, then hash or cursor */
+    size_t item_max;
+    struct rp_view path;   /* or prefix; in `text` */
+    struct rp_view second; /* hash, cursor or new path; in `text` */
+    uint8_t text[];
 };
 
 struct store_handle {
@@ -105,7 +107,6 @@ struct sim_store {
     const struct rp_clock_port *clock;
     bool is_attached;
     const struct rp_traits *names; /* NULL: exact */
-    uint64_t life;                 /* counts attachments: a call into the node may end the life */
     struct store_table table;
     struct store_stage *stages; /* owned; newest first */
     struct store_handle *handles;
@@ -140,8 +141,6 @@ static inline struct store_object *store_table_get(const struct store_table *tab
     return record != NULL && record->number < table->room ? table->objects[record->number] : NULL;
 }
 void store_table_clear(struct store_table *table);
-/* NULL: this table has nothing under the name. */
-struct store_record *store_table_find(const struct store_table *table, struct rp_view name);
 /* Takes the object's reference over, also on failure; an object that was there is released. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int store_table_put(struct store_table *table, struct store_record *record,
                                 struct store_object *object);
@@ -164,7 +163,6 @@ rp_time_ns store_now(const struct sim_store *store);
 uint64_t store_free_bytes(const struct sim_store *store);
 /* What the faults leave of that. */
 uint64_t store_room_bytes(const struct sim_store *store);
-void store_use(struct sim_store *store, uint64_t bytes);
 void store_unuse(struct sim_store *store, uint64_t bytes);
 /* The object becomes visible under the name; takes its reference over. */
 RP_MUST_USE int store_show(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
@@ -178,11 +176,12 @@ void store_unname(struct sim_store *store, struct store_object *object);
 void store_hide(struct sim_store *store, struct store_record *record, struct rp_view path,
                 bool is_by_node);
 struct rp_store_stat store_object_stat(const struct store_object *object /* NULL: absent */);
+/* Returns the staging object of that version, or NULL. */
+struct store_stage *store_stage_find(const struct sim_store *store, struct rp_view path,
+                                     struct rp_view sha256);
 void store_stage_free(struct sim_store *store, struct store_stage *stage);
 
-/* store_names.c. The name of a path, maybe in `scratch`, which the caller clears; false: refused. */
-bool store_name(const struct sim_store *store, struct rp_view path, struct rp_buffer *scratch,
-                struct rp_view *name_out);
+/* store_names.c */
 /* NULL: the store has nothing there. */
 struct store_record *store_find(const struct sim_store *store, struct rp_view path);
 struct store_object *store_object_at(const struct sim_store *store, struct rp_view path);
@@ -206,8 +205,7 @@ void store_fault_init(struct sim_store *store);
 int64_t store_stamp(const struct sim_store *store);
 rp_store_handle store_handle_take(struct sim_store *store, struct store_handle **handle_out);
 void store_port_init(struct sim_store *store);
-void store_ops_drop(struct sim_store *store);
-void store_ops_thaw(struct sim_store *store);
-void store_handles_close(struct sim_store *store);
+/* Drops the operations in flight and closes all handles. */
+void store_port_drop(struct sim_store *store);
 
 #endif

@@ -64,20 +64,14 @@ static bool map(const struct sim_store *store, struct rp_view path, struct rp_bu
     return error == 0 && !is_refused;
 }
 
-bool store_name(const struct sim_store *store, struct rp_view path, struct rp_buffer *scratch,
-                struct rp_view *name_out)
+bool sim_store_object_name(const struct sim_store *store, struct rp_view path,
+                           struct rp_buffer *scratch, struct rp_view *name_out)
 {
     *name_out = path;
     if (store->names == NULL || is_plain(path)) {
         return path.length_bytes > 0;
     }
     return map(store, path, scratch, name_out);
-}
-
-bool sim_store_object_name(const struct sim_store *store, struct rp_view path,
-                           struct rp_buffer *scratch, struct rp_view *name_out)
-{
-    return store_name(store, path, scratch, name_out);
 }
 
 bool store_name_is_storable(const struct sim_store *store, struct rp_view path)
@@ -88,21 +82,27 @@ bool store_name_is_storable(const struct sim_store *store, struct rp_view path)
     struct rp_buffer scratch;
     struct rp_view name;
     rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    bool is_named = store_name(store, path, &scratch, &name);
+    bool is_named = sim_store_object_name(store, path, &scratch, &name);
     rp_buffer_clear(&scratch);
     return is_named;
+}
+
+static struct store_record *find_name(const struct sim_store *store, struct rp_view name)
+{
+    struct store_record *record = rp_table_get(&store->table.index->by_name, name);
+    return store_table_get(&store->table, record) == NULL ? NULL : record;
 }
 
 struct store_record *store_find(const struct sim_store *store, struct rp_view path)
 {
     if (store->names == NULL) {
-        return store_table_find(&store->table, path);
+        return find_name(store, path);
     }
     struct rp_buffer scratch;
     struct rp_view name;
     rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
     struct store_record *record =
-        store_name(store, path, &scratch, &name) ? store_table_find(&store->table, name) : NULL;
+        sim_store_object_name(store, path, &scratch, &name) ? find_name(store, name) : NULL;
     rp_buffer_clear(&scratch);
     return record;
 }
@@ -118,7 +118,7 @@ int store_record_of(struct sim_store *store, struct rp_view path, struct store_r
     struct rp_view name;
     int error = RP_ERR_INVALID;
     rp_buffer_init(&scratch, store_alloc(store), RP_FRAME_LENGTH_MAX);
-    if (store_name(store, path, &scratch, &name)) {
+    if (sim_store_object_name(store, path, &scratch, &name)) {
         *record_out = store_index_add(store->table.index, name);
         error = *record_out == NULL ? RP_ERR_NOMEM : 0;
     }

@@ -22,9 +22,8 @@ static void tell_staged(struct sim_store *store, const struct store_stage *stage
 {
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (watch->staged != NULL) {
-        watch->staged(watch->context, store, rp_view_make(stage->text, stage->path_bytes),
-                      rp_view_make(stage->text + stage->path_bytes, stage->sha256_bytes),
-                      &stage->content, from_bytes);
+        watch->staged(watch->context, store, stage->path, stage->sha256, &stage->content,
+                      from_bytes);
     }
 }
 
@@ -79,26 +78,7 @@ static void handle_close(struct sim_store *store, struct store_handle *handle)
     handle->generation += 1;
 }
 
-void store_handles_close(struct sim_store *store)
-{
-    for (uint32_t index = 0; index < store->handle_max; index += 1) {
-        if (store->handles[index].stage != NULL || store->handles[index].object != NULL) {
-            handle_close(store, &store->handles[index]);
-        }
-    }
-}
-
 /* ---- Operations -------------------------------------------------------------------------------- */
-
-static struct rp_view op_path(const struct store_op *op)
-{
-    return rp_view_make(op->text, op->path_bytes);
-}
-
-static struct rp_view op_second(const struct store_op *op)
-{
-    return rp_view_make(op->text + op->path_bytes, op->second_bytes);
-}
 
 static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
                                struct rp_store_request *request, struct rp_view path,
@@ -106,18 +86,10 @@ static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
 {
     struct store_op *op = sim_must(
         rp_allocate(store_alloc(store), sizeof *op + path.length_bytes + second.length_bytes));
-    memset(op, 0, sizeof *op);
-    op->store = store;
-    op->kind = kind;
-    op->request = request;
-    op->path_bytes = path.length_bytes;
-    op->second_bytes = second.length_bytes;
-    if (path.length_bytes > 0) {
-        memcpy(op->text, path.bytes, path.length_bytes);
-    }
-    if (second.length_bytes > 0) {
-        memcpy(op->text + path.length_bytes, second.bytes, second.length_bytes);
-    }
+    *op = (struct store_op){.store = store, .kind = kind, .request = request};
+    uint8_t *text = op->text;
+    op->path = rp_view_place(&text, path);
+    op->second = rp_view_place(&text, second);
     RP_QUEUE_APPEND(store->first, store->last, op);
     return op;
 }
@@ -129,12 +101,24 @@ static void op_free(struct store_op *op)
     rp_release(store_alloc(op->store), op);
 }
 
-void store_ops_drop(struct sim_store *store)
+void store_port_drop(struct sim_store *store)
 {
     while (store->first != NULL) {
         sim_event_queue_cancel(store->disks->spec.queue, store->first->event);
         op_free(store->first);
     }
+    for (uint32_t index = 0; index < store->handle_max; index += 1) {
+        if (store->handles[index].stage != NULL || store->handles[index].object != NULL) {
+            handle_close(store, &store->handles[index]);
+        }
+    }
+}
+
+static void op_schedule(struct store_op *op, rp_time_ns at_ns)
+{
+    const struct sim_store *store = op->store;
+    op->event = sim_event_queue_add(store->disks->spec.queue, at_ns, SIM_EVENT_STORE, op_due, op,
+                                    store->spec.number << 8 | (uint64_t)op->kind);
 }
 
 static uint64_t time_of(uint64_t bytes, uint64_t bytes_per_s)
@@ -167,7 +151,7 @@ static rp_time_ns durable_at(const struct store_op *op, rp_time_ns finish_ns)
 {
     struct sim_store *store = op->store;
     for (const struct store_op *other = store->first; other != op; other = other->next) {
-        if (is_synced(other) && rp_view_equal(op_path(other), op_path(op))) {
+        if (is_synced(other) && rp_view_equal(other->path, op->path)) {
             finish_ns = later(finish_ns, other->finish_ns);
         }
     }
@@ -182,51 +166,30 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
         op_free(op); /* a node that is torn down after its life ended: nobody waits */
         return;
     }
-    rp_time_ns busy_ns = store->busy_until_ns < now_ns ? now_ns : store->busy_until_ns;
-    store->busy_until_ns = busy_ns + cost_ns;
+    store->busy_until_ns = later(store->busy_until_ns, now_ns) + cost_ns;
     rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
     rp_time_ns finish_ns = store->busy_until_ns + (store->is_instant ? 0 : latency_ns);
-    if (finish_ns < store->last_finish_ns) {
-        finish_ns = store->last_finish_ns;
-    }
+    finish_ns = later(finish_ns, store->last_finish_ns);
     store->last_finish_ns = finish_ns;
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
     if (op->request != NULL) {
         op->request->port_handle = (uint64_t)(uintptr_t)op;
     }
-    op->event = sim_event_queue_add(store->disks->spec.queue, op->finish_ns, SIM_EVENT_STORE,
-                                    op_due, op, store->spec.number << 8 | (uint64_t)op->kind);
-}
-
-static int apply_stat(struct sim_store *store, struct store_op *op)
-{
-    op->request->stat = sim_store_stat(store, op_path(op));
-    return 0;
-}
-
-static struct store_stage *stage_find(struct sim_store *store, const struct store_op *op)
-{
-    struct store_stage *stage = store->stages;
-    while (stage != NULL &&
-           !(stage->path_bytes == op->path_bytes && stage->sha256_bytes == op->second_bytes &&
-             memcmp(stage->text, op->text, op->path_bytes + op->second_bytes) == 0)) {
-        stage = stage->next;
-    }
-    return stage;
+    op_schedule(op, op->finish_ns);
 }
 
 static struct store_stage *stage_new(struct sim_store *store, const struct store_op *op)
 {
-    size_t text_bytes = op->path_bytes + op->second_bytes;
+    size_t text_bytes = op->path.length_bytes + op->second.length_bytes;
     struct store_stage *stage = rp_allocate(store_alloc(store), sizeof *stage + text_bytes);
     if (stage == NULL) {
         return NULL;
     }
     memset(stage, 0, sizeof *stage);
     sim_content_init(&stage->content, store->disks->spec.bodies);
-    stage->path_bytes = op->path_bytes;
-    stage->sha256_bytes = op->second_bytes;
-    memcpy(stage->text, op->text, text_bytes);
+    uint8_t *text = stage->text;
+    stage->path = rp_view_place(&text, op->path);
+    stage->sha256 = rp_view_place(&text, op->second);
     stage->next = store->stages;
     store->stages = stage;
     return stage;
@@ -234,12 +197,12 @@ static struct store_stage *stage_new(struct sim_store *store, const struct store
 
 static int apply_stage_open(struct sim_store *store, struct store_op *op)
 {
-    if (!store_name_is_storable(store, op_path(op))) {
+    if (!store_name_is_storable(store, op->path)) {
         return RP_ERR_INVALID;
     }
-    struct store_stage *stage = stage_find(store, op);
+    struct store_stage *stage = store_stage_find(store, op->path, op->second);
     if (stage != NULL && stage->is_open) {
-        tell_call(store, SIM_STORE_CALL_SECOND_WRITER, op_path(op));
+        tell_call(store, SIM_STORE_CALL_SECOND_WRITER, op->path);
         return RP_ERR_BUSY;
     }
     struct store_handle *handle = NULL;
@@ -281,7 +244,7 @@ static int apply_stage_write(struct sim_store *store, struct store_op *op)
     }
     op->request->taken_bytes = taken;
     if (handle->stage != NULL) {
-        store_use(store, taken);
+        store->used_bytes += taken;
         tell_staged(store, handle->stage, content->length_bytes - taken);
     } else {
         store_file_grown(store, handle->object, taken);
@@ -309,9 +272,7 @@ static int publish(struct sim_store *store, struct store_stage *stage,
     object->durable_ns = store_durable_ns(store, store->names == NULL);
     object->content = stage->content;
     sim_content_init(&stage->content, store->disks->spec.bodies);
-    struct rp_view path = rp_view_make(stage->text, stage->path_bytes);
-    struct rp_view sha256 = rp_view_make(stage->text + stage->path_bytes, stage->sha256_bytes);
-    int error = store_show(store, path, sha256, object, true);
+    int error = store_show(store, stage->path, stage->sha256, object, true);
     if (error == 0) {
         *stat_out = store_object_stat(object);
     }
@@ -343,7 +304,7 @@ static int apply_stage_discard(struct sim_store *store, struct store_op *op)
 
 static int apply_read_open(struct sim_store *store, struct store_op *op)
 {
-    struct store_object *object = store_object_at(store, op_path(op));
+    struct store_object *object = store_object_at(store, op->path);
     if (object == NULL) {
         return RP_ERR_NOT_FOUND;
     }
@@ -374,9 +335,8 @@ static int apply_read(struct sim_store *store, struct store_op *op)
 static void drop_left_stages(struct sim_store *store, const struct rp_view *path)
 {
     for (struct store_stage *stage = store->stages, *next; stage != NULL; stage = next) {
-        struct rp_view staged = rp_view_make(stage->text, stage->path_bytes);
         next = stage->next;
-        if (!stage->is_open && (path == NULL || rp_view_equal(staged, *path))) {
+        if (!stage->is_open && (path == NULL || rp_view_equal(stage->path, *path))) {
             store_stage_free(store, stage);
         }
     }
@@ -384,7 +344,7 @@ static void drop_left_stages(struct sim_store *store, const struct rp_view *path
 
 static int apply_remove(struct sim_store *store, struct store_op *op)
 {
-    struct rp_view path = op_path(op);
+    struct rp_view path = op->path;
     struct store_record *record = store_find(store, path);
     drop_left_stages(store, &path);
     if (record == NULL) {
@@ -394,28 +354,16 @@ static int apply_remove(struct sim_store *store, struct store_op *op)
     return 0;
 }
 
-static int apply_stage_sweep(struct sim_store *store)
-{
-    drop_left_stages(store, NULL);
-    return 0;
-}
-
 static bool has_prefix(struct rp_view text, struct rp_view prefix)
 {
     return text.length_bytes >= prefix.length_bytes &&
            (prefix.length_bytes == 0 || memcmp(text.bytes, prefix.bytes, prefix.length_bytes) == 0);
 }
 
-static int apply_space(struct sim_store *store, struct store_op *op)
-{
-    op->request->free_bytes = store_free_bytes(store);
-    return 0;
-}
-
 static int op_apply(struct sim_store *store, struct store_op *op)
 {
     switch (op->kind) {
-    case STORE_STAT: return apply_stat(store, op);
+    case STORE_STAT: op->request->stat = sim_store_stat(store, op->path); return 0;
     case STORE_STAGE_OPEN: return apply_stage_open(store, op);
     case STORE_STAGE_WRITE: return apply_stage_write(store, op);
     case STORE_STAGE_PUBLISH: return apply_stage_publish(store, op);
@@ -424,10 +372,10 @@ static int op_apply(struct sim_store *store, struct store_op *op)
     case STORE_READ: return apply_read(store, op);
     case STORE_REMOVE: return apply_remove(store, op);
     case STORE_LIST: return 0; /* the page is made when it is given out */
-    case STORE_SPACE: return apply_space(store, op);
+    case STORE_SPACE: op->request->free_bytes = store_free_bytes(store); return 0;
     case STORE_FILE_OPEN: return store_file_open(store, op);
     case STORE_FILE_RENAME: return store_file_rename(store, op);
-    case STORE_STAGE_SWEEP: return apply_stage_sweep(store);
+    case STORE_STAGE_SWEEP: drop_left_stages(store, NULL); return 0;
     }
     return RP_ERR_INVALID;
 }
@@ -446,8 +394,8 @@ static const struct store_record *next_under(const struct sim_store *store, stru
 static struct rp_store_list_item *list_page(struct sim_store *store, const struct store_op *op)
 {
     struct rp_store_request *request = op->request;
-    struct rp_view prefix = op_path(op);
-    struct rp_view cursor = op_second(op);
+    struct rp_view prefix = op->path;
+    struct rp_view cursor = op->second;
     size_t place = rp_view_compare(cursor, prefix) < 0
                        ? store_index_from(store->table.index, prefix)
                        : store_index_after(store->table.index, cursor);
@@ -520,13 +468,11 @@ static void op_due(void *context, uint64_t argument)
     }
 }
 
-void store_ops_thaw(struct sim_store *store)
+void sim_store_thaw(struct sim_store *store)
 {
     for (struct store_op *op = store->first; op != NULL; op = op->next) {
         if (op->event == 0) {
-            op->event =
-                sim_event_queue_add(store->disks->spec.queue, store_now(store), SIM_EVENT_STORE,
-                                    op_due, op, store->spec.number << 8 | (uint64_t)op->kind);
+            op_schedule(op, store_now(store));
         }
     }
 }
@@ -588,9 +534,7 @@ static void port_stage_publish(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
     const struct store_handle *handle = handle_find(state, writer);
-    struct rp_view path = handle == NULL || handle->stage == NULL
-                              ? none()
-                              : rp_view_make(handle->stage->text, handle->stage->path_bytes);
+    struct rp_view path = handle == NULL || handle->stage == NULL ? none() : handle->stage->path;
     struct store_op *op = op_new(state, STORE_STAGE_PUBLISH, request, path, none());
     op->handle = writer;
     op_start(op, 0);
@@ -617,11 +561,6 @@ static void port_file_open(void *state, struct rp_store_request *request, struct
     op_start(op, 0);
 }
 
-static void port_file_close(void *state, rp_store_handle writer)
-{
-    handle_close(state, handle_find(state, writer));
-}
-
 static void port_file_rename(void *state, struct rp_store_request *request, struct rp_view from,
                              struct rp_view to)
 {
@@ -634,6 +573,11 @@ static void port_read_open(void *state, struct rp_store_request *request, struct
     op_start(op_new(state, STORE_READ_OPEN, request, path, none()), 0);
 }
 
+static void port_close(void *state, rp_store_handle handle)
+{
+    handle_close(state, handle_find(state, handle));
+}
+
 static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
                       uint64_t offset_bytes, size_t length_bytes)
 {
@@ -643,11 +587,6 @@ static void port_read(void *state, struct rp_store_request *request, rp_store_ha
     op->offset_bytes = offset_bytes;
     op->length_bytes = length_bytes;
     op_start(op, time_of(length_bytes, store->spec.read_bytes_per_s));
-}
-
-static void port_read_close(void *state, rp_store_handle reader)
-{
-    handle_close(state, handle_find(state, reader));
 }
 
 static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
@@ -679,8 +618,7 @@ static void port_cancel(void *state, struct rp_store_request *request)
     }
     op->is_cancelled = true;
     sim_event_queue_cancel(store->disks->spec.queue, op->event);
-    op->event = sim_event_queue_add(store->disks->spec.queue, store_now(store), SIM_EVENT_STORE,
-                                    op_due, op, store->spec.number << 8 | (uint64_t)op->kind);
+    op_schedule(op, store_now(store));
 }
 
 void store_port_init(struct sim_store *store)
@@ -694,11 +632,11 @@ void store_port_init(struct sim_store *store)
     port->stage_discard = port_stage_discard;
     port->stage_sweep = port_stage_sweep;
     port->file_open = port_file_open;
-    port->file_close = port_file_close;
+    port->file_close = port_close;
     port->file_rename = port_file_rename;
     port->read_open = port_read_open;
     port->read = port_read;
-    port->read_close = port_read_close;
+    port->read_close = port_close;
     port->remove = port_remove;
     port->list = port_list;
     port->space = port_space;

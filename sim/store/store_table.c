@@ -48,12 +48,6 @@ void store_table_clear(struct store_table *table)
     *table = (struct store_table){.index = table->index};
 }
 
-struct store_record *store_table_find(const struct store_table *table, struct rp_view name)
-{
-    struct store_record *record = rp_table_get(&table->index->by_name, name);
-    return store_table_get(table, record) == NULL ? NULL : record;
-}
-
 static int grow(struct store_table *table)
 {
     size_t room = table->index->room;

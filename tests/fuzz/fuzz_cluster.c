@@ -44,7 +44,7 @@ static struct sim_pod *take_pod(struct story *story)
 static sim_site site_of(struct story *story, struct sim_pod *pod)
 {
     sim_site site = SIM_SITE_NONE;
-    site = sim_net_site(sim_world_net(story->world), sim_pod_id(pod), sim_pod_zone(pod));
+    site = sim_net_site(sim_world_net(story->world), sim_pod_id(pod));
     return site;
 }
 

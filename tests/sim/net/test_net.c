@@ -126,8 +126,8 @@ static void world_make_slow(struct world *world, uint64_t bandwidth_bytes_per_s)
                                 .latency_ns = {RP_NS_PER_MS, RP_NS_PER_MS},
                                 .bandwidth_bytes_per_s = bandwidth_bytes_per_s};
     world->net = sim_net_new(&spec);
-    world->left_site = sim_net_site(world->net, rp_view_text("left"), rp_view_text("a"));
-    world->right_site = sim_net_site(world->net, rp_view_text("right"), rp_view_text("a"));
+    world->left_site = sim_net_site(world->net, rp_view_text("left"));
+    world->right_site = sim_net_site(world->net, rp_view_text("right"));
     peer_attach(world, &world->left, world->left_site, "10.0.0.1:9100");
     peer_attach(world, &world->right, world->right_site, "10.0.0.2:9100");
 }
@@ -299,7 +299,7 @@ TEST(loss_on_one_link_delays_no_other)
     struct peer other;
     sim_site other_site;
     world_make(&world);
-    other_site = sim_net_site(world.net, rp_view_text("other"), rp_view_text("a"));
+    other_site = sim_net_site(world.net, rp_view_text("other"));
     peer_attach(&world, &other, other_site, "10.0.0.3:9100");
     world.right.port->listen(world.right.port->state);
     ck_assert_int_eq(
@@ -843,7 +843,7 @@ TEST(each_pair_of_sites_has_its_own_link)
     for (sim_site site = 0; site + 1 < SITE_COUNT;) {
         char id[16];
         (void)snprintf(id, sizeof id, "site-%u", (unsigned)site);
-        site = sim_net_site(world.net, rp_view_text(id), rp_view_text(""));
+        site = sim_net_site(world.net, rp_view_text(id));
         for (sim_site from = 0; from < site; from += 1) {
             const struct sim_link_faults faults = {.late_ns = from * SITE_COUNT + site};
             sim_net_set_link(world.net, from, site, &faults);
