@@ -177,13 +177,11 @@ static bool push_out(struct hostile_conn *conn)
 static int set_out(struct hostile_conn *conn, struct rp_view bytes)
 {
     struct rp_block *block = NULL;
-    uint8_t *copy = NULL;
     if (bytes.length_bytes == 0) {
         return 0;
     }
-    int error = rp_block_new(conn->hostile->params.alloc, bytes.length_bytes, &block, &copy);
+    int error = rp_block_copy(conn->hostile->params.alloc, bytes, &block);
     if (error == 0) {
-        memcpy(copy, bytes.bytes, bytes.length_bytes);
         conn->out = rp_chunk_of(block);
     }
     return error;
@@ -361,9 +359,7 @@ static bool choose(struct hostile_conn *conn, const struct rp_fetch_file *reques
     if (conn->path == NULL) {
         return false;
     }
-    if (request->path.length_bytes > 0) {
-        memcpy(conn->path, request->path.bytes, request->path.length_bytes);
-    }
+    rp_view_copy(conn->path, request->path);
     conn->path_bytes = request->path.length_bytes;
     conn->misdeed.kind = hostile->spec.kind;
     conn->misdeed.asked_offset = request->byte_offset;

@@ -17,7 +17,7 @@ struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *m
     attacker->member = member;
     attacker->number = (uint32_t)sim_net_site_count(world->net);
     (void)snprintf(id, sizeof id, "attacker-%u", attacker->number);
-    sim_rng_init(&attacker->rng, sim_world_seed(world), "attacker", rp_view_text(id), 0);
+    sim_rng_init(&attacker->rng, world->spec.seed, "attacker", rp_view_text(id), 0);
     attacker->site = sim_net_site(world->net, rp_view_text(id));
     return attacker;
 }

@@ -109,9 +109,7 @@ void sim_flood_stop_all(struct sim_attacker *attacker)
 static void send_bytes(struct sim_flood *flood, rp_conn conn, struct rp_view bytes)
 {
     struct rp_block *block = NULL;
-    uint8_t *copy = NULL;
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
-    memcpy(copy, bytes.bytes, bytes.length_bytes);
+    sim_must_succeed(rp_block_copy(sim_libc_alloc(), bytes, &block));
     (void)flood->port->send(flood->port->state, conn, rp_chunk_of(block));
     rp_block_release(block);
 }

@@ -1,5 +1,8 @@
-#include "sim/attack/request_internal.h"
+#include "sim/attack/request.h"
+#include "protocol/manifest/command.h"
+#include "protocol/membership/alias.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/world_state.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
 /* This age exceeds any clock skew and any network delay in a scenario. */
@@ -8,6 +11,33 @@
 static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG_HEARTBEAT,
                                                      RP_MSG_LEAVE_NOTIFY, RP_MSG_FETCH_FILE,
                                                      RP_MSG_FORWARD_APPLY};
+
+#define ROWS(table) (sizeof(table) / sizeof(table)[0])
+/* Makes a view of a string literal that may contain NUL. */
+#define TEXT(literal)                                                                              \
+    {                                                                                              \
+        (const uint8_t *)(literal), sizeof(literal) - 1                                            \
+    }
+
+#define NOBODY  "nobody"                     /* no node has this name */
+#define NO_FILE "db/cpu/never-there.parquet" /* no file has this path */
+
+static size_t below(struct sim_request *request, size_t bound)
+{
+    return (size_t)sim_rng_below(&request->attacker->rng, bound);
+}
+
+static const struct rp_traits *target_traits(const struct sim_request *request)
+{
+    return rp_release_traits(sim_pod_release(request->target));
+}
+
+/* Returns a random node of the target's cluster, possibly one that is gone. */
+static struct sim_pod *any_pod(struct sim_request *request)
+{
+    struct sim_world *world = request->target->world;
+    return world->pods[below(request, world->pod_count)];
+}
 
 void sim_request_init(struct sim_request *request, struct sim_attacker *attacker,
                       struct sim_pod *target)
@@ -43,16 +73,16 @@ static void make_bad_frame(struct sim_request *request)
         {14, 0, "{\"node_id\":7}"},
         {1000, 0, "{\"node_id\":"}, /* the rest of the frame is never sent */
     };
-    size_t row = request_below(request, REQUEST_ROWS(frames));
+    size_t row = below(request, ROWS(frames));
     uint32_t length = frames[row].length;
-    uint8_t any = (uint8_t)REQUEST_TYPES[request_below(request, REQUEST_ROWS(REQUEST_TYPES))];
+    uint8_t any = (uint8_t)REQUEST_TYPES[below(request, ROWS(REQUEST_TYPES))];
     const uint8_t head[] = {(uint8_t)(length >> 24), (uint8_t)(length >> 16),
                             (uint8_t)(length >> 8), (uint8_t)length,
                             frames[row].type == 0 ? any : frames[row].type};
     rp_buffer_reset(&request->frame);
     sim_must_succeed(rp_buffer_append(&request->frame, rp_view_make(head, sizeof head)));
     sim_must_succeed(rp_buffer_append_text(&request->frame, frames[row].json));
-    request->is_closed_by_node = row + 1 < REQUEST_ROWS(frames);
+    request->is_closed_by_node = row + 1 < ROWS(frames);
 }
 
 /* ---- The proof -------------------------------------------------------------------------------- */
@@ -90,7 +120,7 @@ static void authenticate(struct sim_request *request, enum flaw flaw, struct rp_
         return;
     }
     struct rp_view addressee =
-        flaw == FLAW_FOR_ANOTHER ? rp_view_text(REQUEST_NOBODY) : sim_pod_goes_by(request->target);
+        flaw == FLAW_FOR_ANOTHER ? rp_view_text(NOBODY) : sim_pod_goes_by(request->target);
     sim_attacker_sign(attacker, request->target, addressee, message, texts);
     if (flaw == FLAW_NO_SECOND_MAC && fields.bound_hmac != NULL) {
         *fields.bound_hmac = rp_view_make(NULL, 0);
@@ -110,12 +140,246 @@ static void finish(struct sim_request *request, enum flaw flaw, struct rp_messag
 /* Half of a member's requests are in its own name. */
 static struct rp_view draw_sender(struct sim_request *request)
 {
-    size_t choice = request_below(request, 8);
+    size_t choice = below(request, 8);
     if (choice == 0) {
-        return rp_view_text(REQUEST_NOBODY);
+        return rp_view_text(NOBODY);
     }
     struct sim_pod *member = request->attacker->member;
-    return sim_pod_goes_by(member != NULL && choice >= 4 ? member : request_any_pod(request));
+    return sim_pod_goes_by(member != NULL && choice >= 4 ? member : any_pod(request));
+}
+
+/* ---- Paths and offsets of fetches ------------------------------------------------------------ */
+
+#define LISTED_MAX 64
+#define LONG_BYTES 5000 /* behaviour.md 1.4 allows 4096 */
+
+static void append(struct sim_request *request, struct rp_view text)
+{
+    sim_must_succeed(rp_buffer_append(&request->text, text));
+}
+
+/* Returns a random registered file, or NULL if there is none. */
+static const struct sim_truth_file *draw_file(struct sim_request *request)
+{
+    struct sim_truth *truth = request->target->world->truth;
+    const struct sim_truth_file *file = NULL;
+    size_t count = sim_truth_registered_count(truth),
+           place = sim_truth_place(truth, rp_view_text(""));
+    for (size_t left = count == 0 ? 0 : 1 + below(request, count); left > 0; left -= 1) {
+        file = sim_truth_registered(truth, &place);
+    }
+    return file;
+}
+
+/* Returns one of the first names on the target's disk, counted from the start or from `near`. */
+static struct rp_view draw_unregistered(struct sim_request *request, struct rp_view near)
+{
+    struct rp_view paths[LISTED_MAX];
+    struct rp_view cursor = below(request, 2) == 0 ? near : rp_view_text("");
+    struct rp_view chosen = rp_view_text(NO_FILE);
+    size_t listed_count = sim_pod_files(request->target, cursor, paths, LISTED_MAX);
+    size_t count = 0;
+    for (size_t row = 0; row < listed_count; row += 1) {
+        const struct sim_truth_file *file =
+            sim_truth_file(request->target->world->truth, paths[row]);
+        if (file == NULL || !file->is_registered) {
+            count += 1;
+            chosen = below(request, count) == 0 ? paths[row] : chosen;
+        }
+    }
+    return chosen;
+}
+
+/* Appends a variant of `path` that a careless parser would mostly treat as the same path. */
+static void append_misspelt(struct sim_request *request, struct rp_view path)
+{
+    static const struct {
+        struct rp_view before, after;
+    } spellings[] = {
+        {TEXT("/"), TEXT("")},          {TEXT("./"), TEXT("")},
+        {TEXT("../"), TEXT("")},        {TEXT("db/../"), TEXT("")},
+        {TEXT("db/..\\"), TEXT("")},    {TEXT("file:"), TEXT("")},
+        {TEXT(""), TEXT("/")},          {TEXT(""), TEXT("//.")},
+        {TEXT(""), TEXT(".part")},      {TEXT(""), TEXT("\0")},
+        {TEXT(""), TEXT("\0/../../x")}, {TEXT("/"), TEXT("\",\"code\":\"%s\n")},
+    };
+    size_t row = below(request, ROWS(spellings));
+    append(request, spellings[row].before);
+    append(request, path);
+    append(request, spellings[row].after);
+}
+
+static void append_nonsense(struct sim_request *request)
+{
+    static const char *const paths[] = {"", ".", "..", "db", NO_FILE};
+    size_t row = below(request, ROWS(paths) + 1);
+    if (row < ROWS(paths)) {
+        append(request, rp_view_text(paths[row]));
+        return;
+    }
+    while (request->text.length_bytes < LONG_BYTES) {
+        append(request, rp_view_text("long/name"));
+    }
+}
+
+static bool is_inside(int64_t offset, int64_t size_bytes)
+{
+    return offset == 0 || (offset > 0 && offset < size_bytes);
+}
+
+static int64_t draw_offset(struct sim_request *request, int64_t size_bytes, bool is_refused)
+{
+    /* A registration may claim any size. */
+    int64_t size = size_bytes > 0 && size_bytes < INT64_MAX ? size_bytes : 0;
+    const int64_t offsets[] = {
+        0, 1, size / 2, size - 1, size, size + 1, -1, -size, INT64_MIN, INT64_MAX, INT64_C(1) << 32,
+    };
+    int64_t offset = offsets[below(request, ROWS(offsets))];
+    return is_refused && is_inside(offset, size) ? -1 : offset;
+}
+
+/* Draws a registered file at a boundary offset, a different spelling of its path, an unregistered file on the target's
+ * disk, or a file that does not exist. The fetch borrows from `request->text`. Returns true if a node that has the file
+ * must serve it. With `is_refused` it returns false. */
+static bool draw_fetch(struct sim_request *request, bool is_refused, struct rp_fetch_file *fetch)
+{
+    const struct sim_truth_file *file = draw_file(request);
+    struct rp_view path = file != NULL ? file->path : rp_view_text(NO_FILE);
+    bool is_servable = false;
+    rp_buffer_reset(&request->text);
+    switch (below(request, 6)) {
+    case 0: append(request, draw_unregistered(request, path)); break;
+    case 1: append_nonsense(request); break;
+    case 2:
+    case 3: append_misspelt(request, path); break;
+    default: {
+        int64_t size_bytes = file != NULL ? file->size_bytes : 0;
+        append(request, path);
+        fetch->byte_offset = draw_offset(request, size_bytes, is_refused);
+        is_servable = file != NULL && is_inside(fetch->byte_offset, size_bytes);
+    }
+    }
+    fetch->path = rp_buffer_view(&request->text);
+    return is_servable;
+}
+
+/* ---- Forwarded commands ---------------------------------------------------------------------- */
+
+#define ANY_SHA256 "5555555555555555555555555555555555555555555555555555555555555555"
+
+/* Only a leader proposes commands about nodes (behaviour.md 3). */
+static int encode_about_node(struct sim_request *request)
+{
+    static const enum rp_command_type types[] = {RP_CMD_ADD_NODE,        RP_CMD_REMOVE_NODE,
+                                                 RP_CMD_UPDATE_NODE,     RP_CMD_UPDATE_NODE_STATE,
+                                                 RP_CMD_PROMOTE_WRITER,  RP_CMD_DEMOTE_WRITER,
+                                                 RP_CMD_ASSIGN_COMPACTOR};
+    enum rp_command_type type = types[below(request, ROWS(types))];
+    struct rp_view id = sim_pod_goes_by(any_pod(request));
+    const struct rp_node_record record = {.id = id, .role = rp_view_text("reader")};
+    switch (type) {
+    case RP_CMD_ADD_NODE:
+    case RP_CMD_UPDATE_NODE: return rp_command_encode_node(&request->text, type, &record);
+    case RP_CMD_REMOVE_NODE: return rp_command_encode_remove_node(&request->text, id);
+    case RP_CMD_UPDATE_NODE_STATE:
+        return rp_command_encode_node_state(&request->text, id, rp_view_text("dead"));
+    default: return rp_command_encode_role(&request->text, type, id, rp_view_text(""));
+    }
+}
+
+static struct rp_file_record file_of(const struct sim_request *request, struct rp_view path,
+                                     struct rp_view origin)
+{
+    const struct rp_wall_time now = {.unix_s = sim_pod_wall_s(request->target)};
+    return (struct rp_file_record){.path = path,
+                                   .sha256 = rp_view_text(ANY_SHA256),
+                                   .size_bytes = 1,
+                                   .database = rp_view_text("db"),
+                                   .measurement = rp_view_text("cpu"),
+                                   .partition_time = now,
+                                   .origin_node_id = origin,
+                                   .tier = rp_view_text("hot"),
+                                   .created_at = now};
+}
+
+/* Registers or updates the file, either alone or in a batch before or after a valid operation. */
+static int encode_about_file(struct sim_request *request, struct rp_view sender,
+                             const struct rp_file_record *file)
+{
+    const struct rp_file_record good =
+        file_of(request, rp_view_text("db/cpu/beside-a-bad-one.parquet"), sender);
+    enum rp_command_type type = below(request, 2) == 0 ? RP_CMD_REGISTER_FILE : RP_CMD_UPDATE_FILE;
+    struct rp_batch_operation operations[] = {{.type = RP_CMD_REGISTER_FILE, .file = &good},
+                                              {.type = RP_CMD_REGISTER_FILE, .file = &good}};
+    size_t place = below(request, ROWS(operations) + 1);
+    if (place == ROWS(operations)) {
+        return rp_command_encode_register(&request->text, type, file);
+    }
+    operations[place] = (struct rp_batch_operation){.type = type, .file = file};
+    return rp_command_encode_batch(&request->text, operations, ROWS(operations));
+}
+
+/* Every release that takes forwarded commands refuses these (behaviour.md 1.4). */
+static int encode_bad_path(struct sim_request *request, struct rp_view sender)
+{
+    static const struct rp_view paths[] = {
+        TEXT(""),
+        TEXT("/db/cpu/a.parquet"),
+        TEXT("../db/a.parquet"),
+        TEXT("db/../../a.parquet"),
+        TEXT("db/..\\a.parquet"),
+        TEXT("db/cpu\\..\\a.parquet"),
+        TEXT("s3://db/a.parquet"),
+        TEXT("file:/db/a.parquet"),
+        TEXT("db/cpu/a.parquet\0/../../x"),
+    };
+    const struct rp_file_record file = file_of(request, paths[below(request, ROWS(paths))], sender);
+    return encode_about_file(request, sender, &file);
+}
+
+/* The origin is another node, an unknown node, or a name with the same prefix as the sender's. */
+static int encode_foreign_file(struct sim_request *request, struct rp_view sender)
+{
+    char longer[RP_ALIAS_BYTES_MAX + 2];
+    (void)snprintf(longer, sizeof longer, "%.*s0", (int)sender.length_bytes, sender.bytes);
+    struct rp_view other = sim_pod_id(any_pod(request));
+    bool is_sender = rp_view_equal(sender, other) || rp_alias_is_of(sender, other);
+    const struct rp_view origins[] = {
+        is_sender ? rp_view_text("") : other,
+        rp_view_text(""),
+        rp_view_text(longer),
+        rp_view_make(sender.bytes, sender.length_bytes - 1),
+    };
+    const struct rp_file_record file =
+        file_of(request, rp_view_text("db/cpu/in-another-name.parquet"),
+                origins[below(request, ROWS(origins))]);
+    return encode_about_file(request, sender, &file);
+}
+
+static int encode_nonsense(struct sim_request *request)
+{
+    static const char *const commands[] = {
+        "",
+        "{\"type\":",
+        "{\"type\":0}",
+        "{\"type\":39}",  /* truncated to five bits, this is 7 */
+        "{\"type\":263}", /* truncated to a byte, this is 7 */
+        "{\"type\":8,\"payload\":\"W10=\"}",
+        "{\"type\":10,\"payload\":\"eyJvcHMiOlt7InR5cGUiOjJ9XX0=\"}", /* {"ops":[{"type":2}]} */
+    };
+    return rp_buffer_append_text(&request->text, commands[below(request, ROWS(commands))]);
+}
+
+/* Draws a command that must be refused. */
+static int encode_any(struct sim_request *request, struct rp_view sender)
+{
+    bool is_origin_judged = target_traits(request)->forward_origin == RP_FORWARD_ORIGIN_SENDER;
+    switch (below(request, is_origin_judged ? 4 : 3)) {
+    case 0: return encode_about_node(request);
+    case 1: return encode_bad_path(request, sender);
+    case 2: return encode_nonsense(request);
+    default: return encode_foreign_file(request, sender);
+    }
 }
 
 /* ---- Requests by kind ------------------------------------------------------------------------- */
@@ -124,15 +388,15 @@ static struct rp_view draw_sender(struct sim_request *request)
  * to the leader. */
 static void make_join(struct sim_request *request, enum flaw flaw)
 {
-    const struct rp_traits *traits = request_traits(request);
+    const struct rp_traits *traits = target_traits(request);
     bool is_binding = traits->join_binding == RP_JOIN_BINDING_STATEMENT;
     if (!is_fatal(flaw) && traits->unknown_role != RP_UNKNOWN_ROLE_REFUSED) {
         flaw = FLAW_WRONG_MAC;
     }
-    bool is_of_other_cluster = flaw == FLAW_WRONG_MAC && request_below(request, 2) == 0;
+    bool is_of_other_cluster = flaw == FLAW_WRONG_MAC && below(request, 2) == 0;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     message.as.join_request = (struct rp_join_request){
-        .node_id = rp_view_text(REQUEST_NOBODY),
+        .node_id = rp_view_text(NOBODY),
         .role = rp_view_text(flaw == FLAW_FOR_ANOTHER && is_binding ? "reader" : "intruder"),
         .cluster_name =
             rp_view_text(is_of_other_cluster ? "elsewhere" : sim_pod_cluster_name(request->target)),
@@ -147,10 +411,10 @@ static void make_notice(struct sim_request *request, enum flaw flaw, enum rp_mes
     struct rp_message message = {.type = type};
     if (type == RP_MSG_HEARTBEAT) {
         message.as.heartbeat.state = rp_view_text("healthy");
-        message.as.heartbeat.is_leaving = request_below(request, 4) == 0;
+        message.as.heartbeat.is_leaving = below(request, 4) == 0;
     }
     *sim_proof_fields_of(&message).node_id =
-        is_fatal(flaw) ? draw_sender(request) : rp_view_text(REQUEST_NOBODY);
+        is_fatal(flaw) ? draw_sender(request) : rp_view_text(NOBODY);
     finish(request, flaw, &message);
 }
 
@@ -158,7 +422,7 @@ static void make_fetch(struct sim_request *request, enum flaw flaw, bool is_refu
 {
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
     message.as.fetch_file.node_id = draw_sender(request);
-    bool is_servable = request_draw_fetch(request, is_refused, &message.as.fetch_file);
+    bool is_servable = draw_fetch(request, is_refused, &message.as.fetch_file);
     request->is_closed_by_node = !is_servable || is_fatal(flaw);
     finish(request, flaw, &message);
 }
@@ -166,12 +430,14 @@ static void make_fetch(struct sim_request *request, enum flaw flaw, bool is_refu
 static void make_forward(struct sim_request *request, enum flaw flaw, bool is_idle)
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
-    message.as.forward_apply.node_id = draw_sender(request);
-    if (is_idle) {
-        request_idle_command(request, &message.as.forward_apply);
-    } else {
-        request_draw_command(request, &message.as.forward_apply);
-    }
+    struct rp_forward_apply *forward = &message.as.forward_apply;
+    forward->node_id = draw_sender(request);
+    rp_buffer_reset(&request->text);
+    /* An idle command changes nothing if it is accepted. */
+    sim_must_succeed(is_idle ? rp_command_encode_delete(&request->text, rp_view_text(NO_FILE),
+                                                        rp_view_text("retention"))
+                             : encode_any(request, forward->node_id));
+    forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
     request->is_closed_by_node = false; /* wire.md 5.5 */
     finish(request, flaw, &message);
 }
@@ -180,15 +446,14 @@ static void make_forward(struct sim_request *request, enum flaw flaw, bool is_id
 static enum flaw draw_flaw(struct sim_request *request)
 {
     if (request->attacker->member == NULL) {
-        return (enum flaw)request_below(request, FLAW_FOR_ANOTHER);
+        return (enum flaw)below(request, FLAW_FOR_ANOTHER);
     }
-    return request_below(request, 2) == 0 ? FLAW_NONE
-                                          : (enum flaw)request_below(request, FLAW_NONE);
+    return below(request, 2) == 0 ? FLAW_NONE : (enum flaw)below(request, FLAW_NONE);
 }
 
 void sim_request_refused(struct sim_request *request)
 {
-    size_t choice = request_below(request, 8);
+    size_t choice = below(request, 8);
     if (choice == 0 && request->attacker->member != NULL && request->frame.length_bytes > 0) {
         return; /* repeat the previous request */
     }
@@ -196,7 +461,7 @@ void sim_request_refused(struct sim_request *request)
         make_bad_frame(request);
         return;
     }
-    enum rp_message_type type = REQUEST_TYPES[request_below(request, REQUEST_ROWS(REQUEST_TYPES))];
+    enum rp_message_type type = REQUEST_TYPES[below(request, ROWS(REQUEST_TYPES))];
     enum flaw flaw = draw_flaw(request);
     request->is_closed_by_node = true;
     switch (type) {
@@ -216,5 +481,5 @@ void sim_request_fetch(struct sim_request *request)
 void sim_request_command(struct sim_request *request)
 {
     RP_ASSERT(request->attacker->member != NULL);
-    make_forward(request, FLAW_NONE, request_below(request, 8) == 0);
+    make_forward(request, FLAW_NONE, below(request, 8) == 0);
 }

@@ -2,11 +2,7 @@
  *
  * None of them changes a cluster that behaves as its releases should. So a flood fits into any scenario, and any
  * violation after one is the node's fault. Requests that would damage an older release are not sent to it;
- * scenarios/reference/ covers those.
- *
- *   request.c          invalid frames, flawed authentication, and all kinds mixed
- *   request_fetch.c    paths and offsets
- *   request_command.c  forwarded commands */
+ * scenarios/reference/ covers those. */
 #ifndef REPLISIM_SIM_ATTACK_REQUEST_H
 #define REPLISIM_SIM_ATTACK_REQUEST_H
 

@@ -31,7 +31,7 @@ static uint64_t greatest(uint64_t left, uint64_t right)
 
 /* ---- What is declared ------------------------------------------------------------------------ */
 
-void sim_converge_add(struct sim_converge *converge, const struct rp_config *config)
+static void add_config(struct sim_converge *converge, const struct rp_config *config)
 {
     converge->attempts = greatest(converge->attempts, config->replication_retry_max_attempts);
     converge->workers = least(converge->workers, config->replication_pull_workers);
@@ -55,10 +55,10 @@ void sim_converge_begin(struct sim_converge *converge, const struct sim_world_sp
               least(spec->storage.write_bytes_per_s, spec->storage.hash_bytes_per_s != 0
                                                          ? spec->storage.hash_bytes_per_s
                                                          : SIM_HASH_BYTES_PER_S));
-    sim_converge_add(converge, &spec->cluster.config);
+    add_config(converge, &spec->cluster.config);
     for (size_t row = 0; row < spec->cluster.exception_count; row += 1) {
         if (spec->cluster.exceptions[row].config != NULL) {
-            sim_converge_add(converge, spec->cluster.exceptions[row].config);
+            add_config(converge, spec->cluster.exceptions[row].config);
         }
     }
 }
@@ -112,20 +112,13 @@ void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uin
 
 /* ---- A world's ------------------------------------------------------------------------------- */
 
-#define PAGE_FILES 1024
-
 static uint64_t greatest_size(struct sim_world *world)
 {
-    const struct sim_truth_file *page[PAGE_FILES];
     uint64_t most_bytes = 0;
-    size_t from = 0;
-    for (size_t count = PAGE_FILES; count == PAGE_FILES; from += count) {
-        count = sim_truth_page(world->truth, from, page, PAGE_FILES);
-        for (size_t row = 0; row < count; row += 1) {
-            if (page[row]->version != NULL) {
-                most_bytes = greatest(most_bytes, page[row]->version->length_bytes);
-            }
-        }
+    size_t place = sim_truth_place(world->truth, rp_view_text(""));
+    const struct sim_truth_file *file;
+    while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
+        most_bytes = greatest(most_bytes, file->version == NULL ? 0 : file->version->length_bytes);
     }
     return most_bytes;
 }
@@ -137,7 +130,7 @@ void sim_world_converge(struct sim_world *world, struct sim_converge *converge_o
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         if (sim_pod_is_up(pod)) {
-            sim_converge_add(converge_out, sim_pod_config(pod));
+            add_config(converge_out, sim_pod_config(pod));
             up_count += 1;
         }
     }

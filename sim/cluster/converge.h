@@ -29,8 +29,6 @@ struct sim_converge {
 
 /* The declared cluster: its network, disks and configurations, those of single nodes too. */
 void sim_converge_begin(struct sim_converge *converge, const struct sim_world_spec *spec);
-/* Another node's configuration. */
-void sim_converge_add(struct sim_converge *converge, const struct rp_config *config);
 /* The terms, for a cluster of so many nodes that owes so many entries. */
 void sim_converge_finish(struct sim_converge *converge, uint64_t node_count, uint64_t entry_count,
                          uint64_t size_max_bytes);

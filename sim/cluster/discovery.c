@@ -97,10 +97,9 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod)
     if (!world->is_formed || cluster->seeds == NULL) {
         sim_builder_format(&seeds, "%s" PORT ",", cluster->name);
     }
-    const size_t comma_bytes = seeds.length_bytes > 0 ? 1 : 0;
-    char *text = sim_world_copy_text(world, seeds.bytes, seeds.length_bytes - comma_bytes);
-    sim_builder_clear(&seeds);
-    return text;
+    sim_builder_truncate(&seeds,
+                         seeds.length_bytes - (seeds.length_bytes > 0)); /* the last comma */
+    return sim_builder_take(&seeds);
 }
 
 static bool is_listed(const char *ids, const struct sim_pod *pod)

@@ -31,6 +31,12 @@ static enum sim_loss_cause cause_on(const struct sim_pod *pod, enum sim_loss_cau
     return pod->harm != SIM_LOSS_NONE ? pod->harm : cause;
 }
 
+void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
+                      enum sim_loss_cause cause)
+{
+    note_loss(copies, pod, sim_world_true_now(pod->world), cause_on(pod, cause));
+}
+
 void sim_loss_copy(struct sim_truth_file *file, const struct sim_pod *pod, bool is_there,
                    enum sim_loss_cause cause)
 {
@@ -44,26 +50,8 @@ void sim_loss_copy(struct sim_truth_file *file, const struct sim_pod *pod, bool 
     RP_ASSERT(copies->count > 0);
     copies->count -= 1;
     if (copies->count == 0 && file->is_registered) {
-        note_loss(copies, pod, sim_world_true_now(pod->world), cause_on(pod, cause));
+        sim_loss_version(copies, pod, cause);
     }
-}
-
-void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
-                      enum sim_loss_cause cause)
-{
-    note_loss(copies, pod, sim_world_true_now(pod->world), cause_on(pod, cause));
-}
-
-/* Returns the pod that wrote the version, or NULL if no pod of this cluster did. */
-static const struct sim_pod *writer_of(const struct sim_truth_file *file, struct sim_world *world)
-{
-    for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
-        const struct sim_pod *pod = sim_world_pod_at(world, index);
-        if (pod->number == file->version->origin_pod) {
-            return pod;
-        }
-    }
-    return NULL;
 }
 
 void sim_loss_registered(struct sim_truth_file *file, struct sim_world *world, size_t count,
@@ -75,7 +63,8 @@ void sim_loss_registered(struct sim_truth_file *file, struct sim_world *world, s
     }
     *copies = (struct sim_copies){.count = count, .count_max = count};
     if (count == 0 && file->version != NULL) {
-        note_loss(copies, writer_of(file, world), file->commit_ns, SIM_LOSS_ABSENT);
+        const struct sim_pod *writer = world->run->pods[file->version->origin_pod];
+        note_loss(copies, writer->world == world ? writer : NULL, file->commit_ns, SIM_LOSS_ABSENT);
     }
 }
 

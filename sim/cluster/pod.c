@@ -6,7 +6,6 @@
 
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -192,7 +191,7 @@ void sim_pod_place_config(struct sim_pod *pod)
         rp_release(config->alloc, *texts[row].text);
         *texts[row].text = copy;
     }
-    rp_release(&pod->world->alloc, seeds);
+    free(seeds);
     config->is_raft_bootstrap = sim_pod_bootstraps(pod);
     config->voter_max = pod->world->spec.cluster.voter_max;
     sim_world_note_macs(pod->world, pod);
@@ -360,17 +359,11 @@ int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
     return damaged(pod, sim_store_remove(pod->store, path));
 }
 
-int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_corruption kind)
+int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_store_damage kind)
 {
-    static const enum sim_store_damage DAMAGE[] = {
-        [SIM_CORRUPT_FLIP] = SIM_STORE_FLIP,
-        [SIM_CORRUPT_TRUNCATE] = SIM_STORE_TRUNCATE,
-        [SIM_CORRUPT_ZERO] = SIM_STORE_ZERO,
-        [SIM_CORRUPT_SWAP] = SIM_STORE_SWAP,
-    };
     sim_reach_fault(sim_world_reach(pod->world), "corrupt");
     sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = path});
-    return damaged(pod, sim_store_damage(pod->store, path, DAMAGE[kind]));
+    return damaged(pod, sim_store_damage(pod->store, path, kind));
 }
 
 int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes)
@@ -496,11 +489,10 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
                          rp_time_ns duration_ns)
 {
     static const struct fault_hostile_spec HONEST;
-    struct sim_event_queue *queue = pod->world->queue;
     if (spec == NULL && !pod->is_hostile) {
         return;
     }
-    (void)sim_event_queue_cancel(queue, pod->hostile_event);
+    sim_world_cancel(pod->world, pod->hostile_event);
     pod->hostile_event = 0;
     pod->is_hostile = spec != NULL;
     pod->was_hostile = true;
@@ -511,8 +503,8 @@ void sim_pod_set_hostile(struct sim_pod *pod, const struct fault_hostile_spec *s
         fault_hostile_set(pod->hostile, spec);
     }
     if (spec != NULL && duration_ns != 0) {
-        pod->hostile_event = sim_event_queue_add(queue, sim_event_queue_now(queue) + duration_ns,
-                                                 SIM_EVENT_FAULT, hostile_over, pod, pod->number);
+        pod->hostile_event = sim_world_after(pod->world, duration_ns, SIM_EVENT_FAULT, hostile_over,
+                                             pod, pod->number);
     }
 }
 
@@ -630,41 +622,31 @@ void sim_pod_keep_counters(struct sim_pod *pod)
     }
 }
 
-size_t sim_pod_counters(struct sim_pod *pod, struct sim_counter *counters_out, size_t max)
+struct sim_node_counters sim_pod_counters(struct sim_pod *pod)
 {
-    struct rp_node_inspection inspection;
-    memset(&inspection, 0, sizeof inspection);
+    struct sim_node_counters node = {.counter_count = RP_PULL_COUNTER_COUNT};
+    struct rp_node_inspection inspection = {0};
+    _Static_assert(RP_PULL_COUNTER_COUNT <= sizeof node.counters / sizeof node.counters[0],
+                   "a result holds all counters");
     if (pod->node != NULL) {
         rp_node_inspect(pod->node, &inspection);
     }
-    size_t count = RP_PULL_COUNTER_COUNT < max ? RP_PULL_COUNTER_COUNT : max;
-    for (size_t row = 0; row < count; row += 1) {
-        counters_out[row].name = rp_pull_counter_name(row);
-        counters_out[row].value =
+    for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
+        node.counters[row].name = rp_pull_counter_name(row);
+        node.counters[row].value =
             pod->counters[row] + rp_pull_counter_value(&inspection.puller, row);
     }
-    return count;
+    return node;
 }
 
 /* ---- Birth and death ----------------------------------------------------------------------------- */
 
-void sim_pod_free(struct sim_pod *pod)
+void sim_pod_clear(struct sim_pod *pod)
 {
-    if (pod == NULL) {
-        return;
-    }
-    const struct rp_alloc *alloc = &pod->world->alloc;
     sim_pod_free_snapshots(pod);
     sim_store_free(pod->store);
     sim_raft_folder_free(pod->folder);
     sim_clock_free(pod->clock);
     rp_entry_pool_free(pod->pool);
     rp_config_clear(&pod->config);
-    rp_release(alloc, pod->waits);
-    rp_release(alloc, pod->id);
-    rp_release(alloc, pod->label);
-    rp_release(alloc, pod->rank_name);
-    rp_release(alloc, pod->role);
-    rp_release(alloc, pod->zone);
-    rp_release(alloc, pod);
 }

@@ -6,6 +6,8 @@
 #define REPLISIM_SIM_CLUSTER_POD_H
 
 #include "sim/cluster/world.h"
+#include "sim/result/result.h"
+#include "sim/store/store.h"
 
 enum sim_pod_state { SIM_POD_DOWN, SIM_POD_BOOTING, SIM_POD_UP, SIM_POD_STOPPING, SIM_POD_PAUSED };
 
@@ -135,8 +137,8 @@ RP_MUST_USE int sim_pod_sha256(struct sim_pod *pod, struct rp_view path, char he
 RP_MUST_USE int sim_pod_remove(struct sim_pod *pod, struct rp_view path);
 /* Its files are looked through now, by the node itself: who is down does so at its start. */
 void sim_pod_scrub(struct sim_pod *pod);
-enum sim_corruption { SIM_CORRUPT_FLIP, SIM_CORRUPT_TRUNCATE, SIM_CORRUPT_ZERO, SIM_CORRUPT_SWAP };
-RP_MUST_USE int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_corruption kind);
+RP_MUST_USE int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path,
+                                enum sim_store_damage kind);
 /* A file that nobody registered, put on its disk (off-manifest tests). */
 RP_MUST_USE int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes);
 
@@ -173,12 +175,8 @@ size_t sim_pod_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max);
 /* Likewise, of those by which its process counts: a change is in force before any disk has it. 0: none runs. */
 size_t sim_pod_counted_voters(const struct sim_pod *pod, uint64_t *ids_out, size_t max);
 
-/* The puller's counters, by the names of behaviour.md 7.7; all lives added up. */
-struct sim_counter {
-    const char *name;
-    uint64_t value;
-};
-size_t sim_pod_counters(struct sim_pod *pod, struct sim_counter *counters_out, size_t max);
+/* The puller's counters, by the names of behaviour.md 7.7; all lives added up. `node` stays NULL. */
+struct sim_node_counters sim_pod_counters(struct sim_pod *pod);
 /* Events of the present life, start-up included; and a stop or kill at the k-th. */
 uint64_t sim_pod_event_count(const struct sim_pod *pod);
 void sim_pod_at_event(struct sim_pod *pod, uint64_t event_number, bool is_kill);

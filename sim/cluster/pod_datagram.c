@@ -87,27 +87,23 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
                         const struct sim_net_arrival *arrival)
 {
     const struct sim_raft_message *message = holder->message;
-    uint64_t meant_session = sim_raft_message_meant_session(message);
+    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
     struct sim_check_consensus seen = {
         .kind = rp_raft_kind_name(sim_raft_message_kind(message)),
         .term = sim_raft_message_term(message),
-        .source = sim_raft_message_source(message),
-        .is_pre_vote = sim_raft_message_is_pre_vote(message),
+        .source = envelope.source,
+        .is_pre_vote = envelope.is_pre_vote,
         .is_call = sim_raft_message_kind(message) == RP_RAFT_TIMEOUT_NOW,
         .is_authentic = holder->is_authentic,
-        .has_other_secret =
-            !sim_secrets_accept(pod->life_secrets, sim_raft_message_secrets(message)),
-        .is_of_cluster =
-            strcmp(sim_raft_message_cluster(message), pod->world->spec.cluster.name) == 0,
-        .is_across_folders = is_across_folders(pod, sim_raft_message_source(message)),
-        .is_addressed_here =
-            sim_raft_message_target(message) == sim_raft_folder_raft_id(pod->folder),
-        .is_of_session = (meant_session == 0 ? arrival->session : meant_session) ==
+        .has_other_secret = !sim_secrets_accept(pod->life_secrets, envelope.secrets),
+        .is_of_cluster = strcmp(envelope.cluster_name, pod->world->spec.cluster.name) == 0,
+        .is_across_folders = is_across_folders(pod, envelope.source),
+        .is_addressed_here = envelope.target == sim_raft_folder_raft_id(pod->folder),
+        .is_of_session = (envelope.session == 0 ? arrival->session : envelope.session) ==
                          sim_endpoint_session(pod->endpoint),
         .is_resent = arrival->is_resent,
         .bytes_hash = holder->bytes_hash,
-        .identity = {sim_raft_message_source_session(message), sim_raft_message_target(message),
-                     sim_raft_message_number(message)},
+        .identity = {envelope.source_session, envelope.target, envelope.number},
     };
     pod->world->check->consensus(pod->checked, &seen);
 }
@@ -144,9 +140,8 @@ const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk)
 
 void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_message *message)
 {
-    const uint64_t identity[3] = {sim_raft_message_source_session(message),
-                                  sim_raft_message_target(message),
-                                  sim_raft_message_number(message)};
+    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
+    const uint64_t identity[3] = {envelope.source_session, envelope.target, envelope.number};
     sender->world->check->consensus_recorded(sender->checked, identity);
 }
 

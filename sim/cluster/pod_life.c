@@ -13,6 +13,12 @@
 
 static void end_life(struct sim_pod *pod, bool is_kill, bool is_host);
 
+/* Schedules an event of the pod after a delay. */
+static sim_event schedule(struct sim_pod *pod, rp_time_ns delay_ns, sim_event_fn run)
+{
+    return sim_world_after(pod->world, delay_ns, SIM_EVENT_POD, run, pod, pod->number);
+}
+
 static enum sim_serving serving_of(const struct sim_pod *pod)
 {
     if (pod->keeper == NULL) {
@@ -151,8 +157,7 @@ static void observe(void *context, const struct rp_observation *observation)
     }
     if (observation->kind == RP_SEE_CRASHED && pod->crash_event == 0) {
         pod->is_frozen = true; /* no event reaches a process that is gone */
-        pod->crash_event =
-            sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD, on_crashed, pod, pod->number);
+        pod->crash_event = schedule(pod, 0, on_crashed);
     }
     if (observation->kind == RP_SEE_READY || observation->kind == RP_SEE_CRASHED) {
         note_state(pod);
@@ -188,8 +193,7 @@ static void on_consensus_failed(void *context, const char *reason)
     if (pod->crash_event == 0) {
         sim_pod_hold(pod);
         pod->is_frozen = true; /* no event reaches a process that is gone */
-        pod->crash_event =
-            sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD, end_failed, pod, pod->number);
+        pod->crash_event = schedule(pod, 0, end_failed);
     }
 }
 
@@ -364,14 +368,6 @@ static void tell_soon(struct sim_world *world, const struct sim_wait *wait)
     (void)sim_event_queue_add(world->queue, 0, SIM_EVENT_POD, tell_wait, told, 0);
 }
 
-static void tell_waits(struct sim_pod *pod)
-{
-    for (size_t row = 0; row < pod->wait_count; row += 1) {
-        tell_soon(pod->world, &pod->waits[row]);
-    }
-    pod->wait_count = 0;
-}
-
 static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
 {
     struct sim_world *world = pod->world;
@@ -388,8 +384,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     sim_lag_life_ends(world->run->copies, pod->number, sim_world_true_now(world));
     if (pod->node != NULL) {
         sim_pod_keep_counters(pod);
-        struct rp_node *node = pod->node;
-        rp_node_free(node);
+        rp_node_free(pod->node);
         pod->node = NULL;
     }
     sim_port_watch_free(pod->watch);
@@ -419,7 +414,10 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     note_state(pod);
     sim_trace_note(world->trace, is_kill ? "life-killed" : "life-stopped", pod->label,
                    strlen(pod->label));
-    tell_waits(pod);
+    for (size_t row = 0; row < pod->wait_count; row += 1) {
+        tell_soon(world, &pod->waits[row]);
+    }
+    pod->wait_count = 0;
     tell_keeper(pod);
 }
 
@@ -487,8 +485,7 @@ static void boot(void *context, uint64_t argument)
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
     world->run->result.releases |= 1U << pod->life_release;
-    sim_trace_mark(world->trace, pod->life_began_ns, "release", sim_pod_label(pod),
-                   rp_view_text(rp_release_name(pod->life_release)));
+    sim_pod_mark(pod, "release", rp_view_text(rp_release_name(pod->life_release)));
     pod->boot_note[0] = '\0';
     pod->event_count = 0;
     pod->frozen_ns = 0;
@@ -561,8 +558,7 @@ static void on_node_stopped(void *context)
 {
     struct sim_pod *pod = context;
     pod->is_stopped = true;
-    pod->life_event =
-        sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD, end_stopped, pod, pod->number);
+    pod->life_event = schedule(pod, 0, end_stopped);
 }
 
 static void on_grace_over(void *context, uint64_t argument)
@@ -571,13 +567,6 @@ static void on_grace_over(void *context, uint64_t argument)
     (void)argument;
     pod->grace_event = 0;
     sim_pod_kill(pod, false);
-}
-
-static void add_wait(struct sim_pod *pod, const struct sim_wait *wait)
-{
-    pod->waits =
-        sim_must(rp_resize(&pod->world->alloc, pod->waits, (pod->wait_count + 1) * sizeof *wait));
-    pod->waits[pod->wait_count++] = *wait;
 }
 
 /* The rest of a stop mostly takes milliseconds, and a few seconds where others do not answer. */
@@ -602,9 +591,7 @@ static void begin_grace(struct sim_pod *pod, rp_time_ns grace_ns)
     pod->grace_ns = grace_ns;
     sim_reach_fault(sim_world_reach(world), "stop");
     sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_STOP});
-    pod->grace_event =
-        sim_event_queue_add(world->queue, sim_event_queue_now(world->queue) + grace_ns,
-                            SIM_EVENT_POD, on_grace_over, pod, pod->number);
+    pod->grace_event = schedule(pod, grace_ns, on_grace_over);
     note_state(pod);
     world->check->stop_begins(pod->checked);
 }
@@ -620,7 +607,7 @@ void sim_pod_stop(struct sim_pod *pod, rp_time_ns grace_ns, const struct sim_wai
         return;
     }
     if (wait != NULL) {
-        add_wait(pod, wait);
+        *SIM_APPEND_IN(&world->held.alloc, pod->waits, pod->wait_count, pod->wait_max) = *wait;
     }
     if (pod->state != SIM_POD_STOPPING) { /* else the node is told again, within the first grace */
         begin_grace(pod, grace_ns);
@@ -684,7 +671,6 @@ static void on_thaw(void *context, uint64_t argument)
 
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
 {
-    struct sim_world *world = pod->world;
     if (pod->state == SIM_POD_DOWN) {
         return;
     }
@@ -694,20 +680,17 @@ void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
     sim_pod_hold(pod);
     pod->is_frozen = true;
     note_state(pod);
-    pod->thaw_event =
-        sim_event_queue_add(world->queue, sim_event_queue_now(world->queue) + duration_ns,
-                            SIM_EVENT_POD, on_thaw, pod, pod->number);
+    pod->thaw_event = schedule(pod, duration_ns, on_thaw);
 }
 
 /* ---- Rescheduling ------------------------------------------------------------------------------------------ */
 
 /* Held until the old life is over. */
 struct succession {
-    struct sim_pod *pod;       /* the old one */
-    struct sim_pod *successor; /* the same, or a new one */
-    bool is_volume_lost, is_address_kept;
+    struct sim_pod *pod;           /* the old one */
+    struct sim_pod *successor;     /* the same, or a new one */
+    struct sim_replace_spec spec;  /* its `config` is not used */
     struct fault_disk_spec faults; /* of the old volume, when the successor was ordered */
-    rp_time_ns start_delay_ns;
 };
 
 /* The order gives the story the new node at once: what it has set since is meant for the new volume. */
@@ -737,7 +720,7 @@ static void lose_volume(struct sim_pod *pod, const struct fault_disk_spec *old_f
     if (was_sick) {
         sim_pod_set_disk(pod, &faults);
     }
-    sim_truth_volume_lost(pod->world->truth, pod);
+    sim_truth_volume_changed(pod->world->truth, pod);
     pod->world->check->disk_moved(pod->checked, NULL);
     sim_pod_new_folder(pod);
 }
@@ -768,7 +751,8 @@ static void hand_on_volume(struct sim_pod *old, struct sim_pod *successor)
     sim_pod_mark(successor, "volume-taken", sim_pod_label(old));
     sim_store_set_owner(successor->store, successor);
     sim_store_set_owner(old->store, old);
-    sim_truth_volumes_swapped(old->world->truth, old, successor);
+    sim_truth_volume_changed(old->world->truth, old);
+    sim_truth_volume_changed(old->world->truth, successor);
     old->world->check->disk_moved(old->checked, successor->checked);
     if (!sim_store_is_healthy(old->store)) {
         const struct fault_disk_spec faults = sim_store_faults(old->store);
@@ -825,40 +809,35 @@ static void on_old_life_over(void *context, int error)
     struct sim_pod *pod = succession->pod;
     struct sim_pod *successor = succession->successor;
     struct sim_world *world = pod->world;
-    if (!succession->is_address_kept) {
+    if (!succession->spec.is_address_kept) {
         sim_pod_vacate(pod);
     }
-    if (successor == pod) {
-        if (succession->is_volume_lost) {
-            lose_volume(pod, &succession->faults);
-        }
-        if (!succession->is_address_kept) {
-            sim_pod_new_address(pod);
-        }
-    } else {
+    if (successor != pod) {
         end_identity(pod, successor);
-        if (!succession->is_volume_lost) {
-            hand_on_volume(pod, successor);
-        } else {
-            lose_volume(pod, &succession->faults);
-        }
     }
-    if (succession->start_delay_ns != RP_TIME_NEVER) {
-        sim_pod_boot_at(successor, sim_event_queue_now(world->queue) + succession->start_delay_ns);
+    if (succession->spec.is_volume_lost) {
+        lose_volume(pod, &succession->faults);
+    } else if (successor != pod) {
+        hand_on_volume(pod, successor);
+    }
+    if (successor == pod && !succession->spec.is_address_kept) {
+        sim_pod_new_address(pod);
+    }
+    if (succession->spec.start_delay_ns != RP_TIME_NEVER) {
+        sim_pod_boot_at(successor,
+                        sim_event_queue_now(world->queue) + succession->spec.start_delay_ns);
     }
     sim_world_let_go(world, succession);
     pod->replace_count -= 1;
     tell_keeper(pod);
 }
 
-static int make_successor(struct sim_pod *pod, const struct sim_replace_spec *spec,
-                          struct sim_pod **successor_out)
+int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
+                    struct sim_pod **successor_out)
 {
-    *successor_out = pod;
-    if (!spec->is_new_identity) {
-        return 0;
-    }
-    struct sim_add_spec add = {
+    struct sim_world *world = pod->world;
+    struct sim_pod *successor = pod;
+    const struct sim_add_spec add = {
         .role = pod->role,
         .has_release = true,
         .release = pod->release,
@@ -867,38 +846,26 @@ static int make_successor(struct sim_pod *pod, const struct sim_replace_spec *sp
         .has_capacity = true,
         .capacity_bytes = sim_store_capacity(pod->store),
     };
-    return sim_world_new_pod(pod->world, &add, successor_out);
-}
-
-int sim_pod_replace(struct sim_pod *pod, const struct sim_replace_spec *spec,
-                    struct sim_pod **successor_out)
-{
-    struct sim_world *world = pod->world;
-    struct succession *succession = sim_world_hold(world, sizeof *succession);
-    int error = make_successor(pod, spec, &succession->successor);
+    int error = spec->is_new_identity ? sim_world_new_pod(world, &add, &successor) : 0;
     if (error != 0) {
-        sim_world_let_go(world, succession);
         return error;
     }
     if (spec->config != NULL) {
-        sim_pod_set_config(succession->successor, spec->config);
+        sim_pod_set_config(successor, spec->config);
     }
     if (spec->has_release) {
-        sim_pod_set_release(succession->successor, spec->release);
+        sim_pod_set_release(successor, spec->release);
     }
-    sim_reach_fault(sim_world_reach(pod->world), "replace");
+    sim_reach_fault(sim_world_reach(world), "replace");
     pod->replace_count += 1;
-    if (pod->successor != NULL && succession->successor != pod) {
+    if (pod->successor != NULL && successor != pod) {
         pod->successor->keeper = NULL; /* its keeper goes on with the last that was ordered */
     }
-    succession->successor->keeper = pod->keeper;
-    succession->pod = pod;
-    succession->is_volume_lost = spec->is_volume_lost;
-    succession->faults = sim_store_faults(pod->store);
-    succession->is_address_kept = spec->is_address_kept;
-    succession->start_delay_ns = spec->start_delay_ns;
-    *successor_out = succession->successor;
-    pod->successor = succession->successor == pod ? pod->successor : succession->successor;
+    successor->keeper = pod->keeper;
+    *successor_out = successor;
+    pod->successor = successor == pod ? pod->successor : successor;
+    struct succession *succession = sim_world_hold(world, sizeof *succession);
+    *succession = (struct succession){pod, successor, *spec, sim_store_faults(pod->store)};
     struct sim_wait wait = {on_old_life_over, succession};
     if (spec->grace_ns == 0) {
         sim_pod_kill(pod, false);

@@ -249,8 +249,8 @@ static bool is_reachable(const struct sim_pod *asker, const struct sim_pod *pod)
 }
 
 /* `asker` NULL: nobody in particular. */
-static enum sim_recover_file judge_file(const struct sim_world *world, const struct sim_pod *asker,
-                                        const struct sim_truth_file *file)
+enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *asker,
+                                           const struct sim_truth_file *file)
 {
     bool is_on_disk = false;
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -268,13 +268,7 @@ static enum sim_recover_file judge_file(const struct sim_world *world, const str
 
 enum sim_recover_file sim_recover_file(struct sim_world *world, const struct sim_truth_file *file)
 {
-    return judge_file(world, NULL, file);
-}
-
-enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *pod,
-                                           const struct sim_truth_file *file)
-{
-    return judge_file(world, pod, file);
+    return sim_recover_file_for(world, NULL, file);
 }
 
 /* Requests of a clock that is further off are refused. */
@@ -385,8 +379,6 @@ bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *p
 
 /* ---- What if --------------------------------------------------------------------------------- */
 
-#define PAGE_FILES 1024
-
 /* It runs and is to go on so, or will run by itself. */
 static bool is_staying(const struct sim_pod *pod)
 {
@@ -408,16 +400,6 @@ static bool is_taken(const struct sim_world *world, const struct sim_pod *pod,
     return true;
 }
 
-static bool is_any_taken(const struct sim_world *world, const struct absence *absence,
-                         const struct sim_truth_file *file)
-{
-    size_t row = 0;
-    while (row < absence->pod_count && !is_taken(world, absence->pods[row], file, absence->loss)) {
-        row += 1;
-    }
-    return row < absence->pod_count;
-}
-
 static bool is_kept(const struct sim_world *world, const struct absence *absence,
                     const struct sim_pod *asker, const struct sim_truth_file *file)
 {
@@ -433,22 +415,6 @@ static bool is_kept(const struct sim_world *world, const struct absence *absence
     return false;
 }
 
-static bool are_files_kept(struct sim_world *world, const struct absence *absence)
-{
-    const struct sim_truth_file *page[PAGE_FILES];
-    size_t from = 0;
-    for (size_t count = PAGE_FILES; count == PAGE_FILES; from += count) {
-        count = sim_truth_page(world->truth, from, page, PAGE_FILES);
-        for (size_t row = 0; row < count; row += 1) {
-            if (is_any_taken(world, absence, page[row]) &&
-                !is_kept(world, absence, NULL, page[row])) {
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
 bool sim_recover_can_spare(struct sim_world *world, struct sim_pod *const *pods, size_t pod_count,
                            enum sim_recover_loss loss)
 {
@@ -456,7 +422,18 @@ bool sim_recover_can_spare(struct sim_world *world, struct sim_pod *const *pods,
     bool is_leader_possible =
         loss == SIM_RECOVER_LOSS_UNSYNCED ||
         judge_leader(judge_log(world, &absence)) == SIM_RECOVER_LEADER_POSSIBLE;
-    return is_leader_possible && are_files_kept(world, &absence);
+    size_t place = sim_truth_place(world->truth, rp_view_text(""));
+    const struct sim_truth_file *file;
+    while (is_leader_possible && (file = sim_truth_registered(world->truth, &place)) != NULL) {
+        bool is_any_taken = false;
+        for (size_t row = 0; row < pod_count; row += 1) {
+            is_any_taken = is_any_taken || is_taken(world, pods[row], file, loss);
+        }
+        if (is_any_taken && !is_kept(world, &absence, NULL, file)) {
+            return false;
+        }
+    }
+    return is_leader_possible;
 }
 
 bool sim_recover_can_spare_copy(struct sim_world *world, const struct sim_pod *pod,

@@ -51,8 +51,8 @@ enum sim_recover_file {
 };
 
 enum sim_recover_file sim_recover_file(struct sim_world *world, const struct sim_truth_file *file);
-/* Likewise, but only pods that `pod` can exchange requests with, and not itself. */
-enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *pod,
+/* Likewise, but only pods that `asker` can exchange requests with, and not itself. */
+enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *asker,
                                            const struct sim_truth_file *file);
 
 /* Could the pod fetch the file now with nothing in its way: from a pod that is up, honest and by the same clock, over a
@@ -95,9 +95,9 @@ bool sim_recover_can_spare_copy(struct sim_world *world, const struct sim_pod *p
 /* Notes in the result (field `unrecoverable`) what cannot come right, each thing once: the log, and
  * files by name up to a bound. From the phases of closing, and when a wait of the story timed out. */
 void sim_recover_note(struct sim_world *world);
-/* Why no leader is possible. False and "": one is. */
-bool sim_recover_leader_text(struct sim_world *world, char *text_out, size_t text_bytes);
-struct sim_result;
-void sim_recover_notes_free(struct sim_result *result);
+/* Appends why no leader is possible, after `separator`. Returns false, and appends nothing, if one is. */
+struct sim_builder;
+bool sim_recover_leader_text(struct sim_world *world, const char *separator,
+                             struct sim_builder *text);
 
 #endif

@@ -1,10 +1,10 @@
 /* What cannot recover by itself, in words: for the result, and for the message of a wait that timed
  * out. */
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
 #include "sim/cluster/recover.h"
@@ -13,6 +13,8 @@
 
 /* Files told by name; more are counted. */
 #define FILES_TOLD 50
+/* A longer list of holders is cut. */
+#define HOLDERS_BYTES_MAX 383
 
 /* "": the scenario's own. */
 static const char *cluster_of(const struct sim_world *world)
@@ -20,9 +22,8 @@ static const char *cluster_of(const struct sim_world *world)
     return sim_world_is_first(world) ? "" : world->spec.cluster.name;
 }
 
-/* Once: later notes of the same subject say nothing new. */
-static void add_note(struct sim_world *world, const char *what, struct rp_view path,
-                     const char *reason)
+/* Takes the reason over. A later note of the same subject says nothing new, and is dropped. */
+static void add_note(struct sim_world *world, const char *what, struct rp_view path, char *reason)
 {
     struct sim_result *result = &world->run->result;
     size_t count = result->unrecoverable_count;
@@ -32,6 +33,7 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
         if (strcmp(noted->what, what) == 0 && strcmp(noted->cluster, cluster_of(world)) == 0 &&
             strcmp(noted->path, name) == 0) {
             free(name);
+            free(reason);
             return;
         }
     }
@@ -41,7 +43,7 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
         .what = what,
         .cluster = sim_copy_text(cluster_of(world)),
         .path = name,
-        .reason = sim_copy_text(reason),
+        .reason = reason,
     };
     result->unrecoverable_count = count + 1;
 }
@@ -49,13 +51,11 @@ static void add_note(struct sim_world *world, const char *what, struct rp_view p
 /* ---- The log --------------------------------------------------------------------------------- */
 
 /* Appends ", 2 DOES" when there are any. */
-static size_t add_count(char *text_out, size_t text_bytes, size_t used, size_t count,
-                        const char *does)
+static void add_count(struct sim_builder *text, size_t count, const char *does)
 {
-    int written = count == 0 || used >= text_bytes
-                      ? 0
-                      : snprintf(text_out + used, text_bytes - used, ", %zu %s", count, does);
-    return used + (size_t)(written < 0 ? 0 : written);
+    if (count != 0) {
+        sim_builder_format(text, ", %zu %s", count, does);
+    }
 }
 
 static bool can_any_force(const struct sim_world *world)
@@ -67,30 +67,29 @@ static bool can_any_force(const struct sim_world *world)
     return index < world->pod_count;
 }
 
-bool sim_recover_leader_text(struct sim_world *world, char *text_out, size_t text_bytes)
+bool sim_recover_leader_text(struct sim_world *world, const char *separator,
+                             struct sim_builder *text)
 {
-    struct sim_recover_log log = sim_recover_log(world);
-    text_out[0] = '\0';
-    if (sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE) {
+    const struct sim_recover_log log = sim_recover_log(world);
+    const enum sim_recover_leader leader = sim_recover_leader(world);
+    if (leader == SIM_RECOVER_LEADER_POSSIBLE) {
         return false;
     }
+    sim_builder_text(text, separator);
     if (log.voter_count == 0) {
-        (void)snprintf(text_out, text_bytes,
-                       "no leader can be elected: no node of the cluster takes part in consensus");
+        sim_builder_text(
+            text, "no leader can be elected: no node of the cluster takes part in consensus");
         return true;
     }
-    bool is_lost = sim_recover_leader(world) == SIM_RECOVER_LEADER_LOST;
-    size_t used = (size_t)snprintf(text_out, text_bytes,
-                                   "no leader can %s: that takes %zu of %zu voters, and %zu can "
-                                   "vote",
-                                   is_lost ? "ever be elected again" : "be elected",
-                                   log.voter_count / 2 + 1, log.voter_count, log.up_count);
-    used = add_count(text_out, text_bytes, used, log.apart_count, "have another shared_secret");
-    used = add_count(text_out, text_bytes, used, log.down_count, "are down");
-    used = add_count(text_out, text_bytes, used, log.lost_count, "lost their log");
-    if (is_lost && used < text_bytes && can_any_force(world)) {
-        (void)snprintf(text_out + used, text_bytes - used,
-                       "; restart a survivor with force_new_cluster = true");
+    bool is_lost = leader == SIM_RECOVER_LEADER_LOST;
+    sim_builder_format(text, "no leader can %s: that takes %zu of %zu voters, and %zu can vote",
+                       is_lost ? "ever be elected again" : "be elected", log.voter_count / 2 + 1,
+                       log.voter_count, log.up_count);
+    add_count(text, log.apart_count, "have another shared_secret");
+    add_count(text, log.down_count, "are down");
+    add_count(text, log.lost_count, "lost their log");
+    if (is_lost && can_any_force(world)) {
+        sim_builder_text(text, "; restart a survivor with force_new_cluster = true");
     }
     return true;
 }
@@ -103,9 +102,9 @@ static bool is_passing(const struct sim_world *world)
 
 static void note_leader(struct sim_world *world)
 {
-    char text[256];
-    if (sim_recover_leader_text(world, text, sizeof text)) {
-        add_note(world, "leader", rp_view_text(""), text);
+    struct sim_builder text = {0};
+    if (sim_recover_leader_text(world, "", &text)) {
+        add_note(world, "leader", rp_view_text(""), sim_builder_take(&text));
         if (is_passing(world)) {
             sim_world_warn(world, "The cluster can elect no leader, so the final checks did not "
                                   "require files to be registered or copied.");
@@ -129,42 +128,35 @@ static struct sim_pod *fewest_missing(const struct sim_world *world)
     return fewest;
 }
 
-static void list_holders(const struct sim_world *world, const struct sim_truth_file *file,
-                         char *text_out, size_t text_bytes)
+static char *list_holders(const struct sim_world *world, const struct sim_truth_file *file)
 {
-    size_t used = (size_t)snprintf(text_out, text_bytes,
-                                   "the only intact copies are on nodes that "
-                                   "are down:");
+    struct sim_builder text = {0};
+    sim_builder_text(&text, "the only intact copies are on nodes that are down:");
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (!pod->is_gone && used < text_bytes && sim_truth_holds(world->truth, pod, file)) {
-            used += (size_t)snprintf(text_out + used, text_bytes - used, " %s", pod->label);
+        if (!pod->is_gone && sim_truth_holds(world->truth, pod, file)) {
+            sim_builder_format(&text, " %s", pod->label);
         }
     }
-}
-
-static void say_why(struct sim_world *world, const struct sim_truth_file *file,
-                    enum sim_recover_file status, char *text_out, size_t text_bytes)
-{
-    if (status == SIM_RECOVER_FILE_DOWN) {
-        list_holders(world, file, text_out, text_bytes);
-    } else if (file->version == NULL) {
-        (void)snprintf(text_out, text_bytes,
-                       "it is registered, and no node ever wrote a file with this hash");
-    } else {
-        char loss[SIM_LOSS_TEXT_BYTES];
-        sim_loss_say(file, loss);
-        (void)snprintf(text_out, text_bytes, "no intact copy is left on any disk: %s", loss);
+    if (text.length_bytes > HOLDERS_BYTES_MAX) {
+        sim_builder_truncate(&text, HOLDERS_BYTES_MAX);
     }
+    return sim_builder_take(&text);
 }
 
 static void note_file(struct sim_world *world, const struct sim_truth_file *file)
 {
-    char why[SIM_LOSS_TEXT_BYTES + 64];
-    enum sim_recover_file status = sim_recover_file(world, file);
-    if (status != SIM_RECOVER_FILE_HELD) {
-        say_why(world, file, status, why, sizeof why);
-        add_note(world, "file", file->path, why);
+    const enum sim_recover_file status = sim_recover_file(world, file);
+    if (status == SIM_RECOVER_FILE_DOWN) {
+        add_note(world, "file", file->path, list_holders(world, file));
+    } else if (status == SIM_RECOVER_FILE_LOST && file->version == NULL) {
+        add_note(world, "file", file->path,
+                 sim_copy_text("it is registered, and no node ever wrote a file with this hash"));
+    } else if (status == SIM_RECOVER_FILE_LOST) {
+        char loss[SIM_LOSS_TEXT_BYTES];
+        sim_loss_say(file, loss);
+        add_note(world, "file", file->path,
+                 sim_format("no intact copy is left on any disk: %s", loss));
     }
 }
 
@@ -193,11 +185,10 @@ static void note_files(struct sim_world *world)
     }
     if (count == FILES_TOLD && pod->missing_count > FILES_TOLD &&
         pod->missing_count > count_lost(world)) {
-        char text[96];
-        (void)snprintf(text, sizeof text,
-                       "%" PRIu64 " more files are missing, and perhaps no running node has them",
-                       pod->missing_count - FILES_TOLD);
-        add_note(world, "files", rp_view_text(""), text);
+        add_note(world, "files", rp_view_text(""),
+                 sim_format("%" PRIu64
+                            " more files are missing, and perhaps no running node has them",
+                            pod->missing_count - FILES_TOLD));
     }
 }
 
@@ -219,14 +210,4 @@ void sim_recover_note(struct sim_world *world)
     }
     note_leader(world);
     note_files(world);
-}
-
-void sim_recover_notes_free(struct sim_result *result)
-{
-    for (size_t row = 0; row < result->unrecoverable_count; row += 1) {
-        free(result->unrecoverable[row].cluster);
-        free(result->unrecoverable[row].path);
-        free(result->unrecoverable[row].reason);
-    }
-    free(result->unrecoverable);
 }

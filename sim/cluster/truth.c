@@ -45,8 +45,6 @@ struct sim_truth {
     uint64_t last_pod, last_life;
     struct file_record **sorted; /* owned; the first `sorted_count` of `files` in path order */
     size_t sorted_count;
-    /* Where the last page ended: so many of `sorted` hold so many registered ones. 0 after each change. */
-    size_t page_place, page_passed;
 };
 
 struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc)
@@ -154,12 +152,10 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     }
     struct version_record *record =
         sim_allocate(truth->alloc, sizeof *record + sha256.length_bytes);
-    if (sha256.length_bytes != 0) {
-        memcpy(record->sha256, sha256.bytes, sha256.length_bytes);
-    }
+    uint8_t *text = record->sha256;
     record->version = (struct sim_version){
         .path = path,
-        .sha256 = rp_view_make(record->sha256, sha256.length_bytes),
+        .sha256 = rp_view_place(&text, sha256),
         .key = flushed->key,
         .length_bytes = flushed->length_bytes,
         .origin_pod = sim_pod_number(flushed->pod),
@@ -199,22 +195,23 @@ bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
 
 /* ---- Holders ---------------------------------------------------------------------------------------- */
 
-static bool bit(const uint64_t *words, size_t word_count, uint64_t number)
+static bool is_holder_of(const struct file_record *record, uint64_t number)
 {
-    return number / 64 < word_count && (words[number / 64] >> (number % 64) & 1) != 0;
+    return number / 64 < record->word_count &&
+           (record->holder_bits[number / 64] >> (number % 64) & 1) != 0;
 }
 
-static void grow_bits(struct sim_truth *truth, struct file_record *record, uint64_t number)
+static void flip_holder(struct sim_truth *truth, struct file_record *record, uint64_t number)
 {
-    size_t needed = number / 64 + 1;
-    if (needed <= record->word_count) {
-        return;
+    const size_t needed = number / 64 + 1;
+    if (needed > record->word_count) {
+        record->holder_bits =
+            sim_must(rp_resize(truth->alloc, record->holder_bits, needed * sizeof(uint64_t)));
+        memset(record->holder_bits + record->word_count, 0,
+               (needed - record->word_count) * sizeof(uint64_t));
+        record->word_count = needed;
     }
-    record->holder_bits =
-        sim_must(rp_resize(truth->alloc, record->holder_bits, needed * sizeof(uint64_t)));
-    memset(record->holder_bits + record->word_count, 0,
-           (needed - record->word_count) * sizeof(uint64_t));
-    record->word_count = needed;
+    record->holder_bits[number / 64] ^= UINT64_C(1) << (number % 64);
 }
 
 /* A version that was made after the committed one, and is not committed yet. */
@@ -234,8 +231,7 @@ static bool is_newer(const struct sim_truth *truth, const struct file_record *re
 static bool note_lacking(const struct sim_truth *truth, const struct file_record *record,
                          const struct sim_pod *pod, const struct sim_content *content)
 {
-    bool is_lacking = record->file.is_registered &&
-                      !bit(record->holder_bits, record->word_count, pod->number) &&
+    bool is_lacking = record->file.is_registered && !is_holder_of(record, pod->number) &&
                       !is_newer(truth, record, content);
     sim_staleness_lacks(truth->world->run->staleness, pod->number, record->number, is_lacking,
                         sim_world_now(truth->world));
@@ -250,8 +246,7 @@ static void note_copy(const struct sim_truth *truth, const struct file_record *r
     rp_time_ns now_ns = sim_world_true_now(truth->world);
     if (note_lacking(truth, record, pod, content)) {
         sim_lag_lacks(copies, record->committed, pod->number, now_ns);
-    } else if (record->file.is_registered &&
-               bit(record->holder_bits, record->word_count, pod->number)) {
+    } else if (record->file.is_registered && is_holder_of(record, pod->number)) {
         sim_lag_arrives(copies, record->file.path, pod->number, now_ns);
     }
 }
@@ -265,11 +260,10 @@ static void set_holder(struct sim_truth *truth, struct file_record *record, stru
                        bool is_holder, enum sim_loss_cause cause)
 {
     uint64_t number = sim_pod_number(pod);
-    grow_bits(truth, record, number);
-    if (bit(record->holder_bits, record->word_count, number) == is_holder) {
+    if (is_holder_of(record, number) == is_holder) {
         return;
     }
-    record->holder_bits[number / 64] ^= UINT64_C(1) << (number % 64);
+    flip_holder(truth, record, number);
     if (record->file.is_registered) {
         pod->missing_count += is_holder ? (uint64_t)-1 : 1;
     }
@@ -292,14 +286,14 @@ static size_t recount(struct sim_truth *truth, struct file_record *record, bool 
     for (size_t index = 0; index < sim_world_pod_count(truth->world); index += 1) {
         struct sim_pod *pod = sim_world_pod_at(truth->world, index);
         uint64_t number = sim_pod_number(pod);
-        bool was_holder = bit(record->holder_bits, record->word_count, number);
+        bool was_holder = is_holder_of(record, number);
         pod->missing_count -= was_registered && !was_holder;
         const struct sim_content *content =
             sim_store_content(sim_pod_store(pod), record->file.path);
         bool is_holder = shows(record, content);
-        grow_bits(truth, record, number);
-        record->holder_bits[number / 64] &= ~(UINT64_C(1) << (number % 64));
-        record->holder_bits[number / 64] |= (uint64_t)is_holder << (number % 64);
+        if (is_holder != was_holder) {
+            flip_holder(truth, record, number);
+        }
         pod->missing_count += record->file.is_registered && !is_holder;
         (void)note_lacking(truth, record, pod, content);
         holder_count += is_holder;
@@ -312,7 +306,7 @@ bool sim_truth_holds(const struct sim_truth *truth, const struct sim_pod *pod,
 {
     (void)truth;
     const struct file_record *record = (const struct file_record *)(const void *)file;
-    return bit(record->holder_bits, record->word_count, sim_pod_number(pod));
+    return is_holder_of(record, sim_pod_number(pod));
 }
 
 uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim_pod *pod)
@@ -350,7 +344,6 @@ static void set_registered(struct sim_truth *truth, struct file_record *record, 
     truth->registered_count -= record->file.is_registered;
     truth->registered_count += is_registered;
     record->file.is_registered = is_registered;
-    truth->page_place = truth->page_passed = 0;
 }
 
 /* Each node owes the new version, but for its maker. */
@@ -365,7 +358,7 @@ static void owe_copies(struct sim_truth *truth, struct file_record *record, uint
         if (number != record->origin_pod) {
             sim_lag_owes(copies, record->committed, number, now_ns);
         }
-        if (bit(record->holder_bits, record->word_count, number)) {
+        if (is_holder_of(record, number)) {
             sim_lag_arrives(copies, record->file.path, number, now_ns);
         }
     }
@@ -433,10 +426,8 @@ static const struct rp_command_operation *operation_of(struct sim_truth *truth,
 /* Older releases name the successor nowhere, but a reason. */
 static bool is_by_merge(const struct rp_command_operation *operation)
 {
-    struct rp_view reason = operation->reason, prefix = rp_view_text("compaction:");
     return operation->replaced_by.length_bytes != 0 ||
-           (reason.length_bytes >= prefix.length_bytes &&
-            memcmp(reason.bytes, prefix.bytes, prefix.length_bytes) == 0);
+           rp_view_starts_with(operation->reason, rp_view_text("compaction:"));
 }
 
 static enum sim_departure departure_of(struct sim_truth *truth, const struct rp_observation *seen)
@@ -611,16 +602,6 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */
 
-/* `content` is what the pod's disk shows now under that path, or NULL. */
-static void see_version(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view path,
-                        const struct sim_content *content, enum sim_loss_cause cause)
-{
-    struct version_record *record = latest_of(truth, path);
-    if (record != NULL && sim_truth_shown(truth, path, content) != &record->version) {
-        sim_loss_version(&record->version.copies, pod, cause);
-    }
-}
-
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
@@ -630,19 +611,10 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
         set_holder(truth, record, pod, shows(record, content), cause);
         note_copy(truth, record, pod, content);
     }
-    see_version(truth, pod, path, content, cause);
-}
-
-void sim_truth_vanished(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
-                        enum sim_loss_cause cause)
-{
-    path = sim_paths_get(truth->paths, path)->text;
-    struct file_record *record = find_file(truth, path);
-    if (record != NULL) {
-        set_holder(truth, record, pod, false, cause);
-        note_copy(truth, record, pod, NULL);
+    struct version_record *latest = latest_of(truth, path);
+    if (latest != NULL && sim_truth_shown(truth, path, content) != &latest->version) {
+        sim_loss_version(&latest->version.copies, pod, cause);
     }
-    see_version(truth, pod, path, NULL, cause);
 }
 
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod)
@@ -667,7 +639,7 @@ void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod)
 }
 
 /* A disk was exchanged behind the pod: everything is looked at again. */
-static void look_again(struct sim_truth *truth, struct sim_pod *pod)
+void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod)
 {
     size_t cursor = 0;
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
@@ -676,17 +648,6 @@ static void look_again(struct sim_truth *truth, struct sim_pod *pod)
         set_holder(truth, record, pod, shows(record, content), SIM_LOSS_VOLUME);
         note_copy(truth, record, pod, content);
     }
-}
-
-void sim_truth_volume_lost(struct sim_truth *truth, struct sim_pod *pod)
-{
-    look_again(truth, pod);
-}
-
-void sim_truth_volumes_swapped(struct sim_truth *truth, struct sim_pod *left, struct sim_pod *right)
-{
-    look_again(truth, left);
-    look_again(truth, right);
 }
 
 /* ---- Reading ------------------------------------------------------------------------------------------- */
@@ -727,24 +688,6 @@ static void sort_files(struct sim_truth *truth)
     rp_release(truth->alloc, news);
     truth->sorted = sorted;
     truth->sorted_count = truth->file_count;
-    truth->page_place = truth->page_passed = 0;
-}
-
-size_t sim_truth_page(struct sim_truth *truth, size_t from, const struct sim_truth_file **files_out,
-                      size_t max)
-{
-    sort_files(truth);
-    if (from < truth->page_passed) {
-        truth->page_place = truth->page_passed = 0;
-    }
-    size_t count = 0;
-    while (truth->page_place < truth->sorted_count && count < max) {
-        const struct sim_truth_file *file = &truth->sorted[truth->page_place++]->file;
-        if (file->is_registered && truth->page_passed++ >= from) {
-            files_out[count++] = file;
-        }
-    }
-    return count;
 }
 
 size_t sim_truth_place(struct sim_truth *truth, struct rp_view path)

@@ -58,10 +58,8 @@ bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path);
 size_t sim_truth_version_count(const struct sim_truth *truth); /* that flushes made */
 /* NULL: never committed. */
 const struct sim_truth_file *sim_truth_file(const struct sim_truth *truth, struct rp_view path);
-/* Committed files in path order, those registered now: without the first `from` of them. */
-size_t sim_truth_page(struct sim_truth *truth, size_t from, const struct sim_truth_file **files_out,
-                      size_t max);
-/* The same one by one from the first path on that is not below `path`: start with that, NULL at the end. */
+/* Iterates over the files that are registered now, in path order. Start with the place of the first wanted path, or
+ * of "". NULL at the end. */
 size_t sim_truth_place(struct sim_truth *truth, struct rp_view path);
 const struct sim_truth_file *sim_truth_registered(struct sim_truth *truth, size_t *place);
 /* Files that were committed once and are not registered now, in path order: start with `*cursor` 0;
@@ -80,16 +78,12 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
 /* What is committed is from now on what this manifest has, which is from the log of that pod. */
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest);
-/* `cause`: why what the path showed before is gone, unless the pod knows better. */
+/* `content` is NULL if the path shows nothing any more. `cause`: why what the path showed before is gone, unless the pod knows better. */
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause);
-void sim_truth_vanished(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
-                        enum sim_loss_cause cause);
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod);
 void sim_truth_life_begins(struct sim_truth *truth, struct sim_pod *pod);
-void sim_truth_volume_lost(struct sim_truth *truth, struct sim_pod *pod);
-void sim_truth_volumes_swapped(struct sim_truth *truth, struct sim_pod *left,
-                               struct sim_pod *right);
+void sim_truth_volume_changed(struct sim_truth *truth, struct sim_pod *pod);
 
 /* Does the pod's disk show the current committed version with the right bytes? O(1). */
 bool sim_truth_holds(const struct sim_truth *truth, const struct sim_pod *pod,

@@ -1,23 +1,22 @@
 #include "sim/cluster/volume_snapshot.h"
 
-#include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
+#include "sim/consensus/snapshot_damage.h"
 
 struct sim_volume_snapshot {
     struct sim_volume_snapshot *older;
     struct sim_store_image *files;  /* owned */
     struct sim_raft_folder *folder; /* owned */
     uint64_t ideal_raft_id;
-    size_t name_bytes;
-    uint8_t name[];
+    struct rp_view name; /* in `text` */
+    uint8_t text[];
 };
 
 static struct sim_volume_snapshot *find(const struct sim_pod *pod, struct rp_view name)
 {
     struct sim_volume_snapshot *snapshot = pod->snapshots;
-    while (snapshot != NULL &&
-           !rp_view_equal(rp_view_make(snapshot->name, snapshot->name_bytes), name)) {
+    while (snapshot != NULL && !rp_view_equal(snapshot->name, name)) {
         snapshot = snapshot->older;
     }
     return snapshot;
@@ -30,14 +29,14 @@ int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
         return RP_ERR_INVALID;
     }
     struct sim_volume_snapshot *snapshot =
-        sim_allocate(&pod->world->alloc, sizeof *snapshot + name.length_bytes);
+        sim_world_hold(pod->world, sizeof *snapshot + name.length_bytes);
     snapshot->files = sim_store_image_new(pod->store);
     snapshot->folder = sim_raft_folder_copy(pod->folder, sim_pod_is_up(pod));
     if (sim_raft_folder_cluster(snapshot->folder) == NULL) {
         sim_raft_folder_set_cluster(snapshot->folder, pod->world);
     }
-    memcpy(snapshot->name, name.bytes, name.length_bytes);
-    snapshot->name_bytes = name.length_bytes;
+    uint8_t *text = snapshot->text;
+    snapshot->name = rp_view_place(&text, name);
     snapshot->ideal_raft_id = pod->ideal_raft_id;
     snapshot->older = pod->snapshots;
     pod->snapshots = snapshot;
@@ -120,11 +119,49 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
 
 void sim_pod_free_snapshots(struct sim_pod *pod)
 {
-    while (pod->snapshots != NULL) {
-        struct sim_volume_snapshot *snapshot = pod->snapshots;
-        pod->snapshots = snapshot->older;
-        sim_store_image_free(snapshot->files);
-        sim_raft_folder_free(snapshot->folder);
-        rp_release(&pod->world->alloc, snapshot);
+    for (const struct sim_volume_snapshot *one = pod->snapshots; one != NULL; one = one->older) {
+        sim_store_image_free(one->files);
+        sim_raft_folder_free(one->folder);
     }
+}
+
+/* ---- Damage to the manifest's snapshots ------------------------------------------------------ */
+
+static struct sim_snapshot_damage draw_damage(const struct sim_pod *pod,
+                                              enum fault_snapshot_kind kind)
+{
+    struct sim_rng rng;
+    sim_rng_init(&rng, pod->world->spec.seed, "snapshot-damage", sim_pod_label(pod),
+                 sim_event_queue_now(pod->world->queue));
+    return (struct sim_snapshot_damage){kind, sim_rng_next(&rng),
+                                        rp_release_traits(pod->life_release)};
+}
+
+static void note_damage(struct sim_pod *pod, const char *which)
+{
+    sim_reach_fault(sim_world_reach(pod->world), "corrupt_snapshot");
+    sim_pod_publish_fault(
+        pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = rp_view_text(which)});
+}
+
+bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)
+{
+    const struct sim_snapshot_damage damage = draw_damage(pod, kind);
+    if (sim_raft_folder_damage(pod->folder, &damage) != 0) {
+        return false;
+    }
+    note_damage(pod, "the stored snapshot");
+    return true;
+}
+
+void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)
+{
+    const struct sim_snapshot_damage damage = draw_damage(pod, kind);
+    sim_raft_folder_damage_next(pod->folder, &damage);
+    note_damage(pod, "the next snapshot");
+}
+
+void sim_pod_mend_snapshot(struct sim_pod *pod)
+{
+    sim_raft_folder_mend(pod->folder);
 }

@@ -8,6 +8,7 @@
 #ifndef REPLISIM_SIM_CLUSTER_VOLUME_SNAPSHOT_H
 #define REPLISIM_SIM_CLUSTER_VOLUME_SNAPSHOT_H
 
+#include "fault/snapshot.h"
 #include "sim/cluster/pod.h"
 
 /* Takes a snapshot. Names are per pod. Errors: RP_ERR_INVALID (the name is taken). */
@@ -26,5 +27,14 @@ bool sim_pod_has_double(const struct sim_pod *pod);
  * distinguish them. Otherwise returns NULL. */
 const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
+
+/* ---- Damage to the manifest's snapshots on the volume (n:corrupt_snapshot) ------------------- */
+
+/* Makes the stored snapshot read as damaged until it is replaced or repaired. Returns false if the pod has none. */
+bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
+/* Damages the next snapshot that a leader sends, in the pod's memory just before it is restored. */
+void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
+/* Ends both kinds of snapshot damage. */
+void sim_pod_mend_snapshot(struct sim_pod *pod);
 
 #endif

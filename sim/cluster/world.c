@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/history.h"
@@ -11,15 +12,22 @@
 
 /* A world's birth and death, its pods, and what it says of itself. The run is in run_phases.c. */
 
-char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length)
-{
-    char *copy = sim_allocate(&world->alloc, length + 1);
-    return length == 0 ? copy : memcpy(copy, text, length);
-}
-
 void *sim_world_hold(struct sim_world *world, size_t size_bytes)
 {
     return sim_allocate(&world->held.alloc, size_bytes);
+}
+
+char *sim_world_format(struct sim_world *world, const char *format, ...)
+{
+    struct sim_builder text = {0};
+    va_list arguments;
+    va_start(arguments, format);
+    sim_builder_vformat(&text, format, arguments);
+    va_end(arguments);
+    char *copy = sim_world_hold(world, text.length_bytes + 1);
+    rp_view_copy(copy, sim_builder_view(&text));
+    sim_builder_clear(&text);
+    return copy;
 }
 
 void sim_world_let_go(struct sim_world *world, void *block)
@@ -86,71 +94,53 @@ bool sim_world_is_first(const struct sim_world *world)
     return world == world->run->worlds[0];
 }
 
-static void borrow_parts(struct sim_world *world, struct sim_run *run)
-{
-    world->run = run;
-    world->queue = run->queue;
-    world->trace = run->trace;
-    world->bodies = run->bodies;
-    world->dns = run->dns;
-    world->net = run->net;
-    world->disks = run->disks;
-    world->pool = run->pool;
-    world->check = run->check;
-}
-
-/* Clusters of one run draw different raft ids. */
-static void init_identities(struct sim_world *world)
-{
-    struct rp_view key = rp_view_make(NULL, 0);
-    if (!sim_world_is_first(world)) {
-        key = rp_view_text(world->spec.cluster.name);
-    }
-    sim_rng_init(&world->identities, world->spec.seed, "raft-ids", key, 0);
-}
-
 struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_world *world = sim_allocate(&run->alloc, sizeof *world);
-    world->alloc = run->alloc;
-    borrow_parts(world, run);
+    *world = (struct sim_world){
+        .run = run,
+        .alloc = run->alloc,
+        .queue = run->queue,
+        .trace = run->trace,
+        .bodies = run->bodies,
+        .dns = run->dns,
+        .net = run->net,
+        .disks = run->disks,
+        .pool = run->pool,
+        .check = run->check,
+    };
     sim_alloc_scope_init(&world->held, &run->alloc);
-    rp_table_init(&world->cut_offs, &world->alloc);
-    rp_table_init(&world->pods_by_id, &world->alloc);
+    rp_table_init(&world->cut_offs, &world->held.alloc);
+    rp_table_init(&world->pods_by_id, &world->held.alloc);
     *SIM_APPEND_IN(&run->alloc, run->worlds, run->world_count, run->world_max) = world;
     sim_world_spec_copy(spec, &world->spec);
-    init_identities(world);
+    /* Clusters of one run draw different raft ids. */
+    sim_rng_init(&world->identities, spec->seed, "raft-ids",
+                 rp_view_text(sim_world_is_first(world) ? NULL : spec->cluster.name), 0);
     world->ideal_log = sim_ideal_log_new(&world->alloc, 0);
     world->truth = sim_truth_new(world, &world->alloc);
     return world;
 }
 
-static void drop_waits(struct sim_pod *pod)
-{
-    for (size_t row = 0; row < pod->wait_count; row += 1) {
-        pod->waits[row].done(pod->waits[row].context, RP_ERR_CANCELLED);
-    }
-    pod->wait_count = 0;
-}
-
 void sim_world_end_lives(struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        drop_waits(world->pods[index]);
-        sim_pod_kill(world->pods[index], false);
+        struct sim_pod *pod = world->pods[index];
+        for (size_t row = 0; row < pod->wait_count; row += 1) {
+            pod->waits[row].done(pod->waits[row].context, RP_ERR_CANCELLED);
+        }
+        pod->wait_count = 0;
+        sim_pod_kill(pod, false);
     }
 }
 
 void sim_world_clear(struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        sim_pod_free(world->pods[index]);
+        sim_pod_clear(world->pods[index]);
     }
-    rp_release(&world->alloc, (void *)world->pods);
-    rp_table_clear(&world->pods_by_id);
     sim_truth_free(world->truth);
     sim_ideal_log_free(world->ideal_log);
-    sim_world_free_cut_offs(world);
     sim_alloc_scope_clear(&world->held);
     sim_world_spec_clear(&world->spec);
 }
@@ -239,14 +229,6 @@ static const struct sim_node_spec *exception_of(const struct sim_world *world, c
     return NULL;
 }
 
-static void list_pod(struct sim_world *world, struct sim_pod *pod)
-{
-    *SIM_APPEND_IN(&world->alloc, world->pods, world->pod_count, world->pod_max) = pod;
-    if (rp_table_get(&world->pods_by_id, sim_pod_id(pod)) == NULL) {
-        sim_table_put(&world->pods_by_id, sim_pod_id(pod), pod);
-    }
-}
-
 static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
 {
     const struct sim_node_spec *exception = exception_of(world, pod->id);
@@ -259,8 +241,7 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
         config = config == NULL ? exception->config : config;
         zone = zone == NULL ? exception->zone : zone;
     }
-    pod->zone =
-        sim_world_copy_text(world, zone == NULL ? "" : zone, zone == NULL ? 0 : strlen(zone));
+    pod->zone = sim_world_format(world, "%s", zone == NULL ? "" : zone);
     sim_must_succeed(
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
     sim_world_note_macs(world, pod);
@@ -276,17 +257,11 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     }
 }
 
-static char *make_label(const struct sim_world *world, const char *id)
+static char *make_label(struct sim_world *world, const char *name)
 {
-    if (sim_world_is_first(world)) {
-        return sim_world_copy_text(world, id, strlen(id));
-    }
-    size_t name_bytes = strlen(world->spec.cluster.name), id_bytes = strlen(id);
-    char *label = sim_must(rp_allocate(&world->alloc, name_bytes + id_bytes + 2));
-    memcpy(label, world->spec.cluster.name, name_bytes);
-    label[name_bytes] = '/';
-    memcpy(label + name_bytes + 1, id, id_bytes + 1);
-    return label;
+    return sim_world_is_first(world)
+               ? sim_world_format(world, "%s", name)
+               : sim_world_format(world, "%s/%s", world->spec.cluster.name, name);
 }
 
 /* Nobody has it, and no pod that another cluster still makes will. */
@@ -304,70 +279,54 @@ static bool is_label_free(struct sim_world *world, const char *label)
     return sim_world_labelled(world, rp_view_text(label)) == NULL;
 }
 
-static bool is_id_free(struct sim_world *world, const char *id)
+/* Returns the first id of the form "ROLE-N" that is free. */
+static char *next_id(struct sim_world *world, const char *role)
 {
-    char *label = make_label(world, id);
-    bool is_free = is_label_free(world, label);
-    rp_release(&world->alloc, label);
-    return is_free;
-}
-
-static uint64_t next_of_role(struct sim_world *world, const char *role)
-{
-    uint64_t count = 1;
-    for (;; count += 1) {
+    for (unsigned number = 1;; number += 1) {
         char id[64];
-        (void)snprintf(id, sizeof id, "%s-%llu", role, (unsigned long long)count);
-        if (sim_world_pod(world, rp_view_text(id)) == NULL && is_id_free(world, id)) {
-            return count;
+        (void)snprintf(id, sizeof id, "%s-%u", role, number);
+        if (sim_world_pod(world, rp_view_text(id)) == NULL &&
+            is_label_free(world, make_label(world, id))) {
+            return sim_world_format(world, "%s", id);
         }
     }
-}
-
-static void number_pod(struct sim_run *run, struct sim_pod *pod)
-{
-    pod->number = run->pod_count;
-    *SIM_APPEND_IN(&run->alloc, run->pods, run->pod_count, run->pod_max) = pod;
-}
-
-/* NULL: it is taken. */
-static char *claim_label(struct sim_world *world, const char *name)
-{
-    const struct sim_pod *named = sim_world_named(world, rp_view_text(name));
-    bool is_free = is_id_free(world, name) && (named == NULL || !named->has_twin);
-    return is_free ? make_label(world, name) : NULL;
 }
 
 int sim_world_new_ranked(struct sim_world *world, const struct sim_add_spec *spec, uint32_t rank,
                          struct sim_pod **pod_out)
 {
-    char id[64];
-    if (sim_world_node_count(world) >= SIM_NODE_COUNT_MAX) {
+    struct sim_run *run = world->run;
+    if (run->pod_count >= SIM_NODE_COUNT_MAX) {
         return RP_ERR_FULL;
     }
-    if (spec->id == NULL) {
-        (void)snprintf(id, sizeof id, "%s-%llu", spec->role,
-                       (unsigned long long)next_of_role(world, spec->role));
-    }
-    const char *name = spec->id != NULL ? spec->id : id;
-    char *rank_name = sim_world_rank_name(world, name, rank);
-    char *label = claim_label(world, rank == 1 ? name : rank_name);
-    if (label == NULL) {
-        rp_release(&world->alloc, rank_name);
+    char *id =
+        spec->id != NULL ? sim_world_format(world, "%s", spec->id) : next_id(world, spec->role);
+    char *rank_name = sim_world_format(world, "%s#%u", id, (unsigned)rank);
+    const char *name = rank == 1 ? id : rank_name;
+    const struct sim_pod *named = sim_world_named(world, rp_view_text(name));
+    char *label = make_label(world, name);
+    if (!is_label_free(world, label) || (named != NULL && named->has_twin)) {
+        sim_world_let_go(world, id);
+        sim_world_let_go(world, rank_name);
+        sim_world_let_go(world, label);
         return RP_ERR_INVALID;
     }
-    struct sim_pod *pod = sim_allocate(&world->alloc, sizeof *pod);
+    struct sim_pod *pod = sim_world_hold(world, sizeof *pod);
     pod->world = world;
-    pod->id_bytes = strlen(name);
-    pod->id = sim_world_copy_text(world, name, pod->id_bytes);
-    pod->label_bytes = strlen(label);
+    pod->number = run->pod_count;
+    pod->id = id;
+    pod->id_bytes = strlen(id);
     pod->label = label;
-    pod->own_label = label + pod->label_bytes - strlen(rank == 1 ? name : rank_name);
+    pod->label_bytes = strlen(label);
+    pod->own_label = name;
     pod->rank_name = rank_name;
-    number_pod(world->run, pod);
+    pod->role = sim_world_format(world, "%s", spec->role);
+    *SIM_APPEND_IN(&run->alloc, run->pods, run->pod_count, run->pod_max) = pod;
     pod->checked = world->check->pod_added(world->checks, pod);
-    pod->role = sim_world_copy_text(world, spec->role, strlen(spec->role));
-    list_pod(world, pod);
+    *SIM_APPEND_IN(&world->held.alloc, world->pods, world->pod_count, world->pod_max) = pod;
+    if (rp_table_get(&world->pods_by_id, sim_pod_id(pod)) == NULL) {
+        sim_table_put(&world->pods_by_id, sim_pod_id(pod), pod);
+    }
     fill_pod(world, pod, spec);
     sim_truth_pod_added(world->truth, pod);
     *pod_out = pod;
@@ -418,14 +377,16 @@ sim_event sim_world_at(struct sim_world *world, rp_time_ns at_ns, sim_event_fn r
     return sim_event_queue_add(world->queue, true_ns, SIM_EVENT_STORY, run, context, argument);
 }
 
+sim_event sim_world_after(struct sim_world *world, rp_time_ns delay_ns, enum sim_event_kind kind,
+                          sim_event_fn run, void *context, uint64_t argument)
+{
+    return sim_event_queue_add(world->queue, sim_world_true_now(world) + delay_ns, kind, run,
+                               context, argument);
+}
+
 void sim_world_cancel(struct sim_world *world, sim_event event)
 {
     (void)sim_event_queue_cancel(world->queue, event);
-}
-
-uint64_t sim_world_seed(const struct sim_world *world)
-{
-    return world->spec.seed;
 }
 
 const struct sim_world_spec *sim_world_spec(const struct sim_world *world)
@@ -471,31 +432,6 @@ struct sim_trace *sim_world_trace(struct sim_world *world)
 struct sim_result *sim_world_result(struct sim_world *world)
 {
     return &world->run->result;
-}
-
-size_t sim_world_manifest(struct sim_world *world, size_t from, struct sim_manifest_row *rows_out,
-                          size_t max)
-{
-    const struct sim_truth_file *files[64];
-    size_t count = 0;
-    while (count < max) {
-        size_t wanted = max - count < 64 ? max - count : 64;
-        size_t got = sim_truth_page(world->truth, from + count, files, wanted);
-        for (size_t row = 0; row < got; row += 1) {
-            rows_out[count + row] = (struct sim_manifest_row){
-                .path = files[row]->path,
-                .sha256 = files[row]->sha256,
-                .origin_node_id = files[row]->origin_node_id,
-                .size_bytes = files[row]->size_bytes,
-                .lsn = files[row]->lsn,
-            };
-        }
-        count += got;
-        if (got < wanted) {
-            break;
-        }
-    }
-    return count;
 }
 
 /* ---- Verdicts and samples ------------------------------------------------------------------------------ */
@@ -564,22 +500,15 @@ static void add_violation(struct sim_world *world, const struct violation_words 
 void sim_world_fail(struct sim_world *world, const char *property, struct rp_view node_id,
                     const char *place, const char *detail)
 {
-    struct violation_words words = {
-        .property = property, .place = place, .detail = detail, .node_id = node_id};
-    add_violation(world, &words);
+    add_violation(world, &(struct violation_words){property, place, detail, .node_id = node_id});
 }
 
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet)
 {
-    struct violation_words words = {
-        .property = sim_property_name(SIM_PROP_LIVENESS),
-        .place = place,
-        .detail = detail,
-        .node_id = rp_view_text(""),
-        .unmet = unmet,
-    };
-    add_violation(world, &words);
+    const char *property = sim_property_name(SIM_PROP_LIVENESS);
+    add_violation(world, &(struct violation_words){property, place, detail,
+                                                   .node_id = rp_view_text(""), .unmet = unmet});
 }
 
 void sim_world_violate_as(struct sim_world *world, const char *property, struct sim_pod *pod,
@@ -588,10 +517,8 @@ void sim_world_violate_as(struct sim_world *world, const char *property, struct 
     struct violation_words words = {.property = property, .place = place, .detail = detail};
     if (pod != NULL) {
         words.node_id = sim_pod_label(pod);
-    } else if (sim_world_is_first(world)) {
-        words.node_id = rp_view_text("");
     } else { /* of that cluster as a whole */
-        words.node_id = rp_view_text(world->spec.cluster.name);
+        words.node_id = rp_view_text(sim_world_is_first(world) ? "" : world->spec.cluster.name);
     }
     words.has_release = pod != NULL;
     words.is_of_closing = pod != NULL && world->run->restart_began_ns != 0 &&

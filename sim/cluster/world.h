@@ -161,7 +161,6 @@ rp_time_ns sim_world_now(const struct sim_world *world);
 sim_event sim_world_at(struct sim_world *world, rp_time_ns at_ns, sim_event_fn run, void *context,
                        uint64_t argument);
 void sim_world_cancel(struct sim_world *world, sim_event event);
-uint64_t sim_world_seed(const struct sim_world *world);
 /* The record of everything in it, for a sink (`--trace`). Borrowed from the world. */
 struct sim_trace *sim_world_trace(struct sim_world *world);
 /* Of the whole run (sim/store/body.h). Borrowed from the world. */
@@ -228,15 +227,6 @@ RP_MUST_USE int sim_world_add(struct sim_world *world, const struct sim_add_spec
                               struct sim_pod **pod_out);
 
 /* ---- Judgements over the cluster (truth, not the nodes' own view) ----------------------------- */
-
-struct sim_manifest_row {
-    struct rp_view path, sha256, origin_node_id;
-    int64_t size_bytes;
-    uint64_t lsn;
-};
-/* The committed manifest in path order, borrowed until the next event. */
-size_t sim_world_manifest(struct sim_world *world, size_t from, struct sim_manifest_row *rows_out,
-                          size_t max);
 
 /* Names of replaced pods are resolved to their old addresses for so long (0: no longer than they
  * are true). `is_address_reused`: from now on such an address belongs to a pod of another cluster at

@@ -106,7 +106,7 @@ static struct cut_off *find_cut_off(struct sim_world *world, const struct cut_of
     if (pair != NULL) {
         return pair;
     }
-    pair = sim_allocate(&world->alloc, sizeof *pair);
+    pair = sim_world_hold(world, sizeof *pair);
     pair->key = *key;
     sim_table_put(&world->cut_offs, rp_view_make(&pair->key, sizeof pair->key), pair);
     return pair;
@@ -306,13 +306,4 @@ void sim_world_sum_up_cut_offs(struct sim_world *world)
     sim_world_list_cut_offs(world, &list);
     result->cut_offs = list.rows;
     result->cut_off_count = list.count;
-}
-
-void sim_world_free_cut_offs(struct sim_world *world)
-{
-    size_t cursor = 0;
-    for (struct cut_off *pair; (pair = rp_table_next(&world->cut_offs, &cursor)) != NULL;) {
-        rp_release(&world->alloc, pair);
-    }
-    rp_table_clear(&world->cut_offs);
 }

@@ -4,7 +4,7 @@
 
 #include "sim/cluster/world_state.h"
 
-/* world_spec.c: deep; cleared by sim_world_spec_clear */
+/* world_setup.c: deep; cleared by sim_world_spec_clear */
 void sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_spec *target);
 
 /* pod_datagram.c */
@@ -28,12 +28,8 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
 void sim_world_note_macs(struct sim_world *world, const struct sim_pod *pod);
 void sim_world_cut_off_see(struct sim_world *world, struct sim_pod *pod,
                            const struct rp_observation *observation);
-void sim_world_free_cut_offs(struct sim_world *world);
 
-/* pod_twin.c: "id#rank"; the text is the caller's. */
-char *sim_world_rank_name(const struct sim_world *world, const char *id, uint32_t rank);
-
-/* pod_alias.c */
+/* pod_names.c */
 void sim_pod_took_alias(struct sim_pod *pod, struct rp_view name); /* in this life; copied */
 /* The pod that made a registered file under the name of its origin; NULL: no pod has that name. */
 struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observation *seen);
@@ -55,7 +51,7 @@ void sim_world_mark_formed(struct sim_world *world);
 /* Writes the address that the pod advertises for a port, which is given as ":9100". */
 void sim_pod_advertised(const struct sim_pod *pod, const char *port,
                         char address_out[SIM_ADDRESS_BYTES_MAX]);
-/* Returns the value of `seeds` for the next start of the pod. The caller releases it. */
+/* Returns the value of `seeds` for the next start of the pod. The caller frees it. */
 char *sim_pod_seed_addresses(const struct sim_pod *pod);
 /* Returns the value of `raft_bootstrap` for a start of the pod at this moment. */
 bool sim_pod_bootstraps(struct sim_pod *pod);
@@ -72,7 +68,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          const struct sim_raft_message *message,
                                          struct rp_view address);
 
-/* pod.c */
+/* pod.c, pod_life.c, address.c */
 void sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */
 void sim_pod_new_address(struct sim_pod *pod);
@@ -81,6 +77,6 @@ void sim_pod_new_folder(struct sim_pod *pod);
 void sim_pod_new_volume(struct sim_pod *pod);
 void sim_pod_keep_counters(struct sim_pod *pod);
 void sim_pod_thaw(struct sim_pod *pod);
-void sim_pod_free(struct sim_pod *pod);
+void sim_pod_clear(struct sim_pod *pod); /* frees all that the world does not hold */
 
 #endif

@@ -1,32 +1,28 @@
 /* How the nodes that a cluster was declared with come to be: before time 0, or within the story. */
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "protocol/limits.h"
+#include "sim/base/memory.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/world_internal.h"
-
-static int make_role(struct sim_world *world, const char *role, uint32_t count)
-{
-    for (uint32_t number = 0; number < count; number += 1) {
-        struct sim_add_spec spec = {.role = role};
-        struct sim_pod *pod = NULL;
-        int error = sim_world_new_pod(world, &spec, &pod);
-        if (error != 0) {
-            return error;
-        }
-    }
-    return 0;
-}
 
 int sim_world_make_nodes(struct sim_world *world, char note_out[160])
 {
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
-    int error = make_role(world, "writer", cluster->writer_count);
-    if (error == 0) {
-        error = make_role(world, "compactor", cluster->compactor_count);
-    }
-    if (error == 0) {
-        error = make_role(world, "reader", cluster->reader_count);
+    const struct {
+        const char *role;
+        uint32_t count;
+    } groups[] = {{"writer", cluster->writer_count},
+                  {"compactor", cluster->compactor_count},
+                  {"reader", cluster->reader_count}};
+    int error = 0;
+    for (size_t row = 0; row < sizeof groups / sizeof groups[0]; row += 1) {
+        for (uint32_t number = 0; error == 0 && number < groups[row].count; number += 1) {
+            struct sim_pod *pod = NULL;
+            error =
+                sim_world_new_pod(world, &(struct sim_add_spec){.role = groups[row].role}, &pod);
+        }
     }
     if (error != 0 || world->pod_count == 0) {
         (void)snprintf(note_out, 160, "%s", error != 0 ? rp_strerror(error) : "no nodes");
@@ -219,4 +215,96 @@ bool sim_world_check_leader(struct sim_world *world, char note_out[160])
         sim_world_warn(world, warning);
     }
     return true;
+}
+
+/* ---- The defaults of a world, and copies of what a scenario declared ------------------------- */
+
+#define GIB (UINT64_C(1) << 30)
+
+static char *copy_text(const char *text)
+{
+    return text == NULL ? NULL : sim_copy_text(text);
+}
+
+/* A simulated cluster replicates unless the scenario says otherwise. */
+static void init_config(struct rp_config *config)
+{
+    static const struct {
+        const char *key;
+        const char *value;
+    } SETTINGS[] = {
+        {"enabled", "true"},
+        {"replication_enabled", "true"},
+        {"shared_secret", "the secret of the simulated cluster"},
+    };
+    sim_must_succeed(rp_config_init(config, sim_libc_alloc()));
+    for (size_t row = 0; row < sizeof SETTINGS / sizeof SETTINGS[0]; row += 1) {
+        char note[160];
+        sim_must_succeed(rp_config_set_text(config, rp_view_text(SETTINGS[row].key),
+                                            rp_view_text(SETTINGS[row].value), note));
+    }
+}
+
+void sim_world_spec_init(struct sim_world_spec *spec)
+{
+    memset(spec, 0, sizeof *spec);
+    spec->seed = 1;
+    spec->cluster.name = copy_text("prod");
+    spec->cluster.writer_count = 1;
+    spec->cluster.reader_count = 3;
+    spec->cluster.voter_max = 5;
+    spec->cluster.consensus_delay_ns = (struct sim_range){5 * RP_NS_PER_MS, 50 * RP_NS_PER_MS};
+    spec->cluster.release = RP_RELEASE_CURRENT;
+    spec->cluster.has_clustering_license = true;
+    spec->network.latency_ns = (struct sim_range){200 * RP_NS_PER_US, 2 * RP_NS_PER_MS};
+    spec->network.bandwidth_bytes_per_s = UINT64_C(1250000000);
+    spec->storage.read_bytes_per_s = 2 * GIB;
+    spec->storage.write_bytes_per_s = GIB;
+    spec->storage.latency_ns = (struct sim_range){50 * RP_NS_PER_US, 200 * RP_NS_PER_US};
+    spec->storage.capacity_bytes = 1024 * GIB;
+    spec->limit_ns = 30 * 60 * RP_NS_PER_S;
+    init_config(&spec->cluster.config);
+}
+
+void sim_world_spec_clear(struct sim_world_spec *spec)
+{
+    for (size_t row = 0; row < spec->cluster.exception_count; row += 1) {
+        struct sim_node_spec *exception = &spec->cluster.exceptions[row];
+        free(exception->id);
+        free(exception->zone);
+        if (exception->config != NULL) {
+            rp_config_clear(exception->config);
+            free(exception->config);
+        }
+    }
+    free(spec->cluster.exceptions);
+    free(spec->cluster.name);
+    free(spec->cluster.leader);
+    free(spec->cluster.seeds);
+    free(spec->cluster.bootstrap);
+    rp_config_clear(&spec->cluster.config);
+    memset(spec, 0, sizeof *spec);
+}
+
+void sim_world_spec_copy(const struct sim_world_spec *source, struct sim_world_spec *target)
+{
+    *target = *source;
+    target->cluster.name = copy_text(source->cluster.name);
+    target->cluster.leader = copy_text(source->cluster.leader);
+    target->cluster.seeds = copy_text(source->cluster.seeds);
+    target->cluster.bootstrap = copy_text(source->cluster.bootstrap);
+    sim_must_succeed(rp_config_copy(&source->cluster.config, &target->cluster.config));
+    target->cluster.exceptions =
+        sim_calloc(source->cluster.exception_count, sizeof *target->cluster.exceptions);
+    for (size_t row = 0; row < source->cluster.exception_count; row += 1) {
+        const struct sim_node_spec *exception = &source->cluster.exceptions[row];
+        struct sim_node_spec *copy = &target->cluster.exceptions[row];
+        *copy = *exception;
+        copy->id = copy_text(exception->id);
+        copy->zone = copy_text(exception->zone);
+        if (exception->config != NULL) {
+            copy->config = sim_calloc(1, sizeof *copy->config);
+            sim_must_succeed(rp_config_copy(exception->config, copy->config));
+        }
+    }
 }

@@ -57,10 +57,10 @@ struct sim_pod {
     struct sim_world *world;
     struct check_pod *checked; /* the checkers' record of it; borrowed */
     uint64_t number;           /* order of birth, over all clusters of the run */
-    char *id, *role, *zone;    /* owned */
-    char *label;               /* owned: its id, prefixed in further clusters by their name */
+    char *id, *role, *zone;    /* these texts are held by the world */
+    char *label;               /* its id, prefixed in further clusters by their name */
     size_t id_bytes, label_bytes;
-    char *rank_name;         /* owned: "reader-2#1" for the first pod with its id */
+    char *rank_name;         /* "reader-2#1" for the first pod with its id */
     const char *own_label;   /* the end of `label`, without the cluster's name */
     struct sim_alias *alias; /* its node's latest alias, or NULL; owned by the world */
     bool has_twin;           /* another pod has its id, or had it */
@@ -84,7 +84,6 @@ struct sim_pod {
     char host[SIM_ADDRESS_BYTES_MAX];
     struct sim_store *store;        /* the volume */
     struct sim_raft_folder *folder; /* the raft folder on that volume */
-    uint64_t folder_count;
     uint64_t ideal_raft_id;
     uint64_t member_id;                    /* its raft id at the last start; 0: it never started */
     struct sim_volume_snapshot *snapshots; /* owned; newest first */
@@ -122,8 +121,8 @@ struct sim_pod {
     struct sim_consensus_raft *raft;
     struct sim_consensus_ideal *ideal;
     struct rp_node *node;
-    struct sim_wait *waits; /* owned array: callbacks for the end of this process */
-    size_t wait_count;
+    struct sim_wait *waits; /* callbacks for the end of this process */
+    size_t wait_count, wait_max;
 
     /* The pod's hostile behaviour, which survives restarts. */
     bool is_hostile, was_hostile;
@@ -228,7 +227,7 @@ struct sim_world {
     struct rp_table cut_offs;  /* see world_cut_off.c */
     bool has_mixed_macs;       /* some pods run releases that cannot authenticate each other */
     bool has_namesakes;        /* a pod has a twin or an alias, or had one */
-    struct sim_pod **pods;     /* owned, in order of birth */
+    struct sim_pod **pods;     /* in order of birth */
     size_t pod_count, pod_max;
     struct rp_table pods_by_id;        /* for twins, the first one */
     struct sim_raft_founder *founders; /* NULL if nodes join one by one */
@@ -237,15 +236,22 @@ struct sim_world {
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
     struct sim_alloc_scope held; /* memory of sim_world_hold */
-    size_t deletion_count;       /* deletions being retried (delete_retry.c) */
+    size_t deletion_count;       /* deletions being retried (settle.c) */
 
-    struct sim_nemesis *nemeses;       /* owned, oldest first */
+    struct sim_nemesis *nemeses;       /* oldest first */
+    struct nemesis_trouble *troubles;  /* the lasting faults of all nemeses, oldest first */
     struct sim_kubernetes *kubernetes; /* owned; NULL if the scenario has no controllers */
 };
 
-/* Returns zeroed memory for a pending event. If nobody releases it earlier, it is freed with the world. */
+/* Returns zeroed memory. If nobody releases it earlier, it is freed with the world. */
 void *sim_world_hold(struct sim_world *world, size_t size_bytes);
 void sim_world_let_go(struct sim_world *world, void *block);
+/* Returns a formatted text in such memory. */
+char *sim_world_format(struct sim_world *world, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+/* Schedules an event of this kind after a delay. */
+sim_event sim_world_after(struct sim_world *world, rp_time_ns delay_ns, enum sim_event_kind kind,
+                          sim_event_fn run, void *context, uint64_t argument);
 
 /* Creates the declared nodes without booting them. Errors, explained in `note_out`: RP_ERR_INVALID (no nodes). */
 RP_MUST_USE int sim_world_make_nodes(struct sim_world *world, char note_out[160]);
@@ -261,7 +267,6 @@ struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spe
 /* Call this for all worlds before sim_world_clear. */
 void sim_world_end_lives(struct sim_world *world);
 void sim_world_clear(struct sim_world *world); /* frees everything but the struct itself */
-char *sim_world_copy_text(const struct sim_world *world, const char *text, size_t length);
 /* Records a violation of `liveness` with its SIM_UNMET_COUNT unmet invariants. All arguments are copied. */
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "protocol/base/error.h"
+#include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/table.h"
 #include "sim/base/memory.h"
@@ -40,7 +41,7 @@ struct sim_consensus_ideal {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct sim_ideal_log *log;
-    struct sim_consensus_ideal *next_live;
+    struct sim_consensus_ideal *next, *previous; /* the live members of the log */
     struct rp_consensus_events events;
     struct sim_rng random;
     struct sim_range delay_ns;
@@ -94,18 +95,9 @@ static int log_append(struct sim_ideal_log *log, struct rp_view command)
         log->entries = entries;
         log->entry_capacity = capacity;
     }
-    uint8_t *bytes;
-    struct rp_block *block;
-    int error = rp_block_new(log->alloc, command.length_bytes, &block, &bytes);
-    if (error != 0) {
-        return error;
-    }
-    if (command.length_bytes > 0) {
-        memcpy(bytes, command.bytes, command.length_bytes);
-    }
-    log->entries[log->entry_count] = block;
-    log->entry_count += 1;
-    return 0;
+    int error = rp_block_copy(log->alloc, command, &log->entries[log->entry_count]);
+    log->entry_count += error == 0;
+    return error;
 }
 
 static struct rp_view key_of(const uint64_t *raft_id)
@@ -134,7 +126,7 @@ static int membership_add(struct sim_ideal_log *log, uint64_t raft_id)
     }
     struct sim_consensus_ideal *live = log->first_live;
     while (live != NULL && live->raft_id != raft_id) {
-        live = live->next_live;
+        live = live->next;
     }
     *membership = (struct membership){raft_id, live};
     int error = rp_table_put(&log->memberships, key_of(&membership->raft_id), membership, NULL);
@@ -177,9 +169,14 @@ static void schedule_apply(struct sim_consensus_ideal *member)
     member->clock.arm(member->clock.state, &member->apply_timer, member->visible_ns);
 }
 
-static void tell_all(struct sim_ideal_log *log)
+static void set_leader(struct sim_ideal_log *log, uint64_t raft_id)
 {
-    for (struct sim_consensus_ideal *live = log->first_live; live != NULL; live = live->next_live) {
+    if (raft_id == log->leader_raft_id) {
+        return;
+    }
+    log->leader_raft_id = raft_id;
+    log->term += raft_id != 0;
+    for (struct sim_consensus_ideal *live = log->first_live; live != NULL; live = live->next) {
         live->is_leader_news = true;
         run_soon(live);
     }
@@ -196,11 +193,7 @@ static void choose_leader(struct sim_ideal_log *log, uint64_t except_raft_id)
                       membership->raft_id != except_raft_id;
         chosen = is_fit ? membership->raft_id : 0;
     }
-    if (chosen != log->leader_raft_id) {
-        log->leader_raft_id = chosen;
-        log->term += chosen != 0;
-        tell_all(log);
-    }
+    set_leader(log, chosen);
 }
 
 static void leave_world(struct sim_consensus_ideal *member)
@@ -209,11 +202,7 @@ static void leave_world(struct sim_consensus_ideal *member)
         return;
     }
     member->is_live = false;
-    struct sim_consensus_ideal **link = &member->log->first_live;
-    while (*link != member) {
-        link = &(*link)->next_live;
-    }
-    *link = member->next_live;
+    RP_LIST_REMOVE(member->log->first_live, member);
     struct membership *membership = membership_of(member->log, member->raft_id);
     if (membership != NULL) {
         membership->live = NULL;
@@ -288,20 +277,18 @@ static void arm_deadline(struct sim_consensus_ideal *member)
 }
 
 /* The log keeps a copy: it outlasts the memory of each member. */
-static int take_snapshot(struct sim_ideal_log *log, struct sim_consensus_ideal *source)
+int sim_ideal_log_snapshot(struct sim_ideal_log *log, struct sim_consensus_ideal *member)
 {
     struct rp_block *block = NULL;
     struct rp_block *copy = NULL;
-    uint8_t *bytes = NULL;
-    int error = source->events.snapshot(source->events.context, &block);
+    int error = member->events.snapshot(member->events.context, &block);
     if (error == 0) {
-        error = rp_block_new(log->alloc, block->length_bytes, &copy, &bytes);
+        error = rp_block_copy(log->alloc, rp_view_make(block->bytes, block->length_bytes), &copy);
     }
     if (error == 0) {
-        memcpy(bytes, block->bytes, block->length_bytes);
         rp_block_release(log->snapshot);
         log->snapshot = copy;
-        log->snapshot_index = source->applied_index;
+        log->snapshot_index = member->applied_index;
     }
     rp_block_release(block);
     return error;
@@ -331,7 +318,7 @@ static void catch_up(struct sim_consensus_ideal *member)
         log->snapshot == NULL ||
         (source != NULL && source->applied_index > log->snapshot_index + log->snapshot_threshold);
     if (is_far && is_stale && source != NULL && source != member) {
-        rp_ignore(take_snapshot(log, source)); /* else the log has it all */
+        rp_ignore(sim_ideal_log_snapshot(log, source)); /* else the log has it all */
     }
     if (is_far || log->snapshot_threshold == 0 || member->applied_index < log->dropped_count) {
         install_snapshot(member);
@@ -406,8 +393,7 @@ static int port_start(void *state, bool is_bootstrap)
     struct sim_ideal_log *log = member->log;
     RP_ASSERT(!member->is_live);
     member->is_live = true;
-    member->next_live = log->first_live;
-    log->first_live = member;
+    RP_LIST_ADD(log->first_live, member);
     struct membership *membership = membership_of(log, member->raft_id);
     if (membership != NULL) {
         membership->live = member;
@@ -437,22 +423,24 @@ static struct rp_consensus_status port_status(void *state)
                                         .raft_id = member->raft_id};
 }
 
+static int leader_error(const struct sim_consensus_ideal *member)
+{
+    return member->is_stopping ? RP_ERR_STOPPED : (leads(member) ? 0 : RP_ERR_NOT_LEADER);
+}
+
 /* Committed at once; known to each member after its delay. */
 static void port_propose(void *state, struct rp_consensus_request *request, struct rp_view command)
 {
     struct sim_consensus_ideal *member = state;
     struct sim_ideal_log *log = member->log;
-    if (!leads(member)) {
-        int error = member->is_stopping ? RP_ERR_STOPPED : RP_ERR_NOT_LEADER;
+    int error = leader_error(member);
+    error = error != 0 ? error : log_append(log, command);
+    if (error != 0) {
         enqueue(member, request, 0, RP_TIME_NEVER, error);
         return;
     }
-    if (log_append(log, command) != 0) {
-        enqueue(member, request, 0, RP_TIME_NEVER, RP_ERR_NOMEM);
-        return;
-    }
     enqueue(member, request, log->entry_count, RP_TIME_NEVER, 0);
-    for (struct sim_consensus_ideal *live = log->first_live; live != NULL; live = live->next_live) {
+    for (struct sim_consensus_ideal *live = log->first_live; live != NULL; live = live->next) {
         schedule_apply(live);
     }
 }
@@ -466,11 +454,6 @@ static void port_read_index(void *state, struct rp_consensus_request *request,
         error = RP_ERR_NO_LEADER;
     }
     enqueue(member, request, member->log->entry_count, deadline_ns, error);
-}
-
-static int leader_error(const struct sim_consensus_ideal *member)
-{
-    return member->is_stopping ? RP_ERR_STOPPED : (leads(member) ? 0 : RP_ERR_NOT_LEADER);
 }
 
 static void port_admit(void *state, struct rp_consensus_request *request,
@@ -580,14 +563,9 @@ struct rp_consensus_port sim_consensus_ideal_port(struct sim_consensus_ideal *me
 
 /* ---- Chosen points --------------------------------------------------------------------------- */
 
-int sim_ideal_log_snapshot(struct sim_ideal_log *log, struct sim_consensus_ideal *member)
-{
-    return take_snapshot(log, member);
-}
-
 int sim_ideal_log_truncate(struct sim_ideal_log *log, struct sim_consensus_ideal *member)
 {
-    int error = take_snapshot(log, member);
+    int error = sim_ideal_log_snapshot(log, member);
     for (size_t i = log->dropped_count; error == 0 && i < member->applied_index; i++) {
         rp_block_release(log->entries[i]);
         log->entries[i] = NULL;
@@ -612,11 +590,7 @@ int sim_ideal_log_lead(struct sim_ideal_log *log, uint64_t raft_id)
     if (membership == NULL || membership->live == NULL || membership->live->is_stopping) {
         return RP_ERR_NOT_FOUND;
     }
-    if (log->leader_raft_id != raft_id) {
-        log->leader_raft_id = raft_id;
-        log->term += 1;
-        tell_all(log);
-    }
+    set_leader(log, raft_id);
     return 0;
 }
 

@@ -1,20 +1,21 @@
 #include "sim/consensus/consensus_raft.h"
 
 #include "protocol/base/error.h"
+#include "protocol/base/list.h"
 #include "protocol/base/panic.h"
 #include "protocol/raft/bridge.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
 /* A message handed over whose completion the library still waits for. */
 struct sent {
-    struct sent *next;
+    struct sent *next, *previous;
     struct raft_io_send *request;
     raft_io_send_cb done;
 };
 
 /* A message that waits while the member is held up. */
 struct held_message {
-    struct held_message *next;
+    struct held_message *next, *previous;
     struct sim_raft_message *message; /* owned reference */
     char *address;                    /* owned; where it goes. NULL: it came */
 };
@@ -27,14 +28,9 @@ struct sim_consensus_raft {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct sim_raft_folder *folder;
-    struct sim_consensus_transport transport;
-    void (*note)(void *context, enum sim_raft_note note, const uint64_t detail[4]);
-    void (*failed)(void *context, const char *reason);
-    void *note_context;
+    struct sim_consensus_raft_params
+        params;                   /* its `config` and views are not used after the creation */
     char *address, *cluster_name; /* owned */
-    struct sim_secrets secrets;
-    const struct sim_raft_founder *founders; /* borrowed */
-    size_t founder_count;
     struct sim_rng election_random, tick_random;
 
     struct raft_io io;
@@ -65,9 +61,9 @@ static rp_time_ns now_of(const struct sim_consensus_raft *member)
 static void note(const struct sim_consensus_raft *member, enum sim_raft_note what, uint64_t first,
                  uint64_t second, uint64_t third, uint64_t fourth)
 {
-    if (member->note != NULL) {
+    if (member->params.note != NULL) {
         const uint64_t detail[4] = {first, second, third, fourth};
-        member->note(member->note_context, what, detail);
+        member->params.note(member->params.note_context, what, detail);
     }
 }
 
@@ -122,19 +118,13 @@ static void hold(struct sim_consensus_raft *member, struct held_messages *list,
     }
     held->message = sim_raft_message_retain(message);
     held->address = address;
-    if (list->last == NULL) {
-        list->first = held;
-    } else {
-        list->last->next = held;
-    }
-    list->last = held;
+    RP_QUEUE_APPEND(list->first, list->last, held);
 }
 
 static void drop_first_held(struct sim_consensus_raft *member, struct held_messages *list)
 {
     struct held_message *held = list->first;
-    list->first = held->next;
-    list->last = held->next == NULL ? NULL : list->last;
+    RP_QUEUE_REMOVE(list->first, list->last, held);
     sim_raft_message_release(held->message);
     rp_release(member->alloc, held->address);
     rp_release(member->alloc, held);
@@ -152,8 +142,8 @@ static void transport(struct sim_consensus_raft *member, struct sim_raft_message
 {
     note(member, SIM_RAFT_NOTE_SENT, message->wire.kind, message->wire.target,
          sim_raft_message_term(message), message->size_bytes);
-    member->transport.send(member->transport.context, message->wire.target, address, message,
-                           message->size_bytes);
+    member->params.transport.send(member->params.transport.context, message->wire.target, address,
+                                  message, message->size_bytes);
 }
 
 static void post(struct sim_consensus_raft *member, struct sim_raft_message *message,
@@ -176,7 +166,7 @@ static struct sim_raft_message *message_to(struct sim_consensus_raft *member, ui
     if (message == NULL) {
         return NULL;
     }
-    message->secrets = member->secrets;
+    message->secrets = member->params.secrets;
     message->wire.source_session = member->guard.session;
     message->wire.number = rp_raft_guard_next(&member->guard, target, kind);
     if (message->wire.number == 0) {
@@ -205,12 +195,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     sim_raft_message_release(copy);
     sent->request = request;
     sent->done = done;
-    if (member->sent_last == NULL) {
-        member->sent_first = sent;
-    } else {
-        member->sent_last->next = sent;
-    }
-    member->sent_last = sent;
+    RP_QUEUE_APPEND(member->sent_first, member->sent_last, sent);
     return 0;
 }
 
@@ -274,12 +259,7 @@ static int append_block(struct sim_consensus_raft *member, const struct raft_ent
             return 0;
         }
     }
-    uint8_t *bytes;
-    int error = rp_block_new(member->alloc, entry->buf.len, block_out, &bytes);
-    if (error == 0 && entry->buf.len > 0) {
-        memcpy(bytes, entry->buf.base, entry->buf.len);
-    }
-    return error;
+    return rp_block_copy(member->alloc, rp_view_make(entry->buf.base, entry->buf.len), block_out);
 }
 
 /* NULL: no memory. */
@@ -435,8 +415,8 @@ static int encode_with_founders(const struct sim_consensus_raft *member,
     if (status != 0) {
         return status;
     }
-    for (size_t row = 0; status == 0 && row < member->founder_count; row += 1) {
-        status = add_founder(&members, &member->founders[row]);
+    for (size_t row = 0; status == 0 && row < member->params.founder_count; row += 1) {
+        status = add_founder(&members, &member->params.founders[row]);
     }
     if (status == 0) {
         status = raft_configuration_encode(&members, encoded_out);
@@ -575,29 +555,6 @@ static int io_random(struct raft_io *io, int low, int high)
     return low + (int)sim_rng_below(&member->election_random, (uint64_t)(high - low));
 }
 
-static void fill_io(struct sim_consensus_raft *member)
-{
-    member->io = (struct raft_io){
-        .version = 1,
-        .impl = member,
-        .init = io_init,
-        .close = io_close,
-        .load = io_load,
-        .start = io_start,
-        .bootstrap = io_bootstrap,
-        .recover = io_recover,
-        .set_term = io_set_term,
-        .set_vote = io_set_vote,
-        .send = io_send,
-        .append = io_append,
-        .truncate = io_truncate,
-        .snapshot_put = io_snapshot_put,
-        .snapshot_get = io_snapshot_get,
-        .time = io_time,
-        .random = io_random,
-    };
-}
-
 /* ---- Receiving ------------------------------------------------------------------------------- */
 
 /* wire.md 9: nothing of a peer that cannot prove secret and cluster reaches the library. A link that duplicates sends
@@ -609,7 +566,7 @@ static bool is_welcome(struct sim_consensus_raft *member, const struct sim_raft_
     if (envelope.session == 0) {
         envelope.session = arrival->session;
     }
-    return arrival->is_authentic && sim_secrets_agree(message->secrets, member->secrets) &&
+    return arrival->is_authentic && sim_secrets_agree(message->secrets, member->params.secrets) &&
            rp_raft_guard_is_meant(&member->guard, &envelope) &&
            (arrival->is_resent || rp_raft_guard_take(&member->guard, &envelope));
 }
@@ -678,8 +635,8 @@ static void discard(struct sim_consensus_raft *member)
 static void on_failed(void *context, const char *reason)
 {
     const struct sim_consensus_raft *member = context;
-    if (member->failed != NULL) {
-        member->failed(member->note_context, reason);
+    if (member->params.failed != NULL) {
+        member->params.failed(member->params.note_context, reason);
     }
 }
 
@@ -722,13 +679,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->guard.session = params->session;
     member->clock = params->clock;
     member->folder = params->folder;
-    member->transport = params->transport;
-    member->note = params->note;
-    member->failed = params->failed;
-    member->note_context = params->note_context;
-    member->secrets = params->secrets;
-    member->founders = params->founders;
-    member->founder_count = params->founder_count;
+    member->params = *params;
     member->close_timer = (struct rp_timer){end_close, member, 0};
     member->tick_timer = (struct rp_timer){on_tick, member, 0};
     member->disk = (struct raft_disk){.alloc = params->alloc,
@@ -746,7 +697,25 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
     member->cluster_name = rp_raft_text(params->alloc, params->cluster_name);
     member->guard.cluster_name = rp_view_text(member->cluster_name);
     seed_streams(member, params->seed, params->incarnation);
-    fill_io(member);
+    member->io = (struct raft_io){
+        .version = 1,
+        .impl = member,
+        .init = io_init,
+        .close = io_close,
+        .load = io_load,
+        .start = io_start,
+        .bootstrap = io_bootstrap,
+        .recover = io_recover,
+        .set_term = io_set_term,
+        .set_vote = io_set_vote,
+        .send = io_send,
+        .append = io_append,
+        .truncate = io_truncate,
+        .snapshot_put = io_snapshot_put,
+        .snapshot_get = io_snapshot_get,
+        .time = io_time,
+        .random = io_random,
+    };
     int error = member->address == NULL || member->cluster_name == NULL
                     ? RP_ERR_NOMEM
                     : create_bridge(member, params);

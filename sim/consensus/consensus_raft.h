@@ -88,10 +88,7 @@ struct sim_raft_message;
 struct sim_raft_message *sim_raft_message_retain(struct sim_raft_message *message);
 void sim_raft_message_release(struct sim_raft_message *message);
 enum rp_raft_kind sim_raft_message_kind(const struct sim_raft_message *message);
-uint64_t sim_raft_message_source(const struct sim_raft_message *message);
-uint64_t sim_raft_message_target(const struct sim_raft_message *message);
 uint64_t sim_raft_message_term(const struct sim_raft_message *message); /* 0 for aux */
-bool sim_raft_message_is_pre_vote(const struct sim_raft_message *message);
 
 /* What the network says of a message besides its bytes. */
 struct sim_raft_arrival {

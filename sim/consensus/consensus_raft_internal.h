@@ -55,13 +55,12 @@ struct sim_raft_message {
     /* Its payload is in the members below, and its texts are these. The session is that of a recording: whom it
      * was sent to; 0: the arrival's. */
     struct rp_raft_message wire;
-    const char *source_address, *cluster_name; /* in `texts` */
     size_t size_bytes;
     struct sim_secrets secrets;                       /* of its sender; all 0: no member made it */
     struct raft_shared_entry *entries;                /* owned; NULL but for RP_RAFT_APPEND */
     struct raft_configuration snapshot_configuration; /* RP_RAFT_SNAPSHOT */
     struct rp_block *block;                           /* its bytes, or those of our own messages */
-    char texts[];
+    char texts[]; /* the sender's address, then the cluster's name; each ends with NUL */
 };
 
 /* ---- raft_folder.c --------------------------------------------------------------------------- */
@@ -107,7 +106,7 @@ enum raft_disk_kind { RAFT_DISK_APPEND, RAFT_DISK_SNAPSHOT_PUT, RAFT_DISK_SNAPSH
 /* What the library asked for, with its callback. Each is called exactly once, with a failure only when
  * the disk is closed or there is no snapshot to get. */
 struct raft_disk_op {
-    struct raft_disk_op *next;
+    struct raft_disk_op *next, *previous;
     enum raft_disk_kind kind;
     rp_time_ns due_ns; /* once it is taken */
     struct raft_io_append *append;

@@ -1,4 +1,5 @@
 /* Simulates the writes and reads of a raft folder on a volume that may have faults. */
+#include "protocol/base/list.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
 /* The delay before a failed write is retried. */
@@ -31,22 +32,13 @@ static void note(const struct raft_disk *disk, enum sim_raft_note what, uint64_t
 
 static void push(struct raft_disk_queue *queue, struct raft_disk_op *op)
 {
-    op->next = NULL;
-    if (queue->last == NULL) {
-        queue->first = op;
-    } else {
-        queue->last->next = op;
-    }
-    queue->last = op;
+    RP_QUEUE_APPEND(queue->first, queue->last, op);
 }
 
 static struct raft_disk_op *pop(struct raft_disk_queue *queue)
 {
     struct raft_disk_op *op = queue->first;
-    queue->first = op->next;
-    if (queue->first == NULL) {
-        queue->last = NULL;
-    }
+    RP_QUEUE_REMOVE(queue->first, queue->last, op);
     return op;
 }
 

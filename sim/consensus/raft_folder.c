@@ -388,9 +388,7 @@ int raft_entries_copy_out(const struct raft_shared_entry *shared, size_t count,
     uint8_t *place = batch;
     for (size_t i = 0; i < count; i++) {
         const struct rp_block *block = shared[i].block;
-        if (block->length_bytes > 0) {
-            memcpy(place, block->bytes, block->length_bytes);
-        }
+        rp_view_copy(place, rp_view_make(block->bytes, block->length_bytes));
         entries[i].term = shared[i].term;
         entries[i].type = shared[i].type;
         entries[i].buf = (struct raft_buffer){place, block->length_bytes};
@@ -469,4 +467,57 @@ int sim_raft_folder_replay(const struct sim_raft_folder *folder, struct rp_manif
     int error = rp_stored_log_replay(&log, manifest);
     rp_stored_log_clear(&log);
     return error;
+}
+
+/* ---- Who votes, as the log says -------------------------------------------------------------- */
+
+/* Our own log, so it is well-formed. */
+static const struct raft_configuration *decode(struct sim_raft_folder *folder,
+                                               struct rp_block *block)
+{
+    if (block != folder->decoded_block) {
+        const struct raft_buffer buffer = {(void *)(uintptr_t)block->bytes, block->length_bytes};
+        raft_configuration_close(&folder->decoded);
+        RP_ASSERT(raft_configuration_decode(&buffer, &folder->decoded) == 0);
+        rp_block_release(folder->decoded_block);
+        folder->decoded_block = rp_block_retain(block);
+    }
+    return &folder->decoded;
+}
+
+/* Returns the latest configuration of the log or its snapshot, or NULL if neither has one. */
+static const struct raft_configuration *latest_configuration(struct sim_raft_folder *folder)
+{
+    const size_t count = folder->entry_count;
+    const size_t distance = count == 0 ? 0 : folder->entries[count - 1].change_distance;
+    const bool has_entry = distance < count;
+    const uint64_t index = sim_raft_folder_last_index(folder) - distance;
+    if (folder->snapshot.block != NULL &&
+        (!has_entry || folder->snapshot.configuration_index > index)) {
+        return &folder->snapshot.configuration;
+    }
+    return has_entry ? decode(folder, raft_folder_get(folder, index)->block) : NULL;
+}
+
+size_t sim_raft_folder_voters(struct sim_raft_folder *folder, uint64_t *ids_out, size_t max)
+{
+    const struct raft_configuration *members = latest_configuration(folder);
+    size_t count = 0;
+    for (unsigned row = 0; members != NULL && row < members->n; row += 1) {
+        if (members->servers[row].role == RAFT_VOTER && count++ < max) {
+            ids_out[count - 1] = members->servers[row].id;
+        }
+    }
+    return count;
+}
+
+struct sim_raft_end sim_raft_folder_end(const struct sim_raft_folder *folder)
+{
+    if (folder->entry_count > 0) {
+        return (struct sim_raft_end){folder->entries[folder->entry_count - 1].term,
+                                     sim_raft_folder_last_index(folder)};
+    }
+    return folder->snapshot.block == NULL
+               ? (struct sim_raft_end){0, 0}
+               : (struct sim_raft_end){folder->snapshot.term, folder->snapshot.index};
 }

@@ -10,9 +10,7 @@
 /* The place is zeroed, and has room for a NUL behind the text. */
 static struct rp_view put_text(char *place, struct rp_view text)
 {
-    if (text.length_bytes > 0) {
-        memcpy(place, text.bytes, text.length_bytes);
-    }
+    rp_view_copy(place, text);
     return rp_view_text(place);
 }
 
@@ -30,8 +28,6 @@ struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_
     message->alloc = alloc;
     message->reference_count = 1;
     message->size_bytes = HEADER_BYTES;
-    message->source_address = message->texts;
-    message->cluster_name = name;
     rp_raft_message_init(&message->wire, kind);
     message->wire.source = source;
     message->wire.target = target;
@@ -74,17 +70,6 @@ void sim_raft_message_release(struct sim_raft_message *message)
     rp_release(message->alloc, message);
 }
 
-static int block_of(const struct rp_alloc *alloc, const void *bytes, size_t length_bytes,
-                    struct rp_block **block_out)
-{
-    uint8_t *target;
-    int error = rp_block_new(alloc, length_bytes, block_out, &target);
-    if (error == 0 && length_bytes > 0) {
-        memcpy(target, bytes, length_bytes);
-    }
-    return error;
-}
-
 /* The leader's folder has what it sends, except what a snapshot has just swept away. */
 static int share_entry(const struct sim_raft_message *message, const struct raft_entry *entry,
                        uint64_t index, const struct sim_raft_folder *folder,
@@ -97,7 +82,8 @@ static int share_entry(const struct sim_raft_message *message, const struct raft
         shared->block = rp_block_retain(stored->block);
         return 0;
     }
-    return block_of(message->alloc, entry->buf.base, entry->buf.len, &shared->block);
+    return rp_block_copy(message->alloc, rp_view_make(entry->buf.base, entry->buf.len),
+                         &shared->block);
 }
 
 static int fill_append(struct sim_raft_message *message, const struct raft_message *source,
@@ -139,7 +125,8 @@ static int fill_snapshot(struct sim_raft_message *message, const struct raft_mes
         message->block = rp_block_retain(raft_snapshot_bytes(stored));
         return 0;
     }
-    return block_of(message->alloc, install->data.base, install->data.len, &message->block);
+    return rp_block_copy(message->alloc, rp_view_make(install->data.base, install->data.len),
+                         &message->block);
 }
 
 int raft_message_fill(struct sim_raft_message *message, const struct raft_message *source,
@@ -163,7 +150,7 @@ int raft_message_fill(struct sim_raft_message *message, const struct raft_messag
 int raft_message_fill_aux(struct sim_raft_message *message, struct rp_view bytes)
 {
     message->size_bytes += bytes.length_bytes;
-    return block_of(message->alloc, bytes.bytes, bytes.length_bytes, &message->block);
+    return rp_block_copy(message->alloc, bytes, &message->block);
 }
 
 static int copy_snapshot_out(const struct sim_raft_message *message, struct raft_message *target)
@@ -187,7 +174,7 @@ int raft_message_copy_out(const struct sim_raft_message *message, struct raft_me
 {
     *target = message->wire.body;
     target->server_id = message->wire.source;
-    target->server_address = message->source_address;
+    target->server_address = message->texts;
     if (message->wire.kind == RP_RAFT_APPEND) {
         return raft_entries_copy_out(message->entries, message->wire.body.append_entries.n_entries,
                                      &target->append_entries.entries);
@@ -198,21 +185,6 @@ int raft_message_copy_out(const struct sim_raft_message *message, struct raft_me
 enum rp_raft_kind sim_raft_message_kind(const struct sim_raft_message *message)
 {
     return message->wire.kind;
-}
-
-uint64_t sim_raft_message_source(const struct sim_raft_message *message)
-{
-    return message->wire.source;
-}
-
-uint64_t sim_raft_message_target(const struct sim_raft_message *message)
-{
-    return message->wire.target;
-}
-
-bool sim_raft_message_is_pre_vote(const struct sim_raft_message *message)
-{
-    return message->wire.kind == RP_RAFT_VOTE && message->wire.body.request_vote.pre_vote;
 }
 
 uint64_t sim_raft_message_term(const struct sim_raft_message *message)

@@ -34,29 +34,20 @@ void sim_raft_field_set(struct sim_raft_message *message, size_t field, uint64_t
     rp_raft_field_set(&message->wire, field, value);
 }
 
-const char *sim_raft_message_cluster(const struct sim_raft_message *message)
+struct sim_raft_envelope sim_raft_envelope_of(const struct sim_raft_message *message)
 {
-    return message->cluster_name;
-}
-
-const char *sim_raft_message_source_address(const struct sim_raft_message *message)
-{
-    return message->source_address;
-}
-
-uint64_t sim_raft_message_source_session(const struct sim_raft_message *message)
-{
-    return message->wire.source_session;
-}
-
-uint64_t sim_raft_message_meant_session(const struct sim_raft_message *message)
-{
-    return message->wire.session;
-}
-
-uint64_t sim_raft_message_number(const struct sim_raft_message *message)
-{
-    return message->wire.number;
+    const struct rp_raft_message *wire = &message->wire;
+    return (struct sim_raft_envelope){
+        .source = wire->source,
+        .target = wire->target,
+        .number = wire->number,
+        .source_session = wire->source_session,
+        .session = wire->session,
+        .source_address = (const char *)wire->source_address.bytes,
+        .cluster_name = (const char *)wire->cluster_name.bytes,
+        .secrets = message->secrets,
+        .is_pre_vote = wire->kind == RP_RAFT_VOTE && wire->body.request_vote.pre_vote,
+    };
 }
 
 /* ---- Payloads ---------------------------------------------------------------------------------- */
@@ -76,9 +67,7 @@ struct sim_raft_entry_view sim_raft_entry_at(const struct sim_raft_message *mess
 static struct rp_block *block_of(const struct rp_alloc *alloc, struct rp_view view)
 {
     struct rp_block *block = NULL;
-    uint8_t *target = NULL;
-    sim_must_succeed(rp_block_new(alloc, view.length_bytes, &block, &target));
-    (void)rp_view_place(&target, view);
+    sim_must_succeed(rp_block_copy(alloc, view, &block));
     return block;
 }
 
@@ -161,28 +150,21 @@ static struct raft_entry *lend_entries(const struct sim_raft_message *message)
     return entries;
 }
 
-static int encode_with(const struct sim_raft_message *message, struct raft_entry *entries,
-                       struct rp_buffer *bytes_out)
-{
-    const struct rp_view data = sim_raft_message_data(message);
-    struct rp_raft_message wire = message->wire;
-    if (wire.kind == RP_RAFT_APPEND) {
-        wire.body.append_entries.entries = entries;
-    } else if (wire.kind == RP_RAFT_SNAPSHOT) {
-        wire.body.install_snapshot.conf = message->snapshot_configuration;
-    }
-    wire.data = data;
-    return rp_raft_message_encode(&wire, bytes_out);
-}
-
 void sim_raft_message_encode(const struct sim_raft_message *message, uint64_t session,
                              struct rp_view secret, struct rp_buffer *bytes_out)
 {
     const uint64_t meant_session = message->wire.session != 0 ? message->wire.session : session;
     struct rp_raft_signer *signer = NULL;
     struct raft_entry *entries = lend_entries(message);
+    struct rp_raft_message wire = message->wire;
+    if (wire.kind == RP_RAFT_APPEND) {
+        wire.body.append_entries.entries = entries;
+    } else if (wire.kind == RP_RAFT_SNAPSHOT) {
+        wire.body.install_snapshot.conf = message->snapshot_configuration;
+    }
+    wire.data = sim_raft_message_data(message);
     sim_must_succeed(rp_raft_signer_new(message->alloc, secret, &signer));
-    sim_must_succeed(encode_with(message, entries, bytes_out));
+    sim_must_succeed(rp_raft_message_encode(&wire, bytes_out));
     const size_t head_bytes = bytes_out->length_bytes - RP_SHA256_HEX;
     rp_raft_message_seal(bytes_out->bytes, head_bytes, rp_view_text(""), meant_session, signer,
                          (char *)bytes_out->bytes + head_bytes);
@@ -214,11 +196,6 @@ static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message
     }
     *message_out = message;
     return 0;
-}
-
-struct sim_secrets sim_raft_message_secrets(const struct sim_raft_message *message)
-{
-    return message->secrets;
 }
 
 int sim_raft_message_decode(const struct rp_alloc *alloc, struct rp_view bytes,

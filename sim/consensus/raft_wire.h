@@ -22,7 +22,6 @@ struct sim_raft_receiver {
     struct rp_view secret, second_secret; /* the second may be empty */
     struct sim_secrets secrets;
 };
-struct sim_secrets sim_raft_message_secrets(const struct sim_raft_message *message);
 /* What the bytes say, whoever made them. `*is_authentic_out`: their MAC verifies with a secret of the
  * receiver (NULL: nobody), whose secrets the message then has. Errors: RP_ERR_INVALID, RP_ERR_NOMEM. */
 RP_MUST_USE int sim_raft_message_decode(const struct rp_alloc *alloc, struct rp_view bytes,
@@ -37,12 +36,17 @@ const char *sim_raft_field_name(const struct sim_raft_message *message, size_t f
 bool sim_raft_field_is_flag(const struct sim_raft_message *message, size_t field);
 uint64_t sim_raft_field_get(const struct sim_raft_message *message, size_t field);
 void sim_raft_field_set(struct sim_raft_message *message, size_t field, uint64_t value);
-const char *sim_raft_message_cluster(const struct sim_raft_message *message);
-const char *sim_raft_message_source_address(const struct sim_raft_message *message);
-uint64_t sim_raft_message_source_session(const struct sim_raft_message *message);
-uint64_t
-sim_raft_message_meant_session(const struct sim_raft_message *message); /* 0: as it arrives */
-uint64_t sim_raft_message_number(const struct sim_raft_message *message);
+
+/* What a message says about its way. The texts are borrowed from the message. */
+struct sim_raft_envelope {
+    uint64_t source, target; /* raft ids */
+    uint64_t number, source_session;
+    uint64_t session; /* of the addressee; 0: that of its arrival */
+    const char *source_address, *cluster_name;
+    struct sim_secrets secrets; /* of the sender */
+    bool is_pre_vote;
+};
+struct sim_raft_envelope sim_raft_envelope_of(const struct sim_raft_message *message);
 
 /* AppendEntries: its entries. Bytes are borrowed. */
 struct sim_raft_entry_view {

@@ -35,28 +35,16 @@ uint32_t kube_amount_down(struct sim_kube_amount amount, uint32_t replicas)
 
 /* ---- Members ---------------------------------------------------------------------------------- */
 
-static struct kube_member *add_member(struct sim_controller *controller, const char *role,
-                                      enum rp_release release, const struct rp_config *config)
+static void add_member(struct sim_controller *controller, const char *role, enum rp_release release,
+                       const struct rp_config *config)
 {
-    struct kube_member *member = kube_allocate(controller->kube, sizeof *member);
+    struct kube_member *member = sim_world_hold(controller->kube->world, sizeof *member);
     member->ordinal = controller->member_count;
     member->role = role;
     member->release = release;
     sim_must_succeed(rp_config_copy(config, &member->config));
-    controller->members =
-        kube_resize(controller->kube, (void *)controller->members,
-                    (controller->member_count + 1) * sizeof(struct kube_member *));
-    controller->members[controller->member_count++] = member;
-    return member;
-}
-
-struct kube_member *kube_member_at(struct sim_controller *controller, size_t ordinal)
-{
-    const struct sim_cluster_spec *cluster = &controller->kube->world->spec.cluster;
-    while (controller->member_count <= ordinal) {
-        (void)add_member(controller, controller->role, cluster->release, &cluster->config);
-    }
-    return controller->members[ordinal];
+    *SIM_APPEND_IN(&controller->kube->world->held.alloc, controller->members,
+                   controller->member_count, controller->member_max) = member;
 }
 
 /* ---- Pods ------------------------------------------------------------------------------------- */
@@ -93,7 +81,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
                                 struct kube_revision *revision, struct sim_pod *node)
 {
     struct sim_kubernetes *kube = controller->kube;
-    struct kube_pod *pod = kube_allocate(kube, sizeof *pod), **link = &kube->pods;
+    struct kube_pod *pod = sim_world_hold(kube->world, sizeof *pod), **link = &kube->pods;
     pod->controller = controller;
     pod->member = controller->members[ordinal];
     pod->revision = revision;
@@ -133,7 +121,11 @@ static int find_node(struct sim_controller *controller, const struct kube_member
 struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordinal,
                                  struct kube_revision *revision)
 {
-    const struct kube_member *member = kube_member_at(controller, ordinal);
+    const struct sim_cluster_spec *cluster = &controller->kube->world->spec.cluster;
+    while (controller->member_count <= ordinal) { /* a Deployment has only ordinal 0 */
+        add_member(controller, controller->role, cluster->release, &cluster->config);
+    }
+    const struct kube_member *member = controller->members[ordinal];
     const struct sim_pod_template *template = &revision->template;
     struct sim_pod *node = NULL;
     if (find_node(controller, member, &node) != 0) {
@@ -186,7 +178,7 @@ void sim_kube_pod_delete(struct sim_pod *node, rp_time_ns grace_ns)
 static struct kube_revision *add_revision(struct sim_controller *controller,
                                           const struct sim_pod_template *template)
 {
-    struct kube_revision *revision = kube_allocate(controller->kube, sizeof *revision);
+    struct kube_revision *revision = sim_world_hold(controller->kube->world, sizeof *revision);
     struct kube_revision **link = &controller->revisions;
     revision->template = *template;
     if (template->config != NULL) {
@@ -217,11 +209,11 @@ static void take_spec(struct sim_controller *controller, const struct sim_contro
     struct kube_revision *revision =
         is_new_revision ? add_revision(controller, &spec->template) : controller->update;
     struct sim_machine **machines =
-        kube_resize(controller->kube, NULL, (spec->machine_count + 1) * sizeof(void *));
+        sim_world_hold(controller->kube->world, (spec->machine_count + 1) * sizeof(void *));
     for (size_t row = 0; row < spec->machine_count; row += 1) {
         machines[row] = spec->machines[row];
     }
-    rp_release(&controller->kube->world->alloc, (void *)controller->machines);
+    sim_world_let_go(controller->kube->world, (void *)controller->machines);
     controller->spec = *spec;
     controller->spec.machines = controller->machines = machines;
     controller->kube->has_max_unavailable_gate |= spec->has_max_unavailable;
@@ -262,7 +254,7 @@ static void adopt(struct sim_controller *controller, size_t place, struct sim_po
 {
     size_t ordinal = controller->spec.kind == SIM_STATEFULSET ? place : 0;
     if (ordinal == controller->member_count) {
-        (void)add_member(controller, node->role, node->release, &node->config);
+        add_member(controller, node->role, node->release, &node->config);
     }
     struct kube_pod *pod = add_pod(controller, ordinal, controller->update, node);
     for (struct sim_pod *next = node->successor; next != NULL; next = next->successor) {
@@ -281,7 +273,7 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
     if (!has_room(spec, node_count)) {
         return RP_ERR_FULL;
     }
-    struct sim_controller *controller = kube_allocate(kube, sizeof *controller);
+    struct sim_controller *controller = sim_world_hold(kube->world, sizeof *controller);
     struct sim_controller **link = &kube->controllers;
     while (*link != NULL) {
         link = &(*link)->next;
@@ -303,7 +295,6 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
 
 void kube_controller_free(struct sim_controller *controller)
 {
-    const struct rp_alloc *alloc = &controller->kube->world->alloc;
     for (struct kube_revision *each = controller->revisions; each != NULL; each = each->next) {
         if (each->template.config != NULL) {
             rp_config_clear(&each->config);
@@ -312,9 +303,6 @@ void kube_controller_free(struct sim_controller *controller)
     for (size_t ordinal = 0; ordinal < controller->member_count; ordinal += 1) {
         rp_config_clear(&controller->members[ordinal]->config);
     }
-    rp_release(alloc, (void *)controller->members);
-    rp_release(alloc, (void *)controller->machines);
-    rp_release(alloc, controller->events);
 }
 
 /* ---- Access ----------------------------------------------------------------------------------- */
@@ -337,11 +325,6 @@ struct sim_controller *sim_controller_find(struct sim_kubernetes *kube, const ch
 const char *sim_controller_name(const struct sim_controller *controller)
 {
     return controller->name;
-}
-
-struct sim_world *sim_controller_world(const struct sim_controller *controller)
-{
-    return controller->kube->world;
 }
 
 const struct sim_controller_spec *sim_controller_spec(const struct sim_controller *controller)

@@ -2,21 +2,23 @@
  * the rules of https://kubernetes.io/docs/concepts/workloads/controllers/deployment/; the ReplicaSets create and
  * delete them. Pods that are terminating are not counted, so more processes may run than replicas and surge
  * together. */
+#include <stdlib.h>
+
+#include "sim/base/memory.h"
 #include "sim/kubernetes/kubernetes_internal.h"
 
 struct tally {
-    uint32_t active_count, available_count, terminating_count;
+    uint32_t active_count, available_count;
 };
 
 static struct tally count_pods(const struct sim_controller *deployment,
                                const struct kube_revision *revision)
 {
-    struct tally tally = {0, 0, 0};
+    struct tally tally = {0, 0};
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(deployment, pod)) != NULL;) {
         if (pod->revision == revision) {
             tally.active_count += !pod->is_deleted;
             tally.available_count += kube_is_available(pod);
-            tally.terminating_count += pod->is_deleted;
         }
     }
     return tally;
@@ -110,19 +112,18 @@ static int64_t desired_total(const struct sim_controller *deployment)
 }
 
 /* Lists the revisions that are to have pods, largest first. Ties go to the newer one when growing, else to the older.
- * The caller releases the list. */
+ * The caller frees the list. */
 static struct kube_revision **list_active(struct sim_controller *deployment, bool is_growing,
                                           size_t *count_out)
 {
     struct kube_revision **active = NULL;
-    size_t count = 0;
+    size_t count = 0, capacity = 0;
     for (struct kube_revision *each = deployment->revisions; each != NULL; each = each->next) {
         if (each->desired_count == 0) {
             continue;
         }
-        active = kube_resize(deployment->kube, (void *)active,
-                             (count + 1) * sizeof(struct kube_revision *));
-        size_t place = count++;
+        (void)SIM_APPEND_IN(sim_libc_alloc(), active, count, capacity);
+        size_t place = count - 1;
         for (; place > 0 && active[place - 1]->desired_count < each->desired_count + is_growing;
              place -= 1) {
             active[place] = active[place - 1];
@@ -168,7 +169,7 @@ static void scale(struct sim_controller *deployment)
         int64_t largest = active[0]->desired_count + first_share + rest;
         resize(deployment, active[0], largest > 0 ? largest : 0);
     }
-    rp_release(&deployment->kube->world->alloc, (void *)active);
+    free((void *)active);
 }
 
 /* Takes up to `count` pods from the older revisions, the oldest first. */

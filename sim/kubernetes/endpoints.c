@@ -17,7 +17,7 @@ struct kube_endpoint_change {
 static void change_later(struct sim_controller *controller, struct sim_pod *node, const char *host)
 {
     struct sim_kubernetes *kube = controller->kube;
-    struct kube_endpoint_change *change = kube_allocate(kube, sizeof *change);
+    struct kube_endpoint_change *change = sim_world_hold(kube->world, sizeof *change);
     change->due_ns = kube_now(kube) + sim_rng_range(&kube->rng, controller->spec.dns_delay_ns);
     change->node = node;
     (void)snprintf(change->host, sizeof change->host, "%s", host);

@@ -9,26 +9,12 @@ rp_time_ns kube_now(const struct sim_kubernetes *kube)
     return sim_world_true_now(kube->world);
 }
 
-void *kube_allocate(struct sim_kubernetes *kube, size_t size_bytes)
-{
-    return sim_world_hold(kube->world, size_bytes);
-}
-
-void *kube_resize(struct sim_kubernetes *kube, void *block, size_t size_bytes)
-{
-    return sim_must(rp_resize(&kube->world->alloc, block, size_bytes));
-}
-
 void kube_record_event(struct kube_pod *pod, const char *reason, const char *message)
 {
     struct sim_controller *controller = pod->controller;
     struct sim_kubernetes *kube = controller->kube;
-    if (controller->event_count == controller->event_max) {
-        controller->event_max = controller->event_max * 2 + 64;
-        controller->events = kube_resize(kube, controller->events,
-                                         controller->event_max * sizeof *controller->events);
-    }
-    controller->events[controller->event_count++] = (struct sim_kube_event){
+    *SIM_APPEND_IN(&kube->world->held.alloc, controller->events, controller->event_count,
+                   controller->event_max) = (struct sim_kube_event){
         .at_ns = sim_world_now(kube->world),
         .reason = reason,
         .pod_name = pod->name,

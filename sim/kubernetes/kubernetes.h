@@ -115,7 +115,6 @@ struct sim_controller *sim_controller_find(struct sim_kubernetes *kube,
 struct sim_controller *sim_controller_next(struct sim_kubernetes *kube,
                                            const struct sim_controller *controller);
 const char *sim_controller_name(const struct sim_controller *controller);
-struct sim_world *sim_controller_world(const struct sim_controller *controller);
 /* Returns the spec, with the template of the newest revision. */
 const struct sim_controller_spec *sim_controller_spec(const struct sim_controller *controller);
 

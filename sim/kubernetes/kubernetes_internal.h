@@ -3,7 +3,7 @@
  * Like Kubernetes, all of it is level-triggered. Each part has a `sync` function that compares the actual state with
  * the desired one, and may be called at any time. kube_sync calls them all until none changes anything. Time enters
  * only through kube_is_due, which schedules another kube_sync for that moment. So there is one event, and no timer that
- * could outlive its pod. Times are true virtual time. */
+ * could outlive its pod. Times are true virtual time. All memory is the world's (sim_world_hold). */
 #ifndef REPLISIM_SIM_KUBERNETES_KUBERNETES_INTERNAL_H
 #define REPLISIM_SIM_KUBERNETES_KUBERNETES_INTERNAL_H
 
@@ -70,14 +70,14 @@ struct sim_controller {
     char name[SIM_KUBE_NAME_BYTES];
     const char *role;
     struct sim_controller_spec spec;
-    struct sim_machine **machines; /* owned; the spec points to them */
+    struct sim_machine **machines; /* the spec points to them */
     struct kube_revision *revisions;
     struct kube_revision *update;   /* the desired revision */
     struct kube_revision *previous; /* the previous revision, or NULL */
     struct kube_revision *current;  /* StatefulSet: the last revision that all pods had */
     uint32_t current_count;         /* StatefulSet: status.currentReplicas */
-    struct kube_member **members;   /* owned array */
-    size_t member_count;
+    struct kube_member **members;
+    size_t member_count, member_max;
     bool is_out_of_nodes; /* the run has reached its limit of nodes */
 
     bool is_progressing; /* Deployment: a rollout is under way */
@@ -86,7 +86,7 @@ struct sim_controller {
     uint32_t last_replicas;                   /* Deployment: spec.replicas as of the last sync */
 
     struct kube_endpoint_change *first_change, *last_change;
-    struct sim_kube_event *events; /* owned array */
+    struct sim_kube_event *events;
     size_t event_count, event_max;
 };
 
@@ -134,9 +134,6 @@ void kube_sync(struct sim_kubernetes *kube);
 rp_time_ns kube_now(const struct sim_kubernetes *kube);
 /* Returns true if that moment has come. Otherwise schedules a sync for it. */
 bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns);
-/* Returns zeroed memory, which is freed with the world at the latest. */
-void *kube_allocate(struct sim_kubernetes *kube, size_t size_bytes);
-void *kube_resize(struct sim_kubernetes *kube, void *block, size_t size_bytes);
 /* Records an event and a trace mark, which counts as a change. The texts must live as long as the world. */
 void kube_record_event(struct kube_pod *pod, const char *reason, const char *message);
 
@@ -147,8 +144,6 @@ struct kube_pod *kube_next_pod(const struct sim_controller *controller, const st
 struct kube_pod *kube_pod_of(const struct sim_pod *node); /* NULL if it has no pod */
 uint32_t kube_amount_up(struct sim_kube_amount amount, uint32_t replicas);
 uint32_t kube_amount_down(struct sim_kube_amount amount, uint32_t replicas);
-/* Returns the member with that ordinal, and creates it if it is new. A Deployment has only ordinal 0. */
-struct kube_member *kube_member_at(struct sim_controller *controller, size_t ordinal);
 /* Returns NULL if the run has no room for another node. */
 struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordinal,
                                  struct kube_revision *revision);

@@ -29,7 +29,7 @@ struct sim_machine *sim_machine_add(struct sim_kubernetes *kube, const char *nam
         link = &(*link)->next;
     }
     if (*link == NULL) {
-        *link = kube_allocate(kube, sizeof **link);
+        *link = sim_world_hold(kube->world, sizeof **link);
         (*link)->kube = kube;
         (void)snprintf((*link)->name, sizeof(*link)->name, "%s", name);
     }

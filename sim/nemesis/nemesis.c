@@ -3,72 +3,29 @@
 
 /* ---- What lasts ------------------------------------------------------------------------------- */
 
-static bool names(const struct sim_decision *decision, const struct sim_pod *pod)
-{
-    for (uint32_t row = 0; row < decision->node_count; row += 1) {
-        if (sim_world_once_named(pod->world, rp_view_text(decision->nodes[row])) == pod) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A link of one end to all others is the link of any other to that one. */
-static bool is_for_all(const struct sim_decision *decision)
-{
-    return decision->node_count == 0 ||
-           (decision->node_count == 1 &&
-            sim_variant_at(decision->kind, decision->variant)->targets == SIM_TARGET_ENDS);
-}
-
-bool nemesis_is_troubled(const struct sim_world *world, enum sim_trouble kind,
-                         const struct sim_pod *pod)
-{
-    for (const struct sim_nemesis *nemesis = world->nemeses; nemesis != NULL;
-         nemesis = nemesis->next) {
-        for (const struct nemesis_trouble *trouble = nemesis->troubles; trouble != NULL;
-             trouble = trouble->next) {
-            const struct sim_decision *decision = &trouble->decision;
-            if (decision->kind == kind &&
-                (pod == NULL || is_for_all(decision) || names(decision, pod))) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static void trouble_free(struct nemesis_trouble *trouble)
-{
-    sim_decision_clear(&trouble->decision);
-    rp_release(&trouble->nemesis->world->alloc, trouble);
-}
-
 static void heal(void *context, uint64_t argument)
 {
     struct nemesis_trouble *trouble = context;
-    struct sim_nemesis *nemesis = trouble->nemesis;
-    struct nemesis_trouble **link = &nemesis->troubles;
+    struct sim_world *world = trouble->nemesis->world;
+    struct nemesis_trouble **link = &world->troubles;
     (void)argument;
     while (*link != trouble) {
         link = &(*link)->next;
     }
     *link = trouble->next;
-    nemesis_undo(nemesis->world, trouble);
-    trouble_free(trouble);
+    nemesis_undo(world, trouble);
+    sim_world_let_go(world, trouble);
 }
 
 static void last(struct sim_nemesis *nemesis, const struct sim_decision *decision)
 {
     struct sim_world *world = nemesis->world;
-    struct nemesis_trouble *trouble = sim_allocate(&world->alloc, sizeof *trouble);
+    struct nemesis_trouble *trouble = sim_world_hold(world, sizeof *trouble);
     trouble->nemesis = nemesis;
-    sim_decision_copy(decision, &trouble->decision);
-    const struct sim_pod *pod = decision->node_count > 0
-                                    ? sim_world_once_named(world, rp_view_text(decision->nodes[0]))
-                                    : NULL;
+    trouble->decision = *decision;
+    const struct sim_pod *pod = nemesis_pod_at(world, decision, 0);
     trouble->volume = pod != NULL ? sim_raft_folder_serial(pod->folder) : 0;
-    struct nemesis_trouble **link = &nemesis->troubles;
+    struct nemesis_trouble **link = &world->troubles;
     while (*link != NULL) {
         link = &(*link)->next;
     }
@@ -297,7 +254,7 @@ int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec
     if (!is_usable(spec)) {
         return RP_ERR_INVALID;
     }
-    struct sim_nemesis *nemesis = sim_allocate(&world->alloc, sizeof *nemesis);
+    struct sim_nemesis *nemesis = sim_world_hold(world, sizeof *nemesis);
     struct sim_nemesis **link = &world->nemeses;
     while (*link != NULL) {
         link = &(*link)->next;
@@ -306,8 +263,7 @@ int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec
     nemesis->number = world->run->nemesis_count++;
     nemesis->world = world;
     nemesis->spec = *spec;
-    sim_rng_init(&nemesis->rng, sim_world_seed(world), "nemesis", rp_view_text(""),
-                 nemesis->number);
+    sim_rng_init(&nemesis->rng, world->spec.seed, "nemesis", rp_view_text(""), nemesis->number);
     if (world->run->replayed != NULL) {
         wait_for_given(nemesis);
     } else {
@@ -317,36 +273,19 @@ int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec
     return 0;
 }
 
-static void end(struct sim_nemesis *nemesis)
-{
-    struct sim_world *world = nemesis->world;
-    sim_world_cancel(world, nemesis->tick_event);
-    nemesis->tick_event = 0;
-    while (nemesis->troubles != NULL) {
-        struct nemesis_trouble *trouble = nemesis->troubles;
-        sim_world_cancel(world, trouble->heal_event);
-        heal(trouble, 0);
-    }
-}
-
 void sim_nemesis_end_all(struct sim_world *world)
 {
     for (struct sim_nemesis *nemesis = world->nemeses; nemesis != NULL; nemesis = nemesis->next) {
-        end(nemesis);
-    }
-}
-
-void sim_nemesis_free_all(struct sim_world *world)
-{
-    while (world->nemeses != NULL) {
-        struct sim_nemesis *nemesis = world->nemeses;
-        world->nemeses = nemesis->next;
-        while (nemesis->troubles != NULL) {
-            struct nemesis_trouble *trouble = nemesis->troubles;
-            nemesis->troubles = trouble->next;
-            trouble_free(trouble);
+        sim_world_cancel(world, nemesis->tick_event);
+        nemesis->tick_event = 0;
+        for (struct nemesis_trouble *trouble = world->troubles, *next; trouble != NULL;
+             trouble = next) {
+            next = trouble->next;
+            if (trouble->nemesis == nemesis) {
+                sim_world_cancel(world, trouble->heal_event);
+                heal(trouble, 0);
+            }
         }
-        rp_release(&world->alloc, nemesis);
     }
 }
 

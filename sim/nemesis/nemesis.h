@@ -39,7 +39,6 @@ void sim_nemesis_replay(struct sim_world *world, const struct sim_decision *deci
 
 /* Undoes what lasts of all of them and draws no more: the story ended. */
 void sim_nemesis_end_all(struct sim_world *world);
-void sim_nemesis_free_all(struct sim_world *world);
 
 /* How often each kind was applied. */
 void sim_nemesis_count(const struct sim_decision *decisions, size_t count,

@@ -1,8 +1,10 @@
 /* Carrying decisions out, and undoing them: each as the call of the scenario API does that
  * sim_decision_lua writes for it. */
+#include <stdlib.h>
+
 #include "sim/attack/flood.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/pod_snapshot.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/nemesis/nemesis_internal.h"
 #include "sim/workload/consensus_control.h"
 
@@ -10,9 +12,7 @@
 
 static struct sim_pod *pod_of(struct sim_world *world, const struct sim_decision *decision)
 {
-    struct sim_pod *pod = decision->node_count > 0
-                              ? sim_world_once_named(world, rp_view_text(decision->nodes[0]))
-                              : NULL;
+    struct sim_pod *pod = nemesis_pod_at(world, decision, 0);
     return pod == NULL || pod->is_gone ? NULL : pod;
 }
 
@@ -34,7 +34,7 @@ static size_t sites_of(struct sim_world *world, const struct sim_decision *decis
 {
     size_t count = 0;
     for (uint32_t row = from; row < end; row += 1) {
-        const struct sim_pod *pod = sim_world_once_named(world, rp_view_text(decision->nodes[row]));
+        const struct sim_pod *pod = nemesis_pod_at(world, decision, row);
         if (pod != NULL) {
             sites[count++] = pod->site;
         }
@@ -49,7 +49,7 @@ static size_t sites_of(struct sim_world *world, const struct sim_decision *decis
 
 /* The two ends of what a decision sets between nodes. */
 struct ends {
-    sim_site *left, *right; /* owned */
+    sim_site *left, *right; /* one block, which begins at `left` */
     size_t left_count, right_count;
 };
 
@@ -58,17 +58,11 @@ static struct ends take_ends(struct sim_world *world, const struct sim_decision 
     size_t max = world->pod_count + decision->node_count + 1;
     uint32_t left = sim_decision_left(decision);
     struct ends ends;
-    ends.left = sim_allocate(&world->alloc, max * sizeof *ends.left);
-    ends.right = sim_allocate(&world->alloc, max * sizeof *ends.right);
+    ends.left = sim_calloc(2 * max, sizeof *ends.left);
+    ends.right = ends.left + max;
     ends.left_count = sites_of(world, decision, 0, left, ends.left);
     ends.right_count = sites_of(world, decision, left, decision->node_count, ends.right);
     return ends;
-}
-
-static void drop_ends(struct sim_world *world, struct ends *ends)
-{
-    rp_release(&world->alloc, ends->left);
-    rp_release(&world->alloc, ends->right);
 }
 
 /* A decision that begins or ends. */
@@ -96,7 +90,7 @@ static bool set_partition(const struct change *change)
         sim_net_partition(change->world->net, ends.left, ends.left_count, ends.right,
                           ends.right_count, is_oneway, decision->duration_ns);
     }
-    drop_ends(change->world, &ends);
+    free(ends.left);
     return is_possible;
 }
 
@@ -176,7 +170,7 @@ static bool set_links(const struct change *change)
         }
     }
     bool is_possible = ends.left_count > 0 && ends.right_count > 0;
-    drop_ends(change->world, &ends);
+    free(ends.left);
     return is_possible;
 }
 
@@ -298,7 +292,7 @@ static bool set_damaged(const struct change *change)
     struct rp_view path = rp_view_text(decision->path);
     int error = decision->kind == SIM_TROUBLE_REMOVE
                     ? sim_pod_remove(change->pod, path)
-                    : sim_pod_corrupt(change->pod, path, (enum sim_corruption)decision->variant);
+                    : sim_pod_corrupt(change->pod, path, (enum sim_store_damage)decision->variant);
     return error == 0;
 }
 
@@ -407,10 +401,7 @@ static bool set_rogue(const struct change *change)
                                                 [SIM_ROGUE_FETCHES] = SIM_FLOOD_FETCHES,
                                                 [SIM_ROGUE_COMMANDS] = SIM_FLOOD_COMMANDS};
     const struct sim_decision *decision = change->decision;
-    struct sim_pod *target =
-        decision->node_count > 1
-            ? sim_world_once_named(change->world, rp_view_text(decision->nodes[1]))
-            : NULL;
+    struct sim_pod *target = nemesis_pod_at(change->world, decision, 1);
     return begin_flood(change, change->pod, target, kinds[decision->variant]);
 }
 

@@ -1,7 +1,11 @@
 /* Drawing one decision: the variant, whom it is done to, and its numbers. All that a decision needs
- * is written into it; what is possible is asked of the world as it is now. */
+ * is written into it; what is possible is asked of the world as it is now. What may be taken away
+ * is bounded by the nemesis' own limit, and by what would come back by itself (sim/cluster/recover.h). */
 #include "sim/base/memory.h"
+#include "sim/cluster/recover.h"
 #include "sim/nemesis/nemesis_internal.h"
+#include "sim/workload/compact.h"
+#include "sim/workload/workload.h"
 
 static uint64_t below(struct sim_nemesis *nemesis, uint64_t bound)
 {
@@ -35,6 +39,131 @@ static void name(struct sim_decision *decision, const struct sim_pod *pod)
     sim_decision_add_node(decision, sim_pod_name(pod));
 }
 
+/* ---- What lasts ------------------------------------------------------------------------------ */
+
+static bool names(const struct sim_decision *decision, const struct sim_pod *pod)
+{
+    for (uint32_t row = 0; row < decision->node_count; row += 1) {
+        if (nemesis_pod_at(pod->world, decision, row) == pod) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A link of one end to all others is the link of any other to that one. */
+static bool is_for_all(const struct sim_decision *decision)
+{
+    return decision->node_count == 0 ||
+           (decision->node_count == 1 &&
+            sim_variant_at(decision->kind, decision->variant)->targets == SIM_TARGET_ENDS);
+}
+
+/* Is there trouble of this kind that lasts for the pod (NULL: for anything)? Of links it counts for both ends; what is
+ * set for one end and all others counts for all. */
+static bool is_troubled(const struct sim_world *world, enum sim_trouble kind,
+                        const struct sim_pod *pod)
+{
+    for (const struct nemesis_trouble *each = world->troubles; each != NULL; each = each->next) {
+        const struct sim_decision *decision = &each->decision;
+        if (decision->kind == kind &&
+            (pod == NULL || is_for_all(decision) || names(decision, pod))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- How much at a time ----------------------------------------------------------------------- */
+
+static bool is_cut_alone(const struct sim_pod *pod)
+{
+    for (const struct nemesis_trouble *each = pod->world->troubles; each != NULL;
+         each = each->next) {
+        if (each->decision.node_count == 1 && names(&each->decision, pod) &&
+            takes_down(&each->decision)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A successor that waits for the end of its predecessor: one pod between them. */
+static bool is_unborn(const struct sim_pod *pod)
+{
+    return pod->life == 0 && pod->boot_event == 0;
+}
+
+/* Down, frozen, not ready (again), or cut off alone. */
+static bool is_down(struct sim_world *world, const struct sim_pod *pod)
+{
+    if (pod->is_gone || is_unborn(pod) || sim_world_is_outside(world, pod)) {
+        return false;
+    }
+    return is_cut_alone(pod) || pod->state != SIM_POD_UP || pod->is_frozen ||
+           !sim_pod_is_ready(pod);
+}
+
+static uint32_t down_count(struct sim_world *world)
+{
+    uint32_t count = 0;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        count += is_down(world, world->pods[index]);
+    }
+    return count;
+}
+
+static bool is_cut_in_halves(const struct sim_world *world)
+{
+    for (const struct nemesis_trouble *each = world->troubles; each != NULL; each = each->next) {
+        if (each->decision.kind == SIM_TROUBLE_PARTITION &&
+            each->decision.variant == SIM_CUT_HALVES) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod)
+{
+    struct sim_world *world = nemesis->world;
+    if (nemesis->spec.down_max == 0 || is_cut_in_halves(world)) {
+        return false;
+    }
+    return is_down(world, pod) || down_count(world) < nemesis->spec.down_max;
+}
+
+/* ---- What would come back --------------------------------------------------------------------- */
+
+/* What it made itself and has not got registered may be registered after it is gone. */
+static bool has_unregistered(const struct sim_pod *pod)
+{
+    return pod->node == NULL || sim_workload_is_busy(pod) || sim_compact_is_busy(pod) ||
+           sim_workload_has_registrations(pod);
+}
+
+/* The last one that lost its log must have it back: so only while nobody is down. */
+static bool may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+{
+    struct sim_world *world = nemesis->world;
+    return nemesis->spec.may_destroy ||
+           (down_count(world) == 0 && sim_world_leader(world) != NULL && !has_unregistered(pod) &&
+            sim_recover_can_spare(world, &pod, 1, SIM_RECOVER_LOSS_VOLUME));
+}
+
+static bool may_lose_power(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+{
+    return nemesis->spec.may_destroy || sim_store_is_all_durable(pod->store) ||
+           (!has_unregistered(pod) &&
+            sim_recover_can_spare(nemesis->world, &pod, 1, SIM_RECOVER_LOSS_UNSYNCED));
+}
+
+static bool may_lose_copy(const struct sim_nemesis *nemesis, const struct sim_pod *pod,
+                          const struct sim_truth_file *file)
+{
+    return nemesis->spec.may_destroy || sim_recover_can_spare_copy(nemesis->world, pod, file);
+}
+
 /* ---- Whom ------------------------------------------------------------------------------------- */
 
 /* Its process runs, and neither a stop nor a freeze is on its way already. */
@@ -46,33 +175,32 @@ static bool is_running(const struct sim_pod *pod)
 /* Kinds that begin or end a life, or hold it up: one at a time on a pod. */
 static bool has_troubled_life(const struct sim_world *world, const struct sim_pod *pod)
 {
-    return nemesis_is_troubled(world, SIM_TROUBLE_KILL, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_STOP, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_ROTATE, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_PAUSE, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_BAD_SNAPSHOT, pod);
+    return is_troubled(world, SIM_TROUBLE_KILL, pod) || is_troubled(world, SIM_TROUBLE_STOP, pod) ||
+           is_troubled(world, SIM_TROUBLE_ROTATE, pod) ||
+           is_troubled(world, SIM_TROUBLE_PAUSE, pod) ||
+           is_troubled(world, SIM_TROUBLE_BAD_SNAPSHOT, pod);
 }
 
 static bool has_troubled_disk(const struct sim_world *world, const struct sim_pod *pod)
 {
-    return nemesis_is_troubled(world, SIM_TROUBLE_DISK, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_STAT_ERROR, pod);
+    return is_troubled(world, SIM_TROUBLE_DISK, pod) ||
+           is_troubled(world, SIM_TROUBLE_STAT_ERROR, pod);
 }
 
 /* Nothing may follow a pod to its successor, or stay with a volume that is somebody else's now. */
 static bool has_any_trouble(const struct sim_world *world, const struct sim_pod *pod)
 {
     return has_troubled_life(world, pod) || has_troubled_disk(world, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_CLOCK, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_HOSTILE, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_REFUSE, pod) ||
-           nemesis_is_troubled(world, SIM_TROUBLE_PARTITION, pod);
+           is_troubled(world, SIM_TROUBLE_CLOCK, pod) ||
+           is_troubled(world, SIM_TROUBLE_HOSTILE, pod) ||
+           is_troubled(world, SIM_TROUBLE_REFUSE, pod) ||
+           is_troubled(world, SIM_TROUBLE_PARTITION, pod);
 }
 
 static bool may_be_rotated(struct sim_nemesis *nemesis, struct sim_pod *pod, uint32_t variant)
 {
     return !has_any_trouble(nemesis->world, pod) &&
-           (!nemesis_is_volume_lost(variant) || nemesis_may_lose_volume(nemesis, pod));
+           (!nemesis_is_volume_lost(variant) || may_lose_volume(nemesis, pod));
 }
 
 static uint32_t hostile_count(const struct sim_world *world)
@@ -94,7 +222,7 @@ static bool may_be_killed(const struct sim_nemesis *nemesis, struct sim_pod *pod
 {
     const bool is_power_lost = is_host || sim_store_faults(pod->store).loses_unsynced;
     return !has_troubled_life(nemesis->world, pod) &&
-           (!is_power_lost || nemesis_may_lose_power(nemesis, pod));
+           (!is_power_lost || may_lose_power(nemesis, pod));
 }
 
 /* A release that admits bad entries would keep another manifest than the rest for good. */
@@ -109,7 +237,7 @@ static bool is_victim(struct sim_nemesis *nemesis, const struct sim_decision *de
                       struct sim_pod *pod)
 {
     struct sim_world *world = nemesis->world;
-    if (!is_running(pod) || (takes_down(decision) && !nemesis_may_take_down(nemesis, pod))) {
+    if (!is_running(pod) || (takes_down(decision) && !may_take_down(nemesis, pod))) {
         return false;
     }
     switch (decision->kind) {
@@ -123,7 +251,7 @@ static bool is_victim(struct sim_nemesis *nemesis, const struct sim_decision *de
     case SIM_TROUBLE_PAUSE: return !has_troubled_life(world, pod);
     case SIM_TROUBLE_ROTATE: return may_be_rotated(nemesis, pod, decision->variant);
     case SIM_TROUBLE_HOSTILE: return may_be_hostile(nemesis, pod);
-    default: return !nemesis_is_troubled(world, decision->kind, pod);
+    default: return !is_troubled(world, decision->kind, pod);
     }
 }
 
@@ -172,8 +300,8 @@ static bool name_pair(struct sim_nemesis *nemesis, struct sim_decision *decision
 static bool name_halves(struct sim_nemesis *nemesis, struct sim_decision *decision)
 {
     struct sim_world *world = nemesis->world;
-    if (nemesis->spec.down_max == 0 || nemesis_down_count(world) > 0 ||
-        nemesis_is_troubled(world, SIM_TROUBLE_PARTITION, NULL)) {
+    if (nemesis->spec.down_max == 0 || down_count(world) > 0 ||
+        is_troubled(world, SIM_TROUBLE_PARTITION, NULL)) {
         return false;
     }
     size_t count = 0;
@@ -202,7 +330,7 @@ static bool name_halves(struct sim_nemesis *nemesis, struct sim_decision *decisi
 static bool name_ends(struct sim_nemesis *nemesis, struct sim_decision *decision)
 {
     uint64_t share = below(nemesis, 4);
-    bool is_free = !nemesis_is_troubled(nemesis->world, decision->kind, NULL);
+    bool is_free = !is_troubled(nemesis->world, decision->kind, NULL);
     if (share == 0) {
         return is_free;
     }
@@ -219,7 +347,7 @@ static bool name_targets(struct sim_nemesis *nemesis, struct sim_decision *decis
     case SIM_TARGET_PAIR: return name_pair(nemesis, decision);
     case SIM_TARGET_SIDES: return name_halves(nemesis, decision);
     case SIM_TARGET_ENDS: return name_ends(nemesis, decision);
-    case SIM_TARGET_ALL: return !nemesis_is_troubled(nemesis->world, decision->kind, NULL);
+    case SIM_TARGET_ALL: return !is_troubled(nemesis->world, decision->kind, NULL);
     }
     return false;
 }
@@ -260,25 +388,21 @@ static bool may_damage(const struct sim_nemesis *nemesis, const struct sim_pod *
 {
     bool has_bytes = file->size_bytes > 1 || decision->kind == SIM_TROUBLE_REMOVE;
     return has_bytes && memchr(file->path.bytes, 0, file->path.length_bytes) == NULL &&
-           sim_truth_holds(nemesis->world->truth, pod, file) &&
-           nemesis_may_lose_copy(nemesis, pod, file);
+           sim_truth_holds(nemesis->world->truth, pod, file) && may_lose_copy(nemesis, pod, file);
 }
 
 static bool draw_file(struct sim_nemesis *nemesis, struct sim_decision *decision)
 {
-    const struct sim_truth_file *files[64], *chosen = NULL;
+    struct sim_truth *truth = nemesis->world->truth;
+    const struct sim_truth_file *file, *chosen = NULL;
     const struct sim_pod *pod = name_victim(nemesis, decision);
-    size_t from = 0, got = pod == NULL ? 0 : 64;
+    size_t place = sim_truth_place(truth, rp_view_text(""));
     uint64_t count = 0;
-    while (got == 64) {
-        got = sim_truth_page(nemesis->world->truth, from, files, 64);
-        for (size_t row = 0; row < got; row += 1) {
-            if (may_damage(nemesis, pod, decision, files[row])) {
-                count += 1;
-                chosen = below(nemesis, count) == 0 ? files[row] : chosen;
-            }
+    while (pod != NULL && (file = sim_truth_registered(truth, &place)) != NULL) {
+        if (may_damage(nemesis, pod, decision, file)) {
+            count += 1;
+            chosen = below(nemesis, count) == 0 ? file : chosen;
         }
-        from += got;
     }
     if (chosen == NULL) {
         return false;

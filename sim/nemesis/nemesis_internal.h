@@ -13,7 +13,7 @@
 /* Something that lasts. */
 struct nemesis_trouble {
     struct sim_nemesis *nemesis;
-    struct sim_decision decision; /* owned */
+    struct sim_decision decision; /* its nodes and path are borrowed from the result */
     uint64_t volume;              /* of its first node when it began: sim_raft_folder_serial */
     sim_event heal_event;
     struct nemesis_trouble *next;
@@ -25,28 +25,19 @@ struct sim_nemesis {
     uint32_t number, decision_count;
     bool kinds[SIM_TROUBLE_COUNT]; /* of this seed */
     struct sim_rng rng;
-    struct nemesis_trouble *troubles; /* owned, oldest first */
     sim_event tick_event;
     size_t replayed_next; /* in the world's list */
     struct sim_nemesis *next;
 };
 
-/* nemesis.c: is there trouble of this kind that lasts for the pod (NULL: for anything)? Of links it
- * counts for both ends; what is set for one end and all others counts for all. */
-bool nemesis_is_troubled(const struct sim_world *world, enum sim_trouble kind,
-                         const struct sim_pod *pod);
-
-/* nemesis_spare.c */
-/* Down, frozen, not ready (again), or cut off alone. */
-bool nemesis_is_down(struct sim_world *world, const struct sim_pod *pod);
-uint32_t nemesis_down_count(struct sim_world *world);
-/* May it be taken down now, by the bound of this nemesis? */
-bool nemesis_may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod);
-/* Would nothing be lost for good with its volume; with a power loss of its host; with one copy? */
-bool nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod);
-bool nemesis_may_lose_power(const struct sim_nemesis *nemesis, struct sim_pod *pod);
-bool nemesis_may_lose_copy(const struct sim_nemesis *nemesis, const struct sim_pod *pod,
-                           const struct sim_truth_file *file);
+/* Returns the pod that the decision names in that place, or NULL. */
+static inline struct sim_pod *nemesis_pod_at(struct sim_world *world,
+                                             const struct sim_decision *decision, uint32_t row)
+{
+    return row < decision->node_count
+               ? sim_world_once_named(world, rp_view_text(decision->nodes[row]))
+               : NULL;
+}
 
 static inline bool nemesis_is_volume_lost(uint32_t rotate_variant)
 {

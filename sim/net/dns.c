@@ -155,9 +155,8 @@ int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view calle
     if (host.length_bytes + port.length_bytes > SIM_ADDRESS_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    uint8_t *end = (uint8_t *)text_out;
-    (void)rp_view_place(&end, host);
-    (void)rp_view_place(&end, port);
+    rp_view_copy(text_out, host);
+    rp_view_copy(text_out + host.length_bytes, port);
     *length_out = host.length_bytes + port.length_bytes;
     return 0;
 }

@@ -5,14 +5,11 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/check.h"
-#include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
 #include "sim/engine/heap.h"
 #include "sim/kubernetes/kubernetes.h"
-#include "sim/nemesis/nemesis.h"
 #include "sim/run/run_internal.h"
 #include "sim/workload/compact.h"
-#include "sim/workload/workload.h"
 
 /* ---- Watching ------------------------------------------------------------------------------------- */
 
@@ -48,7 +45,7 @@ static void on_vanished(void *context, struct sim_store *store, struct rp_view p
     struct sim_pod *pod = sim_store_owner(store);
     enum sim_loss_cause cause = is_by_node ? SIM_LOSS_DELETED : SIM_LOSS_REMOVED;
     sim_loss_mark(pod, path, cause);
-    sim_truth_vanished(pod->world->truth, pod, path, cause);
+    sim_truth_visible(pod->world->truth, pod, path, NULL, cause);
     pod->world->check->vanished(pod->checked, path, content, is_by_node);
 }
 
@@ -104,10 +101,19 @@ static void clear_result(struct sim_result *result)
         free(result->cut_offs[row].colon.node);
         free(result->cut_offs[row].nul.node);
     }
+    for (size_t row = 0; row < result->unrecoverable_count; row += 1) {
+        free(result->unrecoverable[row].cluster);
+        free(result->unrecoverable[row].path);
+        free(result->unrecoverable[row].reason);
+    }
+    for (size_t row = 0; row < result->lost_listed_count; row += 1) {
+        free(result->lost[row].path);
+        free(result->lost[row].cluster);
+        free(result->lost[row].node);
+        free(result->lost[row].reason);
+    }
     sim_warnings_clear(&result->warnings);
     sim_lag_report_clear(&result->lag);
-    sim_recover_notes_free(result);
-    sim_run_lost_free(result);
     for (size_t row = 0; row < result->decision_count; row += 1) {
         sim_decision_clear(&result->decisions[row]);
     }
@@ -118,6 +124,8 @@ static void clear_result(struct sim_result *result)
     free(result->metrics);
     free(result->counters);
     free(result->cut_offs);
+    free(result->unrecoverable);
+    free(result->lost);
     free(result->error);
     free(result->scenario);
     free(result->params_json);
@@ -129,8 +137,6 @@ static void end_world(struct sim_world *world)
 {
     sim_world_end_lives(world);
     sim_kubernetes_free(world);
-    sim_nemesis_free_all(world);
-    sim_workload_drop_all(world);
     sim_compact_drop_all(world);
     sim_checks_free(world->checks);
     world->checks = NULL;

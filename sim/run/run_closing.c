@@ -30,11 +30,6 @@ static void heal_all(struct sim_run *run)
     }
 }
 
-static rp_time_ns now_of(const struct sim_run *run)
-{
-    return sim_event_queue_now(run->queue);
-}
-
 /* ---- Quiescence ------------------------------------------------------------------------------ */
 
 /* Does the pod lack a file that somebody who is up could give it? One that lacks nothing may not know
@@ -91,15 +86,10 @@ static enum quiet judge_pod(struct sim_pod *pod)
     return inspection.is_idle ? QUIET : BUSY;
 }
 
-static bool is_workload_over(const struct sim_world *world)
-{
-    return world->flushes == NULL && world->compactions == NULL;
-}
-
 /* The busiest of all. */
 static enum quiet judge_world(struct sim_world *world)
 {
-    enum quiet quiet = is_workload_over(world) ? QUIET : BUSY;
+    enum quiet quiet = world->flushes == NULL && world->compactions == NULL ? QUIET : BUSY;
     for (size_t index = 0; index < world->pod_count && quiet != BUSY; index += 1) {
         enum quiet pod_quiet = judge_pod(world->pods[index]);
         quiet = pod_quiet > quiet ? pod_quiet : quiet;
@@ -114,29 +104,22 @@ struct rest {
     rp_time_ns since_ns;   /* when it became quiet */
 };
 
-/* Of several clusters the slowest counts. */
-static void measure(struct sim_run *run, rp_time_ns *t_conv_ns, rp_time_ns *health_ns)
-{
-    *t_conv_ns = *health_ns = 0;
-    for (size_t row = 0; row < run->world_count; row += 1) {
-        struct sim_converge converge;
-        sim_world_converge(run->worlds[row], &converge);
-        *t_conv_ns = converge.total_ns > *t_conv_ns ? converge.total_ns : *t_conv_ns;
-        *health_ns = converge.health_ns > *health_ns ? converge.health_ns : *health_ns;
-    }
-}
-
 static struct rest begin_rest(struct sim_run *run)
 {
-    rp_time_ns t_conv_ns, health_ns;
-    measure(run, &t_conv_ns, &health_ns);
+    rp_time_ns t_conv_ns = 0, health_ns = 0;
+    for (size_t row = 0; row < run->world_count; row += 1) { /* the slowest cluster counts */
+        struct sim_converge converge;
+        sim_world_converge(run->worlds[row], &converge);
+        t_conv_ns = converge.total_ns > t_conv_ns ? converge.total_ns : t_conv_ns;
+        health_ns = converge.health_ns > health_ns ? converge.health_ns : health_ns;
+    }
     run->result.t_conv_s = (double)t_conv_ns / 1e9;
     /* While faults last, rescans come ever more rarely: one may be due only after so long. */
     rp_time_ns bound_ns = t_conv_ns + RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS;
     return (struct rest){
         .needed_ns = health_ns,
-        .end_ns = now_of(run) + (bound_ns < REST_BOUND_NS ? bound_ns : REST_BOUND_NS),
-        .in_vain_ns = now_of(run) + 3 * RP_RESCAN_FIRST_NS,
+        .end_ns = sim_run_now(run) + (bound_ns < REST_BOUND_NS ? bound_ns : REST_BOUND_NS),
+        .in_vain_ns = sim_run_now(run) + 3 * RP_RESCAN_FIRST_NS,
         .since_ns = RP_TIME_NEVER,
     };
 }
@@ -164,20 +147,20 @@ static bool is_at_rest(struct sim_run *run, struct rest *rest)
     enum quiet quiet = judge_run(run);
     if (quiet != QUIET) {
         rest->since_ns = RP_TIME_NEVER;
-        return quiet == BUSY_IN_VAIN && now_of(run) >= rest->in_vain_ns;
+        return quiet == BUSY_IN_VAIN && sim_run_now(run) >= rest->in_vain_ns;
     }
-    rest->since_ns = rest->since_ns == RP_TIME_NEVER ? now_of(run) : rest->since_ns;
-    return now_of(run) - rest->since_ns >= rest->needed_ns;
+    rest->since_ns = rest->since_ns == RP_TIME_NEVER ? sim_run_now(run) : rest->since_ns;
+    return sim_run_now(run) - rest->since_ns >= rest->needed_ns;
 }
 
 static bool come_to_rest(struct sim_run *run)
 {
     struct rest rest = begin_rest(run);
-    while (now_of(run) < rest.end_ns) {
+    while (sim_run_now(run) < rest.end_ns) {
         if (is_at_rest(run, &rest)) {
             return true;
         }
-        if (!sim_run_until(run, now_of(run) + REST_POLL_NS)) {
+        if (!sim_run_until(run, sim_run_now(run) + REST_POLL_NS)) {
             return false;
         }
     }
@@ -222,36 +205,33 @@ static bool is_back(struct sim_world *world, struct sim_pod *pod)
            !waits_for_file(world, pod);
 }
 
-static bool wait_for_back(struct sim_world *world, struct sim_pod *const *pods, size_t count)
+static void wait_for_back(struct sim_world *world, struct sim_pod *const *pods, size_t count)
 {
     struct sim_run *run = world->run;
-    rp_time_ns bound_ns = now_of(run) + 5 * 60 * RP_NS_PER_S;
-    while (now_of(run) < bound_ns) {
+    rp_time_ns bound_ns = sim_run_now(run) + 5 * 60 * RP_NS_PER_S;
+    while (sim_run_now(run) < bound_ns) {
         size_t back = 0;
         for (size_t row = 0; row < count; row += 1) {
             back += is_back(world, pods[row]);
         }
-        if (back == count || !can_have_leader(world)) {
-            return true;
-        }
-        if (!sim_run_until(run, now_of(run) + RP_NS_PER_S / 4)) {
-            return false;
+        /* If they do not come back, the check at rest says why. */
+        if (back == count || !can_have_leader(world) ||
+            !sim_run_until(run, sim_run_now(run) + RP_NS_PER_S / 4)) {
+            return;
         }
     }
-    return false; /* the check at rest says why */
 }
 
-static bool wait_for_down(struct sim_run *run, struct sim_pod *const *pods, size_t count)
+static void wait_for_down(struct sim_run *run, struct sim_pod *const *pods, size_t count)
 {
-    rp_time_ns bound_ns = now_of(run) + 35 * RP_NS_PER_S;
+    rp_time_ns bound_ns = sim_run_now(run) + 35 * RP_NS_PER_S;
     for (size_t row = 0; row < count; row += 1) {
-        while (pods[row]->state != SIM_POD_DOWN && now_of(run) < bound_ns) {
-            if (!sim_run_until(run, now_of(run) + RP_NS_PER_S / 10)) {
-                return false;
+        while (pods[row]->state != SIM_POD_DOWN && sim_run_now(run) < bound_ns) {
+            if (!sim_run_until(run, sim_run_now(run) + RP_NS_PER_S / 10)) {
+                return;
             }
         }
     }
-    return true;
 }
 
 /* How many voters may be down together: those that run keep a majority, if one voter can be spared
@@ -294,11 +274,11 @@ static void restart_group(struct sim_world *world, const struct group *group)
     for (size_t row = 0; row < group->count; row += 1) {
         sim_pod_stop(group->pods[row], GRACE_NS, NULL);
     }
-    (void)wait_for_down(world->run, group->pods, group->count);
+    wait_for_down(world->run, group->pods, group->count);
     for (size_t row = 0; row < group->count; row += 1) {
         sim_pod_start(group->pods[row]);
     }
-    (void)wait_for_back(world, group->pods, group->count);
+    wait_for_back(world, group->pods, group->count);
 }
 
 /* Groups of max(1, nodes / 10), never a majority of voters; what is down stays down. */
@@ -340,7 +320,7 @@ static void thin_out(struct sim_run *run)
         if (pod->state == SIM_POD_UP) {
             stop_for_good(pod);
             left_count -= 1;
-            (void)sim_run_until(run, now_of(run) + STOP_GAP_NS);
+            (void)sim_run_until(run, sim_run_now(run) + STOP_GAP_NS);
         }
     }
 }
@@ -364,9 +344,9 @@ static void stop_all(struct sim_run *run)
     for (size_t index = 0; index < run->pod_count; index += 1) {
         stop_for_good(run->pods[index]);
     }
-    (void)wait_for_down(run, run->pods, run->pod_count);
+    wait_for_down(run, run->pods, run->pod_count);
     if (!run->is_interrupted) {
-        (void)sim_run_until(run, now_of(run) + RP_NS_PER_S);
+        (void)sim_run_until(run, sim_run_now(run) + RP_NS_PER_S);
         for (size_t row = 0; row < run->world_count; row += 1) {
             sim_checks_end(run->worlds[row]->checks);
         }
@@ -377,15 +357,14 @@ static void stop_all(struct sim_run *run)
 void sim_run_close(struct sim_run *run)
 {
     run->phase = SIM_PHASE_CLOSING;
-    sim_trace_mark(run->trace, sim_event_queue_now(run->queue), "phase", rp_view_text(""),
+    sim_trace_mark(run->trace, sim_run_now(run), "phase", rp_view_text(""),
                    rp_view_text("closing"));
     heal_all(run);
     rest_and_check(run);
-    sim_trace_mark(run->trace, sim_event_queue_now(run->queue), "rest", rp_view_text(""),
-                   rp_view_text(""));
+    sim_trace_mark(run->trace, sim_run_now(run), "rest", rp_view_text(""), rp_view_text(""));
     sim_run_sum_up(run); /* lag and counters as of the first rest */
     if (run->closing == SIM_CLOSING_FULL && !run->is_interrupted) {
-        run->restart_began_ns = now_of(run);
+        run->restart_began_ns = sim_run_now(run);
         for (size_t row = 0; row < run->world_count; row += 1) {
             restart_rolling(run->worlds[row]);
         }

@@ -8,11 +8,15 @@
 /* A cluster with more nodes than this takes a shortcut through set-up and the final stop. */
 #define SIM_SMALL_NODE_COUNT_MAX 32u
 
+static inline rp_time_ns sim_run_now(const struct sim_run *run)
+{
+    return sim_event_queue_now(run->queue);
+}
+
 void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 
 /* Fills in `lost` of the result when the run is over. */
 void sim_run_note_lost(struct sim_run *run);
-void sim_run_lost_free(struct sim_result *result);
 
 /* Call the first function when the scenario is over, and the second when the run is. */
 void sim_run_end_staleness(struct sim_run *run);

@@ -17,8 +17,8 @@ struct lost_file {
 };
 
 struct losses {
-    struct lost_file *list; /* owned */
-    size_t count, max;
+    struct lost_file *items; /* owned */
+    size_t count, capacity;
 };
 
 /* The rows of a merged file live on in its replacement, which is judged separately. The rows of a rewritten file
@@ -51,18 +51,13 @@ static bool has_sources(const struct sim_world *world, const struct sim_version 
     return has_all;
 }
 
-static void add_loss(struct losses *losses, const struct lost_file *lost)
-{
-    *SIM_APPEND_IN(sim_libc_alloc(), losses->list, losses->count, losses->max) = *lost;
-}
-
 static void judge_file(struct losses *losses, struct sim_world *world,
                        const struct sim_truth_file *file)
 {
     if (file->copies.cause != SIM_LOSS_NONE && !is_replaced(file) &&
         !has_sources(world, file->version)) {
-        add_loss(losses, &(struct lost_file){world, &file->copies, file->path,
-                                             (uint64_t)file->size_bytes, file, NULL});
+        *SIM_APPEND(*losses) = (struct lost_file){
+            world, &file->copies, file->path, (uint64_t)file->size_bytes, file, NULL};
     }
 }
 
@@ -74,8 +69,8 @@ static void judge_version(struct losses *losses, struct sim_world *world,
     const struct sim_rows *rows = version->part_count == 0 ? NULL : version->parts[0];
     if (version->source_count == 0 && !version->has_others && rows != NULL && rows->is_accepted &&
         !rows->is_committed && !rows->is_deleted && !is_shown(world, version)) {
-        add_loss(losses, &(struct lost_file){world, &version->copies, version->path,
-                                             version->length_bytes, NULL, NULL});
+        *SIM_APPEND(*losses) = (struct lost_file){
+            world, &version->copies, version->path, version->length_bytes, NULL, NULL};
     }
 }
 
@@ -122,8 +117,8 @@ static void judge_undone(struct losses *losses, struct sim_world *world,
     }
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
     if (file->version != version || file->copies.cause == SIM_LOSS_NONE) {
-        add_loss(losses, &(struct lost_file){world, &version->undoing, version->path,
-                                             version->length_bytes, NULL, version});
+        *SIM_APPEND(*losses) = (struct lost_file){
+            world, &version->undoing, version->path, version->length_bytes, NULL, version};
     }
 }
 
@@ -178,47 +173,36 @@ static struct sim_lost describe_loss(const struct sim_run *run, const struct los
     }
     return (struct sim_lost){
         .path = sim_copy_view(lost->path),
-        .cluster = sim_copy_view(rp_view_text(is_first ? "" : lost->world->spec.cluster.name)),
+        .cluster = sim_copy_text(is_first ? "" : lost->world->spec.cluster.name),
         .size_bytes = lost->size_bytes,
         .committed_s = is_committed ? sim_world_seconds(lost->world, commit_ns) : NAN,
         .time_s = sim_world_seconds(lost->world, copies->lost_ns),
-        .node = sim_copy_view(copies->pod == NULL ? rp_view_text("") : sim_pod_label(copies->pod)),
+        .node = sim_copy_text(copies->pod == NULL ? "" : copies->pod->label),
         .cause = sim_loss_cause_name(is_committed ? copies->cause : SIM_LOSS_UNREGISTERED),
-        .reason = sim_copy_view(rp_view_text(reason)),
+        .reason = sim_copy_text(reason),
     };
 }
 
 void sim_run_note_lost(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
-    struct losses losses = {.list = NULL};
+    struct losses losses = {0};
     for (size_t row = 0; row < run->world_count; row += 1) {
         gather(&losses, run->worlds[row]);
     }
     if (losses.count == 0) {
         return;
     }
-    qsort(losses.list, losses.count, sizeof *losses.list, compare_losses);
+    qsort(losses.items, losses.count, sizeof *losses.items, compare_losses);
     size_t listed = losses.count < SIM_LOST_LISTED_MAX ? losses.count : SIM_LOST_LISTED_MAX;
     result->lost = sim_calloc(listed, sizeof *result->lost);
     for (size_t row = 0; row < losses.count; row += 1) {
-        result->lost_bytes += losses.list[row].size_bytes;
+        result->lost_bytes += losses.items[row].size_bytes;
         if (row < listed) {
-            result->lost[row] = describe_loss(run, &losses.list[row]);
+            result->lost[row] = describe_loss(run, &losses.items[row]);
         }
     }
     result->lost_count = losses.count;
     result->lost_listed_count = listed;
-    free(losses.list);
-}
-
-void sim_run_lost_free(struct sim_result *result)
-{
-    for (size_t row = 0; row < result->lost_listed_count; row += 1) {
-        free(result->lost[row].path);
-        free(result->lost[row].cluster);
-        free(result->lost[row].node);
-        free(result->lost[row].reason);
-    }
-    free(result->lost);
+    free(losses.items);
 }

@@ -10,18 +10,6 @@
 
 /* ---- The loop ---------------------------------------------------------------------------------------- */
 
-static rp_time_ns run_now(const struct sim_run *run)
-{
-    return sim_event_queue_now(run->queue);
-}
-
-static void hear_instant(struct sim_run *run)
-{
-    if (run->story != NULL && !run->is_story_dropped && run->story->instant != NULL) {
-        run->story->instant(run->story->context);
-    }
-}
-
 /* Moments of real time. */
 #define LIFE_EVENTS 256
 
@@ -38,8 +26,9 @@ static bool step(struct sim_run *run)
     if (is_story && !run->is_story_dropped && run->story->event != NULL) {
         run->story->event(run->story->context);
     }
-    if (is_story && sim_event_queue_next_time(run->queue) > run_now(run)) {
-        hear_instant(run);
+    if (is_story && !run->is_story_dropped && run->story->instant != NULL &&
+        sim_event_queue_next_time(run->queue) > sim_run_now(run)) {
+        run->story->instant(run->story->context);
     }
     return true;
 }
@@ -51,7 +40,7 @@ bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
             return false;
         }
     }
-    if (!run->is_interrupted && run_now(run) < until_ns) {
+    if (!run->is_interrupted && sim_run_now(run) < until_ns) {
         sim_event_queue_advance(run->queue, until_ns);
     }
     return !run->is_interrupted;
@@ -282,8 +271,8 @@ static void drop_story(struct sim_run *run)
 static void run_story(struct sim_run *run)
 {
     run->phase = SIM_PHASE_STORY;
-    sim_trace_mark(run->trace, run_now(run), "phase", rp_view_text(""), rp_view_text("story"));
-    sim_lag_story_begins(run->copies, run_now(run));
+    sim_trace_mark(run->trace, sim_run_now(run), "phase", rp_view_text(""), rp_view_text("story"));
+    sim_lag_story_begins(run->copies, sim_run_now(run));
     rp_time_ns limit_ns = run->zero_ns + run->limit_ns;
     (void)sim_event_queue_add(run->queue, 0, SIM_EVENT_STORY, begin_story, run, 0);
     while (!run->is_story_done && !run->is_interrupted &&
@@ -300,8 +289,8 @@ static void run_story(struct sim_run *run)
                        (unsigned long long)(run->limit_ns / RP_NS_PER_S));
         sim_world_fail_liveness(run->worlds[0], "story/limit", detail);
     }
-    run->result.virtual_seconds = sim_world_seconds(run->worlds[0], run_now(run));
-    sim_lag_story_ends(run->copies, run_now(run));
+    run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
+    sim_lag_story_ends(run->copies, sim_run_now(run));
     sim_reach_checked(&run->result.reach, SIM_PROP_LIVENESS);
     for (size_t row = 0; row < run->world_count; row += 1) { /* its pods are not down for good */
         sim_kubernetes_end(run->worlds[row]);

@@ -5,22 +5,6 @@
 
 /* The numbers of a run: lag, counters, sizes. */
 
-static void fill_counters(struct sim_run *run)
-{
-    struct sim_result *result = &run->result;
-    result->counters = sim_calloc(run->pod_count + 1, sizeof *result->counters);
-    for (size_t index = 0; index < run->pod_count; index += 1) {
-        struct sim_counter counters[32];
-        struct sim_node_counters *node = &result->counters[result->counters_count++];
-        node->node = sim_copy_view(sim_pod_label(run->pods[index]));
-        node->counter_count = sim_pod_counters(run->pods[index], counters, 32);
-        for (size_t row = 0; row < node->counter_count; row += 1) {
-            node->counters[row].name = counters[row].name;
-            node->counters[row].value = counters[row].value;
-        }
-    }
-}
-
 /* Trouble that did not come about, or found nothing to disturb, proves nothing. */
 static void note_vacuous(struct sim_run *run)
 {
@@ -63,7 +47,12 @@ void sim_run_sum_up(struct sim_run *run)
     close_copies(run);
     result->nodes = run->pod_count;
     result->files = 0;
-    fill_counters(run);
+    result->counters = sim_calloc(run->pod_count + 1, sizeof *result->counters);
+    result->counters_count = run->pod_count;
+    for (size_t index = 0; index < run->pod_count; index += 1) {
+        result->counters[index] = sim_pod_counters(run->pods[index]);
+        result->counters[index].node = sim_copy_text(run->pods[index]->label);
+    }
     note_vacuous(run);
     for (size_t row = 0; row < run->world_count; row += 1) {
         result->files += sim_truth_registered_count(run->worlds[row]->truth);

@@ -2,11 +2,13 @@
  * (invariants.md, Recoverability), and what keeps nodes from talking to each other. */
 #include <stdio.h>
 
+#include "sim/base/builder.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
 #include "sim/cluster/truth.h"
 #include "sim/run/run_internal.h"
 #include "sim/result/cut_off.h"
+#include "sim/workload/workload.h"
 
 #define MISSING_LOOKED_AT 64
 
@@ -29,25 +31,12 @@ static bool is_late_to_be_ready(const struct sim_pod *pod)
     return pod->missing_count == 0 && !sim_pod_is_ready(pod);
 }
 
-static bool has_unregistered(const struct sim_pod *pod)
-{
-    struct rp_node_inspection inspection;
-    rp_node_inspect(pod->node, &inspection);
-    return inspection.registrar.queue_depth + inspection.registrar.under_way_count > 0;
-}
-
-static void append(char *text, size_t text_bytes, const char *name)
-{
-    size_t used = strlen(text);
-    (void)snprintf(text + used, text_bytes - used, "%s%s", used == 0 ? "" : ", ", name);
-}
-
 static void look_at(struct sim_pod *pod, struct sim_unmet unmet[SIM_UNMET_COUNT])
 {
     const bool is_unmet[SIM_UNMET_COUNT] = {
         misses_what_is_held(pod->world, pod),
         is_late_to_be_ready(pod),
-        has_unregistered(pod),
+        sim_workload_has_registrations(pod),
     };
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         unmet[row].releases |= is_unmet[row] ? 1u << pod->life_release : 0;
@@ -61,17 +50,6 @@ static void find_unmet(struct sim_world *world, struct sim_unmet unmet[SIM_UNMET
         if (pod->state == SIM_POD_UP && pod->node != NULL &&
             !sim_world_is_outside(pod->world, pod)) {
             look_at(pod, unmet);
-        }
-    }
-}
-
-static void name_unmet(const struct sim_unmet unmet[SIM_UNMET_COUNT], char *text_out,
-                       size_t text_bytes)
-{
-    text_out[0] = '\0';
-    for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
-        if (unmet[row].releases != 0) {
-            append(text_out, text_bytes, sim_property_name(unmet[row].property));
         }
     }
 }
@@ -95,14 +73,19 @@ void sim_world_fail_liveness(struct sim_world *world, const char *place, const c
 {
     struct sim_unmet unmet[SIM_UNMET_COUNT] = {
         {SIM_PROP_CONVERGES, 0}, {SIM_PROP_BECOMES_READY, 0}, {SIM_PROP_REGISTERS_ALL, 0}};
-    char names[64];
-    char lost[256];
+    struct sim_builder reasons = {0};
     char text[2048];
     find_unmet(world, unmet);
-    name_unmet(unmet, names, sizeof names);
-    bool is_lost = sim_recover_leader_text(world, lost, sizeof lost);
-    (void)snprintf(text, sizeof text, "%.900s%s%s%s%s", detail,
-                   names[0] == '\0' ? "" : "; not held: ", names, is_lost ? "; " : "", lost);
+    for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
+        if (unmet[row].releases != 0) {
+            sim_builder_text(&reasons, reasons.length_bytes == 0 ? "; not held: " : ", ");
+            sim_builder_text(&reasons, sim_property_name(unmet[row].property));
+        }
+    }
+    (void)sim_recover_leader_text(world, "; ", &reasons);
+    (void)snprintf(text, sizeof text, "%.900s%s", detail,
+                   reasons.bytes == NULL ? "" : reasons.bytes);
+    sim_builder_clear(&reasons);
     sim_room_explain_all(world, text, sizeof text);
     append_cut_offs(world->run, text, sizeof text);
     sim_recover_note(world);

@@ -271,9 +271,7 @@ sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes)
     literal->block = (struct rp_block){&SIM_LITERAL_BLOCK, 1, literal->bytes, bytes.length_bytes};
     literal->alloc = bodies->alloc;
     literal->key = KEY_LITERAL | bodies->literal_count;
-    if (bytes.length_bytes > 0) {
-        memcpy(literal->bytes, bytes.bytes, bytes.length_bytes);
-    }
+    rp_view_copy(literal->bytes, bytes);
     *SIM_APPEND_IN(bodies->alloc, bodies->literals, bodies->literal_count, bodies->literal_max) =
         literal;
     return literal->key;

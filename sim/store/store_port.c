@@ -354,12 +354,6 @@ static int apply_remove(struct sim_store *store, struct store_op *op)
     return 0;
 }
 
-static bool has_prefix(struct rp_view text, struct rp_view prefix)
-{
-    return text.length_bytes >= prefix.length_bytes &&
-           (prefix.length_bytes == 0 || memcmp(text.bytes, prefix.bytes, prefix.length_bytes) == 0);
-}
-
 static int op_apply(struct sim_store *store, struct store_op *op)
 {
     switch (op->kind) {
@@ -387,7 +381,7 @@ static const struct store_record *next_under(const struct sim_store *store, stru
                                              size_t *place)
 {
     const struct store_record *record = store_table_next(&store->table, place);
-    return record != NULL && has_prefix(record->name, prefix) ? record : NULL;
+    return record != NULL && rp_view_starts_with(record->name, prefix) ? record : NULL;
 }
 
 /* The page is made when it is given out, so that its views hold during `done`. */
@@ -515,9 +509,7 @@ static struct rp_chunk keep(struct sim_store *store, struct rp_chunk chunk)
         return chunk;
     }
     struct rp_block *copy = NULL;
-    uint8_t *bytes = NULL;
-    sim_must_succeed(rp_block_new(store->disks->spec.alloc, chunk.length_bytes, &copy, &bytes));
-    memcpy(bytes, rp_chunk_view(chunk).bytes, chunk.length_bytes);
+    sim_must_succeed(rp_block_copy(store_alloc(store), rp_chunk_view(chunk), &copy));
     return rp_chunk_of(copy);
 }
 

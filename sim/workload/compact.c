@@ -28,49 +28,29 @@ struct sim_compaction {
     bool is_told;
     bool is_given_up; /* whoever waited was told that it takes too long */
     int error;
-    sim_event event, deadline;
+    sim_event deadline;
     struct sim_compaction *previous, *next;
 };
 
 /* ---- Which files --------------------------------------------------------------------------------- */
 
+/* The entries are borrowed from the node's manifest. */
 struct input_list {
-    struct sim_world *world;
-    const struct rp_file_entry **entries; /* owned array of references */
-    size_t count, max;
+    const struct rp_file_entry **items; /* owned */
+    size_t count, capacity;
 };
-
-static void add_input(struct input_list *list, const struct rp_file_entry *entry)
-{
-    *SIM_APPEND_IN(&list->world->alloc, list->entries, list->count, list->max) =
-        rp_file_entry_retain(entry);
-}
-
-static void clear_inputs(struct input_list *list)
-{
-    for (size_t row = 0; row < list->count; row += 1) {
-        rp_file_entry_release(list->entries[row]);
-    }
-    rp_release(&list->world->alloc, (void *)list->entries);
-}
-
-/* Inputs of compactions that are still running: taken twice, their rows would be in two outputs. */
-static void list_taken(const struct sim_world *world, struct rp_table *taken)
-{
-    struct sim_compaction *compaction = world->compactions;
-    for (; compaction != NULL; compaction = compaction->next) {
-        for (size_t row = 0; row < compaction->input_count; row += 1) {
-            sim_table_put(taken, compaction->sources[row], compaction);
-        }
-    }
-}
 
 /* What the node knows of and has, intact, and nobody else is compacting. */
 static void list_inputs(struct sim_pod *pod, struct input_list *list)
 {
+    /* Inputs of compactions that are still running: taken twice, their rows would be in two outputs. */
     struct rp_table taken;
-    rp_table_init(&taken, &list->world->alloc);
-    list_taken(list->world, &taken);
+    rp_table_init(&taken, &pod->world->alloc);
+    for (struct sim_compaction *each = pod->world->compactions; each != NULL; each = each->next) {
+        for (size_t row = 0; row < each->input_count; row += 1) {
+            sim_table_put(&taken, each->sources[row], each);
+        }
+    }
     const struct rp_file_entry *page[256];
     struct rp_view cursor = rp_view_make(NULL, 0);
     const struct rp_manifest *manifest = rp_node_manifest(pod->node);
@@ -80,7 +60,7 @@ static void list_inputs(struct sim_pod *pod, struct input_list *list)
             bool is_free = rp_table_get(&taken, page[row]->path) == NULL &&
                            !rp_manifest_is_waiting(manifest, page[row]->path);
             if (is_free && sim_pod_has(pod, page[row]->path)) {
-                add_input(list, page[row]);
+                *SIM_APPEND(*list) = page[row];
             }
             cursor = page[row]->path; /* the manifest keeps it through this call */
             rp_file_entry_release(page[row]);
@@ -114,11 +94,10 @@ static size_t choose_measurement(const struct input_list *list, size_t wanted)
     for (size_t first = 0; first < list->count;) {
         size_t end = first + 1;
         while (end < list->count &&
-               compare_measurements(list->entries[first], list->entries[end]) == 0) {
+               compare_measurements(list->items[first], list->items[end]) == 0) {
             end += 1;
         }
-        bool is_older =
-            chosen == list->count || list->entries[first]->lsn < list->entries[chosen]->lsn;
+        bool is_older = chosen == list->count || list->items[first]->lsn < list->items[chosen]->lsn;
         if (end - first >= wanted && is_older) {
             chosen = first;
         }
@@ -129,11 +108,11 @@ static size_t choose_measurement(const struct input_list *list, size_t wanted)
 
 static int choose_inputs(struct sim_compaction *compaction, size_t wanted)
 {
-    struct input_list list = {.world = compaction->world};
+    struct input_list list = {0};
     const struct rp_alloc *alloc = &compaction->world->alloc;
     list_inputs(compaction->pod, &list);
     if (list.count > 0) {
-        qsort((void *)list.entries, list.count, sizeof list.entries[0], compare_inputs);
+        qsort((void *)list.items, list.count, sizeof list.items[0], compare_inputs);
     }
     size_t first = choose_measurement(&list, wanted);
     bool is_found = first < list.count;
@@ -141,12 +120,12 @@ static int choose_inputs(struct sim_compaction *compaction, size_t wanted)
         compaction->inputs = sim_allocate(alloc, wanted * sizeof compaction->inputs[0]);
         compaction->sources = sim_allocate(alloc, wanted * sizeof compaction->sources[0]);
         for (size_t row = 0; row < wanted; row += 1) {
-            compaction->inputs[row] = rp_file_entry_retain(list.entries[first + row]);
+            compaction->inputs[row] = rp_file_entry_retain(list.items[first + row]);
             compaction->sources[row] = compaction->inputs[row]->path;
         }
         compaction->input_count = wanted;
     }
-    clear_inputs(&list);
+    free((void *)list.items);
     return is_found ? 0 : RP_ERR_NOT_FOUND;
 }
 
@@ -180,7 +159,6 @@ static void tell(void *context, uint64_t argument)
 {
     struct sim_compaction *compaction = context;
     (void)argument;
-    compaction->event = 0;
     if (!compaction->is_given_up) {
         answer(compaction, compaction->error);
     }
@@ -201,10 +179,7 @@ static void give_up(void *context, uint64_t argument)
 
 static void schedule(struct sim_compaction *compaction, rp_time_ns delay_ns, sim_event_fn run)
 {
-    struct sim_world *world = compaction->world;
-    rp_time_ns at_ns = delay_ns == 0 ? 0 : sim_world_true_now(world) + delay_ns;
-    compaction->event =
-        sim_event_queue_add(world->queue, at_ns, SIM_EVENT_WORKLOAD, run, compaction, 0);
+    (void)sim_world_after(compaction->world, delay_ns, SIM_EVENT_WORKLOAD, run, compaction, 0);
 }
 
 static void end_compaction(struct sim_compaction *compaction, int error)
@@ -255,7 +230,6 @@ static void await_output(void *context, uint64_t argument)
 {
     struct sim_compaction *compaction = context;
     (void)argument;
-    compaction->event = 0;
     if (has_died(compaction)) {
         end_compaction(compaction, RP_ERR_STOPPED);
         return;
@@ -449,8 +423,8 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
         return error;
     }
     fill_request(compaction);
-    compaction->deadline = sim_event_queue_add(world->queue, sim_world_true_now(world) + timeout_ns,
-                                               SIM_EVENT_WORKLOAD, give_up, compaction, 0);
+    compaction->deadline =
+        sim_world_after(world, timeout_ns, SIM_EVENT_WORKLOAD, give_up, compaction, 0);
     begin_compaction(compaction);
     return 0;
 }

@@ -21,16 +21,10 @@ bool sim_chosen_is_booting(const struct sim_pod *pod)
     return pod->state == SIM_POD_BOOTING || (pod->state == SIM_POD_DOWN && pod->boot_event != 0);
 }
 
-static void forget(void *context, const struct sim_propose_result *result)
-{
-    (void)context; /* whether it was applied is asked of the logs */
-    (void)result;
-}
-
 static void propose_nothing(struct sim_world *world)
 {
-    struct sim_propose_wait wait = {forget, NULL};
-    sim_workload_delete(world, rp_view_text("chosen:point"), rp_view_text(""), &wait);
+    /* Whether it was applied is asked of the logs. */
+    sim_workload_delete(world, rp_view_text("chosen:point"), rp_view_text(""), NULL);
 }
 
 /* ---- Snapshots ------------------------------------------------------------------------------------ */

@@ -172,14 +172,12 @@ static void register_batch(void *context, uint64_t argument);
 static void on_registered(void *context, const struct sim_propose_result *result)
 {
     struct sim_fill *fill = context;
-    struct sim_event_queue *queue = fill->world->queue;
     fill->answered_count += 1;
     fill->has_failed = fill->has_failed || result->error != 0;
     if (fill->answered_count == fill->batch_count) {
         rp_time_ns pause_ns = fill->has_failed ? RETRY_NS : 0;
         fill->registered_count += fill->has_failed ? 0 : fill->batch_count;
-        (void)sim_event_queue_add(queue, sim_event_queue_now(queue) + pause_ns, SIM_EVENT_WORKLOAD,
-                                  register_batch, fill, 0);
+        (void)sim_world_after(fill->world, pause_ns, SIM_EVENT_WORKLOAD, register_batch, fill, 0);
     }
 }
 
@@ -219,7 +217,6 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
 {
     struct sim_fill *fill = sim_world_hold(world, sizeof *fill);
     struct sim_run *run = world->run;
-    RP_ASSERT(fill != NULL);
     *fill = (struct sim_fill){
         .world = world,
         .origin = sim_world_primary_writer(world),

@@ -11,12 +11,6 @@ struct query {
     struct sim_query_answer answer;
 };
 
-static bool is_asked(const struct query *query, struct rp_view path)
-{
-    return path.length_bytes >= query->prefix.length_bytes &&
-           rp_view_equal(rp_view_make(path.bytes, query->prefix.length_bytes), query->prefix);
-}
-
 /* ---- What is missing ------------------------------------------------------------------------------ */
 
 /* Itself, or all that was merged into it. */
@@ -49,7 +43,8 @@ static void look_at_manifest(struct query *query)
     struct sim_truth *truth = query->pod->world->truth;
     size_t place = sim_truth_place(truth, query->prefix);
     const struct sim_truth_file *file;
-    while ((file = sim_truth_registered(truth, &place)) != NULL && is_asked(query, file->path)) {
+    while ((file = sim_truth_registered(truth, &place)) != NULL &&
+           rp_view_starts_with(file->path, query->prefix)) {
         query->answer.looked_count += 1;
         if (!is_read(query, file)) {
             query->answer.missing_count += 1;
@@ -98,7 +93,7 @@ static void look_at_disk(struct query *query)
         size_t count = sim_pod_files(query->pod, cursor, names, PAGE_MAX);
         has_more = count == PAGE_MAX;
         for (size_t row = 0; row < count; row += 1) {
-            if (is_asked(query, names[row])) {
+            if (rp_view_starts_with(names[row], query->prefix)) {
                 look_at_name(query, names[row]);
             } else {
                 has_more = false;
@@ -118,8 +113,7 @@ int sim_query(struct sim_pod *pod, struct rp_view prefix, struct sim_query_answe
     query.answer.is_gated = rp_node_is_query_gated(pod->node);
     if (query.answer.is_gated) {
         (void)rp_node_query(pod->node, prefix); /* refused there, and counted */
-    }
-    if (!query.answer.is_gated) {
+    } else {
         look_at_manifest(&query);
         look_at_disk(&query);
         pod->world->check->query(pod->checked);

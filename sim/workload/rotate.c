@@ -15,15 +15,12 @@ struct sim_rotation {
     struct sim_world *world;
     struct sim_rng *rng; /* borrowed */
     struct sim_pod **pods;
-    size_t pod_count, next_index;
+    size_t next_index;
     struct slot *slots;
     uint32_t slot_count;
-    struct sim_replace_spec each;
-    struct rp_config config;
-    bool has_config;
-    struct sim_range start_delay_ns;
-    rp_time_ns ready_timeout_ns;
-    struct sim_pod *late; /* borrowed */
+    struct sim_rotation_spec spec; /* its `pods` are not used */
+    struct rp_config config;       /* owned if the spec points to it */
+    struct sim_pod *late;          /* borrowed */
 };
 
 /* Who is down anyway comes first, as with Kubernetes: until it is back it is one of those that may be
@@ -53,16 +50,12 @@ struct sim_rotation *sim_rotation_new(struct sim_world *world, const struct sim_
     }
     rotation->world = world;
     rotation->rng = rng;
-    rotation->pod_count = spec->pod_count;
-    rotation->each = spec->each;
-    rotation->start_delay_ns = spec->start_delay_ns;
-    rotation->ready_timeout_ns = spec->ready_timeout_ns;
+    rotation->spec = *spec;
     rotation->pods = sim_calloc(spec->pod_count, sizeof *rotation->pods);
     rotation->slots = sim_calloc(rotation->slot_count, sizeof *rotation->slots);
     if (spec->each.config != NULL) {
         sim_must_succeed(rp_config_copy(spec->each.config, &rotation->config));
-        rotation->has_config = true;
-        rotation->each.config = &rotation->config;
+        rotation->spec.each.config = &rotation->config;
     }
     take_pods(rotation, spec);
     return rotation;
@@ -73,7 +66,7 @@ void sim_rotation_free(struct sim_rotation *rotation)
     if (rotation == NULL) {
         return;
     }
-    if (rotation->has_config) {
+    if (rotation->spec.each.config != NULL) {
         rp_config_clear(&rotation->config);
     }
     free(rotation->pods);
@@ -88,8 +81,8 @@ static bool replace_next(struct sim_rotation *rotation, struct slot *slot)
     if (sim_pod_is_gone(pod)) {
         return true; /* replaced by someone else meanwhile */
     }
-    struct sim_replace_spec each = rotation->each;
-    each.start_delay_ns = sim_rng_range(rotation->rng, rotation->start_delay_ns);
+    struct sim_replace_spec each = rotation->spec.each;
+    each.start_delay_ns = sim_rng_range(rotation->rng, rotation->spec.start_delay_ns);
     uint64_t life = sim_pod_life(pod);
     struct sim_pod *successor = NULL;
     if (sim_pod_replace(pod, &each, &successor) != 0) {
@@ -99,7 +92,7 @@ static bool replace_next(struct sim_rotation *rotation, struct slot *slot)
     slot->successor = successor;
     slot->life_before = successor == pod ? life : 0;
     slot->late_ns = sim_world_now(rotation->world) + each.grace_ns + each.start_delay_ns +
-                    rotation->ready_timeout_ns;
+                    rotation->spec.ready_timeout_ns;
     return true;
 }
 
@@ -111,8 +104,8 @@ static void follow(struct sim_rotation *rotation, struct slot *slot)
     while (next != NULL) {
         slot->successor = next;
         slot->life_before = 0;
-        slot->late_ns =
-            sim_world_now(rotation->world) + rotation->each.grace_ns + rotation->ready_timeout_ns;
+        slot->late_ns = sim_world_now(rotation->world) + rotation->spec.each.grace_ns +
+                        rotation->spec.ready_timeout_ns;
         next = sim_pod_successor(next);
     }
 }
@@ -137,7 +130,7 @@ enum sim_rotation_state sim_rotation_step(struct sim_rotation *rotation)
             rotation->late = slot->successor;
             return SIM_ROTATION_LATE;
         }
-        while (slot->successor == NULL && rotation->next_index < rotation->pod_count) {
+        while (slot->successor == NULL && rotation->next_index < rotation->spec.pod_count) {
             if (!replace_next(rotation, slot)) {
                 return SIM_ROTATION_FULL;
             }

@@ -6,7 +6,6 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_state.h"
-#include "sim/workload/delete_retry.h"
 #include "sim/workload/workload.h"
 
 /* Files that are newer than the wait are looked through this often: there may be many. */
@@ -110,7 +109,7 @@ static bool has_caught_up(struct sim_settling *settling)
 
 bool sim_settling_is_over(struct sim_settling *settling)
 {
-    return sim_retention_is_done(settling->world) &&
+    return settling->world->deletion_count == 0 &&
            (is_at_rest(settling->world) || has_caught_up(settling));
 }
 
@@ -216,5 +215,43 @@ void sim_settling_text(const struct sim_settling *settling, char *text_out, size
             used = add_text(text_out, text_bytes, used, "%s", used == 0 ? "" : "; ");
             used += sim_unsettled_text(world->pods[index], text_out + used, text_bytes - used);
         }
+    }
+}
+
+/* ---- Deletions that are repeated ------------------------------------------------------------- */
+
+#define AGAIN_NS RP_NS_PER_S
+
+/* Held by the world until its last event. */
+struct deletion {
+    struct sim_world *world;
+    const struct sim_truth_file *file;
+    uint64_t lsn; /* of the version that was to go: a later one under that name stays */
+};
+
+static void propose_again(void *context, uint64_t argument)
+{
+    struct deletion *deletion = context;
+    struct sim_world *world = deletion->world;
+    const struct sim_truth_file *file = deletion->file;
+    (void)argument;
+    if (!file->is_registered || file->lsn != deletion->lsn ||
+        world->run->phase == SIM_PHASE_CLOSING) {
+        world->deletion_count -= 1;
+        sim_world_let_go(world, deletion);
+        return;
+    }
+    sim_workload_delete(world, file->path, rp_view_text("retention"), NULL);
+    (void)sim_world_after(world, AGAIN_NS, SIM_EVENT_WORKLOAD, propose_again, deletion, 0);
+}
+
+void sim_retention_insist(struct sim_world *world, struct rp_view path)
+{
+    const struct sim_truth_file *file = sim_truth_file(world->truth, path);
+    if (file != NULL && file->is_registered) {
+        struct deletion *deletion = sim_world_hold(world, sizeof *deletion);
+        *deletion = (struct deletion){world, file, file->lsn};
+        world->deletion_count += 1;
+        (void)sim_world_after(world, AGAIN_NS, SIM_EVENT_WORKLOAD, propose_again, deletion, 0);
     }
 }

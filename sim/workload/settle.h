@@ -8,6 +8,10 @@
 
 #include "sim/cluster/world.h"
 
+/* Repeats a delete command once a second, until the file is out of the manifest or the story is over. c:settle waits
+ * for that. Nothing when the file is not registered. */
+void sim_retention_insist(struct sim_world *world, struct rp_view path);
+
 struct sim_settling;
 
 struct sim_settling *sim_settling_new(struct sim_world *world);

@@ -6,7 +6,7 @@
 #include "protocol/base/list.h"
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
-#include "sim/base/memory.h"
+#include "sim/base/arena.h"
 #include "sim/cluster/world_state.h"
 
 /* One sim_flush a call of `flush`: it makes the bodies one after another, hands each to the node's
@@ -17,23 +17,25 @@
 #define RETRY_PAUSE_NS (100 * RP_NS_PER_MS)
 #define FULL_WAIT_NS   (60 * RP_NS_PER_S)
 
+struct real_file {
+    const char *name;
+    sim_body_key key;
+    uint64_t size_bytes;
+};
+
 struct sim_flush {
     struct sim_pod *pod;
     struct sim_world *world;
     struct sim_flush_wait wait;
-    struct sim_range size_bytes, every_ns;
-    char *database, *measurement, *fixed_path; /* owned */
-    size_t fixed_path_bytes;
-    sim_body_key *literal_keys; /* owned; of real files */
-    uint64_t *literal_sizes;
-    char **literal_names;
-    uint64_t file_count, next_file;
-    bool is_sparse, is_update, is_told, is_for_any_writer;
+    struct rp_arena arena; /* holds texts and real files */
+    struct sim_flush_spec
+        spec; /* with copies of its texts; `from_paths` and `from_names` are not used */
+    struct real_file *real_files; /* or NULL */
+    uint64_t next_file;
+    bool is_told;
     uint64_t number; /* of this workload: names its streams */
     uint64_t life;   /* in which it began: without patience it dies with it */
-    rp_time_ns patience_ns;
     struct sim_rng rng;
-    sim_event event;
     struct rp_flush_request request;
     bool is_busy;               /* the node has the request */
     bool is_asking, is_refused; /* within the call; and the node's queue is full */
@@ -41,7 +43,7 @@ struct sim_flush {
     char path[RP_PATH_BYTES_MAX + 1];
     size_t path_bytes;
     sim_body_key key;
-    struct rp_view *stored; /* owned, and its texts */
+    struct rp_view *stored; /* owned */
     size_t stored_count, stored_max;
     int error;
     struct sim_flush *previous, *next;
@@ -52,22 +54,15 @@ static void flush_next(struct sim_flush *flush);
 static void destroy(struct sim_flush *flush)
 {
     struct sim_world *world = flush->world;
-    const struct rp_alloc *alloc = &world->alloc;
     RP_LIST_REMOVE(world->flushes, flush);
-    for (size_t row = 0; row < flush->stored_count; row += 1) {
-        rp_release(alloc, (void *)(uintptr_t)flush->stored[row].bytes);
-    }
-    for (uint64_t row = 0; flush->literal_names != NULL && row < flush->file_count; row += 1) {
-        rp_release(alloc, flush->literal_names[row]);
-    }
-    rp_release(alloc, flush->stored);
-    rp_release(alloc, flush->literal_keys);
-    rp_release(alloc, flush->literal_sizes);
-    rp_release(alloc, flush->literal_names);
-    rp_release(alloc, flush->database);
-    rp_release(alloc, flush->measurement);
-    rp_release(alloc, flush->fixed_path);
-    rp_release(alloc, flush);
+    rp_arena_clear(&flush->arena);
+    sim_world_let_go(world, flush->stored);
+    sim_world_let_go(world, flush);
+}
+
+static void schedule(struct sim_flush *flush, rp_time_ns delay_ns, sim_event_fn run)
+{
+    (void)sim_world_after(flush->world, delay_ns, SIM_EVENT_WORKLOAD, run, flush, flush->number);
 }
 
 /* Told from an event of its own: the node may be in the middle of dying. */
@@ -76,7 +71,6 @@ static void tell(void *context, uint64_t argument)
     struct sim_flush *flush = context;
     (void)argument;
     struct sim_flush_result result = {flush->stored, flush->stored_count};
-    flush->event = 0;
     flush->wait.done(flush->wait.context, flush->error, &result);
     destroy(flush);
 }
@@ -88,8 +82,7 @@ static void end_flush(struct sim_flush *flush, int error)
     }
     flush->is_told = true;
     flush->error = error;
-    flush->event =
-        sim_event_queue_add(flush->world->queue, 0, SIM_EVENT_WORKLOAD, tell, flush, flush->number);
+    schedule(flush, 0, tell);
 }
 
 /* ---- One file --------------------------------------------------------------------------------------- */
@@ -103,19 +96,10 @@ static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct r
            sim_body_chunk(flush->world->bodies, flush->key, offset, wanted, chunk_out) == 0;
 }
 
-static void keep_path(struct sim_flush *flush)
-{
-    char *copy = sim_world_copy_text(flush->world, flush->path, flush->path_bytes);
-    *SIM_APPEND_IN(&flush->world->alloc, flush->stored, flush->stored_count, flush->stored_max) =
-        rp_view_make(copy, flush->path_bytes);
-}
-
 static void resume(void *context, uint64_t argument)
 {
-    struct sim_flush *flush = context;
     (void)argument;
-    flush->event = 0;
-    flush_next(flush);
+    flush_next(context);
 }
 
 /* For how long a file is offered again that cannot be stored now. A pause ends by itself. */
@@ -124,8 +108,8 @@ static rp_time_ns patience_of(const struct sim_flush *flush, int error)
     if (flush->pod->state == SIM_POD_PAUSED) {
         return RP_TIME_NEVER;
     }
-    return error == RP_ERR_FULL && flush->patience_ns < FULL_WAIT_NS ? FULL_WAIT_NS
-                                                                     : flush->patience_ns;
+    return error == RP_ERR_FULL && flush->spec.patience_ns < FULL_WAIT_NS ? FULL_WAIT_NS
+                                                                          : flush->spec.patience_ns;
 }
 
 static void offer_later(struct sim_flush *flush, int error)
@@ -133,11 +117,10 @@ static void offer_later(struct sim_flush *flush, int error)
     rp_time_ns now_ns = sim_world_true_now(flush->world);
     flush->failed_ns = flush->failed_ns == 0 ? now_ns : flush->failed_ns;
     if (now_ns - flush->failed_ns >= patience_of(flush, error)) {
-        end_flush(flush, flush->patience_ns > 0 ? RP_ERR_TIMEOUT : error);
+        end_flush(flush, flush->spec.patience_ns > 0 ? RP_ERR_TIMEOUT : error);
         return;
     }
-    flush->event = sim_event_queue_add(flush->world->queue, now_ns + RETRY_PAUSE_NS,
-                                       SIM_EVENT_WORKLOAD, resume, flush, flush->number);
+    schedule(flush, RETRY_PAUSE_NS, resume);
 }
 
 static void on_flushed(struct rp_flush_request *request, int error)
@@ -158,15 +141,14 @@ static void on_flushed(struct rp_flush_request *request, int error)
     }
     flush->failed_ns = 0;
     flush->next_file += 1;
-    keep_path(flush);
-    if (flush->next_file == flush->file_count) {
+    *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,
+                   flush->stored_max) =
+        sim_arena_copy(&flush->arena, rp_view_make(flush->path, flush->path_bytes));
+    if (flush->next_file == flush->spec.file_count) {
         end_flush(flush, 0);
         return;
     }
-    rp_time_ns pause_ns = sim_rng_range(&flush->rng, flush->every_ns);
-    flush->event =
-        sim_event_queue_add(flush->world->queue, sim_world_true_now(flush->world) + pause_ns,
-                            SIM_EVENT_WORKLOAD, resume, flush, flush->number);
+    schedule(flush, sim_rng_range(&flush->rng, flush->spec.every_ns), resume);
 }
 
 size_t sim_workload_name(const struct sim_pod *pod, const char *database, const char *measurement,
@@ -185,36 +167,37 @@ size_t sim_workload_name(const struct sim_pod *pod, const char *database, const 
 /* The hour is the wall clock's of the node. */
 static void name_file(struct sim_flush *flush)
 {
-    if (flush->fixed_path != NULL) {
-        flush->path_bytes = flush->fixed_path_bytes;
-        memcpy(flush->path, flush->fixed_path, flush->path_bytes);
+    if (flush->spec.path.length_bytes != 0) {
+        flush->path_bytes = flush->spec.path.length_bytes;
+        memcpy(flush->path, flush->spec.path.bytes, flush->path_bytes);
         return;
     }
-    if (flush->literal_names != NULL) {
-        int length = snprintf(flush->path, sizeof flush->path, "%s/%s/%s", flush->database,
-                              flush->measurement, flush->literal_names[flush->next_file]);
+    if (flush->real_files != NULL) {
+        int length = snprintf(flush->path, sizeof flush->path, "%s/%s/%s", flush->spec.database,
+                              flush->spec.measurement, flush->real_files[flush->next_file].name);
         flush->path_bytes = length < 0 ? 0 : (size_t)length;
         return;
     }
     int64_t wall_s = sim_clock_wall(flush->pod->clock) / (int64_t)RP_NS_PER_S;
     flush->path_bytes =
-        sim_workload_name(flush->pod, flush->database, flush->measurement, wall_s,
+        sim_workload_name(flush->pod, flush->spec.database, flush->spec.measurement, wall_s,
                           ++flush->world->run->flush_number, flush->path, sizeof flush->path);
 }
 
 static void make_body(struct sim_flush *flush)
 {
     struct sim_world *world = flush->world;
-    if (flush->literal_keys != NULL) {
-        flush->key = flush->literal_keys[flush->next_file];
-        flush->request.size_bytes = flush->literal_sizes[flush->next_file];
+    if (flush->real_files != NULL) {
+        flush->key = flush->real_files[flush->next_file].key;
+        flush->request.size_bytes = flush->real_files[flush->next_file].size_bytes;
         return;
     }
     const uint64_t request_id = flush->request.request_id;
-    flush->key = sim_body_key_make(
-        world->spec.seed, rp_view_text(request_id != 0 ? "request" : "flush"),
-        request_id != 0 ? request_id : (flush->number << 32) + flush->next_file, flush->is_sparse);
-    flush->request.size_bytes = sim_rng_range(&flush->rng, flush->size_bytes);
+    flush->key =
+        sim_body_key_make(world->spec.seed, rp_view_text(request_id != 0 ? "request" : "flush"),
+                          request_id != 0 ? request_id : (flush->number << 32) + flush->next_file,
+                          flush->spec.is_sparse);
+    flush->request.size_bytes = sim_rng_range(&flush->rng, flush->spec.size_bytes);
 }
 
 /* Is there a process that takes files? Ingest goes on in a stop until the node refuses it. Load for any writer moves to
@@ -224,13 +207,13 @@ static bool finds_process(struct sim_flush *flush)
     bool is_running = flush->pod->state == SIM_POD_UP || flush->pod->state == SIM_POD_STOPPING;
     bool is_failing = !is_running || (flush->pod->state == SIM_POD_UP && flush->failed_ns != 0);
     struct sim_pod *primary =
-        is_failing && flush->is_for_any_writer ? sim_world_primary_writer(flush->world) : NULL;
+        is_failing && flush->spec.is_for_any_writer ? sim_world_primary_writer(flush->world) : NULL;
     if (primary != NULL) {
         flush->pod = primary;
         is_running = true;
     }
     return is_running && flush->pod->node != NULL &&
-           (flush->pod->life == flush->life || flush->patience_ns > 0);
+           (flush->pod->life == flush->life || flush->spec.patience_ns > 0);
 }
 
 /* Returns an empty hash if the disk has no intact version. */
@@ -249,7 +232,8 @@ static void flush_next(struct sim_flush *flush)
     bool is_over =
         world->run->phase == SIM_PHASE_CLOSING; /* the story's workload ends with the story */
     bool has_process = !is_over && finds_process(flush);
-    if (is_over || (!has_process && !flush->is_for_any_writer && sim_pod_is_gone(flush->pod))) {
+    if (is_over ||
+        (!has_process && !flush->spec.is_for_any_writer && sim_pod_is_gone(flush->pod))) {
         end_flush(flush, RP_ERR_STOPPED);
         return;
     }
@@ -266,13 +250,13 @@ static void flush_next(struct sim_flush *flush)
     request->done = on_flushed;
     request->context = flush;
     request->path = rp_view_make(flush->path, flush->path_bytes);
-    request->database = rp_view_text(flush->database);
-    request->measurement = rp_view_text(flush->measurement);
+    request->database = rp_view_text(flush->spec.database);
+    request->measurement = rp_view_text(flush->spec.measurement);
     request->partition_time.unix_s =
         sim_clock_wall(pod->clock) / (int64_t)RP_NS_PER_S / 3600 * 3600;
-    request->is_update = flush->is_update;
+    request->is_update = flush->spec.is_update;
     request->read_sha256 =
-        flush->is_update ? shown_sha256(pod, request->path) : rp_view_make(NULL, 0);
+        flush->spec.is_update ? shown_sha256(pod, request->path) : rp_view_make(NULL, 0);
     request->read = read_body;
     flush->is_busy = flush->is_asking = true;
     flush->is_refused = false;
@@ -290,7 +274,7 @@ static void flush_next(struct sim_flush *flush)
             .length_bytes = request->size_bytes,
             .pod = pod,
             .sources = &request->path,
-            .source_count = flush->is_update ? 1 : 0,
+            .source_count = flush->spec.is_update ? 1 : 0,
         };
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
@@ -298,7 +282,8 @@ static void flush_next(struct sim_flush *flush)
 
 /* ---- Real files ---------------------------------------------------------------------------------------- */
 
-static int read_file(struct sim_flush *flush, const char *name, uint64_t row, char note_out[160])
+static int read_file(struct sim_flush *flush, const char *name, struct real_file *real,
+                     char note_out[160])
 {
     FILE *file = fopen(name, "rb");
     if (file == NULL) {
@@ -324,8 +309,8 @@ static int read_file(struct sim_flush *flush, const char *name, uint64_t row, ch
     }
     (void)fclose(file);
     if (error == 0) {
-        flush->literal_sizes[row] = bytes.length_bytes;
-        flush->literal_keys[row] = sim_bodies_literal(flush->world->bodies, rp_buffer_view(&bytes));
+        real->size_bytes = bytes.length_bytes;
+        real->key = sim_bodies_literal(flush->world->bodies, rp_buffer_view(&bytes));
     } else {
         (void)snprintf(note_out, 160, "%.120s: %s", name, rp_strerror(error));
     }
@@ -333,58 +318,35 @@ static int read_file(struct sim_flush *flush, const char *name, uint64_t row, ch
     return error;
 }
 
-static int read_files(struct sim_flush *flush, const struct sim_flush_spec *spec,
-                      char note_out[160])
-{
-    const struct rp_alloc *alloc = &flush->world->alloc;
-    flush->file_count = spec->from_count;
-    flush->literal_keys = sim_allocate(alloc, (spec->from_count + 1) * sizeof(sim_body_key));
-    flush->literal_sizes = sim_allocate(alloc, (spec->from_count + 1) * sizeof(uint64_t));
-    flush->literal_names = sim_allocate(alloc, (spec->from_count + 1) * sizeof(char *));
-    for (size_t row = 0; row < spec->from_count; row += 1) {
-        flush->literal_names[row] =
-            sim_world_copy_text(flush->world, spec->from_names[row], strlen(spec->from_names[row]));
-        int error = read_file(flush, spec->from_paths[row], row, note_out);
-        if (error != 0) {
-            return error;
-        }
-    }
-    return 0;
-}
-
 /* ---- Beginning ------------------------------------------------------------------------------------------ */
 
-static char *copy_or(struct sim_world *world, const char *text, const char *fallback)
+static const char *copy_text(struct sim_flush *flush, const char *text)
 {
-    const char *source = text == NULL ? fallback : text;
-    return sim_world_copy_text(world, source, strlen(source));
+    return (const char *)sim_arena_copy(&flush->arena, rp_view_text(text)).bytes;
 }
 
 static struct sim_flush *new_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
                                    const struct sim_flush_wait *wait)
 {
     struct sim_world *world = pod->world;
-    struct sim_flush *flush = sim_allocate(&world->alloc, sizeof *flush);
+    struct sim_flush *flush = sim_world_hold(world, sizeof *flush);
     flush->pod = pod;
     flush->world = world;
     flush->wait = *wait;
-    flush->size_bytes = spec->size_bytes;
-    flush->every_ns = spec->every_ns;
-    flush->database = copy_or(world, spec->database, "db");
-    flush->measurement = copy_or(world, spec->measurement, "cpu");
-    flush->file_count = spec->file_count;
-    flush->is_sparse = spec->is_sparse;
+    rp_arena_init(&flush->arena, &world->held.alloc);
+    flush->spec = *spec;
+    flush->spec.database = copy_text(flush, spec->database == NULL ? "db" : spec->database);
+    flush->spec.measurement =
+        copy_text(flush, spec->measurement == NULL ? "cpu" : spec->measurement);
+    flush->spec.path = sim_arena_copy(&flush->arena, spec->path);
+    if (spec->from_count != 0) {
+        flush->spec.file_count = spec->from_count;
+        flush->real_files =
+            sim_arena_allocate(&flush->arena, spec->from_count * sizeof *flush->real_files);
+    }
     flush->request.request_id = spec->request_id;
-    flush->is_update = spec->is_update;
     flush->number = ++world->run->flush_count;
     flush->life = pod->life;
-    flush->patience_ns = spec->patience_ns;
-    flush->is_for_any_writer = spec->is_for_any_writer;
-    if (spec->path.length_bytes != 0) {
-        flush->fixed_path =
-            sim_world_copy_text(world, (const char *)spec->path.bytes, spec->path.length_bytes);
-        flush->fixed_path_bytes = spec->path.length_bytes;
-    }
     sim_rng_init(&flush->rng, world->spec.seed, "workload", sim_pod_label(pod), flush->number);
     RP_LIST_ADD(world->flushes, flush);
     return flush;
@@ -405,10 +367,9 @@ static bool is_registrable(struct rp_view name, char note_out[160])
 
 static bool are_registrable(const struct sim_flush_spec *spec, char note_out[160])
 {
-    bool is_good =
-        is_registrable(spec->path, note_out) &&
-        is_registrable(rp_view_text(spec->database == NULL ? "" : spec->database), note_out) &&
-        is_registrable(rp_view_text(spec->measurement == NULL ? "" : spec->measurement), note_out);
+    bool is_good = is_registrable(spec->path, note_out) &&
+                   is_registrable(rp_view_text(spec->database), note_out) &&
+                   is_registrable(rp_view_text(spec->measurement), note_out);
     for (size_t row = 0; row < spec->from_count && is_good; row += 1) {
         is_good = is_registrable(rp_view_text(spec->from_names[row]), note_out);
     }
@@ -427,17 +388,19 @@ int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
         return RP_ERR_INVALID;
     }
     struct sim_flush *flush = new_flush(pod, spec, wait);
-    int error = spec->from_count != 0 ? read_files(flush, spec, note_out) : 0;
-    if (error != 0) {
-        destroy(flush);
-        return error;
+    for (size_t row = 0; row < spec->from_count; row += 1) {
+        flush->real_files[row].name = copy_text(flush, spec->from_names[row]);
+        int error = read_file(flush, spec->from_paths[row], &flush->real_files[row], note_out);
+        if (error != 0) {
+            destroy(flush);
+            return error;
+        }
     }
-    if (flush->file_count == 0) {
+    if (flush->spec.file_count == 0) {
         end_flush(flush, 0);
         return 0;
     }
-    flush->event =
-        sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_WORKLOAD, resume, flush, flush->number);
+    schedule(flush, 0, resume);
     return 0;
 }
 
@@ -450,7 +413,7 @@ bool sim_workload_progress(const struct sim_world *world, const void *context, u
         for (; flush != NULL; flush = flush->next) {
             if (flush->wait.context == context) {
                 *taken_out = flush->next_file + (flush->is_busy ? 1 : 0);
-                *wanted_out = flush->file_count;
+                *wanted_out = flush->spec.file_count;
                 return true;
             }
         }
@@ -471,7 +434,9 @@ static void tell_deletion(void *context, uint64_t argument)
 {
     struct sim_deletion *deletion = context;
     (void)argument;
-    deletion->wait.done(deletion->wait.context, &deletion->result);
+    if (deletion->wait.done != NULL) {
+        deletion->wait.done(deletion->wait.context, &deletion->result);
+    }
     sim_world_let_go(deletion->world, deletion);
 }
 
@@ -498,7 +463,7 @@ static struct sim_deletion *deletion_new(struct sim_world *world,
 {
     struct sim_deletion *deletion = sim_world_hold(world, sizeof *deletion);
     deletion->world = world;
-    deletion->wait = *wait;
+    deletion->wait = wait != NULL ? *wait : (struct sim_propose_wait){0};
     deletion->proposal.done = on_proposed;
     deletion->proposal.context = deletion;
     return deletion;
@@ -516,7 +481,7 @@ void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
     rp_node_propose(pod->node, &deletion->proposal, command);
 }
 
-bool sim_workload_has_registrations(struct sim_pod *pod)
+bool sim_workload_has_registrations(const struct sim_pod *pod)
 {
     if (pod->node == NULL) {
         return false;
@@ -601,13 +566,6 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_r
         return;
     }
     rp_node_reconcile(pod->node, &reconciliation->request);
-}
-
-void sim_workload_drop_all(struct sim_world *world)
-{
-    while (world->flushes != NULL) {
-        destroy(world->flushes);
-    }
 }
 
 bool sim_workload_is_busy(const struct sim_pod *pod)

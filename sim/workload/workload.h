@@ -69,10 +69,10 @@ struct sim_propose_wait {
 void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
                           const struct sim_propose_wait *wait);
 /* What the node flushed is not all registered yet. */
-bool sim_workload_has_registrations(struct sim_pod *pod);
+bool sim_workload_has_registrations(const struct sim_pod *pod);
 /* The path was never committed, but a node that is up stores it and has registrations on the way. */
 bool sim_workload_is_on_its_way(struct sim_world *world, struct rp_view path);
-/* DeleteFile through consensus, proposed by whichever node leads or forwards. */
+/* DeleteFile through consensus, proposed by whichever node leads or forwards. `wait` may be NULL. */
 void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp_view reason,
                          const struct sim_propose_wait *wait);
 
@@ -87,8 +87,5 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act,
 
 /* Is a file of a flush or rewrite with the node right now? */
 bool sim_workload_is_busy(const struct sim_pod *pod);
-
-/* Forgets all flushes without telling anybody: the run is over. */
-void sim_workload_drop_all(struct sim_world *world);
 
 #endif

@@ -194,7 +194,7 @@ static void spoil_disk(struct story *story)
     if (fuzz_flag(story->input)) {
         rp_ignore(sim_pod_remove(pod, path)); /* it may not be there */
     } else {
-        rp_ignore(sim_pod_corrupt(pod, path, (enum sim_corruption)fuzz_below(story->input, 4)));
+        rp_ignore(sim_pod_corrupt(pod, path, (enum sim_store_damage)fuzz_below(story->input, 4)));
     }
 }
 

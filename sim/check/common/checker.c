@@ -76,10 +76,7 @@ void *check_record(struct rp_table *table, const struct rp_alloc *alloc, struct 
     if (record == NULL) {
         record = sim_allocate(alloc, size_bytes + key.length_bytes);
         uint8_t *copy = (uint8_t *)record + size_bytes;
-        if (key.length_bytes > 0) {
-            memcpy(copy, key.bytes, key.length_bytes);
-        }
-        *record = rp_view_make(copy, key.length_bytes);
+        *record = rp_view_place(&copy, key);
         table->alloc = alloc;
         sim_table_put(table, *record, record);
     }

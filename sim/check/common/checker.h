@@ -395,8 +395,6 @@ void check_forget_all(struct rp_table *table);
 
 /* ---- Comparisons ------------------------------------------------------------------------------ */
 
-#define CHECK_IS_TEXT(view, text) rp_view_equal(view, rp_view_text(text))
-
 static inline bool check_is_same_digest(struct rp_digest left, struct rp_digest right)
 {
     return left.low == right.low && left.high == right.high;

@@ -78,12 +78,6 @@ static bool knows_its_disk(struct check_pod *pod)
 
 /* ---- Counting ---------------------------------------------------------------------------------- */
 
-static bool starts_with(struct rp_view path, struct rp_view prefix)
-{
-    return path.length_bytes >= prefix.length_bytes &&
-           rp_view_equal(rp_view_make(path.bytes, prefix.length_bytes), prefix);
-}
-
 static void count_entry(struct check_pod *pod, const struct rp_file_entry *entry, bool knows_disk,
                         struct bounds *bounds)
 {
@@ -103,7 +97,8 @@ static struct bounds bounds_of(struct check_pod *pod, struct rp_view prefix)
     struct check_files files;
     check_files_begin(&files, manifest);
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        if (starts_with(entry->path, prefix) && !rp_manifest_is_waiting(manifest, entry->path)) {
+        if (rp_view_starts_with(entry->path, prefix) &&
+            !rp_manifest_is_waiting(manifest, entry->path)) {
             count_entry(pod, entry, knows_disk, &bounds);
         }
     }

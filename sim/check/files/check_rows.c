@@ -10,12 +10,6 @@ static bool is_answering(const struct check_pod *pod)
     return pod->process.is_ready && !pod->process.is_stopping && !pod->process.is_stopped;
 }
 
-static const struct sim_version *version_of(struct check_pod *pod, struct rp_view path,
-                                            const struct sim_content *content)
-{
-    return CHECK_SHOWN(pod, path, content);
-}
-
 /* Returns the pod to blame. Compactors of older releases merge without regard for other nodes, so they are
  * responsible for the result. */
 static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *rows)
@@ -94,7 +88,7 @@ static void on_published(struct check_pod *pod, struct rp_view path,
                          const struct sim_content *content)
 {
     const struct sim_version *version =
-        sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? version_of(pod, path, content) : NULL;
+        sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;
     if (version != NULL) {
         check_read_once(pod, path, version);
         check_not_overwritten(pod, version);
@@ -121,7 +115,7 @@ static bool stands_in(struct check_pod *pod, struct rp_view path, const struct s
     if (file == NULL || file->is_registered || file->departure != SIM_MERGED) {
         return false;
     }
-    const struct sim_version *version = version_of(pod, path, content);
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     return version != NULL && version->part_count != 0 &&
            is_only_holder(pod, path, version->parts[0]);
 }
@@ -130,7 +124,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
     if (is_answering(pod) && (sim_pod_reads(pod->pod, path) || stands_in(pod, path, content))) {
-        check_still_here(pod, path, version_of(pod, path, content));
+        check_still_here(pod, path, CHECK_SHOWN(pod, path, content));
     }
 }
 
@@ -140,7 +134,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
  * again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct sim_version *version = version_of(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     check_read_once(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
@@ -160,7 +154,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
     }
-    const struct sim_version *shown = version_of(pod, seen->path, check_stored(pod, seen->path));
+    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone &&
         sim_pod_reads(pod->pod, seen->path)) {

@@ -81,7 +81,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 
 static bool is_leave_notice(const struct rp_observation *seen)
 {
-    return CHECK_IS_TEXT(seen->code, "leave") && seen->sha256.length_bytes == RP_NONCE_HEX;
+    return rp_view_is(seen->code, "leave") && seen->sha256.length_bytes == RP_NONCE_HEX;
 }
 
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)

@@ -20,8 +20,8 @@ struct forwarded {
 
 static bool may_write(struct rp_view role)
 {
-    return CHECK_IS_TEXT(role, "writer") || CHECK_IS_TEXT(role, "compactor") ||
-           CHECK_IS_TEXT(role, "standalone");
+    return rp_view_is(role, "writer") || rp_view_is(role, "compactor") ||
+           rp_view_is(role, "standalone");
 }
 
 static bool is_about_files(uint8_t type)
@@ -121,7 +121,7 @@ static void on_call_ends(struct check_pod *pod)
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (!CHECK_IS_TEXT(seen->code, "forward") || check_manifest_of(pod) == NULL) {
+    if (!rp_view_is(seen->code, "forward") || check_manifest_of(pod) == NULL) {
         return;
     }
     struct forwarded *forwarded = pod->process_state[CHECK_ROLE];

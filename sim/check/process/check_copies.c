@@ -145,7 +145,7 @@ static bool is_forgotten(const struct check_pod *pod, const struct sim_version *
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            !version->has_others && !version->parts[0]->is_committed &&
-           !CHECK_IS_TEXT(sim_pod_role(pod->pod), "reader") &&
+           !rp_view_is(sim_pod_role(pod->pod), "reader") &&
            !check_store_is_exempt(pod, version->path);
 }
 

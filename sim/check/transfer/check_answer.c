@@ -41,7 +41,7 @@ static bool is_judged(const struct check_pod *pod)
 
 static bool is_fetch(const struct rp_observation *seen)
 {
-    return CHECK_IS_TEXT(seen->code, "fetch");
+    return rp_view_is(seen->code, "fetch");
 }
 
 /* ---- The node's decision --------------------------------------------------------------------- */
@@ -123,7 +123,7 @@ static void check_code(struct check_pod *pod, enum rp_serve_refusal refusal, str
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (check_ack_read(bytes, &arena, &ack) && !CHECK_IS_TEXT(ack.code, code_of(refusal))) {
+    if (check_ack_read(bytes, &arena, &ack) && !rp_view_is(ack.code, code_of(refusal))) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
                       "a fetch is refused with another code than %s", code_of(refusal));
     }

@@ -121,8 +121,8 @@ static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk
 /* wire.md 7: two error texts mean that the peer does not have the file. */
 static enum check_ack_says classify_refusal(const struct rp_fetch_file_ack *ack)
 {
-    bool is_absent = CHECK_IS_TEXT(ack->error, "file not in manifest") ||
-                     CHECK_IS_TEXT(ack->error, "file not found on local backend");
+    bool is_absent = rp_view_is(ack->error, "file not in manifest") ||
+                     rp_view_is(ack->error, "file not found on local backend");
     return is_absent ? CHECK_ACK_ABSENT : CHECK_ACK_REFUSED;
 }
 
@@ -130,7 +130,7 @@ static enum check_ack_says classify_refusal(const struct rp_fetch_file_ack *ack)
 static enum check_ack_says classify_ack(const struct check_pull *pull,
                                         const struct rp_fetch_file_ack *ack)
 {
-    if (!CHECK_IS_TEXT(ack->status, "ok")) {
+    if (!rp_view_is(ack->status, "ok")) {
         return classify_refusal(ack);
     }
     bool is_as_asked = (uint64_t)ack->byte_offset == pull->offset_bytes &&

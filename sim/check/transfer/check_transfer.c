@@ -106,7 +106,7 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
     enum rp_ack_code code = rp_ack_code_parse(seen->code);
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (code == RP_ACK_CODE_OTHER && !CHECK_IS_TEXT(seen->code, "other")) {
+    if (code == RP_ACK_CODE_OTHER && !rp_view_is(seen->code, "other")) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "ack/code", "an ack has an unknown code");
     }
     struct check_pull *pull = check_pull_of(pod, seen->path);

@@ -92,13 +92,13 @@ static rp_time_ns fetch_timeout(struct check_pod *pod)
 /* wire.md 6: a time-out of a phase is the phase's own, unless the whole ran out before. */
 static rp_time_ns phase_timeout(struct rp_view class_name)
 {
-    if (CHECK_IS_TEXT(class_name, "dial")) {
+    if (rp_view_is(class_name, "dial")) {
         return DIAL_TIMEOUT_NS;
     }
-    if (CHECK_IS_TEXT(class_name, "send")) {
+    if (rp_view_is(class_name, "send")) {
         return SEND_TIMEOUT_NS;
     }
-    if (CHECK_IS_TEXT(class_name, "receive_header")) {
+    if (rp_view_is(class_name, "receive_header")) {
         return ACK_TIMEOUT_NS;
     }
     return RP_TIME_NEVER; /* the body has none of its own */
@@ -139,7 +139,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     rp_time_ns took_ns = since(pod, pull->dialed_ns);
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch at one peer", took_ns, fetch_timeout(pod));
-    if (CHECK_IS_TEXT(seen->code, "dial")) {
+    if (rp_view_is(seen->code, "dial")) {
         check_not_longer(pod, "dial", "the dial of a fetch", took_ns, DIAL_TIMEOUT_NS);
     }
     if (seen->error == RP_ERR_TIMEOUT) {

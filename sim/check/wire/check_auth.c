@@ -24,9 +24,9 @@ static bool signs_heartbeats(const struct check_pod *pod)
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct auth *auth = pod->process_state[CHECK_AUTH];
-    if (CHECK_IS_TEXT(seen->code, "fetch")) {
+    if (rp_view_is(seen->code, "fetch")) {
         auth->fetch_accepted_count += 1;
-    } else if (CHECK_IS_TEXT(seen->code, "heartbeat")) {
+    } else if (rp_view_is(seen->code, "heartbeat")) {
         auth->heartbeat_accepted_ns = check_now(pod->checks);
     }
 }

@@ -508,7 +508,7 @@ static uint32_t kind_of(struct rp_view code)
     static const char *const KINDS[REQUEST_KINDS] = {"join", "leave", "heartbeat", "fetch",
                                                      "forward"};
     uint32_t kind = 0;
-    while (kind + 1 < REQUEST_KINDS && !CHECK_IS_TEXT(code, KINDS[kind])) {
+    while (kind + 1 < REQUEST_KINDS && !rp_view_is(code, KINDS[kind])) {
         kind += 1;
     }
     return kind;

@@ -153,19 +153,19 @@ static uint64_t whole_of(uint64_t hash, const struct rp_observation *seen, struc
 static bool is_kept(struct sim_checks *checks, const struct rp_observation *seen)
 {
     return sim_world_pod_count(checks->world) <= SIGNED_HEARTBEAT_PODS ||
-           !CHECK_IS_TEXT(seen->code, "heartbeat");
+           !rp_view_is(seen->code, "heartbeat");
 }
 
 static bool binds_addressee(const struct check_pod *pod, const struct rp_observation *seen)
 {
-    return CHECK_IS_TEXT(seen->code, "forward")
+    return rp_view_is(seen->code, "forward")
                ? check_traits(pod)->forward_binding == RP_FORWARD_BINDING_ADDRESSEE
                : check_traits(pod)->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
 }
 
 static bool is_leave(const struct rp_observation *seen)
 {
-    return CHECK_IS_TEXT(seen->code, "leave");
+    return rp_view_is(seen->code, "leave");
 }
 
 /* A goodbye, and the life that signed it. */
@@ -211,7 +211,7 @@ static bool has_alias(const struct check_pod *pod)
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct sim_checks *checks = pod->checks;
-    if (CHECK_IS_TEXT(seen->code, "leave")) {
+    if (rp_view_is(seen->code, "leave")) {
         struct goodbye *goodbye = pod->state[CHECK_WIRE];
         goodbye->left_unix_s = (int64_t)seen->value;
     }

@@ -71,8 +71,8 @@ void script_push_raft_fields(lua_State *lua, const struct sim_raft_message *mess
         }
         lua_setfield(lua, -2, sim_raft_field_name(message, field));
     }
-    script_set_text(lua, "cluster_name", sim_raft_message_cluster(message));
-    script_set_text(lua, "sender_addr", sim_raft_message_source_address(message));
+    script_set_text(lua, "cluster_name", sim_raft_envelope_of(message).cluster_name);
+    script_set_text(lua, "sender_addr", sim_raft_envelope_of(message).source_address);
     if (sim_raft_message_kind(message) == RP_RAFT_APPEND) {
         push_entries(lua, message);
         lua_setfield(lua, -2, "entries");

@@ -1,4 +1,5 @@
 /* The cluster's handle: nodes, manifest, workload and rotation (docs/scenario-api.md, The cluster). */
+#include "sim/cluster/truth.h"
 #include "sim/script/calls/calls.h"
 
 #include <stdlib.h>
@@ -180,24 +181,20 @@ static int call_add(lua_State *lua)
 
 static int call_manifest(lua_State *lua)
 {
-    struct sim_world *world = script_world(lua);
-    struct sim_manifest_row rows[64];
-    size_t from = 0, got = 0;
+    struct sim_truth *truth = sim_world_truth(script_world(lua));
+    size_t place = sim_truth_place(truth, rp_view_text("")), count = 0;
+    const struct sim_truth_file *file;
     lua_newtable(lua);
-    do {
-        got = sim_world_manifest(world, from, rows, 64);
-        for (size_t index = 0; index < got; index += 1) {
-            lua_createtable(lua, 0, 5);
-            script_set_view(lua, "path", rows[index].path);
-            script_set_view(lua, "sha256", rows[index].sha256);
-            script_set_view(lua, "origin_node_id", rows[index].origin_node_id);
-            script_set_integer(lua, "size_bytes", (uint64_t)rows[index].size_bytes);
-            script_set_integer(lua, "lsn", rows[index].lsn);
-            from += 1;
-            lua_rawseti(lua, -2, (lua_Integer)from);
-        }
-        script_spend(lua, got * 4);
-    } while (got == 64);
+    while ((file = sim_truth_registered(truth, &place)) != NULL) {
+        lua_createtable(lua, 0, 5);
+        script_set_view(lua, "path", file->path);
+        script_set_view(lua, "sha256", file->sha256);
+        script_set_view(lua, "origin_node_id", file->origin_node_id);
+        script_set_integer(lua, "size_bytes", (uint64_t)file->size_bytes);
+        script_set_integer(lua, "lsn", file->lsn);
+        lua_rawseti(lua, -2, (lua_Integer)++count);
+    }
+    script_spend(lua, count * 4);
     return 1;
 }
 

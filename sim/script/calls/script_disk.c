@@ -1,6 +1,5 @@
 /* Calls about a node's disk: faults, size, scrub and snapshots (docs/scenario-api.md). */
 #include "protocol/base/error.h"
-#include "sim/cluster/pod_snapshot.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/calls/calls.h"
 #include "sim/store/store.h"

@@ -341,14 +341,13 @@ static void add_catchup_counters(lua_State *lua, const struct rp_catchup_status 
 /* Of all its lives; those of the walk and the gauges: of this life. */
 static int node_stats(lua_State *lua)
 {
-    struct sim_counter counters[64];
     struct rp_node_inspection inspection;
-    size_t count = sim_pod_counters(script_self_node(lua), counters, 64);
+    const struct sim_node_counters node = sim_pod_counters(script_self_node(lua));
     inspect(script_self_node(lua), &inspection);
     lua_newtable(lua);
     add_catchup_counters(lua, &inspection.catchup);
-    for (size_t index = 0; index < count; index += 1) {
-        script_set_integer(lua, counters[index].name, counters[index].value);
+    for (size_t index = 0; index < node.counter_count; index += 1) {
+        script_set_integer(lua, node.counters[index].name, node.counters[index].value);
     }
     return 1;
 }
@@ -383,7 +382,7 @@ static int node_members(lua_State *lua)
 }
 
 static const struct script_option corrupt_options[] = {
-    {"kind", SCRIPT_WORD, .to = SCRIPT_WHOLE(enum sim_corruption),
+    {"kind", SCRIPT_WORD, .to = SCRIPT_WHOLE(enum sim_store_damage),
      .words = SCRIPT_WORDS("flip", "truncate", "zero", "swap")},
     {0},
 };
@@ -391,7 +390,7 @@ static const struct script_option corrupt_options[] = {
 static int node_corrupt(lua_State *lua)
 {
     struct rp_view path = script_take_path(lua, 2, "n:corrupt");
-    enum sim_corruption kind = SIM_CORRUPT_FLIP;
+    enum sim_store_damage kind = SIM_STORE_FLIP;
     script_read_options(lua, &kind);
     if (sim_pod_corrupt(script_self(lua), path, kind) != 0) {
         return luaL_error(lua, "n:corrupt: no such file on its disk: %s", lua_tostring(lua, 2));

@@ -6,7 +6,7 @@
 #include "protocol/node/node.h"
 #include "protocol/wire/json.h"
 #include "sim/script/calls/calls.h"
-#include "sim/workload/delete_retry.h"
+#include "sim/workload/settle.h"
 #include "sim/workload/workload.h"
 
 #define COMMAND_BYTES_MAX ((size_t)16 << 20)

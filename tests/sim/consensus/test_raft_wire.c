@@ -67,7 +67,7 @@ TEST(bytes_bring_back_the_message, .first = RP_RAFT_APPEND, .end = RP_RAFT_LEAVE
     ck_assert(is_authentic);
     ck_assert_uint_eq(back->secrets.own, 9);
     ck_assert_int_eq(sim_raft_message_kind(back), _i);
-    ck_assert_str_eq(sim_raft_message_cluster(back), "prod");
+    ck_assert_str_eq(sim_raft_envelope_of(back).cluster_name, "prod");
     encode(back, &again);
     ck_assert(rp_view_equal(rp_buffer_view(&bytes), rp_buffer_view(&again)));
     ck_assert_int_eq(decode(rp_buffer_view(&bytes), rp_view_text("other"), &other, &is_authentic),

@@ -528,10 +528,10 @@ TEST(no_more_nodes_are_down_than_asked_for, .end = ROWS(bounds))
 
 static void look_for_lost(struct watch *watch, struct sim_world *world)
 {
-    const struct sim_truth_file *files[512];
-    size_t count = sim_truth_page(world->truth, 0, files, 512);
-    for (size_t row = 0; row < count; row += 1) {
-        watch->value += sim_recover_file(world, files[row]) != SIM_RECOVER_FILE_HELD;
+    size_t place = sim_truth_place(world->truth, rp_view_text(""));
+    const struct sim_truth_file *file;
+    while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
+        watch->value += sim_recover_file(world, file) != SIM_RECOVER_FILE_HELD;
     }
 }
 
