@@ -290,7 +290,7 @@ static void note_pod(struct watch *watch, struct sim_pod *pod)
     note(watch, " hostile=%d kind=%d p=%llu after=%d/%llu folder=%llu\n", pod->is_hostile,
          (int)pod->hostile_spec.kind, (unsigned long long)pod->hostile_spec.chance,
          pod->hostile_spec.has_after_bytes, (unsigned long long)pod->hostile_spec.after_bytes,
-         (unsigned long long)pod->folder_count);
+         (unsigned long long)sim_raft_folder_serial(pod->folder));
     note(watch, " disk=%d", faults.has_free_bytes);
     for (int kind = 0; kind < FAULT_DISK_COUNT; kind += 1) {
         note(watch, ",%llu", (unsigned long long)faults.values[kind]);
