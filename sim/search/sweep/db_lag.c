@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/base/builder.h"
 #include "sim/search/sweep/db_internal.h"
 
 #define COLUMNS_MAX 16
@@ -21,162 +22,128 @@ struct lag_table {
 };
 
 /* Each row names its window. A window that the scenario begins twice counts as one. */
-#define WINDOW                                                                                     \
-    {                                                                                              \
-        "stretch", "TEXT NOT NULL", "window"                                                       \
-    }
-#define NODE                                                                                       \
-    {                                                                                              \
-        "node", "TEXT NOT NULL", "node"                                                            \
-    }
-#define COUNT(name)                                                                                \
-    {                                                                                              \
-        name, "INTEGER", name                                                                      \
-    }
-#define SECONDS(name, key)                                                                         \
-    {                                                                                              \
-        name, "REAL", key                                                                          \
-    }
+#define WINDOW      "stretch", "TEXT NOT NULL", "window"
+#define NAME(name)  name, "TEXT NOT NULL", name
+#define TEXT(name)  name, "TEXT", name
+#define COUNT(name) name, "INTEGER", name
+#define REAL(name)  name, "REAL", name
+#define NUMBER      "number", "INTEGER NOT NULL", NULL
 
-static const struct lag_table lag_tables[SWEEP_DB_LAG_TABLES] = {
+static const struct lag_table lag_tables[] = {
     {"stretch",
      "windows",
      "number",
-     {{"number", "INTEGER NOT NULL", NULL},
-      {"name", "TEXT NOT NULL", "name"},
-      SECONDS("from_seconds", "from_s"),
-      SECONDS("to_seconds", "to_s")}},
+     {{NUMBER},
+      {NAME("name")},
+      {"from_seconds", "REAL", "from_s"},
+      {"to_seconds", "REAL", "to_s"}}},
     {"lag_part",
      "lag_parts",
      "stretch, node, kind",
-     {WINDOW,
-      NODE,
-      {"kind", "TEXT NOT NULL", "kind"},
-      COUNT("arrived"),
-      COUNT("after_story"),
-      COUNT("superseded"),
-      COUNT("deleted"),
-      COUNT("missing"),
-      COUNT("retired"),
-      SECONDS("p50", "p50"),
-      SECONDS("p90", "p90"),
-      SECONDS("p99", "p99"),
-      SECONDS("max", "max"),
-      {"buckets", "TEXT", "buckets"}}},
+     {{WINDOW},
+      {NAME("node")},
+      {NAME("kind")},
+      {COUNT("arrived")},
+      {COUNT("after_story")},
+      {COUNT("superseded")},
+      {COUNT("deleted")},
+      {COUNT("missing")},
+      {COUNT("retired")},
+      {REAL("p50")},
+      {REAL("p90")},
+      {REAL("p99")},
+      {REAL("max")},
+      {TEXT("buckets")}}},
     {"presence",
      "staleness",
      "node",
-     {NODE, SECONDS("down_seconds", "down"), SECONDS("not_ready_seconds", "not_ready"),
-      SECONDS("behind_seconds", "behind"), SECONDS("stalest_seconds", "max"),
-      SECONDS("stalest_at", "max_at"), SECONDS("ready_stalest_seconds", "ready_max")}},
+     {{NAME("node")},
+      {"down_seconds", "REAL", "down"},
+      {"not_ready_seconds", "REAL", "not_ready"},
+      {"behind_seconds", "REAL", "behind"},
+      {"stalest_seconds", "REAL", "max"},
+      {"stalest_at", "REAL", "max_at"},
+      {"ready_stalest_seconds", "REAL", "ready_max"}}},
     {"stage",
      "stages",
      "stretch, node, stage",
-     {WINDOW,
-      NODE,
-      {"stage", "TEXT NOT NULL", "stage"},
-      COUNT("copies"),
-      SECONDS("seconds", "seconds")}},
+     {{WINDOW}, {NAME("node")}, {NAME("stage")}, {COUNT("copies")}, {REAL("seconds")}}},
     {"transfer",
      "transfers",
      "server, puller",
-     {{"server", "TEXT NOT NULL", "server"},
-      {"puller", "TEXT NOT NULL", "puller"},
-      COUNT("files"),
-      COUNT("bytes"),
-      COUNT("wasted_bytes"),
-      COUNT("refused"),
-      COUNT("broken"),
-      COUNT("retries")}},
+     {{NAME("server")},
+      {NAME("puller")},
+      {COUNT("files")},
+      {COUNT("bytes")},
+      {COUNT("wasted_bytes")},
+      {COUNT("refused")},
+      {COUNT("broken")},
+      {COUNT("retries")}}},
     {"slow_copy",
      "slow_copies",
      "number",
-     {{"number", "INTEGER NOT NULL", NULL},
-      NODE,
-      {"path", "TEXT NOT NULL", "path"},
-      SECONDS("committed_seconds", "committed_s"),
-      SECONDS("lag_seconds", "lag_s"),
-      SECONDS("down", "down"),
-      SECONDS("unheard", "unheard"),
-      SECONDS("queued", "queued"),
-      SECONDS("failed", "failed"),
-      SECONDS("transfer", "transfer"),
-      SECONDS("verify", "verify"),
-      {"server", "TEXT", "server"},
-      COUNT("attempts"),
-      {"last_code", "TEXT", "last_code"}}},
+     {{NUMBER},
+      {NAME("node")},
+      {NAME("path")},
+      {"committed_seconds", "REAL", "committed_s"},
+      {"lag_seconds", "REAL", "lag_s"},
+      {REAL("down")},
+      {REAL("unheard")},
+      {REAL("queued")},
+      {REAL("failed")},
+      {REAL("transfer")},
+      {REAL("verify")},
+      {TEXT("server")},
+      {COUNT("attempts")},
+      {TEXT("last_code")}}},
     {"remark",
      NULL,
      "number",
-     {{"number", "INTEGER NOT NULL", NULL},
-      {"reason", "TEXT", "reason"},
-      {"releases", "TEXT", "releases"},
-      {"warnings", "TEXT", "warnings"},
-      COUNT("warnings_first")}},
+     {{NUMBER},
+      {TEXT("reason")},
+      {TEXT("releases")},
+      {TEXT("warnings")},
+      {COUNT("warnings_first")}}},
 };
 
-/* Appends a comma and the name of each column, and its type if `is_typed`. */
-static void append_columns(sqlite3_str *sql, const struct lag_table *table, bool is_typed)
+#define TABLE_COUNT (sizeof lag_tables / sizeof lag_tables[0])
+
+bool sweep_db_make_lag_tables(struct sweep_db *db)
 {
-    for (int i = 0; i < COLUMNS_MAX && table->columns[i].name != NULL; i++) {
-        const struct column *column = &table->columns[i];
-        sqlite3_str_appendf(sql, ", %s %s", column->name, is_typed ? column->type : "");
+    struct sim_builder sql = {0};
+    for (const struct lag_table *table = lag_tables; table < lag_tables + TABLE_COUNT; table++) {
+        sim_builder_format(&sql,
+                           "CREATE TABLE IF NOT EXISTS %s (run INTEGER NOT NULL REFERENCES run(id)",
+                           table->name);
+        for (const struct column *column = table->columns; column->name != NULL; column++) {
+            sim_builder_format(&sql, ", %s %s", column->name, column->type);
+        }
+        sim_builder_format(&sql, ", PRIMARY KEY (run, %s)) WITHOUT ROWID;", table->unique);
     }
-}
-
-int sweep_db_make_lag_tables(sqlite3 *handle)
-{
-    int code = SQLITE_OK;
-    for (int i = 0; i < SWEEP_DB_LAG_TABLES && code == SQLITE_OK; i++) {
-        sqlite3_str *sql = sqlite3_str_new(handle);
-        sqlite3_str_appendf(
-            sql, "CREATE TABLE IF NOT EXISTS %s (run INTEGER NOT NULL REFERENCES run(id)",
-            lag_tables[i].name);
-        append_columns(sql, &lag_tables[i], true);
-        sqlite3_str_appendf(sql, ", PRIMARY KEY (run, %s)) WITHOUT ROWID", lag_tables[i].unique);
-        char *text = sqlite3_str_finish(sql);
-        code = text == NULL ? SQLITE_NOMEM : sqlite3_exec(handle, text, NULL, NULL, NULL);
-        sqlite3_free(text);
-    }
-    return code;
-}
-
-char *sweep_db_lag_copy(int table)
-{
-    sqlite3_str *sql = sqlite3_str_new(NULL);
-    sqlite3_str_appendf(sql, "INSERT INTO main.%s (run", lag_tables[table].name);
-    append_columns(sql, &lag_tables[table], false);
-    sqlite3_str_appendall(sql, ") SELECT run + ?2");
-    append_columns(sql, &lag_tables[table], false);
-    sqlite3_str_appendf(sql, " FROM source.%s WHERE run + ?2 IN (SELECT id FROM main.run)",
-                        lag_tables[table].name);
-    return sqlite3_str_finish(sql);
-}
-
-const char *sweep_db_lag_table(int table)
-{
-    return lag_tables[table].name;
+    const bool is_made = sweep_db_exec(db, sql.bytes);
+    sim_builder_clear(&sql);
+    return is_made;
 }
 
 /* ---- Rows ---------------------------------------------------------------------------------------- */
 
-static sqlite3_stmt *prepare(struct sweep_db *db, int table)
+/* Returns the statement that inserts a row of this run. */
+static sqlite3_stmt *prepare(struct sweep_db *db, const struct lag_table *table, sqlite3_int64 run)
 {
-    sqlite3_stmt **statement = &db->lag_statements[table];
-    if (*statement == NULL) {
-        sqlite3_str *sql = sqlite3_str_new(db->handle);
-        sqlite3_str_appendf(sql, "INSERT OR REPLACE INTO %s (run", lag_tables[table].name);
-        append_columns(sql, &lag_tables[table], false);
-        sqlite3_str_appendall(sql, ") VALUES (?");
-        for (int i = 0; i < COLUMNS_MAX && lag_tables[table].columns[i].name != NULL; i++) {
-            sqlite3_str_appendall(sql, ", ?");
-        }
-        sqlite3_str_appendall(sql, ")");
-        char *text = sqlite3_str_finish(sql);
-        (void)sqlite3_prepare_v3(db->handle, text, -1, SQLITE_PREPARE_PERSISTENT, statement, NULL);
-        sqlite3_free(text);
+    struct sim_builder sql = {0};
+    sim_builder_format(&sql, "INSERT OR REPLACE INTO %s (run", table->name);
+    for (const struct column *column = table->columns; column->name != NULL; column++) {
+        sim_builder_text(&sql, ", ");
+        sim_builder_text(&sql, column->name);
     }
-    return *statement;
+    sim_builder_text(&sql, ") VALUES (?");
+    for (const struct column *column = table->columns; column->name != NULL; column++) {
+        sim_builder_text(&sql, ", ?");
+    }
+    sim_builder_text(&sql, ")");
+    sqlite3_stmt *statement = sweep_db_query(db, sql.bytes, "i", run);
+    sim_builder_clear(&sql);
+    return statement;
 }
 
 static void bind(sqlite3_stmt *statement, int at, const struct column *column, const json_t *value)
@@ -193,49 +160,43 @@ static void bind(sqlite3_stmt *statement, int at, const struct column *column, c
 }
 
 /* Inserts one row. `node` is its key if the rows are an object by node, and otherwise NULL. */
-static int add_row(struct sweep_db *db, sqlite3_int64 run, int table, size_t number,
-                   const char *node, const json_t *row)
+static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct lag_table *table,
+                    size_t number, const char *node, const json_t *row)
 {
-    sqlite3_stmt *statement = prepare(db, table);
-    if (statement == NULL) {
-        return SQLITE_ERROR;
-    }
-    sqlite3_bind_int64(statement, 1, run);
-    for (int i = 0; i < COLUMNS_MAX && lag_tables[table].columns[i].name != NULL; i++) {
-        const struct column *column = &lag_tables[table].columns[i];
+    int at = 2; /* The first parameter is the run. */
+    for (const struct column *column = table->columns; column->name != NULL; column++, at++) {
         if (column->key == NULL) {
-            sqlite3_bind_int64(statement, i + 2, (sqlite3_int64)number);
+            sqlite3_bind_int64(statement, at, (sqlite3_int64)number);
         } else if (node != NULL && strcmp(column->key, "node") == 0) {
-            sqlite3_bind_text(statement, i + 2, node, -1, SQLITE_STATIC);
+            sqlite3_bind_text(statement, at, node, -1, SQLITE_STATIC);
         } else {
-            bind(statement, i + 2, column, json_object_get(row, column->key));
+            bind(statement, at, column, json_object_get(row, column->key));
         }
     }
-    int code = sqlite3_step(statement);
-    sqlite3_reset(statement);
-    sqlite3_clear_bindings(statement);
-    return code == SQLITE_DONE ? SQLITE_OK : code;
+    return sweep_db_write(db, statement);
 }
 
-int sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *result)
+bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *result)
 {
-    int code = SQLITE_OK;
-    for (int table = 0; table < SWEEP_DB_LAG_TABLES && code == SQLITE_OK; table++) {
-        if (lag_tables[table].key == NULL) {
-            code = add_row(db, run, table, 0, NULL, result);
+    bool is_added = true;
+    for (const struct lag_table *table = lag_tables; is_added && table < lag_tables + TABLE_COUNT;
+         table++) {
+        sqlite3_stmt *statement = prepare(db, table, run);
+        if (table->key == NULL) {
+            is_added = add_row(db, statement, table, 0, NULL, result);
             continue;
         }
-        json_t *rows = json_object_get(result, lag_tables[table].key), *row;
+        json_t *rows = json_object_get(result, table->key), *row;
         const char *node;
         size_t number;
         json_array_foreach(rows, number, row)
         {
-            code = code == SQLITE_OK ? add_row(db, run, table, number, NULL, row) : code;
+            is_added = is_added && add_row(db, statement, table, number, NULL, row);
         }
         json_object_foreach(rows, node, row)
         {
-            code = code == SQLITE_OK ? add_row(db, run, table, 0, node, row) : code;
+            is_added = is_added && add_row(db, statement, table, 0, node, row);
         }
     }
-    return code;
+    return is_added;
 }

@@ -30,16 +30,16 @@ static struct flock whole_file(void)
     return (struct flock){.l_type = F_WRLCK, .l_whence = SEEK_SET};
 }
 
-static int refuse(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
+static bool refuse(struct sweep_db *db)
 {
     struct flock lock = whole_file();
     if (fcntl(db->lock_handle, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_pid > 0) {
-        return sweep_db_say(db, SWEEP_ERR_LOCKED, note_out,
-                            "another sweep writes to it (process %ld); name another file, or wait",
-                            (long)lock.l_pid);
+        return sweep_db_fail(db, SWEEP_ERR_LOCKED,
+                             "another sweep writes to it (process %ld); name another file, or wait",
+                             (long)lock.l_pid);
     }
-    return sweep_db_say(db, SWEEP_ERR_LOCKED, note_out,
-                        "another sweep writes to it; name another file, or wait");
+    return sweep_db_fail(db, SWEEP_ERR_LOCKED,
+                         "another sweep writes to it; name another file, or wait");
 }
 
 /* Is the file that we locked still the one of that name? Its former holder may have removed it. */
@@ -50,32 +50,31 @@ static bool is_current(const struct sweep_db *db)
            locked.st_dev == named.st_dev && locked.st_ino == named.st_ino;
 }
 
-int sweep_db_lock(struct sweep_db *db, char note_out[SWEEP_NOTE_BYTES])
+bool sweep_db_lock(struct sweep_db *db)
 {
     db->lock_path = make_lock_path(db->file);
     for (int attempt = 0; attempt < 100; attempt++) {
         db->lock_handle = open(db->lock_path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0666);
         if (db->lock_handle < 0) {
-            return sweep_db_say(db, SWEEP_ERR_WRITE, note_out, "cannot be written: %s",
-                                strerror(errno));
+            return sweep_db_fail(db, SWEEP_ERR_WRITE, "cannot be written: %s", strerror(errno));
         }
         struct flock lock = whole_file();
-        if (fcntl(db->lock_handle, F_SETLK, &lock) != 0) {
-            bool is_held = errno == EACCES || errno == EAGAIN;
-            int status = is_held ? refuse(db, note_out)
-                                 : sweep_db_say(db, SWEEP_ERR_WRITE, note_out,
-                                                "cannot be locked: %s", strerror(errno));
-            close(db->lock_handle);
-            db->lock_handle = -1;
-            return status;
+        const bool is_locked = fcntl(db->lock_handle, F_SETLK, &lock) == 0;
+        if (is_locked && is_current(db)) {
+            return true;
         }
-        if (is_current(db)) {
-            return SWEEP_OK;
+        if (!is_locked && (errno == EACCES || errno == EAGAIN)) {
+            (void)refuse(db);
+        } else if (!is_locked) {
+            (void)sweep_db_fail(db, SWEEP_ERR_WRITE, "cannot be locked: %s", strerror(errno));
         }
         close(db->lock_handle);
         db->lock_handle = -1;
+        if (!is_locked) {
+            return false;
+        }
     }
-    return refuse(db, note_out);
+    return refuse(db);
 }
 
 void sweep_db_unlock(struct sweep_db *db)

@@ -15,302 +15,160 @@
 #include "sim/base/process/temporary.h"
 #include "sim/search/sweep/db_internal.h"
 
-struct merge {
-    struct sweep_db *target;       /* owned; under a temporary name */
-    const struct sweep_db *source; /* borrowed; the one at work, for messages */
-    const char *name;              /* borrowed; what the target is to be called */
-    bool is_forced;
-    struct sweep_merge_counts counts;
-    char *note; /* SWEEP_NOTE_BYTES */
-};
-
-/* What went wrong, told of the file that it is about: SQL of the target's handle reads the source, too. */
-static int explain(struct merge *merge, int error)
-{
-    struct sweep_db blamed = *merge->source;
-    int code = sqlite3_extended_errcode(merge->target->handle);
-    if ((code & 0xFF) == SQLITE_FULL || code == SQLITE_IOERR_WRITE ||
-        code == SQLITE_IOERR_TRUNCATE) {
-        snprintf(merge->note, SWEEP_NOTE_BYTES, "%.300s: cannot be written: the disk is full",
-                 merge->name);
-        return SWEEP_ERR_WRITE;
-    }
-    blamed.handle = merge->target->handle;
-    return sweep_db_explain(&blamed, error, merge->note);
-}
-
-static int prepare(struct merge *merge, const char *sql, sqlite3_stmt **statement_out)
-{
-    return sqlite3_prepare_v2(merge->target->handle, sql, -1, statement_out, NULL) == SQLITE_OK
-               ? SWEEP_OK
-               : explain(merge, SWEEP_ERR_READ);
-}
-
-/* One of `copies`. */
-static int copy(struct merge *merge, const char *sql, sqlite3_int64 sweeps, sqlite3_int64 runs)
-{
-    sqlite3_stmt *statement = NULL;
-    int status = prepare(merge, sql, &statement);
-    if (status == SWEEP_OK) {
-        (void)sqlite3_bind_int64(statement, 1, sweeps);
-        (void)sqlite3_bind_int64(statement, 2, runs);
-        status =
-            sqlite3_step(statement) == SQLITE_DONE ? SWEEP_OK : explain(merge, SWEEP_ERR_WRITE);
-    }
-    sqlite3_finalize(statement);
-    return status;
-}
-
-static int run_sql(struct merge *merge, const char *sql)
-{
-    return sqlite3_exec(merge->target->handle, sql, NULL, NULL, NULL) == SQLITE_OK
-               ? SWEEP_OK
-               : explain(merge, SWEEP_ERR_WRITE);
-}
-
-/* The first column of the first row; 0 when there is none. */
-static int ask(struct merge *merge, const char *sql, sqlite3_int64 *number_out)
-{
-    sqlite3_stmt *statement = NULL;
-    int status = prepare(merge, sql, &statement);
-    *number_out = 0;
-    if (status == SWEEP_OK) {
-        int code = sqlite3_step(statement);
-        if (code == SQLITE_ROW) {
-            *number_out = sqlite3_column_int64(statement, 0);
-        } else if (code != SQLITE_DONE) {
-            status = explain(merge, SWEEP_ERR_READ);
-        }
-    }
-    sqlite3_finalize(statement);
-    return status;
-}
-
 /* ---- What has to agree ------------------------------------------------------------------------- */
 
-static int compare_sweeps(struct merge *merge, sqlite3_stmt *row)
+/* Compares the program, parameters and scenarios of two sweeps. Each of ours precedes that of the source. */
+static bool compare_sweeps(struct sweep_db *db, sqlite3_stmt *row)
 {
     if (strcmp(sweep_db_text(row, 0), sweep_db_text(row, 1)) != 0) {
-        return sweep_db_say(merge->source, SWEEP_ERR_OTHER, merge->note,
-                            "was made by replisim %.90s, the others by %.90s; --force joins them "
-                            "all the same",
-                            sweep_db_text(row, 1), sweep_db_text(row, 0));
+        return sweep_db_fail(db, SWEEP_ERR_OTHER,
+                             "was made by replisim %.90s, the others by %.90s; --force joins them "
+                             "all the same",
+                             sweep_db_text(row, 1), sweep_db_text(row, 0));
     }
     if (strcmp(sweep_db_text(row, 2), sweep_db_text(row, 3)) != 0) {
-        return sweep_db_say(merge->source, SWEEP_ERR_OTHER, merge->note,
-                            "has other parameters: %.150s; --force joins them all the same",
-                            sweep_db_text(row, 3));
+        return sweep_db_fail(db, SWEEP_ERR_OTHER,
+                             "has other parameters: %.150s; --force joins them all the same",
+                             sweep_db_text(row, 3));
     }
     char *changed = sweep_db_changed_scenario(sweep_db_text(row, 4), sweep_db_text(row, 5));
-    int status =
-        changed == NULL
-            ? SWEEP_OK
-            : sweep_db_say(merge->source, SWEEP_ERR_OTHER, merge->note,
-                           "ran another version of %.150s; --force joins them all the same",
-                           changed);
+    const bool is_same =
+        changed == NULL ||
+        sweep_db_fail(db, SWEEP_ERR_OTHER,
+                      "ran another version of %.150s; --force joins them all the same", changed);
     free(changed);
-    return status;
+    return is_same;
 }
 
 /* Each sweep of the source against each that is there. */
-static int check_sweeps(struct merge *merge)
+static bool check_sweeps(struct sweep_db *db, bool is_forced)
 {
-    sqlite3_stmt *row = NULL;
-    int status = prepare(merge,
-                         "SELECT DISTINCT main.sweep.program, source.sweep.program,"
-                         " main.sweep.params, source.sweep.params, main.sweep.scenarios,"
-                         " source.sweep.scenarios FROM source.sweep, main.sweep",
-                         &row);
-    int code = SQLITE_ROW;
-    while (status == SWEEP_OK && (code = sqlite3_step(row)) == SQLITE_ROW) {
-        status = merge->is_forced ? SWEEP_OK : compare_sweeps(merge, row);
+    sqlite3_stmt *row =
+        sweep_db_query(db,
+                       "SELECT DISTINCT main.sweep.program, source.sweep.program,"
+                       " main.sweep.params, source.sweep.params, main.sweep.scenarios,"
+                       " source.sweep.scenarios FROM source.sweep, main.sweep",
+                       "");
+    while (sweep_db_next(db, row)) {
+        if (!is_forced && !compare_sweeps(db, row)) {
+            return false;
+        }
     }
-    if (status == SWEEP_OK && code != SQLITE_DONE) {
-        status = explain(merge, SWEEP_ERR_READ);
-    }
-    sqlite3_finalize(row);
-    return status;
+    return db->status == SWEEP_OK;
 }
 
 /* A run has one result: two mean that something is not deterministic, or that files were mixed up. */
-static int check_runs(struct merge *merge)
+static bool check_runs(struct sweep_db *db)
 {
-    sqlite3_stmt *row = NULL;
-    int status =
-        prepare(merge,
-                "SELECT theirs.path, theirs.seed, ours.end, theirs.end"
-                " FROM source.run AS theirs JOIN main.run AS ours"
-                " ON ours.path = theirs.path AND ours.seed = theirs.seed"
-                " WHERE ours.end IS NOT theirs.end OR ours.fingerprint IS NOT theirs.fingerprint"
-                " ORDER BY 1, 2 LIMIT 1",
-                &row);
-    int code = status == SWEEP_OK ? sqlite3_step(row) : SQLITE_DONE;
-    if (code == SQLITE_ROW) {
-        status = sweep_db_say(
-            merge->source, SWEEP_ERR_OTHER, merge->note,
-            "%.150s with seed %s has two results: %s before, %s here%s", sweep_db_text(row, 0),
-            sweep_db_text(row, 1), sweep_db_text(row, 2), sweep_db_text(row, 3),
-            strcmp(sweep_db_text(row, 2), sweep_db_text(row, 3)) == 0 ? ", with other fingerprints"
-                                                                      : "");
-    } else if (code != SQLITE_DONE) {
-        status = explain(merge, SWEEP_ERR_READ);
+    sqlite3_stmt *row = sweep_db_query(
+        db,
+        "SELECT theirs.path, theirs.seed, ours.end, theirs.end"
+        " FROM source.run AS theirs JOIN main.run AS ours"
+        " ON ours.path = theirs.path AND ours.seed = theirs.seed"
+        " WHERE ours.end IS NOT theirs.end OR ours.fingerprint IS NOT theirs.fingerprint"
+        " ORDER BY 1, 2 LIMIT 1",
+        "");
+    if (!sweep_db_next(db, row)) {
+        return db->status == SWEEP_OK;
     }
-    sqlite3_finalize(row);
-    return status;
+    const char *ours = sweep_db_text(row, 2), *theirs = sweep_db_text(row, 3);
+    return sweep_db_fail(db, SWEEP_ERR_OTHER,
+                         "%.150s with seed %s has two results: %s before, %s here%s",
+                         sweep_db_text(row, 0), sweep_db_text(row, 1), ours, theirs,
+                         strcmp(ours, theirs) == 0 ? ", with other fingerprints" : "");
 }
 
 /* ---- Copying ----------------------------------------------------------------------------------- */
 
-#define RUN_COLUMNS                                                                                \
-    "path, scenario, seed, end, verdict, error, error_kind, fingerprint, wall_seconds,"            \
-    " virtual_seconds, events, nodes, files, bytes_replicated, bytes_hashed, vacuous, lag_count,"  \
-    " lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, repeat"
+/* Returns the SQL that selects a column from the source. Ids move behind those that are there: ?1 is the highest id
+ * of a sweep, and ?2 that of a run. Columns that were added later are NULL if the source lacks them. */
+static const char *select_column(struct sweep_db *db, const char *table, const char *column)
+{
+    if (strcmp(column, "id") == 0) {
+        return strcmp(table, "sweep") == 0 ? "id + ?1" : "id + ?2";
+    }
+    if (strcmp(column, "sweep") == 0 || strcmp(column, "run") == 0) {
+        return strcmp(column, "sweep") == 0 ? "sweep + ?1" : "run + ?2";
+    }
+    const bool is_added = strcmp(column, "label") == 0 || strcmp(column, "commit_time") == 0 ||
+                          strcmp(column, "lost_files") == 0;
+    return is_added && !sweep_db_has_column(db, "source", table, column) ? "NULL" : column;
+}
 
-#define SWEEP_COLUMNS                                                                              \
-    "program, scenarios, params, seed_first, seed_last, shard, shards, wall_seconds,"              \
-    " runs_per_second, complete"
-
-/* The two tables on which all others hang, and which have gained columns. `added`: names that an older source may lack;
- * what it does not say is NULL. */
-struct parent {
-    const char *name, *columns;
-    const char *numbers; /* SQL of the columns that are moved behind the rows that are there */
-    const char *added[2];
-};
-
-static const struct parent parents[] = {
-    {"sweep(id, ", SWEEP_COLUMNS, "id + ?1, ", {"label", "commit_time"}},
-    {"run(id, sweep, ", RUN_COLUMNS, "id + ?2, sweep + ?1, ", {"lost_files", NULL}},
-};
-
-/* Numbers of rows are moved behind those that are there; runs that are there already are left out, with all that
- * hangs on them. */
-static const char *const copies[] = {
-    "INSERT INTO main.violation SELECT run + ?2, number, property, place, node, time_seconds,"
-    " detail, tolerated, message FROM source.violation WHERE run + ?2 IN (SELECT id FROM main.run)",
-    "INSERT INTO main.lag SELECT run + ?2, node, count, unbounded, p50, p90, p99, max"
-    " FROM source.lag WHERE run + ?2 IN (SELECT id FROM main.run)",
-    "INSERT INTO main.counter SELECT run + ?2, node, name, value"
-    " FROM source.counter WHERE run + ?2 IN (SELECT id FROM main.run)",
-    "INSERT INTO main.metric SELECT run + ?2, name, count, last, max"
-    " FROM source.metric WHERE run + ?2 IN (SELECT id FROM main.run)",
-    "INSERT INTO main.document SELECT run + ?2, result, extra"
-    " FROM source.document WHERE run + ?2 IN (SELECT id FROM main.run)",
-};
-
-static int copy_parent(struct merge *merge, const struct parent *parent, sqlite3_int64 sweeps,
+/* A run that is there already is skipped, and so are the rows that refer to it. */
+static bool copy_table(struct sweep_db *db, const char *table, sqlite3_int64 sweeps,
                        sqlite3_int64 runs)
 {
-    char names[64] = "", values[64] = "", sql[1024], table[8];
-    snprintf(table, sizeof table, "%.*s", (int)strcspn(parent->name, "("), parent->name);
-    for (int i = 0; i < 2 && parent->added[i] != NULL; i++) {
-        bool is_there =
-            sweep_db_has_column(merge->target->handle, "source", table, parent->added[i]);
-        size_t used = strlen(names), value_used = strlen(values);
-        snprintf(names + used, sizeof names - used, ", %s", parent->added[i]);
-        snprintf(values + value_used, sizeof values - value_used, ", %s",
-                 is_there ? parent->added[i] : "NULL");
+    const bool is_child = sweep_db_has_column(db, "main", table, "run");
+    struct sim_builder sql = {0};
+    sim_builder_format(&sql, "INSERT %sINTO main.%s SELECT", is_child ? "" : "OR IGNORE ", table);
+    sqlite3_stmt *column =
+        sweep_db_query(db, "SELECT name FROM pragma_table_info(?, 'main')", "s", table);
+    for (const char *comma = ""; sweep_db_next(db, column); comma = ",") {
+        sim_builder_format(&sql, "%s %s", comma,
+                           select_column(db, table, sweep_db_text(column, 0)));
     }
-    snprintf(sql, sizeof sql,
-             "INSERT OR IGNORE INTO main.%s%s%s) SELECT %s%s%s FROM source.%s ORDER BY id",
-             parent->name, parent->columns, names, parent->numbers, parent->columns, values, table);
-    return copy(merge, sql, sweeps, runs);
+    sim_builder_format(&sql, " FROM source.%s %s", table,
+                       is_child ? "WHERE run + ?2 IN (SELECT id FROM main.run)" : "ORDER BY id");
+    const bool is_copied = db->status == SWEEP_OK &&
+                           sweep_db_write(db, sweep_db_query(db, sql.bytes, "ii", sweeps, runs));
+    sim_builder_clear(&sql);
+    return is_copied;
 }
 
-static int copy_children(struct merge *merge, sqlite3_int64 sweeps, sqlite3_int64 runs)
+/* Copies each table that the source has. Tables were created after those that they refer to. */
+static bool copy_rows(struct sweep_db *db, struct sweep_merge_counts *counts)
 {
-    int status = SWEEP_OK;
-    for (size_t i = 0; i < sizeof copies / sizeof copies[0] && status == SWEEP_OK; i++) {
-        status = copy(merge, copies[i], sweeps, runs);
+    sqlite3_int64 sweeps, runs, theirs, after;
+    if (!sweep_db_ask(db, "SELECT coalesce(max(id), 0) FROM main.sweep", &sweeps) ||
+        !sweep_db_ask(db, "SELECT coalesce(max(id), 0) FROM main.run", &runs) ||
+        !sweep_db_ask(db, "SELECT count(*) FROM source.run", &theirs)) {
+        return false;
     }
-    for (int i = 0; i < SWEEP_DB_LAG_TABLES && status == SWEEP_OK; i++) {
-        char *sql = sweep_db_lag_copy(i);
-        if (sweep_db_has_column(merge->target->handle, "source", sweep_db_lag_table(i), "run")) {
-            status = copy(merge, sql, sweeps, runs);
+    sqlite3_stmt *row = sweep_db_query(
+        db, "SELECT name FROM main.sqlite_master WHERE type = 'table' ORDER BY rowid", "");
+    while (sweep_db_next(db, row)) {
+        const char *table = sweep_db_text(row, 0);
+        if (sweep_db_has_column(db, "source", table, NULL) &&
+            !copy_table(db, table, sweeps, runs)) {
+            return false;
         }
-        sqlite3_free(sql);
     }
-    return status;
+    if (db->status != SWEEP_OK || !sweep_db_ask(db, "SELECT count(*) FROM main.run", &after)) {
+        return false;
+    }
+    counts->duplicates += counts->runs + (uint64_t)theirs - (uint64_t)after;
+    counts->runs = (uint64_t)after;
+    return true;
 }
 
-static int copy_rows(struct merge *merge)
+/* After an error the source stays attached and the transaction open, because the whole file is discarded. */
+static bool copy_source(struct sweep_db *db, const char *uri, bool is_forced,
+                        struct sweep_merge_counts *counts)
 {
-    sqlite3_int64 sweeps, runs, before, after, theirs;
-    int status = ask(merge, "SELECT coalesce(max(id), 0) FROM main.sweep", &sweeps);
-    status = status != SWEEP_OK ? status
-                                : ask(merge, "SELECT coalesce(max(id), 0) FROM main.run", &runs);
-    status = status != SWEEP_OK ? status : ask(merge, "SELECT count(*) FROM main.run", &before);
-    status = status != SWEEP_OK ? status : ask(merge, "SELECT count(*) FROM source.run", &theirs);
-    for (size_t i = 0; i < 2 && status == SWEEP_OK; i++) {
-        status = copy_parent(merge, &parents[i], sweeps, runs);
+    (void)sweep_db_next(db, sweep_db_query(db, "ATTACH ? AS source", "s", uri));
+    if (db->status != SWEEP_OK || !sweep_db_exec(db, "BEGIN") || !check_sweeps(db, is_forced) ||
+        !check_runs(db) || !copy_rows(db, counts)) {
+        return false;
     }
-    status = status != SWEEP_OK ? status : copy_children(merge, sweeps, runs);
-    status = status != SWEEP_OK ? status : ask(merge, "SELECT count(*) FROM main.run", &after);
-    if (status == SWEEP_OK) {
-        merge->counts.runs = (uint64_t)after;
-        merge->counts.duplicates += (uint64_t)(theirs - (after - before));
-    }
-    return status;
-}
-
-static int attach(struct merge *merge)
-{
-    sqlite3_stmt *statement = NULL;
-    int status = prepare(merge, "ATTACH ? AS source", &statement);
-    if (status == SWEEP_OK) {
-        sqlite3_bind_text(statement, 1, merge->source->uri, -1, SQLITE_STATIC);
-        status = sqlite3_step(statement) == SQLITE_DONE ? SWEEP_OK : explain(merge, SWEEP_ERR_READ);
-    }
-    sqlite3_finalize(statement);
-    return status;
-}
-
-static int copy_source(struct merge *merge)
-{
-    int status = run_sql(merge, "BEGIN");
-    status = status == SWEEP_OK ? check_sweeps(merge) : status;
-    status = status == SWEEP_OK ? check_runs(merge) : status;
-    status = status == SWEEP_OK ? copy_rows(merge) : status;
-    status = status == SWEEP_OK ? run_sql(merge, "COMMIT") : status;
-    if (sqlite3_get_autocommit(merge->target->handle) == 0) {
-        (void)sqlite3_exec(merge->target->handle, "ROLLBACK", NULL, NULL, NULL);
-    }
-    return status;
-}
-
-/* The source is held open meanwhile, so that a log of it is not recovered twice. */
-static int add_source(struct merge *merge, const char *path)
-{
-    struct sweep_db *source = NULL;
-    char ignored[SWEEP_NOTE_BYTES];
-    int status = sweep_db_read(path, &source, merge->note);
-    if (status != SWEEP_OK) {
-        return status;
-    }
-    merge->source = source;
-    status = attach(merge);
-    if (status == SWEEP_OK) {
-        status = copy_source(merge);
-        (void)sqlite3_exec(merge->target->handle, "DETACH source", NULL, NULL, NULL);
-    }
-    (void)sweep_db_close(source, ignored);
-    return status;
+    sweep_db_finalize_all(db); /* The next source may have other columns. */
+    return sweep_db_exec(db, "COMMIT; DETACH source");
 }
 
 /* Shards of one sweep become that sweep, whichever of them are here: then the file can be resumed without --shard,
  * which tells its summary and what is missing. The latest row is what --resume compares with. */
-static int join_shards(struct merge *merge)
+static bool join_shards(struct sweep_db *db)
 {
-    return run_sql(merge,
-                   "INSERT INTO sweep (program, scenarios, params, seed_first, seed_last, shard,"
-                   " shards, wall_seconds, runs_per_second, complete)"
-                   " SELECT min(program), min(scenarios), min(params), min(seed_first),"
-                   " min(seed_last), 0, 1, max(wall_seconds), total(runs_per_second),"
-                   " min(complete) FILTER (WHERE shards > 1)"
-                   " AND count(DISTINCT shard) FILTER (WHERE shards > 1) = max(shards) FROM sweep"
-                   " HAVING count(DISTINCT program) = 1 AND count(DISTINCT scenarios) = 1"
-                   " AND count(DISTINCT params) = 1 AND count(DISTINCT seed_first) = 1"
-                   " AND count(DISTINCT seed_last) = 1 AND max(shards) > 1");
+    return sweep_db_exec(
+        db, "INSERT INTO sweep (program, scenarios, params, seed_first, seed_last, shard,"
+            " shards, wall_seconds, runs_per_second, complete)"
+            " SELECT min(program), min(scenarios), min(params), min(seed_first),"
+            " min(seed_last), 0, 1, max(wall_seconds), total(runs_per_second),"
+            " min(complete) FILTER (WHERE shards > 1)"
+            " AND count(DISTINCT shard) FILTER (WHERE shards > 1) = max(shards) FROM sweep"
+            " HAVING count(DISTINCT program) = 1 AND count(DISTINCT scenarios) = 1"
+            " AND count(DISTINCT params) = 1 AND count(DISTINCT seed_first) = 1"
+            " AND count(DISTINCT seed_last) = 1 AND max(shards) > 1");
 }
 
 /* ---- The new file ------------------------------------------------------------------------------ */
@@ -321,8 +179,35 @@ static int fail(const char *path, int error, char note_out[SWEEP_NOTE_BYTES], co
     return error;
 }
 
+/* Errors name the source, except that a full disk concerns the target. */
+static int outcome(const struct sweep_db *db, bool is_done, const char *target,
+                   char note_out[SWEEP_NOTE_BYTES])
+{
+    const int code = sqlite3_extended_errcode(db->handle);
+    if (!is_done &&
+        (code == SQLITE_FULL || code == SQLITE_IOERR_WRITE || code == SQLITE_IOERR_TRUNCATE)) {
+        return fail(target, SWEEP_ERR_WRITE, note_out, "cannot be written: the disk is full");
+    }
+    return sweep_db_outcome(db, is_done, note_out);
+}
+
+/* The source is held open meanwhile, so that a log of it is not recovered twice. */
+static int add_source(struct sweep_db *db, const char *target, const char *path, bool is_forced,
+                      struct sweep_merge_counts *counts, char note_out[SWEEP_NOTE_BYTES])
+{
+    struct sweep_db *source = NULL;
+    int status = sweep_db_read(path, &source, note_out);
+    if (status == SWEEP_OK) {
+        free(db->path);
+        db->path = sim_copy_text(path);
+        status = outcome(db, copy_source(db, source->uri, is_forced, counts), target, note_out);
+    }
+    sweep_db_drop(source);
+    return status;
+}
+
 /* No journal: until it has its name nobody knows the file, and if this fails it is removed. */
-static int make_target(struct merge *merge, char *temporary)
+static int make_target(char *temporary, struct sweep_db **db_out)
 {
     int handle = mkstemp(temporary);
     mode_t mask = umask(0);
@@ -333,16 +218,13 @@ static int make_target(struct merge *merge, char *temporary)
     (void)fchmod(handle, 0666 & ~mask);
     close(handle);
     process_temporary_add(temporary);
-    merge->target = sweep_db_make(temporary);
-    merge->target->is_new = true;
-    int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI;
-    bool is_made =
-        sqlite3_open_v2(merge->target->file, &merge->target->handle, flags, NULL) == SQLITE_OK &&
-        sqlite3_exec(merge->target->handle,
-                     "PRAGMA trusted_schema = OFF; PRAGMA journal_mode = MEMORY;"
-                     "PRAGMA synchronous = OFF",
-                     NULL, NULL, NULL) == SQLITE_OK &&
-        sweep_db_make_tables(merge->target->handle) == SQLITE_OK;
+    struct sweep_db *db = *db_out = sweep_db_make(temporary);
+    const bool is_made =
+        sqlite3_open_v2(db->file, &db->handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI, NULL) ==
+            SQLITE_OK &&
+        sweep_db_exec(db, "PRAGMA trusted_schema = OFF; PRAGMA journal_mode = MEMORY;"
+                          "PRAGMA synchronous = OFF") &&
+        sweep_db_make_tables(db);
     return is_made ? SWEEP_OK : SWEEP_ERR_WRITE;
 }
 
@@ -369,45 +251,35 @@ static bool publish(const char *temporary, const char *target)
     return access(target, F_OK) != 0 && rename(temporary, target) == 0;
 }
 
-static int finish(struct merge *merge, const char *target)
-{
-    char *temporary = sim_copy_text(merge->target->file);
-    merge->target->is_new = false;
-    sweep_db_drop(merge->target);
-    merge->target = NULL;
-    int status = SWEEP_OK;
-    if (!flush(temporary) || !publish(temporary, target)) {
-        status = fail(target, SWEEP_ERR_WRITE, merge->note, strerror(errno));
-        unlink(temporary);
-    }
-    free(temporary);
-    return status;
-}
-
 int sweep_db_merge(const char *target, const char *const *sources, size_t source_count,
                    bool is_forced, struct sweep_merge_counts *counts_out,
                    char note_out[SWEEP_NOTE_BYTES])
 {
-    struct merge merge = {.name = target, .is_forced = is_forced, .note = note_out};
     struct stat about;
-    note_out[0] = '\0';
+    *counts_out = (struct sweep_merge_counts){0};
     if (lstat(target, &about) == 0) {
         return fail(target, SWEEP_ERR_OTHER, note_out,
                     "exists already; remove it, or name another file");
     }
     char *temporary = sim_format("%s.XXXXXX", target);
-    int status = make_target(&merge, temporary);
+    struct sweep_db *db = NULL;
+    int status = make_target(temporary, &db);
+    const bool is_created = db != NULL;
     if (status != SWEEP_OK) {
         (void)fail(target, status, note_out, strerror(errno));
     }
     for (size_t i = 0; i < source_count && status == SWEEP_OK; i++) {
-        status = add_source(&merge, sources[i]);
+        status = add_source(db, target, sources[i], is_forced, counts_out, note_out);
     }
-    status = status == SWEEP_OK ? join_shards(&merge) : status;
-    status = status == SWEEP_OK ? finish(&merge, target) : status;
+    status = status == SWEEP_OK ? outcome(db, join_shards(db), target, note_out) : status;
+    sweep_db_drop(db);
+    if (status == SWEEP_OK && !(flush(temporary) && publish(temporary, target))) {
+        status = fail(target, SWEEP_ERR_WRITE, note_out, strerror(errno));
+    }
+    if (status != SWEEP_OK && is_created) {
+        unlink(temporary);
+    }
     process_temporary_forget(temporary);
-    sweep_db_drop(merge.target);
     free(temporary);
-    *counts_out = merge.counts;
     return status;
 }

@@ -103,124 +103,68 @@ static const char from_version_2[] = "BEGIN IMMEDIATE;"
                                      "ALTER TABLE run ADD COLUMN lost_files INTEGER;" LOST_FILE_VIEW
                                      "PRAGMA user_version = 3; COMMIT";
 
-bool sweep_db_has_column(sqlite3 *handle, const char *schema, const char *table, const char *column)
+bool sweep_db_upgrade(struct sweep_db *db)
 {
-    return sqlite3_table_column_metadata(handle, schema, table, column, NULL, NULL, NULL, NULL,
-                                         NULL) == SQLITE_OK;
+    const bool is_upgraded =
+        (db->version == SWEEP_DB_VERSION || sweep_db_exec(db, from_version_2)) &&
+        sweep_db_begin(db) && sweep_db_make_lag_tables(db) &&
+        (sweep_db_has_column(db, "main", "sweep", "label") ||
+         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN label TEXT")) &&
+        (sweep_db_has_column(db, "main", "sweep", "commit_time") ||
+         sweep_db_exec(db, "ALTER TABLE sweep ADD COLUMN commit_time TEXT"));
+    return sweep_db_end(db, is_upgraded);
 }
 
-static int add_columns(sqlite3 *handle)
-{
-    static const char *const names[] = {"label", "commit_time"};
-    int code = SQLITE_OK;
-    for (size_t i = 0; i < sizeof names / sizeof names[0] && code == SQLITE_OK; i++) {
-        char sql[64];
-        sqlite3_snprintf((int)sizeof sql, sql, "ALTER TABLE sweep ADD COLUMN %s TEXT", names[i]);
-        code = sweep_db_has_column(handle, "main", "sweep", names[i])
-                   ? SQLITE_OK
-                   : sqlite3_exec(handle, sql, NULL, NULL, NULL);
-    }
-    return code;
-}
-
-int sweep_db_upgrade(struct sweep_db *db)
-{
-    int code = db->version == SWEEP_DB_VERSION
-                   ? SQLITE_OK
-                   : sqlite3_exec(db->handle, from_version_2, NULL, NULL, NULL);
-    if (code == SQLITE_OK) {
-        db->version = SWEEP_DB_VERSION;
-    }
-    code = code == SQLITE_OK ? sqlite3_exec(db->handle, "BEGIN IMMEDIATE", NULL, NULL, NULL) : code;
-    code = code == SQLITE_OK ? sweep_db_make_lag_tables(db->handle) : code;
-    code = code == SQLITE_OK ? add_columns(db->handle) : code;
-    return code == SQLITE_OK ? sqlite3_exec(db->handle, "COMMIT", NULL, NULL, NULL) : code;
-}
-
-int sweep_db_make_tables(sqlite3 *handle)
+bool sweep_db_make_tables(struct sweep_db *db)
 {
     char marks[128];
     sqlite3_snprintf((int)sizeof marks, marks,
                      "PRAGMA application_id = %d; PRAGMA user_version = %d;", SWEEP_DB_APPLICATION,
                      SWEEP_DB_VERSION);
-    int code = sqlite3_exec(handle, tables, NULL, NULL, NULL);
-    code = code == SQLITE_OK ? sweep_db_make_lag_tables(handle) : code;
-    code = code == SQLITE_OK ? sqlite3_exec(handle, views, NULL, NULL, NULL) : code;
-    return code == SQLITE_OK ? sqlite3_exec(handle, marks, NULL, NULL, NULL) : code;
-}
-
-/* The one number that `sql`, with the schema for its %s, gives. */
-static int ask(struct sweep_db *db, const char *sql, const char *schema, sqlite3_int64 *number_out)
-{
-    char text[256];
-    sqlite3_stmt *statement = NULL;
-    sqlite3_snprintf((int)sizeof text, text, sql, schema);
-    int code = sqlite3_prepare_v2(db->handle, text, -1, &statement, NULL);
-    if (code == SQLITE_OK) {
-        code = sqlite3_step(statement);
-        *number_out = code == SQLITE_ROW ? sqlite3_column_int64(statement, 0) : 0;
-    }
-    int last = sqlite3_finalize(statement);
-    return last != SQLITE_OK ? last : code == SQLITE_ROW ? SQLITE_OK : code;
+    return sweep_db_exec(db, tables) && sweep_db_make_lag_tables(db) && sweep_db_exec(db, views) &&
+           sweep_db_exec(db, marks);
 }
 
 /* Finds what bit rot and cut-off copies leave behind, in every page but not in every text. */
-static int check_pages(struct sweep_db *db, const char *schema, char note_out[SWEEP_NOTE_BYTES])
+static bool check_pages(struct sweep_db *db)
 {
-    char text[64];
-    sqlite3_stmt *statement = NULL;
-    int status = SWEEP_OK;
-    sqlite3_snprintf((int)sizeof text, text, "PRAGMA %s.quick_check(1)", schema);
-    if (sqlite3_prepare_v2(db->handle, text, -1, &statement, NULL) != SQLITE_OK ||
-        sqlite3_step(statement) != SQLITE_ROW) {
-        status = sweep_db_explain(db, SWEEP_ERR_READ, note_out);
-    } else {
-        const char *word = (const char *)sqlite3_column_text(statement, 0);
-        if (word == NULL || strcmp(word, "ok") != 0) {
-            status = sweep_db_say(db, SWEEP_ERR_READ, note_out,
-                                  "is damaged; use a backup of it, or name a new file");
-        }
+    sqlite3_stmt *row = sweep_db_query(db, "PRAGMA main.quick_check(1)", "");
+    if (sweep_db_next(db, row) && strcmp(sweep_db_text(row, 0), "ok") != 0) {
+        (void)sweep_db_fail(db, SWEEP_ERR_READ,
+                            "is damaged; use a backup of it, or name a new file");
     }
-    sqlite3_finalize(statement);
-    return status;
+    sqlite3_reset(row);
+    return db->status == SWEEP_OK;
 }
 
-int sweep_db_check(struct sweep_db *db, const char *schema, bool *is_empty_out,
-                   char note_out[SWEEP_NOTE_BYTES])
+bool sweep_db_check(struct sweep_db *db)
 {
-    sqlite3_int64 objects = 0, application = 0, version = 0, ours = 0;
-    if (ask(db, "SELECT count(*) FROM %s.sqlite_master", schema, &objects) != SQLITE_OK ||
-        ask(db, "PRAGMA %s.application_id", schema, &application) != SQLITE_OK ||
-        ask(db, "PRAGMA %s.user_version", schema, &version) != SQLITE_OK) {
-        return sweep_db_explain(db, SWEEP_ERR_READ, note_out);
+    sqlite3_int64 objects, application, version, ours;
+    if (!sweep_db_ask(db, "SELECT count(*) FROM main.sqlite_master", &objects) ||
+        !sweep_db_ask(db, "PRAGMA main.application_id", &application) ||
+        !sweep_db_ask(db, "PRAGMA main.user_version", &version)) {
+        return false;
     }
-    *is_empty_out = objects == 0 && application == 0 && version == 0;
-    db->version = *is_empty_out ? SWEEP_DB_VERSION : (int)version;
-    if (*is_empty_out) {
-        return SWEEP_OK;
+    db->is_empty = objects == 0 && application == 0 && version == 0;
+    db->version = db->is_empty ? SWEEP_DB_VERSION : (int)version;
+    if (db->is_empty) {
+        return true;
     }
     if (application != SWEEP_DB_APPLICATION) {
-        return sweep_db_say(db, SWEEP_ERR_READ, note_out,
-                            "is another program's database; name another file");
+        return sweep_db_fail(db, SWEEP_ERR_READ,
+                             "is another program's database; name another file");
     }
     if (version < SWEEP_DB_VERSION_MIN || version > SWEEP_DB_VERSION) {
-        return sweep_db_say(
-            db, SWEEP_ERR_READ, note_out,
+        return sweep_db_fail(
+            db, SWEEP_ERR_READ,
             "has tables of version %lld, and this replisim knows versions %d to %d; use the "
             "one that made it",
             (long long)version, SWEEP_DB_VERSION_MIN, SWEEP_DB_VERSION);
     }
-    int status = db->is_skimmed ? SWEEP_OK : check_pages(db, schema, note_out);
-    if (status != SWEEP_OK) {
-        return status;
-    }
-    if (ask(db,
-            "SELECT count(*) FROM %s.sqlite_master WHERE type = 'table' AND name IN ('sweep',"
-            " 'run', 'violation', 'lag', 'counter', 'metric', 'document')",
-            schema, &ours) != SQLITE_OK) {
-        return sweep_db_explain(db, SWEEP_ERR_READ, note_out);
-    }
-    return ours == 7 ? SWEEP_OK
-                     : sweep_db_say(db, SWEEP_ERR_READ, note_out,
-                                    "lacks tables; use a backup of it, or name a new file");
+    const char *count_ours =
+        "SELECT count(*) FROM main.sqlite_master WHERE type = 'table' AND name IN ('sweep',"
+        " 'run', 'violation', 'lag', 'counter', 'metric', 'document')";
+    return (db->is_skimmed || check_pages(db)) && sweep_db_ask(db, count_ours, &ours) &&
+           (ours == 7 || sweep_db_fail(db, SWEEP_ERR_READ,
+                                       "lacks tables; use a backup of it, or name a new file"));
 }
